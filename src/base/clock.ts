@@ -39,8 +39,13 @@ export function sleepWith(clock: Pick<Clock, 'timer'>, ms: number, signal?: Abor
 
 /** Kubernetes' metav1.Time: RFC 3339 in whole seconds, UTC. */
 export function timestamp(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 19)}Z`
+  const at = Math.floor(ms / 1000)
+  if (at !== lastSecond.at) lastSecond = { at, text: `${new Date(ms).toISOString().slice(0, 19)}Z` }
+  return lastSecond.text
 }
+
+/** Much happens in one second: its text is made once. */
+let lastSecond = { at: Number.NaN, text: '' }
 
 /** The day in UTC: "2026-01-01". */
 export function dateOf(ms: number): string {

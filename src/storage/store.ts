@@ -89,7 +89,7 @@ export interface Change {
 }
 
 export type CommitResult =
-  | { readonly ok: true; readonly revision: number; readonly createRevision: number; readonly version: number; readonly previous?: Entry }
+  | { readonly ok: true; readonly revision: number; readonly createRevision: number; readonly version: number }
   /** The key was not as expected: `current` is what is there (undefined: nothing). Deleting an absent key with 'any' is such a conflict too. */
   | { readonly ok: false; readonly current: Entry | undefined; readonly revision: number }
 

@@ -4,7 +4,7 @@
  */
 import type { WriteBatch } from '../engine/backend.js'
 import type { LeaseId } from '../store.js'
-import { encodeRecord } from './record.js'
+import { recordBytes, writeRecord } from './record.js'
 import { logHeadBytes } from './write-ahead-log.js'
 
 export interface LoggedBatch {
@@ -48,16 +48,19 @@ export class Changes {
 
 /** An entry for the log, with room for its head, and the batch that is in it. */
 export function encodeBatch({ records, leases, compacted, remove }: WriteBatch): { entry: Buffer; batch: LoggedBatch } {
-  const bodies = records.map(({ events }) => encodeRecord(events))
   const head: Head = {
-    records: records.map(({ revision }, i) => [revision, bodies[i]?.length ?? 0]),
-    ...(leases.size > 0 ? { leases: [...leases].map(([id, ttlSeconds]) => [id, ttlSeconds ?? null]) } : {}),
-    ...(compacted === undefined ? {} : { compacted }),
-    ...(remove?.length ? { remove } : {}),
+    records: records.map(({ revision, events }) => [revision, recordBytes(events)]),
+    leases: leases.size > 0 ? [...leases].map(([id, ttlSeconds]) => [id, ttlSeconds ?? null]) : undefined,
+    compacted,
+    remove,
   }
-  const line = Buffer.from(`${JSON.stringify(head)}\n`, 'latin1')
-  const entry = Buffer.concat([Buffer.alloc(logHeadBytes), line, ...bodies])
-  return { entry, batch: { head, records: entry.subarray(logHeadBytes + line.length) } }
+  const line = `${JSON.stringify(head)}\n`
+  const recordsAt = logHeadBytes + line.length
+  const entry = Buffer.allocUnsafe(head.records.reduce((size, record) => size + record[1], recordsAt))
+  entry.write(line, logHeadBytes, 'latin1')
+  let at = recordsAt
+  for (const { events } of records) at = writeRecord(events, entry, at)
+  return { entry, batch: { head, records: entry.subarray(recordsAt) } }
 }
 
 export function decodeBatch(body: Buffer): LoggedBatch {

@@ -8,30 +8,35 @@ const put = 1
 const deletion = 2
 /** type, key length, create revision, version, lease length, value length */
 const headBytes = 1 + 4 + 8 + 8 + 1 + 4
+const empty = new Uint8Array(0)
+const ofDeletion = { createRevision: 0, version: 0, lease: '', value: empty }
 
-export function encodeRecord(events: readonly StoreEvent[]): Buffer {
+export function recordBytes(events: readonly StoreEvent[]): number {
   let size = 4
   for (const event of events)
     size += headBytes + event.key.length + (event.type === 'put' ? event.value.length + (event.lease?.length ?? 0) : 0)
-  const bytes = Buffer.allocUnsafe(size)
-  let at = bytes.writeUInt32BE(events.length, 0)
+  return size
+}
+
+/** Writes `recordBytes` bytes at `from`; returns where they end. */
+export function writeRecord(events: readonly StoreEvent[], bytes: Buffer, from: number): number {
+  const numbers = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  numbers.setUint32(from, events.length)
+  let at = from + 4
   for (const event of events) {
-    const isPut = event.type === 'put'
-    const lease = isPut ? (event.lease ?? '') : ''
-    at = bytes.writeUInt8(isPut ? put : deletion, at)
-    at = bytes.writeUInt32BE(event.key.length, at)
-    at = bytes.writeDoubleBE(isPut ? event.createRevision : 0, at)
-    at = bytes.writeDoubleBE(isPut ? event.version : 0, at)
-    at = bytes.writeUInt8(lease.length, at)
-    at = bytes.writeUInt32BE(isPut ? event.value.length : 0, at)
-    at += bytes.write(event.key, at, 'latin1')
-    at += bytes.write(lease, at, 'latin1')
-    if (isPut) {
-      bytes.set(event.value, at)
-      at += event.value.length
-    }
+    const { createRevision, version, lease = '', value } = event.type === 'put' ? event : ofDeletion
+    numbers.setUint8(at, event.type === 'put' ? put : deletion)
+    numbers.setUint32(at + 1, event.key.length)
+    numbers.setFloat64(at + 5, createRevision)
+    numbers.setFloat64(at + 13, version)
+    numbers.setUint8(at + 21, lease.length)
+    numbers.setUint32(at + 22, value.length)
+    at += headBytes
+    at += bytes.write(event.key + lease, at, 'latin1')
+    bytes.set(value, at)
+    at += value.length
   }
-  return bytes
+  return at
 }
 
 /** `wants` saves the copying of values that nobody will look at: their events are left out. `withValues: false` leaves values empty. */
@@ -68,4 +73,3 @@ export function decodeRecord(
   }
   return events
 }
-const empty = new Uint8Array(0)

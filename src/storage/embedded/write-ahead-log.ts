@@ -177,12 +177,16 @@ function readRun(bytes: Buffer): LogEntry[] {
   return run
 }
 
+/** Linux caches a file in pieces as large as they were written, and looks through a whole piece for every entry that goes into it. */
+const fillBytes = 32 * 1024
+
 /** Filled with zeros first: a write into blocks that are there changes nothing else on the disk. */
 function openFile(path: string, bytes: number): number {
   if (!existsSync(path)) {
     const part = `${path}.part`
     const descriptor = openSync(part, 'w', 0o600)
-    writeWhole(descriptor, Buffer.alloc(bytes), 0)
+    const zeros = Buffer.alloc(Math.min(bytes, fillBytes))
+    for (let at = 0; at < bytes; at += zeros.length) writeWhole(descriptor, zeros, at)
     fsyncSync(descriptor)
     closeSync(descriptor)
     renameSync(part, path)

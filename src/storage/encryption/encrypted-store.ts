@@ -52,9 +52,7 @@ export function encryptedStore(store: Store, { transformerOf, pathOf }: Encrypti
       if (!transformer) return store.commit(change)
       const value = change.value && transformer.encrypt(change.value, pathOf(change.key))
       const result = await store.commit({ ...change, ...(value ? { value } : {}) })
-      if (!result.ok) return { ...result, current: await openedEntry(transformer, result.current) }
-      const previous = await openedEntry(transformer, result.previous)
-      return previous ? { ...result, previous } : result
+      return result.ok ? result : { ...result, current: await openedEntry(transformer, result.current) }
     },
     async isStale(key) {
       const entry = await store.get(key)

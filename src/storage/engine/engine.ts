@@ -29,7 +29,7 @@ import { Leases } from './leases.js'
 import { type Subscription, WatchHub } from './watch-hub.js'
 
 /** One operation of a transaction. Keys are byte strings. */
-export type Operation =
+type Operation =
   | { readonly type: 'put'; readonly key: string; readonly value: Uint8Array; readonly lease?: LeaseId }
   | { readonly type: 'delete'; readonly key: string }
 
@@ -147,36 +147,21 @@ export class Engine implements Store {
       await this.#settled()
       return { ok: false, current: before ? this.#entryIfKept(key, before) : undefined, revision: this.#durable }
     }
+    if (change.value && change.lease !== undefined && !this.#leases.has(change.lease)) throw new Error('requested lease not found')
     const operation: Operation =
       change.value === undefined ? { type: 'delete', key } : { type: 'put', key, value: change.value, lease: change.lease }
-    const [event] = await this.transact([operation])
-    assert(event, 'a transaction gives one event for each operation')
-    const previous = before ? this.#entryIfKept(key, before) : undefined
-    return {
-      ok: true,
-      revision: event.revision,
-      createRevision: event.type === 'put' ? event.createRevision : 0,
-      version: event.type === 'put' ? event.version : 0,
-      ...(previous ? { previous } : {}),
-    }
+    const event = this.#enter([operation])[0] as StoreEvent
+    await this.#flushed()
+    if (event.type === 'delete') return { ok: true, revision: event.revision, createRevision: 0, version: 0 }
+    return { ok: true, revision: event.revision, createRevision: event.createRevision, version: event.version }
   }
 
-  /** Does every operation at one revision and resolves with its events once that is durable. No operation: the settled state. */
-  async transact(operations: readonly Operation[]): Promise<readonly StoreEvent[]> {
-    this.#assertOpen()
-    for (const operation of operations) {
-      if (operation.type === 'put' && operation.lease !== undefined && !this.#leases.has(operation.lease))
-        throw new Error('requested lease not found')
-    }
-    if (operations.length === 0) {
-      await this.#settled()
-      return []
-    }
+  /** Does every operation at one new revision, which is pending from now on. */
+  #enter(operations: readonly Operation[]): readonly StoreEvent[] {
     const revision = ++this.#revision
     const events = operations.map((operation) => this.#eventOf(operation, revision))
     this.#index.apply(revision, events)
     this.#record({ revision, events })
-    await this.#flushed()
     return events
   }
 
@@ -354,11 +339,12 @@ export class Engine implements Store {
   }
 
   async #endLease(id: LeaseId): Promise<void> {
+    this.#assertOpen()
     const keys = this.#leases.end(id)
     this.#pending.leases.set(id, undefined)
     const operations = keys.filter((key) => this.peek(key) !== undefined).map((key) => ({ type: 'delete' as const, key }))
-    if (operations.length > 0) await this.transact(operations)
-    else await this.#flushed()
+    if (operations.length > 0) this.#enter(operations)
+    await this.#flushed()
   }
 
   #record(record: RevisionRecord): void {

@@ -6,6 +6,7 @@ import type { RevisionRecord } from './backend.js'
 const bufferedEventsMax = 10_000
 /** Records read from history at a time. */
 const historyRecordsMax = 1_000
+const foldersMax = 4_096
 
 /** What the hub needs of the engine. */
 export interface History {
@@ -30,6 +31,8 @@ interface Group {
 export class WatchHub {
   readonly #history: History
   readonly #groups = new Map<string, Group>()
+  /** The groups that may want a key, by what it begins with up to its last slash: of hundreds, one or two. */
+  readonly #ofFolders = new Map<string, readonly Group[]>()
 
   constructor(history: History) {
     this.#history = history
@@ -38,7 +41,9 @@ export class WatchHub {
   /** Keys in `records` are byte strings; all are visible now. */
   publish(records: readonly RevisionRecord[]): void {
     if (this.#groups.size === 0) return
-    for (const { selection, subscriptions } of this.#groups.values()) {
+    const concerned = new Set<Group>()
+    for (const { events } of records) for (const { key } of events) for (const group of this.#near(key)) concerned.add(group)
+    for (const { selection, subscriptions } of concerned) {
       let batches: Batch[] | undefined
       for (const record of records) {
         const events = eventsOf(selection, record)
@@ -46,6 +51,17 @@ export class WatchHub {
       }
       if (batches) for (const subscription of subscriptions) subscription.offer(batches)
     }
+  }
+
+  #near(key: string): readonly Group[] {
+    const folder = key.slice(0, key.lastIndexOf('/') + 1)
+    let groups = this.#ofFolders.get(folder)
+    if (!groups) {
+      if (this.#ofFolders.size >= foldersMax) this.#ofFolders.clear()
+      groups = [...this.#groups.values()].filter(({ selection }) => inRange(selection, folder) || selection.start.startsWith(folder))
+      this.#ofFolders.set(folder, groups)
+    }
+    return groups
   }
 
   /** An empty batch at the visible revision, to everyone. */
@@ -60,6 +76,7 @@ export class WatchHub {
     const name = JSON.stringify([selection.start, selection.end, selection.byteKeys])
     const group = this.#groups.get(name) ?? { selection, subscriptions: new Set() }
     this.#groups.set(name, group)
+    this.#ofFolders.clear()
     const { subscriptions } = group
     const subscription = new Subscription(selection, from, this.#history, () => {
       subscriptions.delete(subscription)

@@ -20,8 +20,7 @@ export function underPrefix(store: Store, { from, to }: { from: string; to: stri
     },
     async commit(change) {
       const result = await store.commit({ ...change, key: there(change.key) })
-      if (result.ok) return result.previous ? { ...result, previous: entry(result.previous) } : result
-      return { ...result, current: result.current && entry(result.current) }
+      return result.ok ? result : { ...result, current: result.current && entry(result.current) }
     },
     watch,
     revision: () => store.revision(),

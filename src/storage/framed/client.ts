@@ -5,6 +5,7 @@
 import { connect as connectPlain, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { Cancel, Clock } from '../../base/clock.js'
+import { Deadlines } from '../../base/deadlines.js'
 import { messageOf } from '../../base/errors.js'
 import {
   type Batch,
@@ -46,8 +47,8 @@ interface Answer {
 
 interface Pending {
   readonly kind: 'read' | 'write' | 'watch'
-  /** When its answer is given up, by the monotonic clock; a watch waits for ever. */
-  readonly untilMs?: number
+  /** A watch waits for ever. */
+  readonly cancelDeadline?: Cancel
   resolve(answer: Answer, payload: Buffer): void
   reject(error: Error): void
 }
@@ -63,7 +64,8 @@ export function connectFramed(options: FramedClientOptions): Store {
 
 class FramedClient implements Store {
   readonly #options: FramedClientOptions
-  #connection: Promise<Wire> | undefined
+  /** A promise while it is being made. */
+  #connection: Wire | Promise<Wire> | undefined
   #closed = false
 
   constructor(options: FramedClientOptions) {
@@ -87,11 +89,7 @@ class FramedClient implements Store {
   }
 
   async commit({ key, expect, value, lease }: Change): Promise<CommitResult> {
-    const { answer, payload } = await this.#request(
-      { m: 'commit', k: key, x: expect, ...(value ? { v: 1 } : {}), ...(lease ? { lease } : {}) },
-      value,
-      true,
-    )
+    const { answer, payload } = await this.#request({ m: 'commit', k: key, x: expect, v: value && 1, lease }, value, true)
     const revision = answer.rev ?? 0
     if (answer.ok === 1) return { ok: true, revision, createRevision: answer.c ?? 0, version: answer.ver ?? 0 }
     return { ok: false, current: answer.r ? new Values(payload).entry(answer.r as EntryHead) : undefined, revision }
@@ -166,26 +164,27 @@ class FramedClient implements Store {
 
   async close(): Promise<void> {
     this.#closed = true
-    const wire = await this.#connection?.catch(() => undefined)
+    const wire = await Promise.resolve(this.#connection).catch(() => undefined)
     wire?.destroy()
   }
 
-  async #request(head: Omit<RequestHead, 'i'>, value?: Uint8Array, isWrite = false): Promise<Reply> {
-    return (await this.#wire()).ask(head, value, isWrite)
+  #request(head: Omit<RequestHead, 'i'>, value?: Uint8Array, isWrite = false): Promise<Reply> {
+    const wire = this.#wire()
+    return wire instanceof Wire ? wire.ask(head, value, isWrite) : wire.then((made) => made.ask(head, value, isWrite))
   }
 
-  #wire(): Promise<Wire> {
+  #wire(): Wire | Promise<Wire> {
     if (this.#closed) return Promise.reject(new StoreUnavailableError('the store was closed'))
-    if (!this.#connection) {
-      const connection = openWire(this.#options, () => {
-        if (this.#connection === connection) this.#connection = undefined
-      })
-      this.#connection = connection
-      connection.catch(() => {
-        if (this.#connection === connection) this.#connection = undefined
-      })
+    return (this.#connection ??= this.#connect())
+  }
+
+  #connect(): Promise<Wire> {
+    const forget = () => {
+      this.#connection = undefined
     }
-    return this.#connection
+    const connecting = openWire(this.#options, forget)
+    connecting.then((wire) => (this.#connection = wire), forget)
+    return connecting
   }
 }
 
@@ -218,23 +217,23 @@ function connectedSocket(address: FramedAddress): Promise<Socket> {
  */
 class Wire {
   readonly #socket: Socket
-  readonly #clock: Clock
-  readonly #timeoutMs: number
+  readonly #deadlines: Deadlines
+  readonly #giveUp: () => void
   readonly #onClose: () => void
   readonly #reader = new FrameReader()
-  /** In the order in which they were asked. */
   readonly #pending = new Map<number, Pending>()
   readonly #outgoing = new Outgoing()
   #events: Frame[] = []
   #flushing = false
+  /** Reads and writes that have had no answer yet. */
+  #unanswered = 0
   #nextId = 1
-  #cancelTimer: Cancel | undefined
   #failure: Error | undefined
 
   constructor(socket: Socket, { clock, requestTimeoutMs = 5_000 }: FramedClientOptions, onClose: () => void) {
     this.#socket = socket
-    this.#clock = clock
-    this.#timeoutMs = requestTimeoutMs
+    this.#deadlines = new Deadlines(clock, requestTimeoutMs)
+    this.#giveUp = () => this.destroy(new Error(`no answer within ${requestTimeoutMs} ms`))
     this.#onClose = onClose
     socket.setNoDelay(true)
     socket.on('data', (chunk: Buffer) => {
@@ -250,22 +249,25 @@ class Wire {
 
   ask(head: Omit<RequestHead, 'i'>, value: Uint8Array | undefined, isWrite: boolean): Promise<Reply> {
     return new Promise((resolve, reject) => {
-      const untilMs = this.#clock.monotonic() + this.#timeoutMs
+      const cancelDeadline = this.#deadlines.add(this.#giveUp)
       const answered = (answer: Answer, payload: Buffer) => resolve({ answer, payload })
-      this.open(head, { kind: isWrite ? 'write' : 'read', untilMs, resolve: answered, reject }, value)
+      this.open(head, { kind: isWrite ? 'write' : 'read', cancelDeadline, resolve: answered, reject }, value)
     })
   }
 
   open(head: Omit<RequestHead, 'i'>, pending: Pending, value?: Uint8Array): number {
     const i = this.#nextId++
     if (this.#failure) {
+      pending.cancelDeadline?.()
       queueMicrotask(() => pending.reject(new StoreUnavailableError('the connection to the store was lost')))
       return i
     }
     this.#pending.set(i, pending)
-    if (pending.untilMs !== undefined) this.#cancelTimer ??= this.#clock.timer(this.#timeoutMs, () => this.#giveUp())
-    this.#outgoing.add({ i, ...head }, value ? [value] : [])
-    this.#flush()
+    this.#outgoing.add({ i, ...head }, value && [value])
+    if (pending.kind !== 'watch') this.#unanswered++
+    // A store that has nothing else to do begins at once.
+    if (pending.kind === 'write' && this.#unanswered === 1 && !this.#flushing) this.#socket.write(this.#outgoing.take())
+    else this.#flush()
     return i
   }
 
@@ -279,16 +281,6 @@ class Wire {
     })
   }
 
-  /** One timer for all requests: it looks at the oldest. */
-  #giveUp(): void {
-    this.#cancelTimer = undefined
-    const oldest = [...this.#pending.values()].find(({ untilMs }) => untilMs !== undefined)
-    if (oldest?.untilMs === undefined) return
-    const leftMs = oldest.untilMs - this.#clock.monotonic()
-    if (leftMs <= 0) return this.destroy(new Error(`no answer within ${this.#timeoutMs} ms`))
-    this.#cancelTimer = this.#clock.timer(leftMs, () => this.#giveUp())
-  }
-
   /** Ends a watch. */
   end(id: number): void {
     if (!this.#pending.delete(id) || this.#failure) return
@@ -299,7 +291,8 @@ class Wire {
   destroy(cause: Error = new Error('the connection was closed')): void {
     if (this.#failure) return
     this.#failure = cause
-    this.#cancelTimer?.()
+    for (const { cancelDeadline } of this.#pending.values()) cancelDeadline?.()
+    this.#deadlines.close()
     // Whoever asks next connects anew.
     this.#onClose()
     this.#socket.destroy()
@@ -327,6 +320,8 @@ class Wire {
     const answer = header as Answer
     const pending = this.#pending.get(answer.i)
     if (!pending) return
+    pending.cancelDeadline?.()
+    if (pending.kind !== 'watch') this.#unanswered--
     if (pending.kind !== 'watch' || answer.e) this.#pending.delete(answer.i)
     if (answer.e) pending.reject(errorOf(answer.e))
     else pending.resolve(answer, payload)

@@ -14,26 +14,36 @@ export interface Frame {
 
 /** Frames that go out together, in pieces until they do: every byte is copied once. */
 export class Outgoing {
-  #pieces: Uint8Array[] = []
+  #frames: { readonly header: string; readonly values: readonly Uint8Array[] }[] = []
+  #sizeBytes = 0
 
   add(header: unknown, values: readonly Uint8Array[] = []): void {
     const text = JSON.stringify(header)
-    const textBytes = Buffer.byteLength(text)
-    const head = Buffer.allocUnsafe(8 + textBytes)
-    let size = 4 + textBytes
-    for (const value of values) size += value.length
-    head.writeUInt32BE(size, 0)
-    head.writeUInt32BE(textBytes, 4)
-    head.write(text, 8)
-    this.#pieces.push(head, ...values)
+    this.#frames.push({ header: text, values })
+    this.#sizeBytes += 8 + Buffer.byteLength(text)
+    for (const value of values) this.#sizeBytes += value.length
   }
 
   take(): Buffer {
-    const bytes = Buffer.concat(this.#pieces)
-    this.#pieces = []
+    const bytes = Buffer.allocUnsafe(this.#sizeBytes)
+    let at = 0
+    for (const { header, values } of this.#frames) {
+      const start = at
+      at += 8 + bytes.write(header, start + 8)
+      bytes.writeUInt32BE(at - start - 8, start + 4)
+      for (const value of values) {
+        bytes.set(value, at)
+        at += value.length
+      }
+      bytes.writeUInt32BE(at - start - 4, start)
+    }
+    this.#frames = []
+    this.#sizeBytes = 0
     return bytes
   }
 }
+
+const noPayload = Buffer.alloc(0)
 
 /** Puts frames together from chunks as they come. */
 export class FrameReader {
@@ -46,23 +56,26 @@ export class FrameReader {
     this.#held.push(chunk)
     this.#heldBytes += chunk.length
     if (this.#heldBytes < this.#wanted) return []
-    let bytes = this.#held.length === 1 ? (this.#held[0] as Buffer) : Buffer.concat(this.#held, this.#heldBytes)
+    const bytes = this.#held.length === 1 ? chunk : Buffer.concat(this.#held, this.#heldBytes)
     const frames: Frame[] = []
+    let at = 0
     this.#wanted = 4
-    while (bytes.length >= 4) {
-      const size = bytes.readUInt32BE(0)
+    while (at + 4 <= bytes.length) {
+      const size = bytes.readUInt32BE(at)
       if (size < 4 || size > frameBytesMax) throw new Error(`a frame of ${size} bytes: the peer does not speak this protocol`)
-      if (bytes.length < 4 + size) {
+      const end = at + 4 + size
+      if (end > bytes.length) {
         this.#wanted = 4 + size
         break
       }
-      const headerEnd = 8 + bytes.readUInt32BE(4)
-      if (headerEnd > 4 + size) throw new Error('a frame whose header is longer than itself')
-      frames.push({ header: JSON.parse(bytes.toString('utf8', 8, headerEnd)), payload: bytes.subarray(headerEnd, 4 + size) })
-      bytes = bytes.subarray(4 + size)
+      const headerEnd = at + 8 + bytes.readUInt32BE(at + 4)
+      if (headerEnd > end) throw new Error('a frame whose header is longer than itself')
+      const payload = headerEnd === end ? noPayload : bytes.subarray(headerEnd, end)
+      frames.push({ header: JSON.parse(bytes.toString('utf8', at + 8, headerEnd)), payload })
+      at = end
     }
-    this.#held = bytes.length > 0 ? [bytes] : []
-    this.#heldBytes = bytes.length
+    this.#held = at < bytes.length ? [bytes.subarray(at)] : []
+    this.#heldBytes = bytes.length - at
     return frames
   }
 }

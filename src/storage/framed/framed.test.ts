@@ -73,7 +73,10 @@ it('gives a connection up that leaves the oldest request without an answer for i
   const clock = new VirtualClock()
   const store = connectFramed({ address: { path }, clock, requestTimeoutMs: 5_000 })
   const outcomes: unknown[] = []
-  const keep = (error: unknown) => void outcomes.push(error)
+  const keep = (error: unknown) => {
+    outcomes.push(error)
+    return error
+  }
 
   const read = store.revision().catch(keep)
   const [socket] = (await once(server, 'connection')) as [Socket]
@@ -84,8 +87,7 @@ it('gives a connection up that leaves the oldest request without an answer for i
   await clock.advance(1_999)
   expect(outcomes).toEqual([])
   await clock.advance(1)
-  await Promise.all([read, write])
-  expect(outcomes).toMatchObject([{ unknownOutcome: false }, { unknownOutcome: true }])
+  expect(await Promise.all([read, write])).toMatchObject([{ unknownOutcome: false }, { unknownOutcome: true }])
 
   await store.close()
   server.close()

@@ -6,7 +6,7 @@ import { createServer as createTlsServer } from 'node:tls'
 import { messageOf } from '../../base/errors.js'
 import type { Engine } from '../engine/engine.js'
 import type { Subscription } from '../engine/watch-hub.js'
-import { type Batch, type Change, CompactedError, FutureRevisionError, StoreUnavailableError } from '../store.js'
+import { type Batch, CompactedError, FutureRevisionError, StoreUnavailableError } from '../store.js'
 import { batchHead, entryHead, type Frame, FrameReader, Outgoing } from './frame.js'
 
 export type FramedAddress =
@@ -112,52 +112,46 @@ class Connection {
     const head = header as RequestHead
     if (head.m === 'watch') return this.#watch(head)
     if (head.m === 'end') return this.#endWatch(head.n ?? 0)
-    // The value must outlive the buffer that it came in.
-    this.#answer(head, head.v ? new Uint8Array(payload) : undefined).then(
-      ([body, values]) => this.#send({ i: head.i, ...body }, values),
-      (error: unknown) => this.#send({ i: head.i, e: errorBody(error) }),
-    )
+    this.#answer(head, payload).catch((error: unknown) => this.#send({ i: head.i, e: errorBody(error) }))
   }
 
-  async #answer(head: RequestHead, value: Uint8Array | undefined): Promise<[object, Uint8Array[]?]> {
+  async #answer(head: RequestHead, payload: Buffer): Promise<void> {
     const engine = this.#engine
-    const { k = '', at, after, limit, n = 0 } = head
+    const { i, k = '', at, after, limit, lease, n = 0 } = head
     switch (head.m) {
+      case 'commit': {
+        const result = await engine.commit({ key: k, expect: head.x ?? 'any', value: head.v && payload, lease })
+        if (result.ok) return this.#send({ i, ok: 1, rev: result.revision, c: result.createRevision, ver: result.version })
+        const { current, revision } = result
+        return this.#send({ i, ok: 0, rev: revision, r: current && entryHead(current) }, current && [current.value])
+      }
       case 'get': {
         const entry = await engine.get(k, { at })
-        return entry ? [{ r: entryHead(entry) }, [entry.value]] : [{}]
+        return this.#send({ i, r: entry && entryHead(entry) }, entry && [entry.value])
       }
       case 'range': {
         const { entries, revision, more, count } = await engine.range(k, { at, after, limit })
-        return [{ r: entries.map(entryHead), rev: revision, more, count }, entries.map((entry) => entry.value)]
+        const values = entries.map((entry) => entry.value)
+        return this.#send({ i, r: entries.map(entryHead), rev: revision, more, count }, values)
       }
-      case 'commit':
-        return this.#commit({ key: k, expect: head.x ?? 'any', ...(value ? { value } : {}), ...(head.lease ? { lease: head.lease } : {}) })
       case 'revision':
-        return [{ r: await engine.revision() }]
+        return this.#send({ i, r: await engine.revision() })
       case 'progress':
         await engine.requestProgress()
-        return [{}]
+        return this.#send({ i })
       case 'compact':
         await engine.compact(n)
-        return [{}]
+        return this.#send({ i })
       case 'grant':
-        return [{ r: await engine.grantLease(n) }]
+        return this.#send({ i, r: await engine.grantLease(n) })
       case 'revoke':
-        await engine.revokeLease(head.lease ?? '')
-        return [{}]
+        await engine.revokeLease(lease ?? '')
+        return this.#send({ i })
       case 'size':
-        return [{ r: await engine.sizeBytes() }]
+        return this.#send({ i, r: await engine.sizeBytes() })
       default:
         throw new Error(`unknown request ${JSON.stringify(head.m)}`)
     }
-  }
-
-  async #commit(change: Change): Promise<[object, Uint8Array[]?]> {
-    const result = await this.#engine.commit(change)
-    if (result.ok) return [{ ok: 1, rev: result.revision, c: result.createRevision, ver: result.version }]
-    const { current, revision } = result
-    return current ? [{ ok: 0, rev: revision, r: entryHead(current) }, [current.value]] : [{ ok: 0, rev: revision }]
   }
 
   #watch({ i, k = '', n = 0 }: RequestHead): void {
@@ -183,15 +177,14 @@ class Connection {
   #flush(): void {
     if (this.#flushing) return
     this.#flushing = true
-    queueMicrotask(() =>
-      process.nextTick(() => {
-        this.#flushing = false
-        if (this.#socket.destroyed) return
-        if (!this.#socket.writableNeedDrain) this.#takeEvents()
-        const bytes = this.#outgoing.take()
-        if (bytes.length > 0) this.#socket.write(bytes)
-      }),
-    )
+    // Answers and events come out of promises, and a tick that is asked for there comes after all of them.
+    process.nextTick(() => {
+      this.#flushing = false
+      if (this.#socket.destroyed) return
+      if (!this.#socket.writableNeedDrain) this.#takeEvents()
+      const bytes = this.#outgoing.take()
+      if (bytes.length > 0) this.#socket.write(bytes)
+    })
   }
 
   #takeEvents(): void {

@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest'
+import type { Clock } from './clock.js'
+import { Deadlines } from './deadlines.js'
+import { VirtualClock } from './virtual-clock.js'
+
+it('each deadline comes at its own time, unless it was cancelled', async () => {
+  const clock = new VirtualClock()
+  const deadlines = new Deadlines(clock, 1_000)
+  const startMs = clock.monotonic()
+  const came: number[] = []
+  const note = () => void came.push(clock.monotonic() - startMs)
+  deadlines.add(note)()
+  await clock.advance(300)
+  deadlines.add(note)
+  await clock.advance(300)
+  deadlines.add(() => deadlines.add(note))
+  await clock.advance(4_400)
+  deadlines.add(note)
+  await clock.advance(5_000)
+  expect(came).toEqual([1_300, 2_600, 6_000])
+})
+
+it('many share one timer, and once closed none is left after the last of them', () => {
+  let timers = 0
+  const timer: Clock['timer'] = () => {
+    timers++
+    return () => void timers--
+  }
+  const deadlines = new Deadlines({ monotonic: () => 0, timer }, 1_000)
+  const cancels = Array.from({ length: 10 }, () => deadlines.add(() => undefined))
+  deadlines.close()
+  expect(timers).toBe(1)
+  for (const cancel of cancels) cancel()
+  expect(timers).toBe(0)
+})

@@ -1,0 +1,25 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { inRange, type KeyRange } from './key-bytes.js'
+import { type Subscription, WatchHub } from './watch-hub.js'
+
+const key = fc.string({ unit: fc.constantFrom('/', '.', 'a'), maxLength: 4 })
+const range = fc.record({ start: key, end: fc.option(key, { nil: undefined }) })
+
+it('tells each subscription of just the keys of its range, wherever that begins and ends, and whenever it was made', () => {
+  fc.assert(
+    fc.property(fc.array(fc.oneof(key, range), { minLength: 30 }), (steps) => {
+      const hub = new WatchHub({ visibleRevision: () => 0, compactedRevision: () => 0, read: () => undefined })
+      const ranges = new Map<Subscription, KeyRange>()
+      for (const step of steps) {
+        if (typeof step !== 'string') {
+          ranges.set(hub.subscribe({ ...step, byteKeys: true }, 1), step)
+          continue
+        }
+        hub.publish([{ revision: 1, events: [{ type: 'delete', key: step, revision: 1 }] }])
+        const told = [...ranges.keys()].map((subscription) => subscription.take().length === 1)
+        expect(told).toEqual([...ranges.values()].map((each) => inRange(each, step)))
+      }
+    }),
+  )
+})
