@@ -10,7 +10,7 @@ function clone(value: JsonValue): JsonValue {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(clone)
   const copy: JsonObject = {}
-  for (const key of Object.keys(value)) {
+  for (const key in value) {
     const member = value[key]
     if (member !== undefined) setMember(copy, key, typeof member === 'object' ? clone(member) : member)
   }

@@ -23,7 +23,7 @@ export class DecodeError extends Error {
   }
 }
 
-/** One decode under way. Paths are only kept when somebody wants to hear of unknown members. */
+/** One decode under way. Paths are only kept while `tracking`. */
 interface Context {
   unknown?: (path: string) => void
   readonly path: string[]
@@ -40,14 +40,20 @@ export const unknownMax = 100
 /** The decoded copy. Throws DecodeError at the first member of a wrong type; calls `unknown` with the paths of unknown ones. */
 export function decode(schema: StructSchema, value: JsonValue, unknown?: (path: string) => void): Record<string, unknown> {
   const run = structDecoder(schema)
-  if (unknown) return run(value, telling(schema, unknown)) as Record<string, unknown>
-  try {
-    return run(value, untracked) as Record<string, unknown>
-  } catch (error) {
-    // Once more, keeping the path, for the message.
-    if (error instanceof DecodeError) run(value, { path: [], tracking: true, root: schema })
-    throw error
+  // Nearly every value is sound: paths are kept in a second walk, once there is something to tell.
+  let hasUnknown = false
+  const context: Context = { path: [], tracking: false, unknown: unknown && notice }
+  function notice() {
+    hasUnknown = true
+    delete context.unknown
   }
+  try {
+    const decoded = run(value, context)
+    if (!hasUnknown) return decoded as Record<string, unknown>
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error
+  }
+  return run(value, unknown ? telling(schema, unknown) : { path: [], tracking: true, root: schema }) as Record<string, unknown>
 }
 
 function telling(root: StructSchema, unknown: (path: string) => void): Context {
@@ -72,18 +78,19 @@ interface Compiled {
   /** Whether the decoded value is left out of the result. */
   readonly drop: (value: unknown) => boolean
   readonly isContainer: boolean
+  readonly isText: boolean
 }
 
 function structDecoder(schema: StructSchema): Decode {
   let run = compiled.get(schema)
   if (run) return run
   let fields: Map<string, Compiled> | undefined
-  let always: (readonly [string, () => unknown])[] = []
+  let always: Readonly<Record<string, () => unknown>> = {}
   run = (value, context) => {
     if (value === null || typeof value !== 'object' || Array.isArray(value)) throw wrongType(context, value, goType(schema), 'struct')
     if (!fields) {
       fields = new Map(schema.fields.map((field) => [field.name, compileField(field, schema)]))
-      always = schema.fields.flatMap((field) => alwaysPresent(field))
+      always = Object.fromEntries(schema.fields.flatMap(alwaysPresent))
     }
     const source = value as Record<string, unknown>
     const result: Record<string, unknown> = {}
@@ -93,16 +100,21 @@ function structDecoder(schema: StructSchema): Decode {
         context.unknown?.(pathOf(context, name))
         continue
       }
-      if (context.tracking) context.path.push(name)
       // An object of this process may have members that are undefined; JSON has none of them.
       const member = source[name] ?? undefined
+      // Most members are texts, which stay as they are.
+      if (field.isText && typeof member === 'string' && member !== '') {
+        result[name] = member
+        continue
+      }
+      if (context.tracking) context.path.push(name)
       const decoded = member === undefined ? undefined : field.decode(member, context)
       if (context.tracking) context.path.pop()
       if (decoded === undefined) continue
       if (!field.drop(decoded)) result[name] = decoded
       else if (field.isContainer) noteEmptied(result, name)
     }
-    for (const [name, zero] of always) if (!(name in result)) result[name] = zero()
+    for (const name in always) if (!(name in result)) result[name] = always[name]?.()
     return result
   }
   compiled.set(schema, run)
@@ -118,7 +130,8 @@ const toldFromNone: ReadonlySet<string> = new Set([
 function compileField(field: Field, of: StructSchema): Compiled {
   const drops = field.omitEmpty && !field.pointer && !toldFromNone.has(`${goType(of).split('.').at(-1)}.${field.name}`)
   const isContainer = field.schema.kind === 'list' || field.schema.kind === 'map'
-  return { decode: decoderOf(field.schema), drop: drops ? emptyTest(field) : never, isContainer }
+  const isText = field.schema.kind === 'scalar' && field.schema.scalar === 'string'
+  return { decode: decoderOf(field.schema), drop: drops ? emptyTest(field) : never, isContainer, isText }
 }
 
 const never = () => false
@@ -215,7 +228,7 @@ function mapDecoder(elementSchema: Schema): Decode {
       throw wrongType(context, value, goType({ kind: 'map', element: elementSchema }), 'map')
     element ??= decoderOf(elementSchema)
     const result: Record<string, unknown> = {}
-    for (const key of Object.keys(value)) {
+    for (const key in value) {
       if (context.tracking) context.path.push(key)
       const item = (value as Record<string, unknown>)[key]
       setMember(result, key, item === null ? (zero ? zero() : isStruct ? element({}, context) : null) : element(item, context))

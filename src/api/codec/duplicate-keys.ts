@@ -11,6 +11,9 @@ const openBracket = 0x5b
 const closeBracket = 0x5d
 const colon = 0x3a
 
+/** Every name ends so, and seldom anything else does: the quick way to count them, which never finds too few. */
+const endOfName = /"\s*:/g
+
 /** More than this is told to nobody, as upstream does. */
 const oddMax = 100
 
@@ -32,7 +35,9 @@ export interface OddMember {
 
 /** The paths of those that are there more than once, like "spec.containers[0].name". `value` is what JSON.parse made of the text. */
 export function duplicateKeys(text: string, value: unknown): string[] {
-  return countNames(text) === countMembers(value) ? [] : oddMembers(text, new Set()).map(({ path }) => path)
+  const members = countMembers(value)
+  const hasNone = text.match(endOfName)?.length === members || countNames(text) === members
+  return hasNone ? [] : oddMembers(text, new Set()).map(({ path }) => path)
 }
 
 function countMembers(value: unknown): number {
@@ -42,7 +47,7 @@ function countMembers(value: unknown): number {
     for (const item of value) if (typeof item === 'object') count += countMembers(item)
     return count
   }
-  for (const name of Object.keys(value)) {
+  for (const name in value) {
     const member = (value as Record<string, unknown>)[name]
     count += typeof member === 'object' ? 1 + countMembers(member) : 1
   }

@@ -1,5 +1,4 @@
 /** Defaults of webhook configurations and admission policies (admissionregistration.k8s.io/v1). In place. */
-import { setDefault } from './set.js'
 
 interface Rule {
   scope?: string
@@ -29,23 +28,23 @@ export function defaultValidatingWebhooks({ webhooks }: { webhooks?: Webhook[] }
 export function defaultMutatingWebhooks({ webhooks }: { webhooks?: Webhook[] }): void {
   for (const webhook of webhooks ?? []) {
     defaultWebhook(webhook)
-    setDefault(webhook, 'reinvocationPolicy', 'Never')
+    webhook.reinvocationPolicy ??= 'Never'
   }
 }
 
 function defaultWebhook(webhook: Webhook): void {
-  setDefault(webhook, 'failurePolicy', 'Fail')
-  setDefault(webhook, 'matchPolicy', 'Equivalent')
-  setDefault(webhook, 'namespaceSelector', {})
-  setDefault(webhook, 'objectSelector', {})
-  setDefault(webhook, 'timeoutSeconds', 10)
-  for (const rule of webhook.rules ?? []) setDefault(rule, 'scope', '*')
-  if (webhook.clientConfig?.service) setDefault(webhook.clientConfig.service, 'port', 443)
+  webhook.failurePolicy ??= 'Fail'
+  webhook.matchPolicy ??= 'Equivalent'
+  webhook.namespaceSelector ??= {}
+  webhook.objectSelector ??= {}
+  webhook.timeoutSeconds ??= 10
+  for (const rule of webhook.rules ?? []) rule.scope ??= '*'
+  if (webhook.clientConfig?.service) webhook.clientConfig.service.port ??= 443
 }
 
 export function defaultValidatingPolicy({ spec }: { spec?: { failurePolicy?: string; matchConstraints?: MatchResources } }): void {
   if (!spec) return
-  setDefault(spec, 'failurePolicy', 'Fail')
+  spec.failurePolicy ??= 'Fail'
   defaultMatchResources(spec.matchConstraints)
 }
 
@@ -56,8 +55,8 @@ export function defaultPolicyBinding({ spec }: { spec?: { matchResources?: Match
 
 function defaultMatchResources(constraints: MatchResources | undefined): void {
   if (!constraints) return
-  setDefault(constraints, 'matchPolicy', 'Equivalent')
-  setDefault(constraints, 'namespaceSelector', {})
-  setDefault(constraints, 'objectSelector', {})
-  for (const rule of [...(constraints.resourceRules ?? []), ...(constraints.excludeResourceRules ?? [])]) setDefault(rule, 'scope', '*')
+  constraints.matchPolicy ??= 'Equivalent'
+  constraints.namespaceSelector ??= {}
+  constraints.objectSelector ??= {}
+  for (const rule of [...(constraints.resourceRules ?? []), ...(constraints.excludeResourceRules ?? [])]) rule.scope ??= '*'
 }

@@ -25,7 +25,6 @@ import type { PriorityClass } from '../types/scheduling-v1.js'
 import type { GroupVersionKind, UnknownObject } from '../object.js'
 import { roundAmounts, roundRequirements } from './amounts.js'
 import { defaultDisk, defaultPodSpec } from './pod.js'
-import { setDefault } from './set.js'
 import {
   defaultCronJob,
   defaultDaemonSet,
@@ -65,11 +64,14 @@ const defaulters: Readonly<Record<string, Defaulter>> = {
   'apps/v1/DaemonSet': defaultDaemonSet,
   'batch/v1/Job': defaultJob,
   'batch/v1/CronJob': defaultCronJob,
-  'autoscaling/v1/HorizontalPodAutoscaler': (object: { spec?: { minReplicas?: number } }) =>
-    object.spec && setDefault(object.spec, 'minReplicas', 1),
+  'autoscaling/v1/HorizontalPodAutoscaler': (object: { spec?: { minReplicas?: number } }) => {
+    if (object.spec) object.spec.minReplicas ??= 1
+  },
   'autoscaling/v2/HorizontalPodAutoscaler': defaultAutoscaler,
   'discovery.k8s.io/v1/EndpointSlice': defaultEndpointSlice,
-  'networking.k8s.io/v1/IngressClass': ({ spec }: IngressClass) => spec?.parameters && setDefault(spec.parameters, 'scope', 'Cluster'),
+  'networking.k8s.io/v1/IngressClass': ({ spec }: IngressClass) => {
+    if (spec?.parameters) spec.parameters.scope ??= 'Cluster'
+  },
   'networking.k8s.io/v1/NetworkPolicy': defaultNetworkPolicy,
   'rbac.authorization.k8s.io/v1/RoleBinding': defaultBinding,
   'rbac.authorization.k8s.io/v1/ClusterRoleBinding': defaultBinding,
@@ -80,11 +82,16 @@ const defaulters: Readonly<Record<string, Defaulter>> = {
     status?.allocation?.devices?.results?.forEach(defaultTolerations)
   },
   'resource.k8s.io/v1/ResourceClaimTemplate': ({ spec }: ResourceClaimTemplate) => defaultDevices(spec?.spec?.devices),
-  'scheduling.k8s.io/v1/PriorityClass': (object: PriorityClass) => setDefault(object, 'preemptionPolicy', 'PreemptLowerPriority'),
-  'authentication.k8s.io/v1/TokenRequest': ({ spec }: { spec?: { expirationSeconds?: number } }) =>
-    spec && setDefault(spec, 'expirationSeconds', 3600),
+  'scheduling.k8s.io/v1/PriorityClass': (object: PriorityClass) => {
+    object.preemptionPolicy ??= 'PreemptLowerPriority'
+  },
+  'authentication.k8s.io/v1/TokenRequest': ({ spec }: { spec?: { expirationSeconds?: number } }) => {
+    if (spec) spec.expirationSeconds ??= 3600
+  },
   'apiextensions.k8s.io/v1/CustomResourceDefinition': defaultCustomResourceDefinition,
-  'apiregistration.k8s.io/v1/APIService': ({ spec }: APIService) => spec?.service && setDefault(spec.service, 'port', 443),
+  'apiregistration.k8s.io/v1/APIService': ({ spec }: APIService) => {
+    if (spec?.service) spec.service.port ??= 443
+  },
   'admissionregistration.k8s.io/v1/ValidatingWebhookConfiguration': defaultValidatingWebhooks,
   'admissionregistration.k8s.io/v1/MutatingWebhookConfiguration': defaultMutatingWebhooks,
   'admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy': defaultValidatingPolicy,
@@ -126,28 +133,27 @@ export function defaulterOf(of: GroupVersionKind): (object: UnknownObject) => vo
 
 function defaultService({ spec, status }: Service): void {
   if (!spec) return
-  if (spec.type === 'LoadBalancer')
-    for (const ingress of status?.loadBalancer?.ingress ?? []) if (ingress.ip) setDefault(ingress, 'ipMode', 'VIP')
-  setDefault(spec, 'sessionAffinity', 'None')
+  if (spec.type === 'LoadBalancer') for (const ingress of status?.loadBalancer?.ingress ?? []) if (ingress.ip) ingress.ipMode ??= 'VIP'
+  spec.sessionAffinity ??= 'None'
   if (spec.sessionAffinity === 'None') delete spec.sessionAffinityConfig
   if (spec.sessionAffinity === 'ClientIP') {
     spec.sessionAffinityConfig ??= {}
     spec.sessionAffinityConfig.clientIP ??= {}
-    setDefault(spec.sessionAffinityConfig.clientIP, 'timeoutSeconds', 10800)
+    spec.sessionAffinityConfig.clientIP.timeoutSeconds ??= 10800
   }
-  setDefault(spec, 'type', 'ClusterIP')
+  spec.type ??= 'ClusterIP'
   for (const port of spec.ports ?? []) {
-    setDefault(port, 'protocol', 'TCP')
+    port.protocol ??= 'TCP'
     if (port.targetPort === undefined || port.targetPort === 0 || port.targetPort === '') port.targetPort = port.port
   }
   const outside = spec.type === 'NodePort' || spec.type === 'LoadBalancer'
-  if (outside || (spec.type === 'ClusterIP' && (spec.externalIPs?.length ?? 0) > 0)) setDefault(spec, 'externalTrafficPolicy', 'Cluster')
-  if (spec.type !== 'ExternalName') setDefault(spec, 'internalTrafficPolicy', 'Cluster')
-  if (spec.type === 'LoadBalancer') setDefault(spec, 'allocateLoadBalancerNodePorts', true)
+  if (outside || (spec.type === 'ClusterIP' && (spec.externalIPs?.length ?? 0) > 0)) spec.externalTrafficPolicy ??= 'Cluster'
+  if (spec.type !== 'ExternalName') spec.internalTrafficPolicy ??= 'Cluster'
+  if (spec.type === 'LoadBalancer') spec.allocateLoadBalancerNodePorts ??= true
 }
 
 function defaultSecret(secret: Secret): void {
-  setDefault(secret, 'type', 'Opaque')
+  secret.type ??= 'Opaque'
   mergeStringData(secret)
 }
 
@@ -170,7 +176,7 @@ function defaultNamespace(namespace: Namespace): void {
   const { name } = namespace.metadata
   if (name) namespace.metadata.labels = { ...namespace.metadata.labels, 'kubernetes.io/metadata.name': name }
   namespace.status ??= {}
-  setDefault(namespace.status, 'phase', 'Active')
+  namespace.status.phase ??= 'Active'
 }
 
 function defaultNode({ spec, status }: Node): void {
@@ -183,19 +189,19 @@ function defaultNode({ spec, status }: Node): void {
 }
 
 function defaultPersistentVolume({ spec, status }: PersistentVolume): void {
-  if (status) setDefault(status, 'phase', 'Pending')
+  if (status) status.phase ??= 'Pending'
   if (!spec) return
   roundAmounts(spec.capacity)
-  setDefault(spec, 'persistentVolumeReclaimPolicy', 'Retain')
-  setDefault(spec, 'volumeMode', 'Filesystem')
+  spec.persistentVolumeReclaimPolicy ??= 'Retain'
+  spec.volumeMode ??= 'Filesystem'
   defaultDisk(spec)
 }
 
 function defaultPersistentVolumeClaim({ spec, status }: PersistentVolumeClaim): void {
-  if (spec) setDefault(spec, 'volumeMode', 'Filesystem')
+  if (spec) spec.volumeMode ??= 'Filesystem'
   roundRequirements(spec?.resources)
   if (!status) return
-  setDefault(status, 'phase', 'Pending')
+  status.phase ??= 'Pending'
   roundAmounts(status.capacity)
   roundAmounts(status.allocatedResources)
 }
@@ -205,7 +211,7 @@ function defaultResourceQuota({ spec, status }: ResourceQuota): void {
 }
 
 function defaultEndpoints({ subsets }: Endpoints): void {
-  for (const subset of subsets ?? []) for (const port of subset.ports ?? []) setDefault(port, 'protocol', 'TCP')
+  for (const subset of subsets ?? []) for (const port of subset.ports ?? []) port.protocol ??= 'TCP'
 }
 
 /** A container limit's defaults follow each other: max → default → defaultRequest, min → defaultRequest. */
@@ -225,7 +231,7 @@ function defaultAutoscaler(autoscaler: HorizontalPodAutoscaler): void {
   dropKeptInAnnotations(autoscaler)
   defaultBehavior(autoscaler)
   if (!spec) return
-  setDefault(spec, 'minReplicas', 1)
+  spec.minReplicas ??= 1
   const cpu = { type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 80 } } }
   if (!spec.metrics?.length) spec.metrics = [cpu]
 }
@@ -242,16 +248,15 @@ function defaultBehavior({ spec }: HorizontalPodAutoscaler): void {
 
 function defaultEndpointSlice(slice: EndpointSlice): void {
   for (const port of slice.ports ?? []) {
-    setDefault(port, 'name', '')
-    setDefault(port, 'protocol', 'TCP')
+    port.name ??= ''
+    port.protocol ??= 'TCP'
   }
 }
 
 function defaultNetworkPolicy({ spec }: NetworkPolicy): void {
   if (!spec) return
-  setDefault(spec, 'policyTypes', (spec.egress?.length ?? 0) > 0 ? ['Ingress', 'Egress'] : ['Ingress'])
-  for (const rule of [...(spec.ingress ?? []), ...(spec.egress ?? [])])
-    for (const port of rule.ports ?? []) setDefault(port, 'protocol', 'TCP')
+  spec.policyTypes ??= (spec.egress?.length ?? 0) > 0 ? ['Ingress', 'Egress'] : ['Ingress']
+  for (const rule of [...(spec.ingress ?? []), ...(spec.egress ?? [])]) for (const port of rule.ports ?? []) port.protocol ??= 'TCP'
 }
 
 const rbacGroup = 'rbac.authorization.k8s.io'
@@ -261,19 +266,19 @@ function defaultBinding({ roleRef, subjects }: ClusterRoleBinding): void {
 }
 
 function defaultStorageClass(object: StorageClass): void {
-  setDefault(object, 'reclaimPolicy', 'Delete')
-  setDefault(object, 'volumeBindingMode', 'Immediate')
+  object.reclaimPolicy ??= 'Delete'
+  object.volumeBindingMode ??= 'Immediate'
 }
 
 function defaultCsiDriver({ spec }: CSIDriver): void {
   if (!spec) return
-  setDefault(spec, 'attachRequired', true)
-  setDefault(spec, 'podInfoOnMount', false)
-  setDefault(spec, 'storageCapacity', false)
-  setDefault(spec, 'fsGroupPolicy', 'ReadWriteOnceWithFSType')
-  setDefault(spec, 'volumeLifecycleModes', ['Persistent'])
-  setDefault(spec, 'requiresRepublish', false)
-  setDefault(spec, 'seLinuxMount', false)
+  spec.attachRequired ??= true
+  spec.podInfoOnMount ??= false
+  spec.storageCapacity ??= false
+  spec.fsGroupPolicy ??= 'ReadWriteOnceWithFSType'
+  spec.volumeLifecycleModes ??= ['Persistent']
+  spec.requiresRepublish ??= false
+  spec.seLinuxMount ??= false
 }
 
 function defaultCustomResourceDefinition({ spec }: CustomResourceDefinition): void {
@@ -282,5 +287,5 @@ function defaultCustomResourceDefinition({ spec }: CustomResourceDefinition): vo
   if (!spec.names.listKind && spec.names.kind) spec.names.listKind = `${spec.names.kind}List`
   spec.conversion ??= { strategy: 'None' }
   const service = spec.conversion.webhook?.clientConfig?.service
-  if (service) setDefault(service, 'port', 443)
+  if (service) service.port ??= 443
 }

@@ -5,15 +5,14 @@ import { formatAmount } from '../resource-usage/amount.js'
 import { podUsage } from '../resource-usage/pod.js'
 import { roundAmounts, roundRequirements } from './amounts.js'
 import { pullPolicyOf } from './image-policy.js'
-import { setDefault } from './set.js'
 
 export function defaultPodSpec(spec: PodSpec, isPod = false): void {
-  setDefault(spec, 'dnsPolicy', 'ClusterFirst')
-  setDefault(spec, 'restartPolicy', 'Always')
-  setDefault(spec, 'terminationGracePeriodSeconds', 30)
-  setDefault(spec, 'schedulerName', 'default-scheduler')
-  setDefault(spec, 'securityContext', {})
-  if (isPod) setDefault(spec, 'enableServiceLinks', true)
+  spec.dnsPolicy ??= 'ClusterFirst'
+  spec.restartPolicy ??= 'Always'
+  spec.terminationGracePeriodSeconds ??= 30
+  spec.schedulerName ??= 'default-scheduler'
+  spec.securityContext ??= {}
+  if (isPod) spec.enableServiceLinks ??= true
   // Both spellings of the account mean one thing, and the newer one counts.
   if (spec.serviceAccountName) spec.serviceAccount = spec.serviceAccountName
   else if (spec.serviceAccount) spec.serviceAccountName = spec.serviceAccount
@@ -28,7 +27,7 @@ export function defaultPodSpec(spec: PodSpec, isPod = false): void {
 function defaultOwnFields(spec: PodSpec): void {
   for (const { resources, ports } of [...(spec.initContainers ?? []), ...(spec.containers ?? [])]) {
     if (resources?.limits) resources.requests = { ...resources.limits, ...resources.requests }
-    if (spec.hostNetwork) for (const port of ports ?? []) setDefault(port, 'hostPort', port.containerPort)
+    if (spec.hostNetwork) for (const port of ports ?? []) port.hostPort ??= port.containerPort
   }
   if (spec.resources) defaultPodResources(spec, spec.resources)
 }
@@ -57,14 +56,14 @@ const isHugePages = (name: string) => name.startsWith('hugepages-')
 
 function defaultContainer(container: Omit<Container, 'name'>): void {
   if (!container.imagePullPolicy) container.imagePullPolicy = pullPolicyOf(container.image)
-  setDefault(container, 'terminationMessagePath', '/dev/termination-log')
-  setDefault(container, 'terminationMessagePolicy', 'File')
-  setDefault(container, 'resources', {})
+  container.terminationMessagePath ??= '/dev/termination-log'
+  container.terminationMessagePolicy ??= 'File'
+  container.resources ??= {}
   roundRequirements(container.resources)
-  for (const port of container.ports ?? []) setDefault(port, 'protocol', 'TCP')
+  for (const port of container.ports ?? []) port.protocol ??= 'TCP'
   for (const variable of container.env ?? []) {
-    if (variable.valueFrom?.fieldRef) setDefault(variable.valueFrom.fieldRef, 'apiVersion', 'v1')
-    if (variable.valueFrom?.fileKeyRef) setDefault(variable.valueFrom.fileKeyRef, 'optional', false)
+    if (variable.valueFrom?.fieldRef) variable.valueFrom.fieldRef.apiVersion ??= 'v1'
+    if (variable.valueFrom?.fileKeyRef) variable.valueFrom.fileKeyRef.optional ??= false
   }
   for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe]) if (probe) defaultProbe(probe)
   for (const handler of [container.lifecycle?.postStart, container.lifecycle?.preStop]) {
@@ -73,17 +72,17 @@ function defaultContainer(container: Omit<Container, 'name'>): void {
 }
 
 function defaultProbe(probe: Probe): void {
-  setDefault(probe, 'timeoutSeconds', 1)
-  setDefault(probe, 'periodSeconds', 10)
-  setDefault(probe, 'successThreshold', 1)
-  setDefault(probe, 'failureThreshold', 3)
+  probe.timeoutSeconds ??= 1
+  probe.periodSeconds ??= 10
+  probe.successThreshold ??= 1
+  probe.failureThreshold ??= 3
   if (probe.httpGet) defaultHttpGet(probe.httpGet)
   if (probe.grpc && probe.grpc.service === undefined) probe.grpc.service = ''
 }
 
 function defaultHttpGet(action: { path?: string; scheme?: string }): void {
-  setDefault(action, 'path', '/')
-  setDefault(action, 'scheme', 'HTTP')
+  action.path ??= '/'
+  action.scheme ??= 'HTTP'
 }
 
 const readable = 0o644
@@ -92,22 +91,22 @@ export function defaultVolume(volume: Volume): void {
   const { secret, configMap, downwardAPI, projected, ephemeral, image } = volume
   const sources = Object.keys(volume).filter((key) => key !== 'name' && (volume as unknown as Record<string, unknown>)[key] !== undefined)
   if (sources.length === 0) volume.emptyDir = {}
-  if (secret) setDefault(secret, 'defaultMode', readable)
-  if (configMap) setDefault(configMap, 'defaultMode', readable)
+  if (secret) secret.defaultMode ??= readable
+  if (configMap) configMap.defaultMode ??= readable
   if (downwardAPI) {
-    setDefault(downwardAPI, 'defaultMode', readable)
-    for (const item of downwardAPI.items ?? []) if (item.fieldRef) setDefault(item.fieldRef, 'apiVersion', 'v1')
+    downwardAPI.defaultMode ??= readable
+    for (const item of downwardAPI.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ??= 'v1'
   }
   if (projected) {
-    setDefault(projected, 'defaultMode', readable)
+    projected.defaultMode ??= readable
     for (const source of projected.sources ?? []) {
-      if (source.serviceAccountToken) setDefault(source.serviceAccountToken, 'expirationSeconds', 3600)
-      for (const item of source.downwardAPI?.items ?? []) if (item.fieldRef) setDefault(item.fieldRef, 'apiVersion', 'v1')
+      if (source.serviceAccountToken) source.serviceAccountToken.expirationSeconds ??= 3600
+      for (const item of source.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ??= 'v1'
     }
   }
   defaultDisk(volume)
-  if (image) setDefault(image, 'pullPolicy', pullPolicyOf(image.reference))
-  if (ephemeral?.volumeClaimTemplate?.spec) setDefault(ephemeral.volumeClaimTemplate.spec, 'volumeMode', 'Filesystem')
+  if (image) image.pullPolicy ??= pullPolicyOf(image.reference)
+  if (ephemeral?.volumeClaimTemplate?.spec) ephemeral.volumeClaimTemplate.spec.volumeMode ??= 'Filesystem'
   roundRequirements(ephemeral?.volumeClaimTemplate?.spec?.resources)
 }
 
@@ -119,21 +118,21 @@ type Disk = Pick<Volume, 'hostPath' | 'azureDisk'> & {
 
 /** Sources that pods name themselves and that PersistentVolumes have. */
 export function defaultDisk({ hostPath, iscsi, rbd, azureDisk, scaleIO }: Disk): void {
-  if (hostPath) setDefault(hostPath, 'type', '')
-  if (iscsi) setDefault(iscsi, 'iscsiInterface', 'default')
+  if (hostPath) hostPath.type ??= ''
+  if (iscsi) iscsi.iscsiInterface ??= 'default'
   if (rbd) {
-    setDefault(rbd, 'pool', 'rbd')
-    setDefault(rbd, 'user', 'admin')
-    setDefault(rbd, 'keyring', '/etc/ceph/keyring')
+    rbd.pool ??= 'rbd'
+    rbd.user ??= 'admin'
+    rbd.keyring ??= '/etc/ceph/keyring'
   }
   if (azureDisk) {
-    setDefault(azureDisk, 'cachingMode', 'ReadWrite')
-    setDefault(azureDisk, 'kind', 'Shared')
-    setDefault(azureDisk, 'fsType', 'ext4')
-    setDefault(azureDisk, 'readOnly', false)
+    azureDisk.cachingMode ??= 'ReadWrite'
+    azureDisk.kind ??= 'Shared'
+    azureDisk.fsType ??= 'ext4'
+    azureDisk.readOnly ??= false
   }
   if (scaleIO) {
-    setDefault(scaleIO, 'storageMode', 'ThinProvisioned')
-    setDefault(scaleIO, 'fsType', 'xfs')
+    scaleIO.storageMode ??= 'ThinProvisioned'
+    scaleIO.fsType ??= 'xfs'
   }
 }

@@ -4,7 +4,6 @@ import type { CronJob, Job, JobSpec } from '../types/batch-v1.js'
 import type { PersistentVolumeClaim, PodTemplateSpec, ReplicationController } from '../types/core-v1.js'
 import { roundRequirements } from './amounts.js'
 import { defaultPodSpec } from './pod.js'
-import { setDefault } from './set.js'
 
 export function defaultTemplate(template: PodTemplateSpec | undefined): void {
   if (template?.spec) defaultPodSpec(template.spec)
@@ -13,29 +12,29 @@ export function defaultTemplate(template: PodTemplateSpec | undefined): void {
 export function defaultDeployment({ spec }: Deployment): void {
   if (!spec) return
   defaultTemplate(spec.template)
-  setDefault(spec, 'replicas', 1)
-  setDefault(spec, 'revisionHistoryLimit', 10)
-  setDefault(spec, 'progressDeadlineSeconds', 600)
+  spec.replicas ??= 1
+  spec.revisionHistoryLimit ??= 10
+  spec.progressDeadlineSeconds ??= 600
   spec.strategy ??= {}
-  setDefault(spec.strategy, 'type', 'RollingUpdate')
+  spec.strategy.type ??= 'RollingUpdate'
   if (spec.strategy.type === 'RollingUpdate') {
     spec.strategy.rollingUpdate ??= {}
-    setDefault(spec.strategy.rollingUpdate, 'maxSurge', '25%')
-    setDefault(spec.strategy.rollingUpdate, 'maxUnavailable', '25%')
+    spec.strategy.rollingUpdate.maxSurge ??= '25%'
+    spec.strategy.rollingUpdate.maxUnavailable ??= '25%'
   }
 }
 
 export function defaultReplicaSet({ spec }: ReplicaSet): void {
   if (!spec) return
   defaultTemplate(spec.template)
-  setDefault(spec, 'replicas', 1)
+  spec.replicas ??= 1
 }
 
 export function defaultReplicationController(controller: ReplicationController): void {
   const { spec, metadata } = controller
   if (!spec) return
   defaultTemplate(spec.template)
-  setDefault(spec, 'replicas', 1)
+  spec.replicas ??= 1
   const labels = spec.template?.metadata?.labels
   if (!labels || Object.keys(labels).length === 0) return
   if (!spec.selector || Object.keys(spec.selector).length === 0) spec.selector = { ...labels }
@@ -45,9 +44,9 @@ export function defaultReplicationController(controller: ReplicationController):
 export function defaultStatefulSet({ spec }: StatefulSet): void {
   if (!spec) return
   defaultTemplate(spec.template)
-  setDefault(spec, 'replicas', 1)
-  setDefault(spec, 'podManagementPolicy', 'OrderedReady')
-  setDefault(spec, 'revisionHistoryLimit', 10)
+  spec.replicas ??= 1
+  spec.podManagementPolicy ??= 'OrderedReady'
+  spec.revisionHistoryLimit ??= 10
   spec.updateStrategy ??= {}
   // Whoever names the type gets no numbers beside it.
   if (!spec.updateStrategy.type) {
@@ -55,17 +54,17 @@ export function defaultStatefulSet({ spec }: StatefulSet): void {
     spec.updateStrategy.rollingUpdate ??= {}
   }
   const { type, rollingUpdate } = spec.updateStrategy
-  if (type === 'RollingUpdate' && rollingUpdate) setDefault(rollingUpdate, 'partition', 0)
+  if (type === 'RollingUpdate' && rollingUpdate) rollingUpdate.partition ??= 0
   spec.persistentVolumeClaimRetentionPolicy ??= {}
-  setDefault(spec.persistentVolumeClaimRetentionPolicy, 'whenDeleted', 'Retain')
-  setDefault(spec.persistentVolumeClaimRetentionPolicy, 'whenScaled', 'Retain')
+  spec.persistentVolumeClaimRetentionPolicy.whenDeleted ??= 'Retain'
+  spec.persistentVolumeClaimRetentionPolicy.whenScaled ??= 'Retain'
   for (const claim of spec.volumeClaimTemplates ?? []) defaultClaimTemplate(claim)
 }
 
 /** A claim inside a StatefulSet is printed as a whole object. */
 function defaultClaimTemplate(claim: PersistentVolumeClaim): void {
   Object.assign(claim, { apiVersion: 'v1', kind: 'PersistentVolumeClaim' })
-  if (claim.spec) setDefault(claim.spec, 'volumeMode', 'Filesystem')
+  if (claim.spec) claim.spec.volumeMode ??= 'Filesystem'
   roundRequirements(claim.spec?.resources)
   claim.status = { phase: 'Pending', ...claim.status }
 }
@@ -77,18 +76,18 @@ export function defaultDaemonSet({ metadata, spec }: DaemonSet): void {
   metadata.annotations = { [templateGeneration]: '0', ...metadata.annotations }
   if (!spec) return
   defaultTemplate(spec.template)
-  setDefault(spec, 'revisionHistoryLimit', 10)
+  spec.revisionHistoryLimit ??= 10
   spec.updateStrategy ??= {}
-  setDefault(spec.updateStrategy, 'type', 'RollingUpdate')
+  spec.updateStrategy.type ??= 'RollingUpdate'
   if (spec.updateStrategy.type === 'RollingUpdate') {
     spec.updateStrategy.rollingUpdate ??= {}
-    setDefault(spec.updateStrategy.rollingUpdate, 'maxUnavailable', 1)
+    spec.updateStrategy.rollingUpdate.maxUnavailable ??= 1
   }
   const { rollingUpdate } = spec.updateStrategy
   if (!rollingUpdate) return
   // Where there are numbers at all there are both.
-  setDefault(rollingUpdate, 'maxUnavailable', 0)
-  setDefault(rollingUpdate, 'maxSurge', 0)
+  rollingUpdate.maxUnavailable ??= 0
+  rollingUpdate.maxSurge ??= 0
 }
 
 export function defaultJob({ metadata, spec }: Job): void {
@@ -105,12 +104,12 @@ function defaultJobSpec(spec: JobSpec): void {
     spec.completions = 1
     spec.parallelism = 1
   }
-  setDefault(spec, 'parallelism', 1)
-  setDefault(spec, 'backoffLimit', spec.backoffLimitPerIndex === undefined ? 6 : 2 ** 31 - 1)
-  setDefault(spec, 'completionMode', 'NonIndexed')
-  setDefault(spec, 'suspend', false)
-  setDefault(spec, 'podReplacementPolicy', spec.podFailurePolicy ? 'Failed' : 'TerminatingOrFailed')
-  setDefault(spec, 'manualSelector', false)
+  spec.parallelism ??= 1
+  spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? 6 : 2 ** 31 - 1
+  spec.completionMode ??= 'NonIndexed'
+  spec.suspend ??= false
+  spec.podReplacementPolicy ??= spec.podFailurePolicy ? 'Failed' : 'TerminatingOrFailed'
+  spec.manualSelector ??= false
   defaultFailurePatterns(spec)
 }
 
@@ -121,10 +120,10 @@ function defaultFailurePatterns(spec: JobSpec): void {
 
 export function defaultCronJob({ spec }: CronJob): void {
   if (!spec) return
-  setDefault(spec, 'concurrencyPolicy', 'Allow')
-  setDefault(spec, 'suspend', false)
-  setDefault(spec, 'successfulJobsHistoryLimit', 3)
-  setDefault(spec, 'failedJobsHistoryLimit', 1)
+  spec.concurrencyPolicy ??= 'Allow'
+  spec.suspend ??= false
+  spec.successfulJobsHistoryLimit ??= 3
+  spec.failedJobsHistoryLimit ??= 1
   const template = spec.jobTemplate?.spec
   if (!template) return
   if (template.template) defaultTemplate(template.template)

@@ -4,6 +4,7 @@ import type { Container, EphemeralContainer, PodSpec } from '../types/core-v1.js
 export type AnyContainer = Container | EphemeralContainer
 
 /** In upstream's order: what prepares the pod, what it is for, what looks into it. */
-export function allContainers(spec: PodSpec | undefined): AnyContainer[] {
-  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])]
+export function allContainers(spec: PodSpec | undefined): readonly AnyContainer[] {
+  if (!spec?.initContainers && !spec?.ephemeralContainers) return spec?.containers ?? []
+  return [...(spec.initContainers ?? []), ...(spec.containers ?? []), ...(spec.ephemeralContainers ?? [])]
 }

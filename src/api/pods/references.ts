@@ -23,7 +23,7 @@ export function podReferences(pod: Pod): PodReferences {
   const { spec, status } = pod
   for (const secret of spec?.imagePullSecrets ?? []) add(found.secrets, secret.name)
   for (const container of allContainers(pod.spec)) {
-    for (const variable of container.env ?? []) addVariable(found, variable)
+    for (const variable of container.env ?? []) if (variable.valueFrom) addVariable(found, variable)
     for (const source of container.envFrom ?? []) addEnvFrom(found, source)
   }
   for (const volume of spec?.volumes ?? []) addVolume(found, volume, pod.metadata.name ?? '')

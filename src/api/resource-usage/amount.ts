@@ -50,7 +50,7 @@ export function powerOfTen(suffix: string): number {
 
 /** What cannot be read counts as nothing: validation has refused it long before. */
 export function amountOf(text: string | undefined): Amount {
-  return parseAmount(text) ?? zero
+  return (text && parseAmount(text)) || zero
 }
 
 export function addAmounts(a: Amount, b: Amount): Amount {

@@ -1,3 +1,4 @@
+import { cloneJson } from '../clone-json.js'
 import type { JsonObject, JsonValue } from '../object.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { additionalOf, itemsOf, propertiesOf } from './members.js'
@@ -17,7 +18,7 @@ function compileElement(schema: JSONSchemaProps | undefined): ((value: JsonValue
   const standard = schema?.default as JsonValue | undefined
   if (!inner && standard === undefined) return undefined
   return (value) => {
-    const filled = value === null && !schema?.nullable && standard !== undefined ? structuredClone(standard) : value
+    const filled = value === null && !schema?.nullable && standard !== undefined ? cloneJson(standard) : value
     inner?.(filled)
     return filled
   }
@@ -43,7 +44,7 @@ function compile(schema: JSONSchemaProps): Defaulter | undefined {
     const object: JsonObject = value
     for (const { name, standard, nullable, inner } of members) {
       const isMissing = object[name] === undefined || (object[name] === null && !nullable)
-      if (isMissing && standard !== undefined) object[name] = structuredClone(standard)
+      if (isMissing && standard !== undefined) object[name] = cloneJson(standard)
       if (object[name] !== undefined) inner?.(object[name])
     }
     if (!inAdditional) return

@@ -5,8 +5,9 @@
 import { holdsEmptied } from '../codec/emptied.js'
 import { ownMember, sameJson } from '../same-json.js'
 import { fieldElement, isEmptyMap, isFaulty, itemElement, type Members } from './elements.js'
-import { type FieldTree, leaf, trimmed } from './field-tree.js'
+import { type FieldTree, leaf } from './field-tree.js'
 import type { ListType, MapType, MergeType } from './merge-type.js'
+import { Shape } from './shapes.js'
 
 export interface Comparison {
   /** Fields that are new or have another value. */
@@ -172,22 +173,19 @@ function wholeFields(type: MergeType, value: unknown): FieldTree {
 
 function wholeMap(type: MapType | undefined, members: Members): FieldTree | undefined {
   if (!type || type.isAtomic) return undefined
-  const result: FieldTree = { '.': leaf }
+  let shape = Shape.empty()
   for (const name in members) {
     const value = members[name]
     if (value !== undefined)
-      result[fieldElement(name)] = typeof value === 'object' && value !== null ? wholeFields(memberType(type, name), value) : leaf
+      shape = shape.and(fieldElement(name), typeof value === 'object' ? wholeFields(memberType(type, name), value) : leaf)
   }
-  return trimmed(result)
+  return shape.fields()
 }
 
 function wholeList(type: ListType | undefined, items: readonly unknown[]): FieldTree | undefined {
   if (!type || type.relation === 'atomic') return undefined
-  const result: FieldTree = { '.': leaf }
+  let shape = Shape.empty()
   const itemType = type.item()
-  for (const item of items) {
-    const element = nameOf(type, item)
-    result[element] = element in result ? leaf : wholeFields(itemType, item)
-  }
-  return trimmed(result)
+  for (const item of items) shape = shape.and(nameOf(type, item), wholeFields(itemType, item))
+  return shape.fields()
 }

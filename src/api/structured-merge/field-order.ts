@@ -2,6 +2,15 @@
 import { elementValues } from './elements.js'
 import { type FieldTree, leaf } from './field-tree.js'
 
+const settledTrees = new WeakSet<FieldTree>()
+
+/** In order for good: nobody can change it, and `inOrder` need not look into it again. */
+export function settled(tree: FieldTree): FieldTree {
+  const ordered = Object.freeze(inOrder(tree))
+  settledTrees.add(ordered)
+  return ordered
+}
+
 /** The same tree where it is in order already, as nearly all are: they have been written before. */
 export function inOrder(tree: FieldTree): FieldTree {
   let last: string | undefined
@@ -11,7 +20,7 @@ export function inOrder(tree: FieldTree): FieldTree {
     if (isSorted && last !== undefined && compareElements(last, element) > 0) isSorted = false
     last = element
     const fields = tree[element] as FieldTree
-    const ordered = fields === leaf ? leaf : inOrder(fields)
+    const ordered = fields === leaf || settledTrees.has(fields) ? fields : inOrder(fields)
     if (ordered !== fields) (moved ??= new Map()).set(element, ordered)
   }
   if (isSorted && !moved) return tree
@@ -29,7 +38,8 @@ function compareElements(a: string, b: string): number {
   const other = b.charAt(0)
   if (kind !== other) return kinds.indexOf(kind) - kinds.indexOf(other)
   if (kind === 'f') return a < b ? -1 : 1
-  const [values, others] = [elementValues(a) ?? [], elementValues(b) ?? []]
+  const values = elementValues(a) ?? []
+  const others = elementValues(b) ?? []
   for (let i = 0; i < values.length && i < others.length; i++) {
     const difference = compareValues(values[i], others[i])
     if (difference !== 0) return difference

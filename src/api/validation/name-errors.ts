@@ -138,5 +138,6 @@ export function domainPrefixedPathErrors(text: string): { value: string; detail:
 
 export function pathSegmentErrors(text: string, isPrefix = false): string[] {
   if (!isPrefix && (text === '.' || text === '..')) return [`may not be '${text}'`]
+  if (!text.includes('/') && !text.includes('%')) return []
   return ['/', '%'].filter((mark) => text.includes(mark)).map((mark) => `may not contain '${mark}'`)
 }

@@ -171,8 +171,11 @@ export function mustBeAnnotations(faults: Faults, path: string, annotations: Rea
   if (bytes > annotationBytesMax) faults.tooLong(path, annotationBytesMax)
 }
 
+const beyondAscii = /[\u0080-\uffff]/
+
 export function utf8Length(text: string): number {
   let bytes = text.length
+  if (!beyondAscii.test(text)) return bytes
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i)
     if (unit < 0x80) continue

@@ -38,9 +38,10 @@ export function resourceNameFaults(faults: Faults, path: string, name: string): 
 }
 
 export function containerResourceNameFaults(faults: Faults, path: string, name: string): void {
+  if (containerResources.has(name)) return
   resourceNameFaults(faults, path, name)
   if (!name.includes('/')) {
-    if (!containerResources.has(name) && !isHugePages(name)) faults.invalid(path, name, 'must be a standard resource for containers')
+    if (!isHugePages(name)) faults.invalid(path, name, 'must be a standard resource for containers')
   } else if (!isNativeResource(name) && !isExtendedResource(name))
     faults.invalid(path, name, "doesn't follow extended resource name standard")
 }

@@ -84,9 +84,11 @@ export function fractionWarnings(
   amounts: Readonly<Record<string, string>> | undefined,
   ...names: readonly string[]
 ): string[] {
-  return names.flatMap((name) => {
-    const amount = amounts?.[name]
-    if (amount === undefined || wholeAmount.test(amount) || amountOf(amount).nanos % 1_000_000_000n === 0n) return []
-    return [`${path}[${name}]: fractional byte value "${amount}" is invalid, must be an integer`]
-  })
+  return names
+    .filter((name) => isFraction(amounts?.[name]))
+    .map((name) => `${path}[${name}]: fractional byte value "${amounts?.[name]}" is invalid, must be an integer`)
+}
+
+export function isFraction(amount: string | undefined): boolean {
+  return amount !== undefined && !wholeAmount.test(amount) && amountOf(amount).nanos % 1_000_000_000n !== 0n
 }

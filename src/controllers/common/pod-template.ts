@@ -1,10 +1,11 @@
+import { cloneJson } from '../../api/clone-json.js'
 import type { KubeObject } from '../../api/object.js'
 import type { Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
 
 /** A pod from a template: labels, annotations, finalizers and spec copied, named by generateName unless a name is given. */
 export function podFromTemplate(template: PodTemplateSpec, parent: KubeObject, owner: OwnerReference, name?: string): Pod {
-  const copy = structuredClone(template)
+  const copy = cloneJson(template)
   const { labels, annotations, finalizers } = copy.metadata ?? {}
   return {
     apiVersion: 'v1',

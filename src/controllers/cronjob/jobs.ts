@@ -1,4 +1,5 @@
 /** What a CronJob makes and keeps: the Job of a time, and which finished Jobs are too many. Pure. */
+import { cloneJson } from '../../api/clone-json.js'
 import { zonedTimestamp, zoneNamed } from '../../api/cron/zone.js'
 import type { CronJob, Job } from '../../api/types/batch-v1.js'
 import { finishedCondition } from '../common/jobs.js'
@@ -14,7 +15,7 @@ export function jobName(cronJob: CronJob, atMs: number): string {
 }
 
 export function jobFor(cronJob: CronJob, atMs: number): Job {
-  const { metadata = {}, spec } = structuredClone(cronJob.spec.jobTemplate)
+  const { metadata = {}, spec } = cloneJson(cronJob.spec.jobTemplate)
   const zone = zoneNamed(cronJob.spec.timeZone ?? '')
   return {
     apiVersion: 'batch/v1',

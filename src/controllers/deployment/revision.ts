@@ -1,4 +1,5 @@
 /** A Deployment's notes: revision numbers and the annotations that its ReplicaSets carry. Pure. */
+import { cloneJson } from '../../api/clone-json.js'
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
 import { controllerReference } from '../common/owner.js'
 import { hashOf } from '../common/pod-template.js'
@@ -36,7 +37,7 @@ export function sizeAnnotations(deployment: Deployment): Record<string, string> 
 
 /** The ReplicaSet for the Deployment's present template. Its name and label carry the template's hash. */
 export function makeReplicaSet(deployment: Deployment, revision: bigint): ReplicaSet {
-  const template = structuredClone(deployment.spec?.template ?? {})
+  const template = cloneJson(deployment.spec?.template ?? {})
   const hash = hashOf(deployment.spec?.template ?? {}, deployment.status?.collisionCount)
   const labels = { ...template.metadata?.labels, [podTemplateHashLabel]: hash }
   const { selector, minReadySeconds } = deployment.spec ?? { selector: {} }

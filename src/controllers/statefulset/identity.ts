@@ -1,4 +1,5 @@
 /** What makes a pod of a StatefulSet that one pod: its ordinal, name, host name, claims and revision. Pure. */
+import { cloneJson } from '../../api/clone-json.js'
 import type { StatefulSet } from '../../api/types/apps-v1.js'
 import type { PersistentVolumeClaim, Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
 import { controllerReference } from '../common/owner.js'
@@ -85,7 +86,7 @@ export function claimsOf(set: StatefulSet, ordinal: number): PersistentVolumeCla
         labels: { ...labels, ...set.spec?.selector.matchLabels },
         ...(annotations ? { annotations: { ...annotations } } : {}),
       },
-      ...(template.spec ? { spec: structuredClone(template.spec) } : {}),
+      ...(template.spec ? { spec: cloneJson(template.spec) } : {}),
     }
   })
 }

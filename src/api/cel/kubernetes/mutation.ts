@@ -2,6 +2,7 @@
  * What the expressions of MutatingAdmissionPolicies make (KEP-3962): `Object{spec: Object.spec{...}}` and `JSONPatch{...}`. Of the
  * types below Object only the names are known, which are the path of the member they stand at.
  */
+import { cloneJson } from '../../clone-json.js'
 import { traversalCost } from '../cost.js'
 import { equals } from '../equality.js'
 import { fn, global, type Library, type StructDeclaration } from '../functions.js'
@@ -134,7 +135,7 @@ export function jsonOf(value: CelValue): JsonValue {
   if (value instanceof Uint8Array) return btoa(String.fromCharCode(...value))
   if (value instanceof CelList) return value.values().map(jsonOf)
   if (value instanceof CelMap) return membersOf(value.keys().map((key) => [String(key), value.get(key) as CelValue]))
-  if (value instanceof JsonObject) return structuredClone(value.raw) as JsonValue
+  if (value instanceof JsonObject) return cloneJson(value.raw) as JsonValue
   if (value instanceof MadeObject) return membersOf([...value.members])
   throw new Error(value instanceof CelError ? value.message : 'the value cannot be written as JSON')
 }

@@ -19,6 +19,7 @@ import type { Faults } from '../faults.js'
 import { headerNameDetail } from '../name-errors.js'
 import {
   isHeaderName,
+  isEnvName,
   isPortName,
   mustBeConfigKey,
   mustBeEnvName,
@@ -72,7 +73,7 @@ export function envFaults(faults: Faults, path: string, variables: readonly EnvV
   for (let i = 0; i < variables.length; i++) {
     const { name, value, valueFrom } = variables[i] as EnvVar
     if (!name) faults.required(`${path}[${i}].name`)
-    else mustBeEnvName(faults, `${path}[${i}].name`, name)
+    else if (!isEnvName(name)) mustBeEnvName(faults, `${path}[${i}].name`, name)
     if (valueFrom) valueFromFaults(faults, `${path}[${i}].valueFrom`, valueFrom, value)
   }
 }

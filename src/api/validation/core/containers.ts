@@ -163,8 +163,9 @@ function resizePolicyFaults(
   policies: readonly ContainerResizePolicy[] | undefined,
   podPolicy: string | undefined,
 ): void {
+  if (!policies) return
   const seen = new Set<string>()
-  for (const [i, { resourceName = '', restartPolicy = '' }] of (policies ?? []).entries()) {
+  for (const [i, { resourceName = '', restartPolicy = '' }] of policies.entries()) {
     if (seen.has(resourceName)) faults.duplicate(`${path}[${i}]`, resourceName)
     seen.add(resourceName)
     faults.word(path, resourceName, resizeResources)
@@ -179,6 +180,7 @@ function restartRulesFaults(faults: Faults, path: string, container: Container):
   const { restartPolicy, restartPolicyRules: rules = [] } = container
   if (restartPolicy !== undefined) faults.optionalWord(`${path}.restartPolicy`, restartPolicy, restartPolicies)
   else if (rules.length > 0) faults.required(`${path}.restartPolicy`, restartPolicyDetail)
+  if (rules.length === 0) return
   if (rules.length > restartRulesMax) faults.tooMany(`${path}.restartPolicyRules`, rules.length, restartRulesMax)
   for (const [i, { action, exitCodes }] of rules.entries()) {
     const at = `${path}.restartPolicyRules[${i}]`

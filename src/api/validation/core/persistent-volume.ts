@@ -1,4 +1,5 @@
 /** PersistentVolumes (core/v1). */
+import { cloneJson } from '../../clone-json.js'
 import type { PersistentVolume, PersistentVolumeSpec, SecretReference } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
 import { Faults, immutable } from '../faults.js'
@@ -190,7 +191,7 @@ type Affinity = PersistentVolumeSpec['nodeAffinity']
 
 /** Labels of before they were stable may be named by their present names, one by one. */
 function withStableLabels(old: Affinity, now: Affinity): Affinity {
-  const copy = structuredClone(old)
+  const copy = cloneJson(old)
   for (const [i, term] of (copy?.required?.nodeSelectorTerms ?? []).entries())
     for (const [j, expression] of (term.matchExpressions ?? []).entries()) {
       const key = now?.required?.nodeSelectorTerms?.[i]?.matchExpressions?.[j]?.key

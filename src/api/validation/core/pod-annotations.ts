@@ -23,6 +23,12 @@ const int32Max = 2 ** 31 - 1
 
 type Annotations = Readonly<Record<string, string>>
 
+/** Hardly any pod does any more, and then no container need be looked up. */
+export function namesProfiles(annotations: Annotations | undefined): annotations is Annotations {
+  for (const key in annotations) if (key === seccompPod || key.startsWith(seccompPrefix) || key.startsWith(appArmorPrefix)) return true
+  return false
+}
+
 /** `before`: what a bad deletion cost was may stay. */
 export function podAnnotationFaults(
   faults: Faults,
@@ -52,7 +58,7 @@ export function podAnnotationUpdate(faults: Faults, path: string, now: Annotatio
 
 /** What an annotation of old and its field say of a container must be the same, where both say something. */
 export function profileMatchFaults(faults: Faults, path: string, annotations: Annotations | undefined, spec: PodSpec): void {
-  if (!annotations) return
+  if (!namesProfiles(annotations)) return
   const own = spec.securityContext
   const seccomp = (at: string, key: string, profile: Profile | undefined) =>
     profileFaults(faults, `${at}.seccompProfile`, annotations[key], profile, ['runtime/default', 'docker/default'])

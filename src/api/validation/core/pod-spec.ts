@@ -1,5 +1,5 @@
 /** The specification of a pod, alone or in a template (core/v1). */
-import type { AnyContainer } from '../../pods/containers.js'
+import { type AnyContainer, allContainers } from '../../pods/containers.js'
 import type { HostAlias, PodDNSConfig, PodResourceClaim, PodSpec } from '../../types/core-v1.js'
 import { addAmounts, amountOf, formatAmount, zero, type Amount } from '../../resource-usage/amount.js'
 import type { Faults } from '../faults.js'
@@ -47,8 +47,7 @@ export function podSpecFaults(faults: Faults, path: string, spec: PodSpec, optio
   const anyNodeValue = options.anyNodeValue ? { anyValue: true } : {}
   affinityFaults(faults, `${path}.affinity`, spec.affinity, options.anySelectorValue ? { anyValue: true } : anyNodeValue)
   dnsConfigFaults(faults, `${path}.dnsConfig`, spec.dnsConfig, spec.dnsPolicy)
-  for (const [i, gate] of (spec.readinessGates ?? []).entries())
-    mustBeQualified(faults, `${path}.readinessGates[${i}].conditionType`, gate.conditionType ?? '')
+  spec.readinessGates?.forEach((gate, i) => mustBeQualified(faults, `${path}.readinessGates[${i}].conditionType`, gate.conditionType ?? ''))
   gatesFaults(faults, `${path}.schedulingGates`, spec.schedulingGates)
   spreadFaults(faults, `${path}.topologySpreadConstraints`, spec.topologySpreadConstraints, {
     anySelector: options.anySpreadSelector ?? false,
@@ -58,7 +57,7 @@ export function podSpecFaults(faults: Faults, path: string, spec: PodSpec, optio
   hostnameFaults(faults, path, spec)
   placeFaults(faults, path, spec)
   tolerationsFaults(faults, `${path}.tolerations`, spec.tolerations)
-  hostAliasesFaults(faults, `${path}.hostAliases`, spec.hostAliases)
+  if (spec.hostAliases) hostAliasesFaults(faults, `${path}.hostAliases`, spec.hostAliases)
   if (spec.priorityClassName) mustBeSubdomain(faults, `${path}.priorityClassName`, spec.priorityClassName)
   if (spec.runtimeClassName !== undefined) mustBeSubdomain(faults, `${path}.runtimeClassName`, spec.runtimeClassName)
   if (spec.preemptionPolicy !== undefined) faults.word(`${path}.preemptionPolicy`, spec.preemptionPolicy, preemptionPolicies)
@@ -204,8 +203,8 @@ function dnsConfigFaults(faults: Faults, path: string, config: PodDNSConfig | un
   for (const [i, { name }] of options.entries()) if (!name) faults.required(`${path}.options[${i}]`, 'must not be empty')
 }
 
-function hostAliasesFaults(faults: Faults, path: string, aliases: readonly HostAlias[] | undefined): void {
-  for (const [i, { ip = '', hostnames = [] }] of (aliases ?? []).entries()) {
+function hostAliasesFaults(faults: Faults, path: string, aliases: readonly HostAlias[]): void {
+  for (const [i, { ip = '', hostnames = [] }] of aliases.entries()) {
     mustBeIp(faults, `${path}[${i}].ip`, ip)
     for (const [j, name] of hostnames.entries()) mustBeSubdomain(faults, `${path}[${i}].hostnames[${j}]`, name)
   }
@@ -225,6 +224,7 @@ function hostUsersFaults(faults: Faults, path: string, spec: PodSpec): void {
 
 /** Variables out of files (KEP-3721) come from what containers share, which is an emptyDir. */
 function fileVolumesFaults(faults: Faults, path: string, spec: PodSpec): void {
+  if (!allContainers(spec).some(({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef))) return
   for (const [{ env = [] }, at] of everyContainer(path, spec))
     for (const variable of env) {
       const file = variable.valueFrom?.fileKeyRef
@@ -249,8 +249,7 @@ export function everyContainer(path: string, spec: PodSpec): readonly (readonly 
 function hostProcessFaults(faults: Faults, path: string, spec: PodSpec): void {
   const own = spec.securityContext?.windowsOptions?.hostProcess
   const uses = ({ securityContext }: AnyContainer) => securityContext?.windowsOptions?.hostProcess
-  const { initContainers, containers, ephemeralContainers } = spec
-  if (own === undefined && ![initContainers, containers, ephemeralContainers].some((some) => some?.some(uses))) return
+  if (own === undefined && !allContainers(spec).some(uses)) return
   let all = 0
   let inHost = 0
   for (const [container, at] of everyContainer(path, spec)) {

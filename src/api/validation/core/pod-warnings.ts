@@ -3,9 +3,9 @@ import type { Container, ContainerPort, Pod, PodSpec, PodTemplateSpec, Volume } 
 import { sameJson } from '../../same-json.js'
 import { labelErrors } from '../name-errors.js'
 import { isLabel } from '../names.js'
-import { addressWarnings, fractionWarnings, nodeTermWarnings, labelAdvice, oldLabelWarnings } from '../warnings.js'
+import { addressWarnings, fractionWarnings, isFraction, nodeTermWarnings, labelAdvice, oldLabelWarnings } from '../warnings.js'
 import { claimWarnings } from './persistent-volume-claim-spec.js'
-import { appArmorAdvice, appArmorPrefix, appArmorProfileOf } from './pod-annotations.js'
+import { appArmorAdvice, appArmorPrefix, appArmorProfileOf, namesProfiles } from './pod-annotations.js'
 import { everyContainer } from './pod-spec.js'
 import { overlapWarnings } from './volume-overlaps.js'
 
@@ -25,10 +25,10 @@ export const oldVolumes: Readonly<Record<string, string>> = {
 const bytes = ['memory', 'ephemeral-storage']
 
 /** Annotations without effect, with the field that took their place. */
-const oldAnnotations: readonly (readonly [key: string, since: string, field: string])[] = [
-  ['scheduler.alpha.kubernetes.io/critical-pod', 'v1.16', 'priorityClassName'],
-  ['security.alpha.kubernetes.io/sysctls', 'v1.11', 'sysctls'],
-  ['security.alpha.kubernetes.io/unsafe-sysctls', 'v1.11', 'sysctls'],
+const oldAnnotations = [
+  { key: 'scheduler.alpha.kubernetes.io/critical-pod', since: 'v1.16', field: 'priorityClassName' },
+  { key: 'security.alpha.kubernetes.io/sysctls', since: 'v1.11', field: 'sysctls' },
+  { key: 'security.alpha.kubernetes.io/unsafe-sysctls', since: 'v1.11', field: 'sysctls' },
 ]
 
 /** Of a workload: its pods are named after it. */
@@ -65,13 +65,14 @@ function specWarnings(path: string, annotations: Annotations | undefined, spec: 
   nodeChoiceWarnings(warnings, at, spec)
   spreadWarnings(warnings, `${at}.topologySpreadConstraints`, spec)
   if (annotations) annotationWarnings(warnings, `${path}metadata.annotations`, annotations)
-  spec.volumes?.forEach((volume, i) => warnings.push(...volumeWarnings(`${at}.volumes[${i}]`, volume)))
-  spec.volumes?.forEach((volume) => warnings.push(...overlapWarnings(volume)))
+  spec.volumes?.forEach((volume, i) => volumeWarnings(warnings, `${at}.volumes[${i}]`, volume))
+  spec.volumes?.forEach((volume) => overlapWarnings(warnings, volume))
   if (spec.hostAliases || spec.imagePullSecrets) warnings.push(...referenceWarnings(at, spec))
   if (spec.overhead) warnings.push(...fractionWarnings(`${at}.overhead`, spec.overhead, ...bytes))
-  if (annotations) podProfileWarnings(warnings, `${path}metadata.annotations`, annotations, spec)
+  const hasProfiles = namesProfiles(annotations)
+  if (hasProfiles) podProfileWarnings(warnings, `${path}metadata.annotations`, annotations, spec)
   for (const [container, place] of containers) {
-    if (annotations) profileWarnings(warnings, `${path}metadata.annotations`, annotations, spec, container)
+    if (hasProfiles) profileWarnings(warnings, `${path}metadata.annotations`, annotations, spec, container)
     containerWarnings(warnings, place, container)
   }
   portWarnings(warnings, containers)
@@ -120,7 +121,7 @@ function podAffinityWarnings(warnings: string[], path: string, { affinity }: Pod
 }
 
 function annotationWarnings(warnings: string[], path: string, annotations: Annotations): void {
-  for (const [key, since, field] of oldAnnotations)
+  for (const { key, since, field } of oldAnnotations)
     if (Object.hasOwn(annotations, key)) warnings.push(`${path}[${key}]: non-functional in ${since}+; use the "${field}" field instead`)
 }
 
@@ -157,19 +158,19 @@ function referenceWarnings(at: string, { hostAliases = [], imagePullSecrets = []
   ]
 }
 
-function volumeWarnings(at: string, volume: Volume): string[] {
-  const old = Object.keys(volume).filter((kind) => Object.hasOwn(oldVolumes, kind))
-  return [
-    ...old.map((kind) => `${at}.${kind === 'storageos' ? 'storageOS' : kind}: ${oldVolumes[kind]}`),
-    ...(volume.ephemeral ? claimWarnings(`${at}.ephemeral.volumeClaimTemplate.spec`, volume.ephemeral.volumeClaimTemplate?.spec) : []),
-  ]
+function volumeWarnings(warnings: string[], at: string, volume: Volume): void {
+  for (const kind in volume)
+    if (Object.hasOwn(oldVolumes, kind)) warnings.push(`${at}.${kind === 'storageos' ? 'storageOS' : kind}: ${oldVolumes[kind]}`)
+  if (volume.ephemeral)
+    warnings.push(...claimWarnings(`${at}.ephemeral.volumeClaimTemplate.spec`, volume.ephemeral.volumeClaimTemplate?.spec))
 }
 
 function containerWarnings(warnings: string[], at: string, { env, resources }: Container): void {
-  if (resources)
-    for (const name of bytes)
-      for (const kind of ['limits', 'requests'] as const)
-        if (resources[kind]) warnings.push(...fractionWarnings(`${at}.resources.${kind}`, resources[kind], name))
+  const { limits, requests } = resources ?? {}
+  for (const name of bytes) {
+    if (isFraction(limits?.[name])) warnings.push(...fractionWarnings(`${at}.resources.limits`, limits, name))
+    if (isFraction(requests?.[name])) warnings.push(...fractionWarnings(`${at}.resources.requests`, requests, name))
+  }
   if (!env) return
   const names = new Set<string>()
   for (const variable of env) {

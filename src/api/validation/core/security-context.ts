@@ -6,6 +6,7 @@ import type {
   SecurityContext,
   WindowsSecurityContextOptions,
 } from '../../types/core-v1.js'
+import { isNothing } from '../../codec/emptied.js'
 import type { Faults } from '../faults.js'
 import { mustBeRelativePath, mustBeSubdomain, utf8Length } from '../names.js'
 
@@ -47,6 +48,8 @@ export interface HostNamespaces {
 }
 
 export function podSecurityFaults(faults: Faults, path: string, context: PodSecurityContext | undefined, host: HostNamespaces): void {
+  // Defaulting gives every pod one that says nothing.
+  if (isNothing(context) && !host.shareProcessNamespace) return
   idFaults(faults, `${path}.fsGroup`, context?.fsGroup)
   idFaults(faults, `${path}.runAsUser`, context?.runAsUser)
   idFaults(faults, `${path}.runAsGroup`, context?.runAsGroup)

@@ -15,6 +15,7 @@ import type {
 } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import { signerNameFaults } from '../certificates/signer-name.js'
+import { lazily } from '../../../base/lazily.js'
 import type { Faults } from '../faults.js'
 import { subdomainErrors } from '../name-errors.js'
 import { isSubdomain, mustBeFreePath, mustBeLabel, mustBeRelativePath, mustBeSubdomain } from '../names.js'
@@ -127,7 +128,7 @@ export function volumesFaults(
 ): ReadonlyMap<string, Volume> {
   if (!volumes || volumes.length === 0) return noVolumes
   const good = new Map<string, Volume>()
-  const ownClaims = podName ? new Set(volumes.filter(({ ephemeral }) => ephemeral).map(({ name }) => `${podName}-${name}`)) : undefined
+  const ownClaims = lazily(() => new Set(volumes.filter(({ ephemeral }) => ephemeral).map(({ name }) => `${podName}-${name}`)))
   for (let i = 0; i < volumes.length; i++) {
     const volume = volumes[i] as Volume
     const at = `${path}[${i}]`
@@ -139,7 +140,7 @@ export function volumesFaults(
     if (good.has(name)) faults.duplicate(`${at}.name`, name)
     if (faults.count === before) good.set(name, volume)
     const claim = volume.persistentVolumeClaim?.claimName
-    if (claim && ownClaims?.has(claim))
+    if (claim && podName && ownClaims().has(claim))
       faults.invalid(`${at}.persistentVolumeClaim.claimName`, claim, 'must not reference a PVC that gets created for an ephemeral volume')
   }
   return good
@@ -154,7 +155,9 @@ function sourceFaults(
   { podName, isPod }: { readonly podName: string | undefined; readonly isPod: boolean },
 ): void {
   let found = false
-  for (const name of sourceNames) {
+  const given = Object.keys(volume).filter((name) => Object.hasOwn(rules, name)) as typeof sourceNames
+  // Of several, the first in upstream's order counts.
+  for (const name of given.length > 1 ? sourceNames : given) {
     const source = volume[name]
     if (source === undefined) continue
     if (found) faults.forbidden(`${path}.${extraNames[name] ?? name}`, 'may not specify more than 1 volume type')
@@ -211,7 +214,7 @@ function projectedFaults(faults: Faults, path: string, { defaultMode, sources }:
     if (taken.has(file)) faults.invalid(path, value, 'conflicting duplicate paths')
     taken.add(file)
   }
-  for (const [i, source] of (sources ?? []).entries()) projectionFaults(faults, path, `${path}.sources[${i}]`, source, take)
+  sources?.forEach((source, i) => projectionFaults(faults, path, `${path}.sources[${i}]`, source, take))
 }
 
 function projectionFaults(
@@ -222,16 +225,16 @@ function projectionFaults(
   take: (file: string | undefined, value: unknown) => void,
 ): void {
   let found = 0
-  for (const kind of ['secret', 'configMap'] as const) {
-    const files = source[kind]
-    if (!files) continue
+  const keysFaults = (at: string, { name, items }: { name?: string; items?: KeyToPath[] }) => {
     found++
-    faults.text(`${path}.${kind}.name`, files.name)
-    for (const [i, item] of (files.items ?? []).entries()) {
-      keyToPathFaults(faults, `${path}.${kind}.items[${i}]`, item)
-      take(item.path, files.name)
-    }
+    faults.text(`${at}.name`, name)
+    items?.forEach((item, i) => {
+      keyToPathFaults(faults, `${at}.items[${i}]`, item)
+      take(item.path, name)
+    })
   }
+  if (source.secret) keysFaults(`${path}.secret`, source.secret)
+  if (source.configMap) keysFaults(`${path}.configMap`, source.configMap)
   if (source.downwardAPI) {
     found++
     for (const file of source.downwardAPI.items ?? []) {
