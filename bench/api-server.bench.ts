@@ -58,7 +58,7 @@ function show(found: Figures, real: Figures): void {
 
 async function fanOut(caller: Caller, url: string): Promise<number> {
   const { body } = await caller.request('GET', `${namespace}/pods?limit=1`)
-  const { resourceVersion } = (JSON.parse(body.toString()) as { metadata: { resourceVersion: string } }).metadata
+  const { resourceVersion } = (JSON.parse(body().toString()) as { metadata: { resourceVersion: string } }).metadata
   const watching = new Caller(url, adminToken, watchers)
   const seen = Array.from({ length: watchers }, () => 0)
   const open = new Set(seen.keys())

@@ -3,7 +3,8 @@ import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node
 
 export interface Answer {
   readonly status: number
-  readonly body: Buffer
+  /** Put together only for who reads it: a list is 25 MB. */
+  readonly body: () => Buffer
 }
 
 export class Caller {
@@ -41,7 +42,7 @@ export class Caller {
         status = headers[':status'] ?? 0
       })
       stream.on('data', (chunk: Buffer) => chunks.push(chunk))
-      stream.once('end', () => resolve({ status, body: Buffer.concat(chunks) }))
+      stream.once('end', () => resolve({ status, body: () => Buffer.concat(chunks) }))
       stream.once('error', reject)
       if (body !== undefined) stream.end(body)
     })

@@ -70,7 +70,7 @@ async function listFirst(api: ServedApi): Promise<void> {
 /** From the answer to its creation until the first list of its objects is answered. */
 async function servedAfterMs(caller: Caller, i: number): Promise<number> {
   const { status, body } = await caller.request('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition(i))
-  if (status !== 201) throw new Error(`definition ${i} was answered ${status}: ${body.toString()}`)
+  if (status !== 201) throw new Error(`definition ${i} was answered ${status}: ${body().toString()}`)
   const createdAtMs = clock.monotonic()
   while ((await caller.request('GET', `/apis/${group}/v1/things${i}`)).status !== 200) await clock.sleep(1)
   return clock.monotonic() - createdAtMs

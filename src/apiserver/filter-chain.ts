@@ -1,5 +1,6 @@
 /** What every request goes through before it is served: who asks, may there be one more, may they do that. */
-import type { Clock } from '../base/clock.js'
+import type { Cancel, Clock } from '../base/clock.js'
+import { Deadlines } from '../base/deadlines.js'
 import { parseDurationMs } from '../base/duration.js'
 import type { Metrics } from '../base/metrics.js'
 import {
@@ -21,7 +22,7 @@ import { anonymous, type Authenticator, type UserInfo } from './authn/authentica
 import type { Attributes, Authorizer, Decision } from './authz/authorizer.js'
 import { forbiddenRequest } from './authz/forbidden.js'
 import type { Admitted, FlowControl, Place } from './flowcontrol/flow-control.js'
-import type { ApiRequest, Headers, Responder } from './handler.js'
+import { type ApiRequest, type Headers, type Responder, sizeOf } from './handler.js'
 import type { NonResources } from './non-resources.js'
 import { type RequestInfo, requestInfo } from './request-info.js'
 import type { RestRequest } from './rest/context.js'
@@ -70,11 +71,13 @@ interface Exchange {
 export class FilterChain {
   readonly #deps: FilterChainDeps
   readonly #measures: RequestMetrics
+  readonly #deadlines: Deadlines
 
   constructor(deps: FilterChainDeps) {
     this.#deps = deps
     const { metrics, flowControl } = deps
     this.#measures = new RequestMetrics(metrics, deps.clock)
+    this.#deadlines = new Deadlines(deps.clock, deps.requestTimeoutMs)
     metrics.gaugeOf('apiserver_current_inflight_requests', 'Requests that are being served now.', ['request_kind'], () => [
       [['mutating'], flowControl.counts.mutating],
       [['readOnly'], flowControl.counts.readOnly],
@@ -86,8 +89,8 @@ export class FilterChain {
     const info = requestInfo(request.method, request.path, request.query)
     const served = info.isResource ? this.#deps.resources.get(info.group, info.version, info.resource) : undefined
     const audit = this.#deps.auditor?.begin(request, info)
-    const measured = this.#measures.measured(request, info, audit ? audit.watched(plain) : plain, !info.isResource || served !== undefined)
-    const once = new AnswerOnce(measured)
+    const measured = { request, info, served, arrivedMs: this.#deps.clock.monotonic() }
+    const once = new AnswerOnce(audit ? audit.watched(plain) : plain, (status, bytes) => this.#measures.answered(measured, status, bytes))
     try {
       await this.#run({ request, once, info, served, audit })
     } catch (error) {
@@ -96,20 +99,25 @@ export class FilterChain {
     }
   }
 
-  async #run({ request, once, info, served, audit }: Exchange): Promise<void> {
-    const { authenticator, anonymousPaths, flowControl, clock, requestTimeoutMs } = this.#deps
+  stop(): void {
+    this.#deadlines.close()
+  }
+
+  async #run(exchange: Exchange): Promise<void> {
+    const { request, once, info, served, audit } = exchange
+    const { authenticator, anonymousPaths, flowControl } = this.#deps
     const authenticated = request.user ?? authenticator.authenticate(request.credentials)
     const real = (authenticated instanceof Promise ? await authenticated : authenticated) ?? undefined
     if (!real || (real === anonymous && anonymousPaths?.has(request.path) === false)) throw unauthorized()
     if (audit && !(await audit.received(real, attributesOf(real, info, request)))) throw internalError('failed to store audit event')
     const isWatch = info.verb === 'watch'
     const isLongRunning = isWatch || longRunning.has(info.subresource)
-    const cancel = isLongRunning
-      ? undefined
-      : clock.timer(timeoutOf(request, requestTimeoutMs), () => once.fail(timeout('request did not complete within the allotted timeout')))
+    const cancel = isLongRunning ? undefined : this.#limitTime(exchange)
+    const warnings: string[] = []
     let admitted: Admitted | undefined
     try {
-      const user = request.user ? real : await this.#actingUser(request, real, info)
+      const impersonated = request.user ? undefined : this.#impersonated(request, real, info)
+      const user = impersonated ? await impersonated : real
       if (user !== real) audit?.impersonated(user)
       if (isWatch || !isLongRunning) {
         once.place = flowControl.classify({ request, info, user, stored: served?.stored.cacher })
@@ -124,11 +132,21 @@ export class FilterChain {
       // A WebSocket begins with a GET.
       if (info.verb === 'get' && this.#deps.upgradesCreate && interactive.has(info.subresource))
         await this.#authorize({ ...attributes, verb: 'create' })
-      await this.#serve({ request, once, info, served, audit }, user)
+      await this.#serve(exchange, user, warnings)
+    } catch (error) {
+      if (error instanceof StatusError) error.warnings = warnings
+      throw error
     } finally {
       cancel?.()
       admitted?.leave()
     }
+  }
+
+  #limitTime({ request, once }: Exchange): Cancel {
+    const { clock, requestTimeoutMs } = this.#deps
+    const ms = timeoutOf(request, requestTimeoutMs)
+    const fail = () => once.fail(timeout('request did not complete within the allotted timeout'))
+    return ms < requestTimeoutMs ? clock.timer(ms, fail) : this.#deadlines.add(fail)
   }
 
   #authorize(attributes: Attributes, audit?: RequestAudit): Promise<void> | undefined {
@@ -145,15 +163,16 @@ export class FilterChain {
     return undefined
   }
 
-  async #actingUser(request: ApiRequest, real: UserInfo, info: RequestInfo): Promise<UserInfo> {
+  /** undefined: the caller acts as who he is. */
+  #impersonated(request: ApiRequest, real: UserInfo, info: RequestInfo): Promise<UserInfo> | undefined {
     const names = request.credentials.headerNames
-    if (!names) return real
+    if (!names) return undefined
     const headers = { values: (name: string) => request.headerValues(name), names: () => names.call(request.credentials) }
-    if (!asksToImpersonate(headers)) return real
+    if (!asksToImpersonate(headers)) return undefined
     return impersonate(real, headers, { request: attributesOf(real, info, request), authorizer: this.#deps.authorizer })
   }
 
-  async #serve({ request, once: responder, info, served, audit }: Exchange, user: UserInfo): Promise<void> {
+  #serve({ request, once: responder, info, served, audit }: Exchange, user: UserInfo, warnings: string[]): Promise<void> {
     const elsewhere = this.#deps.aggregation.serve(request, responder, info, user)
     if (elsewhere) return elsewhere
     if (!info.isResource) return this.#deps.nonResources.serve(request, responder)
@@ -162,13 +181,7 @@ export class FilterChain {
     // Across namespaces there are but lists and watches: other paths are not there, other methods not allowed.
     if (served.info.namespaced && info.namespace === '' && info.verb !== 'list' && info.verb !== 'watch')
       throw served.info.typeId === 'custom' || info.name !== '' ? this.#unknown(info) : wrongMethod()
-    const warnings: string[] = []
-    try {
-      await this.#deps.serve({ served, info, request, responder, user, warnings, ...(audit ? { annotate: audit.annotate } : {}) })
-    } catch (error) {
-      if (error instanceof StatusError) error.warnings = warnings
-      throw error
-    }
+    return this.#deps.serve({ served, info, request, responder, user, warnings, annotate: audit?.annotate })
   }
 
   #isOff({ info }: ServedResource, user: UserInfo): boolean {
@@ -185,32 +198,40 @@ export class FilterChain {
 /** "Not found" would tell a controller that the definition of its objects is gone. */
 const tooEarly = () => serviceUnavailable('the request has been made before all known HTTP paths have been installed, please try again', 5)
 
-/** Lets the first answer through: a handler that is late finds that the timeout has answered. */
+type Count = (status: number, bytes?: number) => void
+
+/** Lets the first answer through, and has it counted: a handler that is late finds that the timeout has answered. */
 class AnswerOnce implements Responder {
   readonly #responder: Responder
+  readonly #count: Count
   readonly takeOver?: NonNullable<Responder['takeOver']>
   answered = false
   /** Set once the request is classified. */
   place: Place | undefined
 
-  constructor(responder: Responder) {
+  constructor(responder: Responder, count: Count) {
     this.#responder = responder
-    Object.assign(
-      this,
-      takeOverOf(responder, () => {
-        this.answered = true
-      }),
-    )
+    this.#count = count
+    if (responder.takeOver)
+      Object.assign(
+        this,
+        takeOverOf(responder, () => this.#answer(101)),
+      )
+  }
+
+  #answer(status: number, bytes?: number): void {
+    this.answered = true
+    this.#count(status, bytes)
   }
 
   respond(status: number, headers: Headers, chunks: readonly Uint8Array[]): void {
     if (this.answered) return
-    this.answered = true
+    this.#answer(status, sizeOf(chunks))
     this.#responder.respond(status, this.place?.marked(headers) ?? headers, chunks)
   }
 
   stream(status: number, headers: Headers): ReturnType<Responder['stream']> {
-    this.answered = true
+    this.#answer(status)
     return this.#responder.stream(status, this.place?.marked(headers) ?? headers)
   }
 
@@ -223,22 +244,9 @@ class AnswerOnce implements Responder {
 function attributesOf(user: UserInfo, info: RequestInfo, request: ApiRequest): Attributes {
   if (!info.isResource) return { user, verb: info.verb, path: info.path }
   const { group, version, resource, subresource, namespace, name } = info
-  const fieldSelector = request.query.get('fieldSelector')
-  const labelSelector = request.query.get('labelSelector')
-  return {
-    user,
-    verb: info.verb,
-    resource: {
-      group,
-      version,
-      resource,
-      subresource,
-      namespace,
-      name,
-      ...(fieldSelector ? { fieldSelector } : {}),
-      ...(labelSelector ? { labelSelector } : {}),
-    },
-  }
+  const fieldSelector = request.query.get('fieldSelector') || undefined
+  const labelSelector = request.query.get('labelSelector') || undefined
+  return { user, verb: info.verb, resource: { group, version, resource, subresource, namespace, name, fieldSelector, labelSelector } }
 }
 
 /** ?timeout=30s shortens the server's own limit, never lengthens it; 0 is as if it were not there. Throws BadRequest. */

@@ -43,6 +43,11 @@ export interface ByteSink {
 
 export const jsonHeaders: Headers = { 'content-type': 'application/json', 'cache-control': 'no-cache, private' }
 
+/** Bytes of an answer. */
+export function sizeOf(chunks: readonly Uint8Array[]): number {
+  return chunks.reduce((sum, { length }) => sum + length, 0)
+}
+
 export function isHealthPath(path: string): boolean {
   return path.startsWith('/healthz') || path.startsWith('/livez') || path.startsWith('/readyz')
 }

@@ -1,13 +1,14 @@
 /** Counts and times answers, under upstream's names and labels. */
 import type { Clock } from '../base/clock.js'
 import type { Counter, Histogram, Metrics } from '../base/metrics.js'
-import type { ApiRequest, Responder } from './handler.js'
-import { takeOverOf } from './http/take-over.js'
+import type { ApiRequest } from './handler.js'
 import type { RequestInfo } from './request-info.js'
 
 const labels = ['component', 'dry_run', 'group', 'resource', 'scope', 'subresource', 'verb', 'version']
 /** Bytes of answers: 1 kB to 1 GB by tens. */
 const sizeBuckets = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9]
+
+const methods = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'CONNECT'])
 
 /** Upstream counts by method where a verb writes. */
 const verbs: ReadonlyMap<string, string> = new Map([
@@ -17,11 +18,29 @@ const verbs: ReadonlyMap<string, string> = new Map([
   ['delete', 'DELETE'],
 ])
 
+/** Of one set of labels: what an answer adds to. */
+interface Series {
+  readonly count: () => void
+  readonly seconds: (value: number) => void
+  readonly bytes: (value: number) => void
+}
+
+/** A request, as far as it is counted. */
+interface Measured {
+  readonly request: Pick<ApiRequest, 'method' | 'query'>
+  readonly info: RequestInfo
+  /** undefined: no such resource. */
+  readonly served: { readonly info: { readonly subresources: { has(name: string): boolean } } } | undefined
+  /** By the monotonic clock. */
+  readonly arrivedMs: number
+}
+
 export class RequestMetrics {
   readonly #clock: Clock
   readonly #total: Counter
   readonly #durations: Histogram
   readonly #sizes: Histogram
+  readonly #series = new Map<string, Series>()
 
   constructor(metrics: Metrics, clock: Clock) {
     this.#clock = clock
@@ -31,35 +50,44 @@ export class RequestMetrics {
     this.#sizes = metrics.histogram('apiserver_response_sizes', 'Bytes of answers.', sized, sizeBuckets)
   }
 
-  /** The responder, counting. `isServed`: of what is not served nothing is told apart, or anybody could make labels. */
-  measured(request: ApiRequest, info: RequestInfo, responder: Responder, isServed: boolean): Responder {
-    const startMs = this.#clock.monotonic()
-    const answered = (status: number, bytes?: number) => {
-      const values = labelsOf(request, info, isServed)
-      this.#total.inc([String(status), ...values])
-      if (info.verb !== 'watch') this.#durations.observe(values, (this.#clock.monotonic() - startMs) / 1000)
-      if (bytes !== undefined) this.#sizes.observe([values[0] as string, ...values.slice(2)], bytes)
+  /** `bytes`: left out of an answer that goes on. */
+  answered(measured: Measured, status: number, bytes?: number): void {
+    const series = this.#seriesOf(status, labelsOf(measured))
+    series.count()
+    if (measured.info.verb !== 'watch') series.seconds((this.#clock.monotonic() - measured.arrivedMs) / 1000)
+    if (bytes !== undefined) series.bytes(bytes)
+  }
+
+  #seriesOf(status: number, values: readonly string[]): Series {
+    const key = status + values.join('/')
+    let series = this.#series.get(key)
+    if (!series) {
+      series = {
+        count: this.#total.of([String(status), ...values]),
+        seconds: this.#durations.of(values),
+        bytes: this.#sizes.of(values.filter((_, i) => labels[i] !== 'dry_run')),
+      }
+      this.#series.set(key, series)
     }
-    return {
-      respond(status, headers, chunks) {
-        answered(
-          status,
-          chunks.reduce((sum, chunk) => sum + chunk.length, 0),
-        )
-        responder.respond(status, headers, chunks)
-      },
-      stream(status, headers) {
-        answered(status)
-        return responder.stream(status, headers)
-      },
-      ...takeOverOf(responder, () => answered(101)),
-    }
+    return series
   }
 }
 
-function labelsOf({ method, query }: ApiRequest, info: RequestInfo, isServed: boolean): string[] {
-  const verb = verbs.get(info.verb) ?? (info.isResource ? info.verb.toUpperCase() : method)
+/** No label has a word of the client's choice: requests are counted before anybody knows who sends them, and labels stay for ever. */
+function labelsOf({ request: { method, query }, info, served }: Measured): string[] {
+  const verb = !methods.has(method) ? 'other' : (verbs.get(info.verb) ?? (info.isResource ? info.verb.toUpperCase() : method))
+  const isServed = !info.isResource || (served && (info.subresource === '' || served.info.subresources.has(info.subresource)))
   if (!isServed) return ['apiserver', '', '', '', '', '', verb, '']
   const scope = info.name !== '' ? 'resource' : info.namespace !== '' ? 'namespace' : 'cluster'
-  return ['apiserver', query.get('dryRun') ?? '', info.group, info.resource, scope, info.subresource, verb, info.version]
+  const dryRun = query.get('dryRun') ?? ''
+  return [
+    'apiserver',
+    dryRun === '' || dryRun === 'All' ? dryRun : 'invalid',
+    info.group,
+    info.resource,
+    scope,
+    info.subresource,
+    verb,
+    info.version,
+  ]
 }

@@ -313,6 +313,7 @@ export class ApiServer {
     this.#abort.abort()
     this.#stopAuthorization()
     for (const { stored } of this.resources.all()) stored.cacher.stop()
+    this.#chain.stop()
   }
 
   #respondError(request: ApiRequest, responder: Responder, error: unknown): void {

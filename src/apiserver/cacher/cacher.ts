@@ -232,6 +232,7 @@ export class Cacher {
   }
 
   objects<T extends KubeObject>(namespace = ''): T[] {
+    if (this.#cells.size === 0) return []
     return this.#cells.range(namespace ? `${namespace}/` : '').map((cell) => objectOf<T>(cell))
   }
 
@@ -346,9 +347,10 @@ export class Cacher {
     this.#ring.push(event)
     this.#ringBytes += event.size
     if (this.#ring.length >= ringEvents + ringSlice || this.#ringBytes > ringBytesMax) this.#trimRing()
-    this.#undelivered.push(event)
+    // Who begins to watch later finds it in the ring.
+    if (this.#watchers.count > 0) this.#undelivered.push(event)
     if (this.#handlers.size > 0) this.#tell(event.key, object, event.old && (old ?? glanceAt(event.old)))
-    if (this.#deferred) return
+    if (this.#deferred || this.#undelivered.length === 0) return
     this.#deferred = true
     this.#options.defer(() => {
       this.#deferred = false

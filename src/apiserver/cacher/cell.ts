@@ -59,9 +59,10 @@ export function layoutOf(kind: string, apiVersion: string, fields: Readonly<Reco
 
 /** An object as the store keeps it. Changes nothing in `object`. */
 export function encodeForStore(object: UnknownObject): Uint8Array {
-  const { kind, apiVersion, metadata, ...rest } = object
-  const { resourceVersion: _, ...meta } = metadata
-  const text = stringifyJson({ kind, apiVersion, metadata: meta, ...rest })
+  const { kind, apiVersion, metadata } = object
+  const ordered: UnknownObject = { kind, apiVersion, metadata, ...(object as object) }
+  if (metadata.resourceVersion !== undefined) ordered.metadata = { ...metadata, resourceVersion: undefined }
+  const text = stringifyJson(ordered)
   return encoder.encode(kind === comparedAsText ? withGoEscapes(text) : text)
 }
 
@@ -83,13 +84,26 @@ export function withRevision(layout: Layout, value: Uint8Array, revision: number
     return encoder.encode(stringifyJson(reordered(decodeStored(value, revision))))
   }
   const isEmpty = value[at] === closingBrace
-  const insert = encoder.encode(`"resourceVersion":"${revision}"${isEmpty ? '' : ','}`)
-  const bytes = new Uint8Array(value.length + insert.length)
-  bytes.set(value.subarray(0, at))
-  bytes.set(insert, at)
-  bytes.set(value.subarray(at), at + insert.length)
-  return bytes
+  const insert = `"resourceVersion":"${revision}"${isEmpty ? '' : ','}`
+  const line = new Uint8Array(value.length + insert.length + 1)
+  line.set(value, insert.length)
+  line.copyWithin(0, insert.length, insert.length + at)
+  for (let i = 0; i < insert.length; i++) line[at + i] = insert.charCodeAt(i)
+  line[line.length - 1] = newline
+  return line.subarray(0, -1)
 }
+
+/** JSON with its line ended, in one piece. Behind the bytes of `withRevision` that end is there already: nothing is copied. */
+export function asLine(json: Uint8Array): Uint8Array {
+  const whole = new Uint8Array(json.buffer, json.byteOffset)
+  if (whole.length === json.length + 1 && whole[json.length] === newline) return whole
+  const line = new Uint8Array(json.length + 1)
+  line.set(json)
+  line[json.length] = newline
+  return line
+}
+
+const newline = 0x0a
 const closingBrace = 0x7d
 
 function reordered({ kind, apiVersion, metadata, ...rest }: UnknownObject): UnknownObject {

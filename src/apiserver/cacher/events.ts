@@ -39,7 +39,7 @@ export const jsonForm: Form = {
  */
 export class CacheEvent {
   readonly #layout: Layout
-  readonly #frames = new Map<string, Uint8Array>()
+  #frames: Map<string, Uint8Array> | undefined
   #deletedBytes: Uint8Array | undefined
 
   /** `cell` is undefined when the object was deleted, `old` when it was made. */
@@ -75,12 +75,13 @@ export class CacheEvent {
   }
 
   dropFrames(): void {
-    this.#frames.clear()
+    this.#frames = undefined
     this.#deletedBytes = undefined
   }
 
   #frame(form: Form, type: EventType, bytes: Uint8Array): Uint8Array {
     const key = `${form.name}/${type}`
+    this.#frames ??= new Map()
     let frame = this.#frames.get(key)
     if (!frame) this.#frames.set(key, (frame = form.frame(type, bytes)))
     return frame

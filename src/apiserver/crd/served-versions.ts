@@ -228,7 +228,7 @@ function conversionOf(info: ResourceInfo, schema: StructuralSchema, storedInfo: 
 
 /** An object that was stored under an earlier definition, as the present one has it; undefined when it is so already. */
 function normalized(schema: StructuralSchema, info: ResourceInfo, object: UnknownObject): UnknownObject | undefined {
-  const next = schema.decodeStored({ ...structuredClone(object), kind: info.kind, apiVersion: apiVersionOf(info) })
+  const next = schema.decodeStored({ ...cloneJson(object), kind: info.kind, apiVersion: apiVersionOf(info) })
   schema.applyDefaults(next)
   return sameJson(next, object) ? undefined : next
 }

@@ -20,10 +20,10 @@ export function readBody(stream: Readable, maxBytes: number): Promise<Uint8Array
       }
       chunks.push(chunk)
     })
-    stream.once('end', () => {
+    stream.on('end', () => {
       turnstile.pass(() => resolve(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks, size)))
     })
-    stream.once('error', (error) => reject(badRequest(`the body of the request could not be read: ${error.message}`)))
-    stream.once('aborted', () => reject(badRequest('the body of the request was cut off')))
+    stream.on('error', (error) => reject(badRequest(`the body of the request could not be read: ${error.message}`)))
+    stream.on('aborted', () => reject(badRequest('the body of the request was cut off')))
   })
 }

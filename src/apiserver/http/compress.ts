@@ -1,17 +1,18 @@
 /** Long answers are compressed for readers who take gzip (upstream's APIResponseCompression). Streams are not: each piece counts. */
 import { Readable } from 'node:stream'
 import { createGzip } from 'node:zlib'
-import type { ByteSink, Headers, Responder } from '../handler.js'
+import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
 
 /** Below it, compressing costs more than it saves. */
 const bytesMin = 128 * 1024
+const bareGzip = /(?:^|,)\s*gzip\s*(?:,|$)/
 
 export function compressing(responder: Responder, method: string, acceptEncoding: string | string[] | undefined): Responder {
   if (method === 'HEAD' || !takesGzip(acceptEncoding)) return responder
   return {
     ...responder,
     respond(status, headers, chunks) {
-      const bytes = chunks.reduce((sum, { length }) => sum + length, 0)
+      const bytes = sizeOf(chunks)
       if (bytes <= bytesMin || headers['content-encoding'] !== undefined) return responder.respond(status, headers, chunks)
       send(chunks, responder.stream(status, { ...headers, 'content-encoding': 'gzip', vary: varyOf(headers) }))
     },
@@ -20,7 +21,7 @@ export function compressing(responder: Responder, method: string, acceptEncoding
 
 /** Only by its bare name: who gives it a weight gets the answer as it is, as from upstream. */
 function takesGzip(acceptEncoding: string | string[] | undefined): boolean {
-  return [acceptEncoding ?? ''].flat().some((text) => text.split(',').some((coding) => coding.trim() === 'gzip'))
+  return acceptEncoding !== undefined && bareGzip.test(String(acceptEncoding))
 }
 
 function varyOf({ vary }: Headers): string {

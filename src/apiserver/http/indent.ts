@@ -4,11 +4,11 @@
  */
 import { nextTurn } from '../../base/next-turn.js'
 import { parseBool } from '../../base/parse-bool.js'
-import type { ByteSink, Responder } from '../handler.js'
+import { type ByteSink, type Responder, sizeOf } from '../handler.js'
 
 /** Longer answers are set out piece by piece, so that others are served in between. */
 const atOnceMax = 512 * 1024
-const humans = ['curl', 'Wget', 'Mozilla/5.0']
+const humans = /^(?:curl|Wget|Mozilla\/5\.0)/
 /** Documents for programs, whoever fetches them. */
 const documents = ['/openapi/', '/.well-known/']
 
@@ -24,7 +24,7 @@ export function indenting(responder: Responder, asking: Asking): Responder {
   return {
     ...responder,
     respond(status, headers, chunks) {
-      const bytes = chunks.reduce((sum, { length }) => sum + length, 0)
+      const bytes = sizeOf(chunks)
       if (headers['content-type'] !== 'application/json' || bytes === 0) return responder.respond(status, headers, chunks)
       const indent = new Indent()
       if (bytes <= atOnceMax)
@@ -39,9 +39,9 @@ export function indenting(responder: Responder, asking: Asking): Responder {
 }
 
 function isForPeople({ path, query, method, agent = '' }: Asking): boolean {
-  if (method === 'HEAD' || documents.some((root) => path.startsWith(root))) return false
   const asked = query.get('pretty')
-  return asked ? parseBool(asked) === true : humans.some((name) => agent.startsWith(name))
+  const isWanted = asked ? parseBool(asked) === true : humans.test(agent)
+  return isWanted && method !== 'HEAD' && !documents.some((root) => path.startsWith(root))
 }
 
 async function send(chunks: readonly Uint8Array[], indent: Indent, sink: ByteSink): Promise<void> {

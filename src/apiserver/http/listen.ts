@@ -8,17 +8,16 @@
 import { createSecureServer, type IncomingHttpHeaders, type ServerHttp2Stream, type SecureServerOptions } from 'node:http2'
 import { type IncomingMessage, ServerResponse } from 'node:http'
 import { type AddressInfo, Server, type Socket } from 'node:net'
-import type { Duplex } from 'node:stream'
-import { DEFAULT_CIPHERS, type TLSSocket } from 'node:tls'
+import type { Duplex, Writable } from 'node:stream'
+import { DEFAULT_CIPHERS } from 'node:tls'
 import type { Random } from '../../base/random.js'
-import type { Credentials } from '../authn/authenticator.js'
 import type { ApiRequest, Responder } from '../handler.js'
-import { readBody } from './body.js'
 import type { ClientCertificates } from './certificate.js'
 import { compressing } from './compress.js'
 import { Connections } from './connections.js'
 import { indenting } from './indent.js'
 import { contextByName, type NamedCertificate } from './named-certificates.js'
+import { HttpRequest, type Peer, peerOf } from './request.js'
 import { httpOneResponder, streamResponder, upgradeResponder } from './responders.js'
 
 export interface ListenOptions {
@@ -90,9 +89,14 @@ export function listen(given: ListenOptions): Promise<Listening> {
   const connections = new Connections()
   server.on('connection', (socket: Socket) => connections.greet(socket))
   server.on('session', (session) => {
-    connections.addSession(session)
     session.setLocalWindowSize(windowBytes)
     session.on('error', () => session.destroy())
+    // A session's socket is a proxy, and dear to ask.
+    const peer = peerOf(session.socket)
+    session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, _: number, rawHeaders: readonly string[]) =>
+      onStream(options, peer, stream, headers, rawHeaders),
+    )
+    connections.addSession(session)
   })
   server.on('secureConnection', (socket) => {
     connections.addSocket(socket)
@@ -100,15 +104,12 @@ export function listen(given: ListenOptions): Promise<Listening> {
     socket.setKeepAlive(true, keepAliveMs)
     socket.on('error', () => socket.destroy())
   })
-  server.on('tlsClientError', () => undefined)
+  server.on('tlsClientError', ignore)
   server.on('request', (request, response) => {
     onRequest(options, connections, request as unknown as IncomingMessage, response as unknown as ServerResponse)
   })
   // Whoever listens for requests is also told of every HTTP/2 stream as one, through two more objects a stream: nobody needs those.
   server.removeAllListeners('stream')
-  server.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, _: number, rawHeaders: readonly string[]) =>
-    onStream(options, stream, headers, rawHeaders),
-  )
   server.on('upgrade', (raw: IncomingMessage, socket: Duplex, head: Buffer) => {
     connections.upgrade(socket)
     void onUpgrade(options, raw, socket, head)
@@ -146,21 +147,20 @@ export function listen(given: ListenOptions): Promise<Listening> {
   })
 }
 
-function onStream(options: ListenOptions, stream: ServerHttp2Stream, headers: IncomingHttpHeaders, rawHeaders: readonly string[]): void {
-  const caller = new Presence()
-  stream.on('error', () => undefined)
-  stream.once('close', () => caller.leave())
-  const target = headers[':path'] ?? '/'
-  const socket = stream.session?.socket as TLSSocket | undefined
-  const request = requestOf(options, {
-    method: String(headers[':method'] ?? 'GET'),
-    target: String(target),
-    headers,
-    rawHeaders,
-    socket,
-    caller,
-    body: () => readBody(stream, options.maxRequestBytes),
-  })
+const ignore = () => undefined
+
+function onStream(
+  options: ListenOptions,
+  peer: Peer,
+  stream: ServerHttp2Stream,
+  headers: IncomingHttpHeaders,
+  rawHeaders: readonly string[],
+): void {
+  stream.on('error', ignore)
+  // Its connection has ended with what brought it: nobody can be asked for a certificate, or answered.
+  if (stream.destroyed) return
+  const { ':method': method = 'GET', ':path': target = '/' } = headers
+  const request = new HttpRequest(options, { method, target, headers, rawHeaders, peer, body: stream, answer: stream })
   options.handle(request, shaping(options, streamResponder(stream, headers['audit-id']), request, headers))
   const { goawayChance } = options
   if (goawayChance && goawayChance.random.next() < goawayChance.chance) stream.session?.close()
@@ -178,135 +178,19 @@ function shaping(
 }
 
 function onRequest(options: ListenOptions, connections: Connections, message: IncomingMessage, response: ServerResponse): void {
-  const caller = new Presence()
-  response.once('close', () => caller.leave())
   connections.begin(message.socket, response)
-  const request = requestOfMessage(options, message, caller)
+  const request = requestOfMessage(options, message, response)
   options.handle(request, shaping(options, httpOneResponder(message, response), request, message.headers))
 }
 
 /** A request to change the protocol (exec, attach, port-forward): whoever serves it may take the connection over. */
 async function onUpgrade(options: ListenOptions, message: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-  const caller = new Presence()
-  socket.once('close', () => caller.leave())
   const response = new ServerResponse(message)
   const webSockets = message.headers.upgrade?.toLowerCase() === 'websocket' ? (await import('ws')).WebSocketServer : undefined
-  options.handle(requestOfMessage(options, message, caller), upgradeResponder({ socket, head, message }, response, webSockets))
+  options.handle(requestOfMessage(options, message, socket), upgradeResponder({ socket, head, message }, response, webSockets))
 }
 
-function requestOfMessage(options: ListenOptions, message: IncomingMessage, caller = new Presence()): ApiRequest {
-  return requestOf(options, {
-    method: message.method ?? 'GET',
-    target: message.url ?? '/',
-    headers: message.headers,
-    rawHeaders: message.rawHeaders,
-    socket: message.socket as TLSSocket,
-    caller,
-    body: () => readBody(message, options.maxRequestBytes),
-  })
-}
-
-interface Parts {
-  readonly method: string
-  readonly target: string
-  readonly headers: IncomingHttpHeaders
-  /** Names and values in turn: `headers` has joined those of the same name. */
-  readonly rawHeaders: readonly string[]
-  readonly socket: TLSSocket | undefined
-  readonly caller: Presence
-  readonly body: () => Promise<Uint8Array>
-}
-
-/** Whether the caller is still there. Most requests never ask, and a signal costs more than the rest of a read. */
-class Presence {
-  #controller: AbortController | undefined
-  #gone = false
-
-  get signal(): AbortSignal {
-    this.#controller ??= new AbortController()
-    if (this.#gone) this.#controller.abort()
-    return this.#controller.signal
-  }
-
-  leave(): void {
-    this.#gone = true
-    this.#controller?.abort()
-  }
-}
-
-function requestOf(options: ListenOptions, parts: Parts): ApiRequest {
-  return new HttpRequest(options, parts)
-}
-
-/** Made for every request: what only some handlers look at is worked out when they do. */
-class HttpRequest implements ApiRequest, Credentials {
-  readonly method: string
-  readonly path: string
-  readonly remoteAddress?: string
-  readonly certificate?: NonNullable<Credentials['certificate']>
-  readonly frontProxyCertificate?: NonNullable<Credentials['frontProxyCertificate']>
-  readonly untrustedCertificate?: true
-  readonly #parts: Parts
-  readonly #queryText: string
-  #query: URLSearchParams | undefined
-
-  constructor(options: ListenOptions, parts: Parts) {
-    const { method, target, socket } = parts
-    this.#parts = parts
-    this.method = method
-    const question = target.indexOf('?')
-    const rawPath = question < 0 ? target : target.slice(0, question)
-    this.path = rawPath.includes('%') ? safeDecode(rawPath) : rawPath
-    this.#queryText = question < 0 ? '' : target.slice(question + 1)
-    if (!socket) return
-    if (socket.remoteAddress) this.remoteAddress = socket.remoteAddress
-    const identity = options.clientCertificates?.ofSocket(socket)
-    if (identity?.certificate) this.certificate = identity.certificate
-    if (identity?.frontProxyCertificate) this.frontProxyCertificate = identity.frontProxyCertificate
-    if (identity?.untrustedCertificate) this.untrustedCertificate = true
-  }
-
-  get credentials(): Credentials {
-    return this
-  }
-
-  get uri(): string {
-    return this.#parts.target
-  }
-
-  get query(): URLSearchParams {
-    this.#query ??= new URLSearchParams(this.#queryText)
-    return this.#query
-  }
-
-  get signal(): AbortSignal {
-    return this.#parts.caller.signal
-  }
-
-  header(name: string): string | undefined {
-    const value = this.#parts.headers[name]
-    return Array.isArray(value) ? value[0] : value
-  }
-
-  headerNames(): Iterable<string> {
-    return Object.keys(this.#parts.headers)
-  }
-
-  headerValues(name: string): readonly string[] {
-    const { headers, rawHeaders } = this.#parts
-    if (headers[name] === undefined) return []
-    return rawHeaders.filter((_, at) => at % 2 === 1 && rawHeaders[at - 1]?.toLowerCase() === name)
-  }
-
-  body(): Promise<Uint8Array> {
-    return this.#parts.body()
-  }
-}
-
-function safeDecode(path: string): string {
-  try {
-    return decodeURIComponent(path)
-  } catch {
-    return path
-  }
+function requestOfMessage(options: ListenOptions, message: IncomingMessage, answer: Writable): ApiRequest {
+  const { method = 'GET', url: target = '/', headers, rawHeaders } = message
+  return new HttpRequest(options, { method, target, headers, rawHeaders, peer: peerOf(message.socket), body: message, answer })
 }

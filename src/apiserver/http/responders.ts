@@ -1,16 +1,16 @@
 import { randomUUID } from 'node:crypto'
-import { constants, type ServerHttp2Stream } from 'node:http2'
+import { constants, type OutgoingHttpHeaders, type ServerHttp2Stream } from 'node:http2'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import type { WebSocketServer } from 'ws'
-import type { ByteSink, Headers, Responder } from '../handler.js'
+import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
 import { messageSink } from './message-sink.js'
 import { drained, type Sink, write } from './sink.js'
 import type { UpgradeConnection } from './upgrade-connection.js'
 
 /** Every answer names its request: as the client does, or by a new id. Where there is an audit policy the audit's own id comes later. */
-function auditId(given: string | string[] | undefined): { 'audit-id': string } {
-  return { 'audit-id': (Array.isArray(given) ? given[0] : given) || randomUUID() }
+function auditId(given: string | string[] | undefined): string {
+  return (Array.isArray(given) ? given[0] : given) || randomUUID()
 }
 
 /** Answers on an HTTP/2 stream. Writing to one that the client has left is no error. `id` is the request's header Audit-ID. */
@@ -19,13 +19,15 @@ export function streamResponder(stream: ServerHttp2Stream, id: string | string[]
   return {
     respond(status, headers, chunks) {
       if (isGone()) return
-      const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
-      stream.respond({ ':status': status, ...auditId(id), ...headers, 'content-length': length })
+      const length = sizeOf(chunks)
+      const head: OutgoingHttpHeaders = { ':status': status, 'audit-id': auditId(id), ...headers }
+      head['content-length'] = length
+      stream.respond(head)
       if (chunks.length === 1) stream.end(chunks[0])
       else writeAll(stream, chunks)
     },
     stream(status, headers) {
-      if (!isGone()) stream.respond({ ':status': status, ...auditId(id), ...headers })
+      if (!isGone()) stream.respond({ ':status': status, 'audit-id': auditId(id), ...headers })
       return {
         write: (chunk) => write(stream, chunk),
         drained: () => drained(stream),
@@ -47,11 +49,11 @@ export function httpOneResponder(message: IncomingMessage, response: ServerRespo
   return {
     respond(status, headers, chunks) {
       if (response.headersSent || response.destroyed) return
-      const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
+      const length = sizeOf(chunks)
       // A body that was not read would be taken for the next request.
       const unread = message.method !== 'GET' && !message.complete
       response.writeHead(status, {
-        ...auditId(id),
+        'audit-id': auditId(id),
         ...plain(headers),
         'content-length': length,
         ...(unread ? { connection: 'close' } : {}),
@@ -60,7 +62,7 @@ export function httpOneResponder(message: IncomingMessage, response: ServerRespo
       else writeAll(response, chunks)
     },
     stream(status, headers): ByteSink {
-      if (!response.headersSent) response.writeHead(status, { ...auditId(id), ...plain(headers) })
+      if (!response.headersSent) response.writeHead(status, { 'audit-id': auditId(id), ...plain(headers) })
       response.flushHeaders()
       return {
         write: (chunk) => write(response, chunk),

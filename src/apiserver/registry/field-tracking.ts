@@ -102,21 +102,12 @@ function entriesAfter(
 ): readonly ManagedFieldsEntry[] {
   const { manager, subresource, nowMs } = update.writer
   try {
-    return afterUpdate(entries, comparisonsOf(tracking, apiVersion, update), { manager, apiVersion, subresource, time: secondOf(nowMs) })
+    return afterUpdate(entries, comparisonsOf(tracking, apiVersion, update), { manager, apiVersion, subresource, time: timestamp(nowMs) })
   } catch (error) {
     // The write is good nevertheless (a ServiceAccount may list a secret without a name), but nobody owns anything from now on.
     if (error instanceof NamelessItemError) return []
     throw error
   }
-}
-
-let second = { at: Number.NaN, text: '' }
-
-/** Many writes happen in one second: its text is made once. */
-export function secondOf(nowMs: number): string {
-  const at = Math.floor(nowMs / 1000)
-  if (at !== second.at) second = { at, text: timestamp(nowMs) }
-  return second.text
 }
 
 export function setEntries({ metadata }: UnknownObject, entries: readonly ManagedFieldsEntry[] | undefined): void {
@@ -129,8 +120,8 @@ function comparisonsOf({ type, blank, versions, ownership }: Tracking, own: stri
   return memoized((apiVersion) => {
     const ofVersion = apiVersion === own ? type : versions.typeOf(apiVersion)
     if (!ofVersion) return undefined
-    const [before, after] = [old ?? blank, object].map((each) => (apiVersion === own ? each : versions.convert(each, own, apiVersion)))
-    const { changed, removed } = compareObjects(ofVersion, before as UnknownObject, after as UnknownObject, unowned)
+    const inVersion = (each: UnknownObject) => (apiVersion === own ? each : versions.convert(each, own, apiVersion))
+    const { changed, removed } = compareObjects(ofVersion, inVersion(old ?? (blank as UnknownObject)), inVersion(object), unowned)
     return { changed: owned(changed), removed: owned(removed) }
   })
 }

@@ -29,8 +29,13 @@ export function bindNamespace(metadata: ObjectMeta, namespaced: boolean, namespa
 
 /** Drops what the server alone sets, before anybody looks at who set what. */
 export function dropSystemMetadata(metadata: ObjectMeta): void {
-  for (const name of ['selfLink', 'uid', 'creationTimestamp', 'deletionTimestamp', 'deletionGracePeriodSeconds'] as const)
-    delete metadata[name]
+  const { selfLink, uid, creationTimestamp, deletionTimestamp, deletionGracePeriodSeconds } = metadata
+  // Deleting is dear even where there is nothing to delete.
+  if (selfLink !== undefined) delete metadata.selfLink
+  if (uid !== undefined) delete metadata.uid
+  if (creationTimestamp !== undefined) delete metadata.creationTimestamp
+  if (deletionTimestamp !== undefined) delete metadata.deletionTimestamp
+  if (deletionGracePeriodSeconds !== undefined) delete metadata.deletionGracePeriodSeconds
 }
 
 /** An owner that is there twice is one: the garbage collector would count it twice. */
@@ -55,7 +60,8 @@ export function prepareNewMetadata(object: UnknownObject, random: Random, nowMs:
 
 /** The store's own rule, of what is a version to it: a dry run, which it never sees, goes by without. */
 export function dropNewVersion(metadata: ObjectMeta): void {
-  const version = wholeRevision(metadata.resourceVersion ?? '0')
+  if (metadata.resourceVersion === undefined) return
+  const version = wholeRevision(metadata.resourceVersion)
   if (typeof version === 'number' && version > 0) throw unexplained(500, 'resourceVersion should not be set on objects to be created')
   delete metadata.resourceVersion
 }

@@ -139,7 +139,7 @@ export class ObjectStore {
     strategy.prepareForCreate?.(object, context)
     if (strategy.generation !== 'none' && strategy.generation !== 'changes') metadata.generation = 1
     // Upstream allocates before it judges: an address that is taken is all that the client is told of.
-    const around = await strategy.beforeWrite?.(object, undefined, context)
+    const around = strategy.beforeWrite && (await strategy.beforeWrite(object, undefined, context))
     try {
       this.#refuse(request, object, this.#faultsOf(request, object, undefined))
       request.warnings.push(...(strategy.warnings?.(object, undefined) ?? []))
@@ -183,8 +183,8 @@ export class ObjectStore {
       const name = object.metadata.name ?? ''
       const key = stored.prefix + objectKey(info, object.metadata.namespace ?? '', name)
       const value = encodeForStore(object)
-      const result = await stored.store.commit({ key, expect: 'absent', value, ...(lease ? { lease } : {}) })
-      if (result.ok) return { ...written(request, { object, value }, result.revision), created: true }
+      const result = await stored.store.commit({ key, expect: 'absent', value, lease })
+      if (result.ok) return written(request, { object, value, created: true }, result.revision)
       if (!generateName || tries >= nameTriesMax) throw nameTaken(info, object.metadata)
       object.metadata.name = generatedName(generateName, this.#deps.random)
     }
@@ -337,9 +337,9 @@ export class ObjectStore {
 
   #kindFaults(faults: Faults, request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined): void {
     const { subresource } = request
-    const { actions, ...strategy } = request.served.stored.strategy
+    const { strategy } = request.served.stored
     const rules = request.served.rules ?? strategy.rules
-    if (!rules || actions?.[subresource]) return
+    if (!rules || strategy.actions?.[subresource]) return
     if (!old) return rules.create(faults, object)
     if (subresource === '' || subresource === 'scale') return rules.update(faults, object, old)
     if (subresource === 'status') return rules.status?.(faults, object, old)
@@ -353,9 +353,10 @@ export class ObjectStore {
   }
 
   /** An object that is being deleted goes with its last finalizer. */
-  #isGone(request: WriteRequest, { metadata, ...rest }: UnknownObject): boolean {
+  #isGone(request: WriteRequest, object: UnknownObject): boolean {
+    const { metadata } = object
     const { strategy } = request.served.stored
-    if (!metadata.deletionTimestamp || metadata.finalizers?.length || strategy.holdsDeletion?.({ metadata, ...rest })) return false
+    if (!metadata.deletionTimestamp || metadata.finalizers?.length || strategy.holdsDeletion?.(object)) return false
     return (metadata.deletionGracePeriodSeconds ?? 0) === 0
   }
 
@@ -440,15 +441,15 @@ export class ObjectStore {
       // A namespace is in itself, for whoever looks at namespaces.
       namespace: group === '' && resource === 'namespaces' ? name || (object?.metadata.name ?? '') : namespace,
       name: name || (object?.metadata.name ?? ''),
-      ...(request.ofCollection ? { ofCollection: true } : {}),
-      ...(request.isPatch ? { isPatch: true } : {}),
+      ofCollection: request.ofCollection,
+      isPatch: request.isPatch,
       user,
       dryRun,
       object,
       oldObject,
       options,
       warn: (message) => void request.warnings.push(message),
-      ...(annotate ? { annotate } : {}),
+      annotate,
     }
   }
 }
@@ -481,17 +482,18 @@ interface Write {
   readonly old?: UnknownObject
   /** As the store has it; nothing when the object is gone. */
   readonly value?: Uint8Array | undefined
+  readonly created?: true
 }
 
 /** The objects go into the cache as they are: nobody changes them from now on. */
-function written({ served }: WriteRequest, { object, old, value }: Write, revision: number): Stored {
+function written({ served }: WriteRequest, { object, old, value, created }: Write, revision: number): Stored {
   object.metadata.resourceVersion = String(revision)
   if (!value) return { object, revision, written: true }
   const { namespace = '', name = '' } = object.metadata
   const { cacher } = served.stored
   const bytes = withRevision(cacher.layout, value, revision)
   cacher.adopt(objectKey(served.info, namespace, name), revision, { object, old, bytes })
-  return { object, revision, written: true, bytes }
+  return { object, revision, written: true, created, bytes }
 }
 
 /** The status of a new object: in Go it is there, with the zero of every member that is always written. */

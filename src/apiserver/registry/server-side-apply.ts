@@ -10,7 +10,8 @@ import { distinct, entryOf, managerId, type Writer } from '../../api/structured-
 import { misfitsOf } from '../../api/structured-merge/misfits.js'
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { scaleTracking, scaleVersion, type Tracking, trackingOf } from './field-ownership.js'
-import { type FieldWriter, schemaEntries, secondOf, setEntries } from './field-tracking.js'
+import { timestamp } from '../../base/clock.js'
+import { type FieldWriter, schemaEntries, setEntries } from './field-tracking.js'
 import type { ServedResource } from './resource.js'
 
 /** Who owned what before the first apply, of an object that nobody tracked. */
@@ -74,7 +75,7 @@ function applyTo(
   old: UnknownObject | undefined,
 ): UnknownObject {
   const { manager, subresource, nowMs } = writer
-  const asWriter: Writer = { manager, apiVersion, subresource, time: secondOf(nowMs) }
+  const asWriter: Writer = { manager, apiVersion, subresource, time: timestamp(nowMs) }
   const live = withoutEntries(old ?? tracking.blank)
   const entries = stored.length > 0 || !old ? distinct(stored) : firstEntries(tracking, live, asWriter)
   const { versions, ownership } = tracking

@@ -66,6 +66,7 @@ const parameter = /^\s*[!#$%&'*+.^`|~\w-]+\s*=\s*(?:"(?:[^"\\]|\\.)*"|[!#$%&'*+.
 /** In small letters; '' of one whose parameters are none (RFC 9110). Bodies without a type are JSON. */
 export function mediaTypeOf(contentType: string | undefined): string {
   if (!contentType) return 'application/json'
+  if (contentType === 'application/json' || contentType === protobufType) return contentType
   const [type = '', ...parameters] = contentType.split(';')
   const isWellFormed = parameters.every((text, i) => parameter.test(text) || (text.trim() === '' && i === parameters.length - 1))
   return isWellFormed ? type.trim().toLowerCase() : ''
@@ -86,7 +87,7 @@ function beginningOf(bytes: Uint8Array): string {
 const shownMax = 30
 
 export function noteDuplicates(text: string, value: JsonValue, twice: string[]): void {
-  twice.push(...duplicateKeys(text, value).map(duplicateField))
+  for (const path of duplicateKeys(text, value)) twice.push(duplicateField(path))
 }
 
 const duplicateField = (path: string) => `duplicate field "${path}"`

@@ -51,13 +51,12 @@ export interface Dispatch {
 
 const connected = new Set(['log', 'exec', 'attach', 'portforward', 'proxy'])
 
-export async function dispatch(request: RestRequest, to: Dispatch): Promise<void> {
-  const { served, warnings } = request
-  const warned = served.deprecationWarning ? [served.deprecationWarning] : []
+export function dispatch(request: RestRequest, to: Dispatch): Promise<void> {
+  const { info, deprecationWarning } = request.served
   // One handler serves all that may be asked of a custom resource; of a built-in one only what it offers is told to be old.
-  if (served.info.typeId === 'custom') warnings.push(...warned)
+  if (deprecationWarning && info.typeId === 'custom') request.warnings.push(deprecationWarning)
   const serve = handlerOf(request, to)
-  if (served.info.typeId !== 'custom') warnings.push(...warned)
+  if (deprecationWarning && info.typeId !== 'custom') request.warnings.push(deprecationWarning)
   return serve()
 }
 
@@ -65,15 +64,16 @@ function handlerOf(request: RestRequest, { rest, virtual, observed, connect }: D
   const { served, info } = request
   // A proxy passes HEAD on, and the handler of custom resources takes it for GET.
   if (request.request.method === 'HEAD' && served.info.typeId !== 'custom' && !connected.has(info.subresource)) throw wrongMethod()
-  assertNameInPath(info.name)
+  if (info.name !== '') assertNameInPath(info.name)
   if (!hasPath(request)) throw unknownSubresource(request)
   if (info.name === '' ? ofItems.has(info.verb) : info.verb === 'create' && info.subresource === '') throw wrongMethod()
   if (info.subresource === '') {
     const handler = handlers[info.verb]
-    const special = info.verb === 'create' ? virtual.get(virtualKey(served.info)) : undefined
+    const key = virtualKey(served.info)
+    const special = info.verb === 'create' ? virtual.get(key) : undefined
     if (special) return () => createVirtual(request, rest, special)
     if (!handler || !served.info.verbs.includes(info.verb as Verb)) throw notAllowed(request)
-    const seen = observed.get(virtualKey(served.info))
+    const seen = observed.get(key)
     return () => (seen ? readObserved(request, rest, seen) : handler(request, rest))
   }
   const subresource = served.info.subresources.get(info.subresource)

@@ -7,10 +7,9 @@ import { encodeValue } from './encode.js'
 import { encodingOf } from './negotiation.js'
 import { Pieces } from './pieces.js'
 import { withWarnings } from './warnings.js'
-import type { Cell, Layout } from '../cacher/cell.js'
+import { asLine, type Cell, type Layout } from '../cacher/cell.js'
 
 const encoder = new TextEncoder()
-const newline = 0x0a
 
 /** What is no object of the API is written for people to read, whoever asks. */
 export function respondPage(responder: Responder, value: unknown): void {
@@ -30,10 +29,7 @@ export function respondStored(
   json: Uint8Array,
 ): void {
   // One piece: a second one would be a second write.
-  const line = new Uint8Array(json.length + 1)
-  line.set(json)
-  line[json.length] = newline
-  responder.respond(status, withWarnings(jsonHeaders, warnings), [line])
+  responder.respond(status, withWarnings(jsonHeaders, warnings), [asLine(json)])
 }
 
 /** The answer to a write, as the caller wants it. */

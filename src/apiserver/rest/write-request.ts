@@ -19,21 +19,23 @@ export function writeRequest(rest: RestRequest, name = rest.info.name): WriteReq
     namespace: served.info.namespaced ? info.namespace : '',
     name,
     subresource: info.subresource,
-    ...(info.verb === 'patch' ? { isPatch: true } : {}),
+    isPatch: info.verb === 'patch' || undefined,
     user,
     // A deletion may say it in its body, and then the query counts for nothing.
     dryRun: info.verb !== 'delete' && info.verb !== 'deletecollection' && dryRunOf(request.query, info.verb),
     options: givenOptions(request.query),
     warnings,
-    ...(annotate ? { annotate } : {}),
+    annotate,
   }
 }
 
 /** As webhooks and policies see them: what the query says of how to write. */
 function givenOptions(query: URLSearchParams): Record<string, unknown> {
-  const dryRun = query.getAll('dryRun')
-  const texts = ['fieldManager', 'fieldValidation'].flatMap((name) => (query.get(name) ? [[name, query.get(name)]] : []))
-  return { ...(dryRun.length > 0 ? { dryRun } : {}), ...Object.fromEntries(texts) }
+  const options: Record<string, unknown> = {}
+  if (query.size === 0) return options
+  if (query.has('dryRun')) options.dryRun = query.getAll('dryRun')
+  for (const name of ['fieldManager', 'fieldValidation']) if (query.get(name)) options[name] = query.get(name)
+  return options
 }
 
 function dryRunOf(query: URLSearchParams, verb: string): boolean {
@@ -50,8 +52,19 @@ const managerLengthMax = 128
 
 /** Who the fields of this write belong to: fieldManager of the query, or what the user agent begins with. */
 export function fieldWriter({ info, request }: RestRequest, deps: RestDeps): FieldWriter {
-  const given = request.query.get('fieldManager') ?? ''
-  const refuse = (fault: Omit<Fault, 'path'>) => invalidQuery(optionsKind(info.verb), { path: 'fieldManager', ...fault })
+  const given = request.query.get('fieldManager')
+  if (given) assertManager(given, info.verb)
+  const manager = given || programOf(request.credentials.header('user-agent')) || 'unknown'
+  return { manager, subresource: info.subresource, nowMs: deps.clock.now() }
+}
+
+function programOf(agent = ''): string {
+  const slash = agent.indexOf('/')
+  return agent.slice(0, slash < 0 ? managerLengthMax : Math.min(slash, managerLengthMax))
+}
+
+function assertManager(given: string, verb: string): void {
+  const refuse = (fault: Omit<Fault, 'path'>) => invalidQuery(optionsKind(verb), { path: 'fieldManager', ...fault })
   if (given.length > managerLengthMax)
     throw refuse({ reason: 'FieldValueTooLong', detail: `may not be more than ${managerLengthMax} bytes` })
   const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(given)
@@ -60,8 +73,6 @@ export function fieldWriter({ info, request }: RestRequest, deps: RestDeps): Fie
     const detail = `invalid character U+${code} (at position ${utf8Length(given.slice(0, unprintable.index))})`
     throw refuse({ reason: 'FieldValueInvalid', value: given, detail })
   }
-  const agent = request.credentials.header('user-agent')?.split('/')[0]?.slice(0, managerLengthMax)
-  return { manager: given || agent || 'unknown', subresource: info.subresource, nowMs: deps.clock.now() }
 }
 
 export function toStored(served: ServedResource, object: UnknownObject): UnknownObject {
@@ -84,7 +95,7 @@ export function bindName({ served, info }: RestRequest, { metadata }: UnknownObj
 
 /** Decoded as it was sent: an empty list of managedFields says something (drop them), although an object never has one. */
 export function decodeSent(...sent: Parameters<typeof decodeObject>): UnknownObject {
-  const [, value] = sent
+  const value = sent[1]
   const object = decodeObject(...sent)
   const { metadata } = (value ?? {}) as { metadata?: { managedFields?: unknown } | null }
   if (Array.isArray(metadata?.managedFields) && metadata.managedFields.length === 0) object.metadata.managedFields = []

@@ -1,4 +1,5 @@
 /** POST, PUT and DELETE of objects and of their subresources that speak the same kind. */
+import { cloneJson } from '../../api/clone-json.js'
 import { parseJson, stringifyJson } from '../../api/codec/exact-json.js'
 import type { UnknownObject } from '../../api/object.js'
 import { returnsDeleted } from '../../api/returned-objects.js'
@@ -157,7 +158,7 @@ export async function actOnObject(rest: RestRequest, deps: RestDeps): Promise<bo
   if (body.metadata.name !== info.name) throw badRequest(`name in URL does not match name in ${kind.kind} object`)
   await judge()
   await deps.objects.update(write, (old) => {
-    const object = structuredClone(old)
+    const object = cloneJson(old)
     action(object, body, context)
     return object
   })

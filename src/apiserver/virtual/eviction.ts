@@ -1,3 +1,4 @@
+import { cloneJson } from '../../api/clone-json.js'
 import type { UnknownObject } from '../../api/object.js'
 import { badRequest, conflict, forbidden, hasReason, StatusError, tooManyRequests } from '../../api/status.js'
 import type { Pod, PodCondition } from '../../api/types/core-v1.js'
@@ -90,7 +91,7 @@ function assertPreconditions({ metadata }: Pod, { preconditions = {} }: DeleteOp
 
 /** Controllers tell pods that were evicted from pods that failed by this condition (KEP-3329). */
 function markEvicted(old: Pod, now: string): Pod {
-  const pod = structuredClone(old)
+  const pod = cloneJson(old)
   const status = (pod.status ??= {})
   const type = 'DisruptionTarget'
   const condition = { type, status: 'True', reason: 'EvictionByEvictionAPI', message: 'Eviction API: evicting' }

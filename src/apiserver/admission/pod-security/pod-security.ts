@@ -12,6 +12,7 @@ import type { GroupVersionResource } from '../../../api/object.js'
 const prefix = 'pod-security.kubernetes.io/'
 const levels: readonly Level[] = ['privileged', 'baseline', 'restricted']
 const modes = ['enforce', 'audit', 'warn'] as const
+const levelLabels = { enforce: `${prefix}enforce`, audit: `${prefix}audit`, warn: `${prefix}warn` }
 const versionPattern = /^(latest|v1\.(0|[1-9]\d*))$/
 /** Of a namespace whose level is raised. */
 const judgedPodsMax = 3000
@@ -78,12 +79,12 @@ export function podSecurity({ access, podSecurity: configuration }: AdmissionDep
 
 /** A namespace that says what it refuses and not what it warns of warns of the same, which tells authors of templates. */
 function warnedAsEnforced(labels: Labels, own: Labels): Labels {
-  const level = own[`${prefix}enforce`]
-  if (level === undefined || own[`${prefix}warn`] !== undefined) return labels
+  const level = own[levelLabels.enforce]
+  if (level === undefined || own[levelLabels.warn] !== undefined) return labels
   if (levels.indexOf(level as Level) <= levels.indexOf(levelOf(labels, 'warn'))) return labels
   const { [`${prefix}warn-version`]: _, ...others } = labels
   const version = own[`${prefix}warn-version`] ?? labels[`${prefix}enforce-version`]
-  return { ...others, [`${prefix}warn`]: level, ...(version === undefined ? {} : { [`${prefix}warn-version`]: version }) }
+  return { ...others, [levelLabels.warn]: level, ...(version === undefined ? {} : { [`${prefix}warn-version`]: version }) }
 }
 
 /** What namespaces have where they have no label of their own. */
@@ -169,7 +170,7 @@ function warn(request: AdmissionRequest, labels: Labels, pod: Pick<Pod, 'metadat
 
 /** A label that cannot be read enforces the strictest level (fail closed) where it enforces, and nothing elsewhere. */
 function levelOf(labels: Labels, mode: (typeof modes)[number]): Level {
-  const value = labels[prefix + mode]
+  const value = labels[levelLabels[mode]]
   if (value === undefined) return 'privileged'
   return levels.find((level) => level === value) ?? (mode === 'enforce' ? 'restricted' : 'privileged')
 }

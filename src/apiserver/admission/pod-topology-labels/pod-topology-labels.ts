@@ -16,7 +16,8 @@ export function podTopologyLabels({ access }: AdmissionDeps): AdmissionPlugin {
       const isPod = resource.resource === 'pods' && subresource === ''
       const nodeName = isPod ? (object as unknown as Pod).spec?.nodeName : (object['target'] as { name?: string } | undefined)?.name
       const labels = nodeName ? nodes.get(nodeName)?.metadata.labels : undefined
-      const found = copied.flatMap((key) => (labels?.[key] === undefined ? [] : [[key, labels[key]] as const]))
+      if (!labels) return
+      const found = copied.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key]] as const]))
       if (found.length > 0) object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(found) }
     },
   }

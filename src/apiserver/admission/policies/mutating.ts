@@ -2,6 +2,7 @@
  * MutatingAdmissionPolicy (KEP-3962): policies change the object one after the other, in the order of their names; one that wants
  * to see what later ones did is asked once more. What a policy makes is decoded and defaulted as if it had been sent.
  */
+import { cloneJson } from '../../../api/clone-json.js'
 import type { Program } from '../../../api/cel/environment.js'
 import { admissionEnvironment, compileExpression, PolicyVariables } from '../../../api/cel/kubernetes/admission.js'
 import { runtimeCostBudget } from '../../../api/cel/kubernetes/environment.js'
@@ -98,7 +99,7 @@ async function mutate(
   for (const candidate of candidates) {
     if (!(await applyPolicy(request, candidate, run, deps))) continue
     if (candidate.active.policy.spec?.reinvocationPolicy === 'IfNeeded')
-      after.push({ candidate, object: structuredClone(request.object as UnknownObject) })
+      after.push({ candidate, object: cloneJson(request.object as UnknownObject) })
   }
   for (const { candidate, object } of after) if (!sameJson(object, request.object)) await applyPolicy(request, candidate, run, deps)
 }

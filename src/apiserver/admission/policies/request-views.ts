@@ -1,4 +1,5 @@
 /** A request in the versions that its object can be shown in: a rule for one version matches what was sent in another. */
+import { cloneJson } from '../../../api/clone-json.js'
 import { apiVersionOf, type GroupVersionKind, type GroupVersionResource, type JsonValue, type UnknownObject } from '../../../api/object.js'
 import { kindCodec } from '../../../api/scheme.js'
 import type { ServedResource } from '../../registry/resource.js'
@@ -39,7 +40,7 @@ export function otherViews({ resource }: AdmissionRequest, catalog: ResourceCata
 /** An object of the request as the view shows it. Shared when it is the same: it must not be changed. */
 export function shownIn({ kind, served }: RequestView, object: UnknownObject | undefined): UnknownObject | undefined {
   if (!object) return undefined
-  const converted = served?.conversion ? served.conversion.fromStored(structuredClone(object)) : object
+  const converted = served?.conversion ? served.conversion.fromStored(cloneJson(object)) : object
   return { ...converted, apiVersion: apiVersionOf(kind), kind: kind.kind }
 }
 
@@ -50,7 +51,7 @@ export function asStored({ resource, kind }: RequestView, catalog: ResourceCatal
   // The body of an action, or a Scale, has a kind of its own.
   const other = kind.kind === served.info.kind ? undefined : kindCodec(kind)
   const codec = other ?? served.codec
-  const object = codec.decode(structuredClone(value))
+  const object = codec.decode(cloneJson(value))
   codec.applyDefaults(object)
   return served.conversion && !other ? served.conversion.toStored(object) : object
 }

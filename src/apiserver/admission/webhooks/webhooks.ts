@@ -2,6 +2,7 @@
  * ValidatingAdmissionWebhook and MutatingAdmissionWebhook. Mutating webhooks are asked one after the other, and one that wants to
  * see what later ones did once more; validating ones all at once.
  */
+import { cloneJson } from '../../../api/clone-json.js'
 import { parseJson } from '../../../api/codec/exact-json.js'
 import type { JsonValue, UnknownObject } from '../../../api/object.js'
 import { jsonPatch } from '../../../api/patch/json-patch.js'
@@ -57,7 +58,7 @@ async function mutate(matched: readonly MatchedHook[], request: AdmissionRequest
   for (const [index, each] of matched.entries()) {
     if (!(await isAsked(each, request, deps))) continue
     await change(each, request, deps, { phase: 'mutation', round: 0, index })
-    if (each.hook.webhook.reinvocationPolicy === 'IfNeeded') after.push({ each, index, object: structuredClone(request.object) })
+    if (each.hook.webhook.reinvocationPolicy === 'IfNeeded') after.push({ each, index, object: cloneJson(request.object) })
   }
   for (const { each, index, object } of after)
     if (!sameJson(object, request.object) && (await isAsked(each, request, deps)))

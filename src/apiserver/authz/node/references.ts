@@ -73,14 +73,14 @@ function referencesOf(pod: Pod): string[] {
   if (pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined) return []
   const namespace = pod.metadata.namespace ?? ''
   const used = podReferences(pod)
-  const named = (resource: ReferencedResource, names: Iterable<string>) => Array.from(names, (name) => `${resource}/${namespace}/${name}`)
-  return [
-    ...named('secrets', used.secrets),
-    ...named('configmaps', used.configMaps),
-    ...named('persistentvolumeclaims', used.persistentVolumeClaims),
-    ...named('resourceclaims', used.resourceClaims),
-    ...named('serviceaccounts', used.serviceAccount ? [used.serviceAccount] : []),
-  ]
+  const references: string[] = []
+  const add = (resource: ReferencedResource) => (name: string) => references.push(`${resource}/${namespace}/${name}`)
+  used.secrets.forEach(add('secrets'))
+  used.configMaps.forEach(add('configmaps'))
+  used.persistentVolumeClaims.forEach(add('persistentvolumeclaims'))
+  used.resourceClaims.forEach(add('resourceclaims'))
+  if (used.serviceAccount) add('serviceaccounts')(used.serviceAccount)
+  return references
 }
 
 /** Secrets ("namespace/name") that the kubelet needs to mount a volume; the controllers' own secrets are not among them. */

@@ -1,4 +1,5 @@
 /** Defaults that would not be accepted if a client sent them (KEP-95 "Defaulting"): unknown members, what the schema or a rule refuses. */
+import { cloneJson } from '../../../api/clone-json.js'
 import { patternOf } from '../../../api/cel/patterns.js'
 import type { JsonValue } from '../../../api/object.js'
 import { sameJson } from '../../../api/same-json.js'
@@ -75,9 +76,9 @@ function usedFaults(schema: Schema, value: unknown, path: string, isRoot: boolea
 
 /** Metadata of embedded resources is another matter: what it does not know goes in silence. */
 function isPruned(schema: Schema, value: unknown): boolean {
-  const bare = structuredClone(value) as JsonValue
+  const bare = cloneJson(value) as JsonValue
   if (typeof bare === 'object' && bare !== null) withoutMetadata(schema)?.(bare)
-  const pruned = structuredClone(bare)
+  const pruned = cloneJson(bare)
   compilePruner(schema, 'value', true)(pruned, [])
   return sameJson(pruned, bare)
 }

@@ -1,3 +1,4 @@
+import { cloneJson } from '../../../api/clone-json.js'
 import { timestamp } from '../../../base/clock.js'
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '../../../api/types/certificates-v1.js'
 import type { Fault } from '../../../api/status.js'
@@ -19,11 +20,11 @@ export const certificateSigningRequestStrategy: Strategy<Request> = {
     request.status = {}
   },
   prepareForUpdate(request, old) {
-    request.spec = structuredClone(old.spec)
-    request.status = structuredClone(old.status ?? {})
+    request.spec = cloneJson(old.spec)
+    request.status = cloneJson(old.status ?? {})
   },
   prepareForStatusUpdate(request, old, context) {
-    request.spec = structuredClone(old.spec)
+    request.spec = cloneJson(old.spec)
     setConditions(request, withOldDecisions(request, old), old, context)
   },
   validate: ({ spec }, old) => (old ? [] : readable('spec.request', spec.request, spec.request, readRequest)),
@@ -35,9 +36,9 @@ export const certificateSigningRequestStrategy: Strategy<Request> = {
   subresources: {
     approval: {
       prepareForUpdate(request, old, context) {
-        request.spec = structuredClone(old.spec)
+        request.spec = cloneJson(old.spec)
         const conditions = request.status?.conditions ?? []
-        request.status = structuredClone(old.status ?? {})
+        request.status = cloneJson(old.status ?? {})
         setConditions(request, conditions, old, context)
       },
     },
@@ -66,7 +67,7 @@ function withOldDecisions(request: Request, old: Request): CertificateSigningReq
   for (const decision of decisions) {
     const [now, then] = [conditions, before].map((list) => list.findIndex(({ type }) => type === decision)) as [number, number]
     const kept = before[then]
-    if (now >= 0 && kept) conditions[now] = structuredClone(kept)
+    if (now >= 0 && kept) conditions[now] = cloneJson(kept)
   }
   return conditions
 }

@@ -84,11 +84,11 @@ const sourcesOf = (spec: PodSpec) => (spec.volumes ?? []).flatMap(({ projected }
 function dropDisabled(spec: PodSpec | undefined, old?: PodSpec): void {
   if (!spec) return
   // GenericWorkload (KEP-4671)
-  if (!old?.schedulingGroup) delete spec.schedulingGroup
+  if (spec.schedulingGroup && !old?.schedulingGroup) delete spec.schedulingGroup
   // ClusterTrustBundleProjection (KEP-3257), PodCertificateRequest (KEP-4317)
-  const oldSources = old ? sourcesOf(old) : []
-  for (const source of sourcesOf(spec))
-    for (const name of projections) if (source[name] && !oldSources.some((before) => before[name])) delete source[name]
+  if (spec.volumes?.some(({ projected }) => projected?.sources?.some((source) => source.clusterTrustBundle ?? source.podCertificate)))
+    for (const name of projections)
+      if (!old || !sourcesOf(old).some((before) => before[name])) for (const source of sourcesOf(spec)) delete source[name]
   // ContainerStopSignals (KEP-4960)
   if (old && allContainers(old).some(({ lifecycle }) => lifecycle?.stopSignal)) return
   for (const container of allContainers(spec)) {

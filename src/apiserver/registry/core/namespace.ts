@@ -1,3 +1,4 @@
+import { cloneJson } from '../../../api/clone-json.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
 import type { Strategy } from '../strategy.js'
 
@@ -17,7 +18,7 @@ export const namespaceStrategy: Strategy<Namespace> = {
     const { finalizers } = old.spec ?? {}
     namespace.spec = { ...namespace.spec, ...(finalizers ? { finalizers: [...finalizers] } : {}) }
     if (!finalizers) delete namespace.spec.finalizers
-    namespace.status = structuredClone(old.status ?? {})
+    namespace.status = cloneJson(old.status ?? {})
     labelWithName(namespace)
   },
   prepareForDeletion(namespace) {
@@ -30,7 +31,7 @@ export const namespaceStrategy: Strategy<Namespace> = {
   subresources: {
     finalize: {
       prepareForUpdate(namespace, old) {
-        namespace.status = structuredClone(old.status ?? {})
+        namespace.status = cloneJson(old.status ?? {})
         labelWithName(namespace)
       },
     },

@@ -1,3 +1,4 @@
+import { cloneJson } from '../../../api/clone-json.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import type { Strategy } from '../strategy.js'
 
@@ -16,7 +17,7 @@ export const nodeStrategy: Strategy<Node> = {
   storagePrefix: 'minions',
   prepareForCreate: dropConfigSource,
   prepareForUpdate(node, old) {
-    node.status = structuredClone(old.status ?? {})
+    node.status = cloneJson(old.status ?? {})
     if (!old.spec?.configSource) dropConfigSource(node)
   },
   prepareForStatusUpdate(node, old) {

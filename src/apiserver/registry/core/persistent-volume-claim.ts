@@ -1,3 +1,4 @@
+import { cloneJson } from '../../../api/clone-json.js'
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec, TypedLocalObjectReference } from '../../../api/types/core-v1.js'
 import type { Strategy } from '../strategy.js'
 
@@ -9,7 +10,7 @@ export const persistentVolumeClaimStrategy: Strategy<PersistentVolumeClaim> = {
     alignDataSources(claim, {})
   },
   prepareForUpdate(claim, old) {
-    claim.status = structuredClone(old.status ?? {})
+    claim.status = cloneJson(old.status ?? {})
     alignDataSources(claim, old.spec ?? {})
   },
 }

@@ -1,3 +1,4 @@
+import { cloneJson } from '../../../api/clone-json.js'
 import { timestamp } from '../../../base/clock.js'
 import type { PersistentVolume } from '../../../api/types/core-v1.js'
 import type { Strategy } from '../strategy.js'
@@ -9,7 +10,7 @@ export const persistentVolumeStrategy: Strategy<PersistentVolume> = {
     volume.status = { phase: 'Pending', lastPhaseTransitionTime: timestamp(clock.now()) }
   },
   prepareForUpdate(volume, old) {
-    volume.status = structuredClone(old.status ?? {})
+    volume.status = cloneJson(old.status ?? {})
   },
   prepareForStatusUpdate(volume, old, { clock }) {
     const status = (volume.status ??= {})

@@ -1,7 +1,8 @@
+import { cloneJson } from '../../../api/clone-json.js'
 import type { LabelSelector } from '../../../api/types/meta-v1.js'
 import type { Container, Pod, PodAffinityTerm, PodSpec, PodStatus } from '../../../api/types/core-v1.js'
 import { qosClassOf } from '../../../api/pods/qos.js'
-import { appArmorAdvice, appArmorPrefix, appArmorProfileOf } from '../../../api/validation/core/pod-annotations.js'
+import { appArmorAdvice, appArmorPrefix, appArmorProfileOf, namesProfiles } from '../../../api/validation/core/pod-annotations.js'
 import { timestamp } from '../../../base/clock.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { Strategy } from '../strategy.js'
@@ -33,14 +34,14 @@ export const podStrategy: Strategy<Pod> = {
       ]
     if (!pod.spec) return
     mergeMatchLabelKeys(pod.spec, pod.metadata.labels ?? {})
-    takeAppArmorProfiles(pod.spec, pod.metadata.annotations ?? {}, warn)
+    if (namesProfiles(pod.metadata.annotations)) takeAppArmorProfiles(pod.spec, pod.metadata.annotations, warn)
   },
   prepareForUpdate(pod, old) {
     // Also what it says of gates that are gone: the scheduler's next word takes its place.
-    pod.status = structuredClone(old.status ?? {})
+    pod.status = cloneJson(old.status ?? {})
   },
   prepareForStatusUpdate(pod, old) {
-    if (old.metadata.ownerReferences) pod.metadata.ownerReferences = structuredClone(old.metadata.ownerReferences)
+    if (old.metadata.ownerReferences) pod.metadata.ownerReferences = cloneJson(old.metadata.ownerReferences)
     else delete pod.metadata.ownerReferences
     // Kubelets of old write the pod's end with its status: it is not theirs to say.
     if (!old.metadata.deletionTimestamp) delete pod.metadata.deletionTimestamp
@@ -97,7 +98,7 @@ export const podStrategy: Strategy<Pod> = {
 
 function restore(pod: Pod, old: Pod): void {
   const { managedFields, resourceVersion } = pod.metadata
-  const copy = structuredClone(old)
+  const copy = cloneJson(old)
   pod.metadata = { ...copy.metadata, ...(managedFields ? { managedFields } : {}), ...(resourceVersion ? { resourceVersion } : {}) }
   pod.spec = copy.spec
   pod.status = copy.status
@@ -143,7 +144,8 @@ function takeAppArmorProfiles(spec: PodSpec, annotations: Readonly<Record<string
 function mergeMatchLabelKeys(spec: PodSpec, labels: Readonly<Record<string, string>>): void {
   for (const constraint of spec.topologySpreadConstraints ?? [])
     if (constraint.labelSelector) addExpressions(constraint.labelSelector, constraint.matchLabelKeys, labels, 'In')
-  for (const side of [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]) {
+  if (!spec.affinity) return
+  for (const side of [spec.affinity.podAffinity, spec.affinity.podAntiAffinity]) {
     const terms: (PodAffinityTerm | undefined)[] = [
       ...(side?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
       ...(side?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((weighted) => weighted.podAffinityTerm),

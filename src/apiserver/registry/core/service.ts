@@ -1,3 +1,4 @@
+import { cloneJson } from '../../../api/clone-json.js'
 import type { Endpoints, Service } from '../../../api/types/core-v1.js'
 import { hasReason } from '../../../api/status.js'
 import type { ResourceClient } from '../../../client/client.js'
@@ -25,7 +26,7 @@ export function serviceStrategy({ allocator, endpoints }: Partial<ServiceDeps> =
       allocator?.settleFamilies(service, undefined)
     },
     prepareForUpdate(service, old) {
-      service.status = structuredClone(old.status ?? { loadBalancer: {} })
+      service.status = cloneJson(old.status ?? { loadBalancer: {} })
       keepAllocated((service.spec ??= {}), old.spec ?? {})
       alignClusterIps(service.spec, old.spec)
       allocator?.settleFamilies(service, old)

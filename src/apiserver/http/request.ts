@@ -1,0 +1,109 @@
+/** A request that has come over the network, by either version of HTTP. What only some handlers look at is worked out when they do. */
+import type { IncomingHttpHeaders } from 'node:http2'
+import type { Socket } from 'node:net'
+import type { Readable, Writable } from 'node:stream'
+import type { TLSSocket } from 'node:tls'
+import type { Credentials } from '../authn/authenticator.js'
+import type { ApiRequest } from '../handler.js'
+import { readBody } from './body.js'
+import type { ClientCertificates } from './certificate.js'
+
+/** The other end of a connection. */
+export interface Peer {
+  readonly socket: TLSSocket
+  readonly address: string | undefined
+}
+
+export function peerOf(socket: Socket): Peer {
+  return { socket: socket as TLSSocket, address: socket.remoteAddress }
+}
+
+interface RequestOptions {
+  readonly clientCertificates?: ClientCertificates
+  readonly maxRequestBytes: number
+}
+
+interface Parts {
+  readonly method: string
+  readonly target: string
+  readonly headers: IncomingHttpHeaders
+  /** Names and values in turn: `headers` has joined those of the same name. */
+  readonly rawHeaders: readonly string[]
+  readonly peer: Peer
+  readonly body: Readable
+  /** Closes when the caller has gone. */
+  readonly answer: Writable
+}
+
+export class HttpRequest implements ApiRequest, Credentials {
+  readonly method: string
+  readonly path: string
+  readonly query: URLSearchParams
+  readonly credentials: Credentials = this
+  readonly remoteAddress: string | undefined
+  readonly certificate: Credentials['certificate']
+  readonly frontProxyCertificate: Credentials['frontProxyCertificate']
+  readonly untrustedCertificate: Credentials['untrustedCertificate']
+  readonly #parts: Parts
+  readonly #bodyBytesMax: number
+  #signal: AbortSignal | undefined
+
+  constructor({ clientCertificates, maxRequestBytes }: RequestOptions, parts: Parts) {
+    const { method, target, peer } = parts
+    this.#parts = parts
+    this.#bodyBytesMax = maxRequestBytes
+    this.method = method
+    const question = target.indexOf('?')
+    const rawPath = question < 0 ? target : target.slice(0, question)
+    this.path = rawPath.includes('%') ? safeDecode(rawPath) : rawPath
+    this.query = new URLSearchParams(question < 0 ? undefined : target.slice(question + 1))
+    this.remoteAddress = peer.address
+    const identity = clientCertificates?.ofSocket(peer.socket)
+    this.certificate = identity?.certificate
+    this.frontProxyCertificate = identity?.frontProxyCertificate
+    this.untrustedCertificate = identity?.untrustedCertificate
+  }
+
+  get uri(): string {
+    return this.#parts.target
+  }
+
+  /** Most requests never ask, and a signal costs more than the rest of a read. */
+  get signal(): AbortSignal {
+    return (this.#signal ??= abortedOnClose(this.#parts.answer))
+  }
+
+  header(name: string): string | undefined {
+    const value = this.#parts.headers[name]
+    return Array.isArray(value) ? value[0] : value
+  }
+
+  headerNames(): Iterable<string> {
+    return Object.keys(this.#parts.headers)
+  }
+
+  headerValues(name: string): readonly string[] {
+    const { headers, rawHeaders } = this.#parts
+    if (headers[name] === undefined) return []
+    return rawHeaders.filter((_, at) => at % 2 === 1 && rawHeaders[at - 1]?.toLowerCase() === name)
+  }
+
+  body(): Promise<Uint8Array> {
+    return readBody(this.#parts.body, this.#bodyBytesMax)
+  }
+}
+
+function abortedOnClose(stream: Writable): AbortSignal {
+  if (stream.destroyed) return AbortSignal.abort()
+  const controller = new AbortController()
+  stream.once('close', () => controller.abort())
+  return controller.signal
+}
+
+function safeDecode(path: string): string {
+  try {
+    return decodeURIComponent(path)
+  } catch {
+    return path
+  }
+}
