@@ -23,7 +23,7 @@ build: setup ## Bundle the package into dist/
 
 up: build ## Start a cluster: three control planes, two workers
 	@node bin/quorate.js up $(NAME)
-	@command -v quorate >/dev/null || echo 'The command, for this shell: alias quorate="node $(CURDIR)/bin/quorate.js"'
+	@command -v quorate >/dev/null || printf 'The command, for this shell: alias quorate="node %q"\n' "$$PWD/bin/quorate.js"
 
 down: ## Stop that cluster and keep its data
 	@node bin/quorate.js down $(NAME)

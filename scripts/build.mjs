@@ -5,7 +5,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 
-const root = new URL('..', import.meta.url).pathname
+const root = fileURLToPath(new URL('..', import.meta.url))
 const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'))
 
 /** Big JSON parses several times faster as JSON than as a JavaScript literal, and only when it is first used. */
@@ -60,10 +60,14 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   spawnSync(process.execPath, [`${root}bin/quorate.js`, 'version'], { stdio: 'ignore' })
   if (process.argv.includes('--types')) {
     const flags = ['--noEmit', 'false', '--declaration', '--emitDeclarationOnly', '--rootDir', 'src', '--outDir', 'dist/types']
-    const { status } = spawnSync(`${root}node_modules/.bin/tsc`, ['--project', 'tsconfig.build.json', ...flags], {
-      cwd: root,
-      stdio: 'inherit',
-    })
+    const { status } = spawnSync(
+      process.execPath,
+      [`${root}node_modules/typescript/bin/tsc`, '--project', 'tsconfig.build.json', ...flags],
+      {
+        cwd: root,
+        stdio: 'inherit',
+      },
+    )
     if (status !== 0) process.exit(status ?? 1)
   }
 }

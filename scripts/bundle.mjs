@@ -23,7 +23,7 @@ export async function bundle(entry, outfile) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const root = new URL('..', import.meta.url).pathname
+  const root = fileURLToPath(new URL('..', import.meta.url))
   const [from = '', to = ''] = process.argv.slice(2)
   await bundle(join(root, from), join(root, to))
 }

@@ -9,13 +9,14 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 
 const factsDir = process.argv[2]
 if (!factsDir) {
   console.error('usage: node scripts/generate-api.mjs FACTS_DIR')
   process.exit(2)
 }
-const root = new URL('..', import.meta.url).pathname
+const root = fileURLToPath(new URL('..', import.meta.url))
 const facts = (name) => JSON.parse(readFileSync(join(factsDir, `${name}.json`), 'utf8'))
 const goTypes = JSON.parse(readFileSync(join(root, 'scripts/go-fields/go-fields.json'), 'utf8'))
 const schemas = facts('schemas')

@@ -3,13 +3,14 @@
 // Usage: node scripts/generate-bootstrap.mjs FACTS_DIR
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 
 const [facts] = process.argv.slice(2)
 if (!facts) {
   console.error('usage: node scripts/generate-bootstrap.mjs FACTS_DIR')
   process.exit(2)
 }
-const target = new URL('../src/apiserver/bootstrap/', import.meta.url).pathname
+const target = fileURLToPath(new URL('../src/apiserver/bootstrap/', import.meta.url))
 const names = [
   'apiservices',
   'clusterrolebindings',

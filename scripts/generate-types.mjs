@@ -2,6 +2,7 @@
 // usage: node scripts/generate-types.mjs FACTS_DIR
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 
 const factsDir = process.argv[2]
 if (!factsDir) {
@@ -9,7 +10,7 @@ if (!factsDir) {
   process.exit(2)
 }
 const definitions = JSON.parse(readFileSync(join(factsDir, 'schemas.json'), 'utf8'))
-const outDir = new URL('../src/api/types/', import.meta.url).pathname
+const outDir = fileURLToPath(new URL('../src/api/types/', import.meta.url))
 
 /** Types whose JSON form is not the one their schema suggests. */
 const special = {

@@ -3,10 +3,11 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
+import { fileURLToPath } from 'node:url'
 
 const [source] = process.argv.slice(2)
 if (!source) throw new Error('usage: node scripts/golden-cases.mjs FOLDER')
-const target = new URL('../test/golden/cases/', import.meta.url).pathname
+const target = fileURLToPath(new URL('../test/golden/cases/', import.meta.url))
 for (const area of readdirSync(source).sort()) {
   const files = readdirSync(join(source, area))
     .filter((file) => file.endsWith('.json'))

@@ -2,8 +2,9 @@
 // the pure layers import no node: module, only apiserver and storage know the store, and no import goes round in a circle.
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import { fileURLToPath } from 'node:url'
 
-const root = new URL('..', import.meta.url).pathname
+const root = fileURLToPath(new URL('..', import.meta.url))
 const src = join(root, 'src')
 
 /** From the bottom up. A folder may import from itself and from rows above (earlier in this list). */

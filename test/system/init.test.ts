@@ -1,13 +1,13 @@
 /** kubeadm's way, on hosts of their own: three control planes and a worker, one command each, behind a load balancer; one is lost. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { packageDir } from '../hosts/control-plane.js'
 import { measured } from '../hosts/figures.js'
 import type { Host } from '../hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
 import { busyboxImage } from '../hosts/images.js'
 import { asInstalled, difference, traces } from '../hosts/traces.js'
 
-const project = new URL('../..', import.meta.url).pathname.replace(/\/$/, '')
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
 /** The fabric's own address: the load balancer is outside of every host. */
 const endpoint = '10.89.0.1:6443'
@@ -23,7 +23,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
   let balancer: { kill(signal?: NodeJS.Signals): unknown } | undefined
 
   beforeAll(async () => {
-    fabric = await openFabric({ binds: [project] })
+    fabric = await openFabric({ binds: [packageDir] })
     ;[first, second, third, worker] = (await Promise.all(['cp-1', 'cp-2', 'cp-3', 'worker-1'].map((name) => fabric.addHost(name)))) as [
       Host,
       Host,
@@ -36,7 +36,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     await fabric?.close()
   })
 
-  const command = [process.execPath, `${project}/bin/quorate.js`]
+  const command = [process.execPath, `${packageDir}/bin/quorate.js`]
   const quorate = (host: Host, ...args: string[]) => host.exec([...command, ...args], { timeoutMs: 120_000 })
   const kubectl = (host: Host, ...args: string[]) =>
     host.must(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', ...args], { timeoutMs: 150_000 })
@@ -177,7 +177,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     )
     await refused(but(joinWorker, '--token', `${token.slice(0, 7)}${'f'.repeat(16)}`), 'its secret is wrong', printAgain)
     await refused([...joinWorker, '--node-name=cp-1'], 'a node with name "cp-1" and status "Ready" already exists', '--node-name')
-    const late = { NODE_OPTIONS: `--require=${project}/test/hosts/late-clock.cjs` }
+    const late = { NODE_OPTIONS: `--require="${packageDir}/test/hosts/late-clock.cjs"` }
     await refused(joinWorker, 'the clock of this machine is 10 minutes behind', 'timedatectl set-ntp true', late)
     await refused(but(joinControlPlane, '--certificate-key', '0'.repeat(64)), 'cannot be decrypted', 'upload-certs')
     await refused([...joinWorker, '--control-plane'], 'share are not here', 'quorate init phase upload-certs --upload-certs')

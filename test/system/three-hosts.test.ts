@@ -1,12 +1,12 @@
 /** What people do with a cluster, on one that `init` and `join` made of three hosts: real containers, packets between hosts, kubectl's verbs. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Container, PodSpec } from '../../src/api/types/core-v1.js'
+import { packageDir } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
 import { busyboxImage } from '../hosts/images.js'
 
 vi.setConfig({ testTimeout: 300_000 })
-const project = new URL('../..', import.meta.url).pathname.replace(/\/$/, '')
 const missing = missingForHosts('etcd', 'nft', 'kubectl', 'curl', 'script')
 const image = 'docker.io/library/busybox:1.36'
 const socket = '--cri-socket=unix:///run/containerd/containerd.sock'
@@ -27,7 +27,7 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
   let controlPlane: Host
   let workers: readonly [Host, Host]
   const quorate = (host: Host, ...args: string[]) =>
-    host.must([process.execPath, `${project}/bin/quorate.js`, ...args], { timeoutMs: 280_000 })
+    host.must([process.execPath, `${packageDir}/bin/quorate.js`, ...args], { timeoutMs: 280_000 })
   const config = '--kubeconfig=/etc/kubernetes/admin.conf'
   const kubectl = (...args: string[]) => controlPlane.must(['kubectl', config, ...args], { timeoutMs: 130_000 })
   const create = (stdin: string) => controlPlane.must(['kubectl', config, 'create', '-f', '-'], { stdin })
@@ -42,7 +42,7 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     controlPlane.exec(['script', '-qec', `kubectl ${config} ${command}`, '/dev/null'], { stdin })
 
   beforeAll(async () => {
-    fabric = await openFabric({ binds: [project] })
+    fabric = await openFabric({ binds: [packageDir] })
     controlPlane = await fabric.addHost('cp-1')
     workers = [await fabric.addHost('worker-1'), await fabric.addHost('worker-2')]
     await Promise.all(

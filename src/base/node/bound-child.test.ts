@@ -5,7 +5,7 @@ import { transformSync } from 'esbuild'
 import { describe, expect, it, vi } from 'vitest'
 import { spawnBound } from './bound-child.js'
 
-const moduleFile = new URL('./bound-child.ts', import.meta.url).pathname
+const moduleFile = `${import.meta.dirname}/bound-child.ts`
 
 function isAlive(pid: number): boolean {
   try {
