@@ -89,14 +89,25 @@ export function readState(paths: ClusterPaths): ClusterState | undefined {
     new QuorateError('StateDamaged', `${paths.state} cannot be used: ${why}`, {
       remedy: `Restore the file, or remove ${paths.dir}: the processes of the cluster end by themselves then.`,
     })
-  let state: ClusterState
+  let state: ClusterState | null
   try {
-    state = JSON.parse(text) as ClusterState
+    state = JSON.parse(text) as ClusterState | null
   } catch (error) {
     throw damaged((error as Error).message)
   }
-  if (state.version !== 1) throw damaged(`its version is ${JSON.stringify(state.version)}, and this package knows 1`)
+  if (state?.version !== 1) throw damaged(`its version is ${JSON.stringify(state?.version)}, and this package knows 1`)
+  if (![state.controlPlanes, state.workers, state.etcdMembers].every(Array.isArray)) throw damaged('its nodes are missing')
   return state
+}
+
+/** Of a cluster that is only looked at in passing: one whose file is damaged must not be in the way of the others. */
+export function soundState(home: string, name: string): ClusterState | undefined {
+  try {
+    return readState(clusterPaths(home, name))
+  } catch (error) {
+    if (error instanceof QuorateError && error.code === 'StateDamaged') return undefined
+    throw error
+  }
 }
 
 export function writeState(paths: ClusterPaths, state: ClusterState): void {

@@ -9,7 +9,7 @@ import {
   type ControlPlane,
   type EtcdMember,
   listClusterNames,
-  readState,
+  soundState,
   type RuntimeKind,
   type StoreKind,
   writeState,
@@ -81,7 +81,7 @@ type PlannedShape = ClusterShape & { readonly etcdVersion: EtcdVersion | undefin
 
 async function plan(context: LocalContext, { etcdVersion, ...shape }: PlannedShape, nowMs: number): Promise<ClusterState> {
   const { home } = context
-  const taken = listClusterNames(home).flatMap((name) => readState(clusterPaths(home, name))?.portBlock ?? [])
+  const taken = listClusterNames(home).flatMap((name) => soundState(home, name)?.portBlock ?? [])
   const block = await allotBlock({ seed: seedOf(shape.name), taken, isFree: isPortFree })
   return {
     version: 1,

@@ -1,9 +1,8 @@
 /** Starts processes of a cluster, once it is sure that their ports are free. */
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
-import { listClusterNames, readState } from './cluster-state.js'
+import { listClusterNames, soundState } from './cluster-state.js'
 import type { LocalCluster, LocalContext } from './context.js'
-import { clusterPaths } from './paths.js'
 import { isPortFree } from './port-allotment.js'
 import { balancerProcess, fleetProcess, prepareProcess, processNames, processSpec } from './process-specs.js'
 import type { StartedProcess } from './process-table.js'
@@ -59,7 +58,7 @@ async function checkPorts(context: LocalContext, { state }: LocalCluster, name: 
 
 /** Ports of blocks are one cluster's own; that of the API may have been asked for. */
 function clusterWithPort({ home }: LocalContext, port: number, except: string): string | undefined {
-  return listClusterNames(home).find((name) => name !== except && readState(clusterPaths(home, name))?.apiPort === port)
+  return listClusterNames(home).find((name) => name !== except && soundState(home, name)?.apiPort === port)
 }
 
 const freeWithinMs = 1_500

@@ -1,5 +1,7 @@
 /** What is wrong is refused in clear words, with the right exit code or status, and loses nothing. */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { command, type TestCluster, upCluster } from '../cluster.js'
 import { isOnPath, run } from '../programs.js'
@@ -60,6 +62,16 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster (skipped without kubectl)', () 
     const incomplete = 'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: x}\nspec: {replicas: -1}\n'
     expect((await apply(incomplete)).stderr).toMatch(/is invalid/)
     expect(await cluster.kubectl('get', 'deployments,configmaps', '-o', 'name')).not.toContain('/x')
+  })
+
+  it.each(['{"version": 1, "na', 'null', '{"version": 1}'])('is listed beside one whose file is damaged: %s', async (text) => {
+    const dir = join(cluster.home, 'clusters', 'hurt')
+    mkdirSync(dir)
+    writeFileSync(join(dir, 'cluster.json'), text)
+    const [list, status] = await Promise.all([cluster.tryQuorate('list'), cluster.tryQuorate('status', 'hurt')])
+    rmSync(dir, { recursive: true })
+    expect(list).toMatchObject({ code: 0, stdout: expect.stringMatching(/bad +Running.*\nhurt +Damaged/) })
+    expect(status).toMatchObject({ code: 1, stderr: expect.stringContaining('cluster.json cannot be used') })
   })
 
   it('refuses a body of 10 MB', async () => {

@@ -19,9 +19,11 @@ export function addList(program: Command): void {
         console.log('There is no cluster; `quorate up` starts one.')
         return
       }
-      const rows = clusters.map(({ name, state, controlPlanes, workers, store, server }) => [
-        ...[name, state, String(controlPlanes), String(workers), store, server],
-      ])
+      const rows = clusters.map((each) =>
+        each.state === 'Damaged'
+          ? [each.name, each.state, '-', '-', '-', '-']
+          : [each.name, each.state, String(each.controlPlanes), String(each.workers), each.store, each.server],
+      )
       console.log(table([['NAME', 'STATE', 'CONTROL-PLANES', 'WORKERS', 'STORE', 'SERVER'], ...rows]))
     })
   withExamples(command, [
