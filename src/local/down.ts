@@ -1,6 +1,6 @@
 /** `quorate down`: ends every process of a cluster in order and keeps its data. */
 import { type LocalContext, openCluster, withClusterLock } from './context.js'
-import { balancerProcess, processNames } from './process-specs.js'
+import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
 
 const graceMs = 10_000
 
@@ -12,12 +12,11 @@ export async function down(context: LocalContext, name: string): Promise<string[
     const stop = async (process: string) => {
       if (await processes.stop(process, graceMs)) stopped.push(process)
     }
-    const nodes = new Set(state.controlPlanes.map((controlPlane) => controlPlane.name))
-    const all = processNames(state)
-    // The nodes write their last (released leases) through what is stopped after them.
-    await Promise.all(all.filter((each) => nodes.has(each)).map(stop))
+    // Each writes its last (a status, a released lease) through what is stopped after it.
+    await stop(fleetProcess)
+    await Promise.all(state.controlPlanes.map((controlPlane) => stop(controlPlane.name)))
     await stop(balancerProcess)
-    await Promise.all(all.filter((each) => !nodes.has(each) && each !== balancerProcess).map(stop))
+    await Promise.all(processNames(state).map(stop))
     return stopped
   })
 }

@@ -37,6 +37,15 @@ describe('a cluster in one process', () => {
     expect(new Set(items.map(({ spec }) => spec?.nodeName))).toEqual(new Set(['node-1', 'node-2']))
   })
 
+  it('leaves no timer that would keep its process from ending', async () => {
+    const clock = new VirtualClock()
+    const stopped = await startCluster({ nodes: 2, clock })
+    await stopped.client.resource(resources.deployments).create(deployment(3))
+    await clock.advance(1_000)
+    await stopped.stop()
+    expect(clock.nextDue()).toBeUndefined()
+  })
+
   it('gives pods the volumes that they claim', async () => {
     cluster = await startCluster()
     const metadata = { name: 'db', namespace: 'default' }

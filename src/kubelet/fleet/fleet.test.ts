@@ -16,10 +16,10 @@ let api: TestApiServer
 let fleet: Fleet
 let writes: string[]
 
-function startOn(transport: Transport, clock: VirtualClock, nodes: readonly FleetNode[]): Fleet {
+function startOn(transport: Transport, clock: VirtualClock, nodes: readonly FleetNode[], podCidrWaitMs = 0): Fleet {
   const identity = { kubeletVersion: 'v1.36.0+quorate.test', architecture: 'amd64', port: 10250 }
   const client = restClient(transport)
-  return startFleet({ client, clock, random: seededRandom(2), logger: silentLogger, identity, version: '0.0.0', nodes })
+  return startFleet({ client, clock, random: seededRandom(2), logger: silentLogger, identity, version: '0.0.0', nodes, podCidrWaitMs })
 }
 
 let transport: FaultyTransport
@@ -300,4 +300,13 @@ test('an image that cannot be pulled: ErrImagePull, then ImagePullBackOff', asyn
   await clock.advance(6_000)
   await turns(clock)
   expect(await reason()).toBe('ImagePullBackOff')
+})
+
+test('one that is stopped while its nodes wait for a pod network leaves no timer, so that its process ends at once', async () => {
+  await start([])
+  const clock = new VirtualClock()
+  const waiting = startOn(transport, clock, [{ name: 'worker-1' }], 5_000)
+  await waiting.ready
+  await waiting.stop()
+  expect(clock.nextDue()).toBeUndefined()
 })

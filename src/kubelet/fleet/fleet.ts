@@ -1,3 +1,4 @@
+import type { Cancel } from '../../base/clock.js'
 import type { ComponentDeps } from '../../base/component.js'
 import type { KubeObject } from '../../api/object.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
@@ -65,6 +66,8 @@ class RunningFleet implements Fleet {
   #wanted: ReadonlyMap<string, FleetNode> = new Map()
   /** Machines that were off: what ran there is over when they come back. */
   readonly #wereOff = new Set<string>()
+  /** By node: the end of its wait for a pod network. */
+  readonly #networkWaits = new Map<string, Cancel>()
   #registering: () => void = () => undefined
 
   constructor(options: FleetOptions) {
@@ -136,10 +139,16 @@ class RunningFleet implements Fleet {
     })
     this.keeper.add(record, this.#nodes.lister.get(name))
     for (const pod of this.#pods.lister.by('node', name)) this.workers.observed(pod, record)
-    if (registers && podCidrWaitMs > 0) clock.timer(podCidrWaitMs + 1, () => this.#wakePods(record))
+    if (registers && podCidrWaitMs > 0)
+      this.#networkWaits.set(
+        name,
+        clock.timer(podCidrWaitMs + 1, () => this.#wakePods(record)),
+      )
   }
 
   #drop(name: string): void {
+    this.#networkWaits.get(name)?.()
+    this.#networkWaits.delete(name)
     if (this.keeper.remove(name)) void this.workers.dropHost(name)
   }
 
@@ -169,12 +178,12 @@ class RunningFleet implements Fleet {
   }
 
   #wakePods(record: NodeRecord): void {
-    if (this.keeper.get(record.name) !== record) return
     for (const pod of this.#pods.lister.by('node', record.name)) this.workers.wake(pod.metadata.uid ?? '')
   }
 
   async stop(): Promise<void> {
     this.#ending.abort(new Error('the fleet has been stopped'))
+    for (const cancel of this.#networkWaits.values()) cancel()
     this.workers.stop()
     this.keeper.stop()
     this.runtime.stop()
