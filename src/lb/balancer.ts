@@ -234,7 +234,7 @@ function recovered(target: Target, { clock, logger }: BalancerOptions): void {
 
 function left(target: Target, logger: Logger): void {
   target.failedChecks = 0
-  if (target.healthy) fall(target, 'it is shutting down', logger)
+  if (target.healthy) fall(target, 'it takes no new connections', logger)
 }
 
 function failed(target: Target, { targets, limits, options }: Serving): void {

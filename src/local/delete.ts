@@ -2,6 +2,7 @@
 import { findCluster, type LocalCluster, type LocalContext, withClusterLock } from './context.js'
 import { contextName } from './credentials.js'
 import { remove } from '../base/node/files.js'
+import { isPipe } from '../base/local-socket.js'
 import { removeContext } from './kubeconfig-merge.js'
 import { processNames } from './process-specs.js'
 import { removeRealNode } from './real-node.js'
@@ -25,7 +26,7 @@ export async function deleteFiles(context: LocalContext, cluster: LocalCluster):
   // A socket whose path would be too long lies elsewhere.
   for (const process of processNames(state)) {
     const socket = platform.socketAddress(paths.socket(process))
-    if (!socket.startsWith('\\\\')) remove(socket)
+    if (!isPipe(socket)) remove(socket)
   }
   for (const file of state.mergedInto) await removeContext(file, contextName(state.name), clock)
   remove(paths.dir)

@@ -14,6 +14,7 @@ function machine(os: NodeJS.Platform, given: Partial<Machine> = {}): Machine {
     run: () => {
       throw new Error('no such process')
     },
+    markOf: () => undefined,
     signal: () => undefined,
     isExecutable: () => false,
     makePrivate: () => undefined,
@@ -37,7 +38,7 @@ describe('the start of a process', () => {
     expect(platformOf(machine('darwin', { run: () => 'Z    Wed Nov 25 02:00:00 2026\n' })).startOf(77)).toBeUndefined()
   })
 
-  it('comes from ps on macOS and from PowerShell on Windows', () => {
+  it('comes from ps on macOS and from its mark on Windows', () => {
     const asked: string[] = []
     const answer = (text: string) => (program: string) => {
       asked.push(program)
@@ -45,9 +46,9 @@ describe('the start of a process', () => {
     }
     const mac = machine('darwin', { run: answer('Ss   Wed Nov 25 02:00:00 2026\n') })
     expect(platformOf(mac).startOf(77)).toBe('Wed Nov 25 02:00:00 2026')
-    const windows = machine('win32', { run: answer('134086464000000000\r\n') })
-    expect(platformOf(windows).startOf(77)).toBe('134086464000000000')
-    expect(asked).toEqual(['ps', 'powershell.exe'])
+    const windows = machine('win32', { markOf: (pid) => `word of ${pid}` })
+    expect(platformOf(windows).startOf(77)).toBe('word of 77')
+    expect(asked).toEqual(['ps'])
   })
 
   it('is asked for only when there is such a process', () => {

@@ -6,12 +6,16 @@ import { createHash } from 'node:crypto'
 import { accessSync, chmodSync, constants, mkdirSync } from 'node:fs'
 import { homedir, tmpdir, userInfo } from 'node:os'
 import { posix, win32 } from 'node:path'
+import { newMark, type ProcessMark } from '../base/node/process-marks.js'
+import { pipePath } from '../base/local-socket.js'
 import { type ProcessMachine, processStart, thisMachine } from '../base/node/process-start.js'
 
 export interface Platform {
   readonly os: NodeJS.Platform
   /** What tells a process from a later one with the same id; undefined when no process has this id. */
   startOf(pid: number): string | undefined
+  /** What a new process must hold for `startOf` to know it; undefined where the system tells of every process. */
+  newMark(): ProcessMark | undefined
   /** SIGKILL's likeness. True when there was such a process. */
   kill(pid: number): boolean
   /** Asks a process to end in order. Windows has no such signal: false means that it could not be asked. */
@@ -56,10 +60,11 @@ export function platformOf(machine: Machine): Platform {
   return {
     os,
     startOf: (pid) => processStart(pid, machine),
+    newMark: () => (windows ? newMark() : undefined),
     kill: (pid) => send(pid, 'SIGKILL'),
     // On Windows every signal of Node ends the process at once; the run record is what asks it there.
     terminate: (pid) => !windows && send(pid, 'SIGTERM'),
-    socketAddress: (path) => (windows ? `\\\\.\\pipe\\quorate-${digest(path)}` : shortSocket(machine, path)),
+    socketAddress: (path) => (windows ? pipePath(`quorate-${digest(path)}`) : shortSocket(machine, path)),
     findProgram: (name) => findProgram(machine, name),
     etcdAdvice: etcdAdvice(os),
     home: () => machine.home(),

@@ -7,6 +7,7 @@ import type { ClusterState, ControlPlane, EtcdMember, RealNode } from './cluster
 import type { LocalCluster, LocalContext } from './context.js'
 import { etcdFlags, type EtcdVersion } from '../node/static-pods/etcd.js'
 import { makeDirectory, writeFileWhole } from '../base/node/files.js'
+import { socketUrl } from '../base/local-socket.js'
 import { fleetFiles, writeFleetNodes } from './fleet-nodes.js'
 import { simulatedNetworks } from './node-addresses.js'
 import type { ProcessSpec } from './process-table.js'
@@ -58,12 +59,12 @@ function withinCluster(spec: ProcessSpec): ProcessSpec {
 }
 
 function storeSpec(context: LocalContext, { paths }: LocalCluster): ProcessSpec {
-  const socket = context.platform.socketAddress(paths.socket(storeProcess)).replaceAll('\\', '/')
+  const socket = context.platform.socketAddress(paths.socket(storeProcess))
   return nodeCommand(context, storeProcess, smallHeap, [
     'etcd',
     '--name=store',
     `--data-dir=${paths.store}`,
-    `--listen-client-urls=unix://${socket}`,
+    `--listen-client-urls=${socketUrl(socket)}`,
   ])
 }
 

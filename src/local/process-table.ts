@@ -49,12 +49,14 @@ export class ProcessTable {
     const log = openSync(this.#paths.log(name), 'a', 0o600)
     const logFrom = fstatSync(log).size
     const record = this.#paths.record(name)
+    const mark = this.#platform.newMark()
     const child = spawn(command, args, {
       detached: true,
       windowsHide: true,
-      stdio: ['ignore', log, log],
+      stdio: [mark?.descriptor ?? 'ignore', log, log],
       env: { ...process.env, ...env, [recordVariable]: record },
     })
+    mark?.giveTo(child.pid)
     closeSync(log)
     const ended = new Promise<string>((resolve) => {
       child.once('error', (error) => resolve(`it cannot be started: ${error.message}`))
@@ -113,7 +115,7 @@ const killWaitMs = 5_000
 const tailBytes = 2_048
 const tailLines = 4
 
-/** The last lines of a log, not from before `from`. */
+/** A few lines of a log, not from before `from`: the first of the error that its process ended with, else the last. */
 function tail(file: string, from: number): string {
   try {
     const log = openSync(file, 'r')
@@ -122,7 +124,9 @@ function tail(file: string, from: number): string {
       const start = Math.max(from, size - tailBytes)
       const bytes = Buffer.alloc(size - start)
       readSync(log, bytes, 0, bytes.length, start)
-      return bytes.toString('utf8').trim().split('\n').slice(-tailLines).join('\n')
+      const lines = bytes.toString('utf8').trim().split('\n')
+      const error = lines.findLastIndex((line) => line.startsWith('quorate: '))
+      return (error < 0 ? lines.slice(-tailLines) : lines.slice(error, error + tailLines)).join('\n')
     } finally {
       closeSync(log)
     }

@@ -7,6 +7,7 @@ import { basename, join } from 'node:path'
 import type { Lease } from '../api/types/coordination-v1.js'
 import type { Node, Pod } from '../api/types/core-v1.js'
 import { quorumOf } from '../base/quorum.js'
+import { socketUrl } from '../base/local-socket.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { readyzCheck } from '../lb/readyz.js'
@@ -153,7 +154,7 @@ async function storeMembers(
   isOn: (process: string) => boolean,
 ): Promise<MemberHealth[]> {
   if (state.store === 'embedded') {
-    const endpoint = `unix://${platform.socketAddress(paths.socket(storeProcess))}`
+    const endpoint = socketUrl(platform.socketAddress(paths.socket(storeProcess)))
     return [{ name: storeProcess, endpoint, healthy: isOn(storeProcess), leader: isOn(storeProcess) }]
   }
   const [first] = state.controlPlanes

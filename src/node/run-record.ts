@@ -31,7 +31,8 @@ export interface RecordWatch {
   onLost(): void
 }
 
-const everyMs = 5_000
+/** Windows has no signal that asks a process to end: there the loss of its record does, and somebody waits. */
+const everyMs = process.platform === 'win32' ? 250 : 5_000
 /** Who starts a process writes its record right after; it may be interrupted in between. */
 const graceMs = 10_000
 

@@ -60,6 +60,17 @@ export function writeFileWhole(path: string, text: string, options: { mode?: num
   }
 }
 
+/** A name is as durable as its directory. Windows refuses to sync one: names are in its file system's journal. */
+export function syncDirectory(path: string): void {
+  if (process.platform === 'win32') return
+  const descriptor = openSync(path, 'r')
+  try {
+    fsyncSync(descriptor)
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
 /** False when there is such a file already: of several that try only one succeeds, and it appears with its text in it. */
 export function createExclusively(path: string, text: string): boolean {
   const beside = `${path}.${process.pid}.new`

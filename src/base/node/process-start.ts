@@ -4,6 +4,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
+import { markOf } from './process-marks.js'
 
 /** The parts of a machine that are asked; a test gives its own. */
 export interface ProcessMachine {
@@ -11,6 +12,8 @@ export interface ProcessMachine {
   readFile(path: string): string
   /** Standard output of a program; throws when it fails. */
   run(program: string, args: readonly string[]): string
+  /** On Windows: see process-marks.ts. */
+  markOf(pid: number): string | undefined
   /** As process.kill: throws with a code when it cannot. */
   signal(pid: number, signal: NodeJS.Signals | 0): void
 }
@@ -18,7 +21,10 @@ export interface ProcessMachine {
 export const thisMachine: ProcessMachine = {
   os: process.platform,
   readFile: (path) => readFileSync(path, 'utf8'),
-  run: (program, args) => execFileSync(program, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'], windowsHide: true }),
+  // A start is spelled alike in every terminal, and after a journey to another time zone.
+  run: (program, args) =>
+    execFileSync(program, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'], env: { ...process.env, LC_ALL: 'C', TZ: 'UTC' } }),
+  markOf,
   signal: (pid, signal) => void process.kill(pid, signal),
 }
 
@@ -52,10 +58,7 @@ function linuxStart(machine: ProcessMachine, pid: number): string | undefined {
 
 function askedStart(machine: ProcessMachine, pid: number): string | undefined {
   try {
-    if (machine.os === 'win32') {
-      const text = machine.run('powershell.exe', ['-NoProfile', '-Command', `(Get-Process -Id ${pid}).StartTime.ToFileTimeUtc()`])
-      return text.trim() || undefined
-    }
+    if (machine.os === 'win32') return machine.markOf(pid)
     const [state = '', ...start] = machine
       .run('ps', ['-o', 'stat=,lstart=', '-p', String(pid)])
       .trim()

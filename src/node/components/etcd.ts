@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { QuorateError } from '../../base/errors.js'
+import { socketPath } from '../../base/local-socket.js'
 import { isLogLevel, type LogLevel, logLevels, loggerFrom } from '../../base/logger.js'
 import { openEmbeddedStore } from '../../storage/embedded/embedded.js'
 import type { Engine } from '../../storage/engine/engine.js'
@@ -28,7 +29,7 @@ const definitions: readonly FlagDefinition[] = [
     type: 'strings',
     default: '',
     section: 'member',
-    help: 'unix:///path: a socket that only this user may open. http(s)://ip:port: the etcd v3 API. quorate+https://ip:port: as unix.',
+    help: 'unix:///path (pipe:NAME on Windows): a socket that only this user may open. http(s)://ip:port: the etcd v3 API. quorate+https://ip:port: as unix.',
   },
   {
     name: 'listen-peer-urls',
@@ -70,7 +71,6 @@ const table: FlagTable = {
   implemented: new Set(definitions.map(({ name }) => name).filter((name) => !notImplemented.has(name))),
 }
 
-const unixScheme = 'unix://'
 const framedScheme = 'quorate+https:'
 
 interface Closable {
@@ -86,7 +86,7 @@ export const etcd: ComponentMain = {
     const flags = parseFlags(table, argv)
     const urls = flags.list('listen-client-urls')
     if (urls.length === 0) throw new FlagError('--listen-client-urls must be specified', 'For example unix:///run/quorate/store.sock.')
-    for (const url of urls) checkUrl('listen-client-urls', url, /^(unix:\/\/\/|https?:|quorate\+https:)/)
+    for (const url of urls) checkUrl('listen-client-urls', url, /^(unix:\/\/\/|pipe:.|https?:|quorate\+https:)/)
     for (const url of flags.list('listen-metrics-urls')) checkUrl('listen-metrics-urls', url, /^https?:/)
     const compactionIntervalMs = retentionMs(flags.string('auto-compaction-retention'))
     const tls = tlsOf(flags, urls, deps)
@@ -125,7 +125,8 @@ interface Serving {
 }
 
 function serve(url: string, { engine, flags, tls, deps }: Serving): Promise<Closable> {
-  if (url.startsWith(unixScheme)) return serveFramed(engine, { path: deps.resolvePath(url.slice(unixScheme.length)) })
+  const socket = socketPath(url)
+  if (socket) return serveFramed(engine, { path: deps.resolvePath(socket) })
   if (url.startsWith(framedScheme))
     return serveFramed(engine, { ...hostPort(url.replace(framedScheme, 'https:')), tls: tls as Required<Tls> })
   const advertised = flags.list('advertise-client-urls')
@@ -176,7 +177,7 @@ function logLevel(flags: Flags): LogLevel {
 }
 
 function checkUrl(flag: string, url: string, scheme: RegExp): void {
-  const usable = scheme.test(url) && (url.startsWith(unixScheme) || (URL.canParse(url) && /:\d+\/?$/.test(url)))
+  const usable = scheme.test(url) && (socketPath(url) !== undefined || (URL.canParse(url) && /:\d+\/?$/.test(url)))
   if (!usable)
     throw new FlagError(
       `--${flag}=${url}: not an address that can be served`,

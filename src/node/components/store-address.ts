@@ -4,6 +4,7 @@
  * transport alone.
  */
 import type { Clock } from '../../base/clock.js'
+import { socketPath } from '../../base/local-socket.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import { type Compactor, startCompactor } from '../../storage/etcd/compactor.js'
@@ -26,8 +27,6 @@ export interface StoreAddress {
   resolvePath(path: string): string
 }
 
-const unixScheme = 'unix://'
-const pipeScheme = 'pipe:'
 const framedScheme = 'quorate+https:'
 /** What the API server's keys begin with. */
 const ownPrefix = '/registry'
@@ -85,8 +84,8 @@ async function offersFrames(address: UpgradeAddress, clock: Clock): Promise<bool
 function openFramed({ servers, tls, clock, resolvePath }: StoreAddress): Store {
   const [first = ''] = servers
   if (servers.length === 1) {
-    if (first.startsWith(unixScheme)) return connectFramed({ address: { path: resolvePath(first.slice(unixScheme.length)) }, clock })
-    if (first.startsWith(pipeScheme)) return connectFramed({ address: { path: `\\\\.\\pipe\\${first.slice(pipeScheme.length)}` }, clock })
+    const socket = socketPath(first)
+    if (socket) return connectFramed({ address: { path: resolvePath(socket) }, clock })
     if (first.startsWith(framedScheme)) {
       const { hostname, port } = new URL(first.replace(framedScheme, 'https:'))
       const { ca, cert, key } = tls

@@ -4,6 +4,7 @@
 import { rmSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { isPipe } from '../../base/local-socket.js'
 
 export interface ControlRequest {
   readonly op: string
@@ -21,7 +22,7 @@ export type ControlHandler = (request: ControlRequest) => unknown
 
 export async function serveControl(address: string, handle: ControlHandler): Promise<ControlServer> {
   // The socket of a process that was killed; who starts a node has made sure that none is there.
-  if (!address.startsWith('\\\\')) rmSync(address, { force: true })
+  if (!isPipe(address)) rmSync(address, { force: true })
   const open = new Set<Socket>()
   const server = createServer((socket) => {
     open.add(socket)

@@ -25,8 +25,10 @@ export async function openEmbeddedStore({ dir, clock, compactionIntervalMs = 300
   const lock = takeLock(dir)
   const { open } = await import('lmdb')
   const file = join(dir, 'data.mdb')
-  const root = open({ path: file, noSubdir: true, mapSize: mapBytesMax, maxDbs: 4, compression: false, cache: false } as never)
+  // Before LMDB has it: that would make it for everybody to read, and on Windows lets nobody else touch it.
+  closeSync(openSync(file, 'a', 0o600))
   chmodSync(file, 0o600)
+  const root = open({ path: file, noSubdir: true, mapSize: mapBytesMax, maxDbs: 4, compression: false, cache: false } as never)
   const backend = new LoggedBackend(new RecordTable(root, file), new WriteAheadLog(dir, clock, { syncs }), clock)
   await backend.replay()
   const engine = new Engine(backend, clock)

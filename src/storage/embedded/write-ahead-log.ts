@@ -24,6 +24,7 @@ import { promisify } from 'node:util'
 import { crc32 } from 'node:zlib'
 import { QuorateError } from '../../base/errors.js'
 import type { Clock } from '../../base/clock.js'
+import { syncDirectory } from '../../base/node/files.js'
 
 export interface LogEntry {
   readonly sequence: number
@@ -197,11 +198,4 @@ function openFile(path: string, bytes: number): number {
 
 function openAsItIs(path: string): number {
   return openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600)
-}
-
-/** A name is as durable as its directory. */
-function syncDirectory(path: string): void {
-  const descriptor = openSync(path, 'r')
-  fsyncSync(descriptor)
-  closeSync(descriptor)
 }

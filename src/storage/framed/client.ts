@@ -193,7 +193,7 @@ async function openWire(options: FramedClientOptions, onClose: () => void): Prom
   try {
     return new Wire(await ('url' in address ? upgradedSocket(address) : connectedSocket(address)), options, onClose)
   } catch (error) {
-    throw new StoreUnavailableError(`the store cannot be reached: ${messageOf(error)}`, { cause: error })
+    throw new StoreUnavailableError(`it takes no connection: ${messageOf(error)}`, { cause: error })
   }
 }
 

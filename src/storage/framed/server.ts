@@ -4,6 +4,7 @@ import { createServer as createPlainServer, type Server, type Socket } from 'nod
 import { dirname } from 'node:path'
 import { createServer as createTlsServer } from 'node:tls'
 import { messageOf } from '../../base/errors.js'
+import { isPipe } from '../../base/local-socket.js'
 import type { Engine } from '../engine/engine.js'
 import type { Subscription } from '../engine/watch-hub.js'
 import { type Batch, CompactedError, FutureRevisionError, StoreUnavailableError } from '../store.js'
@@ -61,8 +62,6 @@ export function serveFramed(engine: Engine, address: FramedAddress): Promise<Fra
 export function serveConnection(engine: Engine, socket: Socket): void {
   new Connection(engine, socket)
 }
-
-const isPipe = (path: string) => path.startsWith('\\\\')
 
 /** A request's header. `i` names it in the answer. */
 export interface RequestHead {
