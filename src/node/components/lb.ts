@@ -2,13 +2,13 @@
  * `quorate lb`: the TCP load balancer in front of the API servers. Its servers are those of --backends, or with --kubeconfig those that the
  * cluster has at any time; then --backends says by which it is found at first.
  */
-import { readFileSync } from 'node:fs'
 import { QuorateError } from '../../base/errors.js'
 import { readServers, writeServers } from '../../lb/api-servers/file.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import { type Backend, type Balancer, startBalancer } from '../../lb/balancer.js'
 import { readyzCheck } from '../../lb/readyz.js'
 import { FlagError, type FlagDefinition, type FlagTable, parseFlags, usage } from '../flags/flags.js'
+import { readFlagFile } from './apiserver/flag-files.js'
 import { type ComponentMain, type HostedDeps, running } from './component.js'
 import { connectKubeconfig } from './kubeconfig-client.js'
 
@@ -39,7 +39,8 @@ export const lb: ComponentMain = {
     const [host, port] = hostPort('listen', flags.string('listen'))
     const backends = flags.list('backends').map(backendOf)
     if (backends.length === 0) throw new FlagError('--backends must be specified', 'For example cp-1=127.0.0.1:6444,cp-2=127.0.0.1:6445.')
-    const ca = readFileSync(resolvePath(flags.string('ca-file')))
+    const ca = readFlagFile(flags, 'ca-file', resolvePath)
+    if (ca === undefined) throw new FlagError('--ca-file must be specified', 'For example /etc/kubernetes/pki/ca.crt.')
     const limits = { checkEveryMs: flags.durationMs('check-interval') }
     if (limits.checkEveryMs <= 0) throw new FlagError('--check-interval must be greater than zero', 'For example 1s.')
     const [kubeconfig, file] = [flags.string('kubeconfig'), flags.string('servers-file')]
