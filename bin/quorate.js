@@ -2,7 +2,7 @@
 // The one entry of the command. It loads the bundle through V8's code cache, which halves the start-up time;
 // the cache is made on first use and dropped when the bundle or Node changes.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import { createRequire, isBuiltin } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { cachedDataVersionTag, setFlagsFromString } from 'node:v8'
@@ -18,21 +18,25 @@ const growth = '--heap-growing-percent='
 /** A kubelet runs on every machine, and beside it what the machine is for: it takes its garbage out early. */
 const ownGrowth = process.argv[2] === 'kubelet' ? `${growth}20` : (process.execArgv.find((flag) => flag.startsWith(growth)) ?? `${growth}0`)
 
-// V8 inlines a fifth of what it would: its compiler is done sooner, which on few processors takes its time from the requests. API servers
-// answered lone writes 5 to 30 % faster, and nothing was slower.
-setFlagsFromString('--max-inlined-bytecode-size-cumulative=200')
+const inlining = '--max-inlined-bytecode-size-cumulative='
+const usualInlining = `${inlining}920`
+/**
+ * V8 inlines a fifth of what it would: its compiler is done sooner, which on few processors takes its time from the requests. API servers
+ * answered lone writes 5 to 30 % faster, and nothing was slower.
+ */
+const ownInlining = `${inlining}200`
 
 // Kept out of the module's own variables, so that the megabytes of text are not held for the life of the process.
 load()
 
 function load() {
   const source = bundle()
-  const { own, common } = withoutHeapFlags(cacheFiles)
+  const { own, common } = withUsualFlags(cacheFiles)
   const ownData = readIfThere(own)
   const cachedData = ownData ?? readIfThere(common)
   const script = compile(source, cachedData)
   const module = { exports: {} }
-  script.runInThisContext()(module.exports, createRequire(file), module, file, dist)
+  script.runInThisContext()(module.exports, requireWithCache(), module, file, dist)
   const isUseless = !cachedData || script.cachedDataRejected
   if (isUseless) {
     process.once('exit', () => writeCache(common, script))
@@ -44,21 +48,34 @@ function load() {
 
 function compile(source, cachedData) {
   const options = { filename: file, cachedData, importModuleDynamically: vm.constants?.USE_MAIN_CONTEXT_DEFAULT_LOADER }
-  return withoutHeapFlags(() => new vm.Script(source, options))
+  return withUsualFlags(() => new vm.Script(source, options))
+}
+
+/** Node's own modules come with a code cache too. */
+function requireWithCache() {
+  const require = createRequire(file)
+  const builtins = new Map()
+  return (name) => {
+    if (!isBuiltin(name)) return require(name)
+    if (!builtins.has(name)) withUsualFlags(() => builtins.set(name, require(name)))
+    return builtins.get(name)
+  }
 }
 
 /**
- * V8 takes a cache only under the flags it was made with. Those of the heap change nothing in the code, and the processes of a machine differ
- * in them: they are put aside meanwhile, so that the first process of each kind finds what a command has left.
+ * V8 takes a cache only under the flags it was made with. Ours change nothing in what is cached, and the processes of a machine differ in
+ * them: they are put aside meanwhile, so that the first process of each kind finds what a command has left.
  */
-function withoutHeapFlags(act) {
+function withUsualFlags(act) {
   // This one has been obeyed when the process began.
   setFlagsFromString('--max-semi-space-size=0')
   setFlagsFromString(`${growth}0`)
+  setFlagsFromString(usualInlining)
   try {
     return act()
   } finally {
     setFlagsFromString(ownGrowth)
+    setFlagsFromString(ownInlining)
   }
 }
 
@@ -94,7 +111,7 @@ function writeCache(cacheFile, script) {
     const temporary = `${cacheFile}.${process.pid}`
     writeFileSync(
       temporary,
-      withoutHeapFlags(() => script.createCachedData()),
+      withUsualFlags(() => script.createCachedData()),
     )
     renameSync(temporary, cacheFile)
   } catch {

@@ -77,7 +77,8 @@ export function listen(given: ListenOptions): Promise<Listening> {
     key: options.key,
     minVersion: options.minVersion ?? 'TLSv1.2',
     ciphers: options.ciphers ?? ciphers,
-    ...(clientCa ? { ca: clientCa } : {}),
+    // Without a list Node reads every public authority, and none of them vouches for a client here.
+    ca: clientCa ?? [],
     ...(clientCa || options.askForCertificates ? { requestCert: true, rejectUnauthorized: false } : {}),
     allowHTTP1: true,
     settings: { initialWindowSize: windowBytes, maxConcurrentStreams: options.maxStreams ?? 250, enableConnectProtocol: false },
