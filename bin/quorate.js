@@ -42,8 +42,17 @@ function load() {
     process.once('exit', () => writeCache(common, script))
     setTimeout(() => writeCache(common, script), shortRunMs).unref()
   }
-  // Not at the end: it may be killed.
-  if (isUseless || !ownData) setTimeout(() => writeCache(own, script), longRunMs).unref()
+  if (isUseless || !ownData) afterLongRun(() => writeCache(own, script))
+}
+
+/** Not only at the end, as it may be killed; but then too: the servers of a test suite live for a few seconds, again and again. */
+function afterLongRun(act) {
+  const atEnd = (code) => code === 0 && performance.now() > shortRunMs && act()
+  process.once('exit', atEnd)
+  setTimeout(() => {
+    process.off('exit', atEnd)
+    act()
+  }, longRunMs).unref()
 }
 
 function compile(source, cachedData) {

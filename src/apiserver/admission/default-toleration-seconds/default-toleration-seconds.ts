@@ -18,7 +18,7 @@ export function defaultTolerationSeconds(options: { notReadySeconds?: number; un
       if (!spec) return
       for (const { key, tolerationSeconds } of wanted)
         if (!spec.tolerations?.some((toleration) => tolerates(toleration, key)))
-          (spec.tolerations ??= []).push({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds })
+          spec.tolerations = [...(spec.tolerations ?? []), { key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds }]
     },
   }
 }
