@@ -29,7 +29,6 @@ import type { RestRequest } from './rest/context.js'
 import { RequestMetrics } from './request-metrics.js'
 import type { ServedResource } from './registry/resource.js'
 import type { Resources } from './resources.js'
-import { takeOverOf } from './http/take-over.js'
 
 export interface FilterChainDeps {
   readonly aggregation: Aggregation
@@ -212,11 +211,12 @@ class AnswerOnce implements Responder {
   constructor(responder: Responder, count: Count) {
     this.#responder = responder
     this.#count = count
-    if (responder.takeOver)
-      Object.assign(
-        this,
-        takeOverOf(responder, () => this.#answer(101)),
-      )
+    const { takeOver } = responder
+    if (!takeOver) return
+    this.takeOver = () => {
+      this.#answer(101)
+      return takeOver()
+    }
   }
 
   #answer(status: number, bytes?: number): void {

@@ -30,7 +30,7 @@ export function withSelf(tree: FieldTree | undefined): FieldTree {
 }
 
 /** A node that holds nothing besides itself is a plain field. */
-export function trimmed(tree: FieldTree | undefined): FieldTree | undefined {
+function trimmed(tree: FieldTree | undefined): FieldTree | undefined {
   return tree && isOnlySelf(tree) ? leaf : tree
 }
 
