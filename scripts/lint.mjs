@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const checks = [
-  ['types', 'tsc', ['--noEmit']],
+  ['types', 'tsc', ['--project', 'tsconfig.source.json']],
   ['lint', 'oxlint', ['--type-aware', '--deny-warnings', 'src', 'test', 'bench', 'scripts', 'bin']],
   ['format', 'biome', ['format', '.']],
 ]
