@@ -1,7 +1,8 @@
 import { createPrivateKey, sign, X509Certificate } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { createAuthority, createLeaf, createRequest } from './certificates.js'
-import { bits, elements, sequence } from './der.js'
+import { elements } from './der-reader.js'
+import { bits, sequence } from './der.js'
 import { issueForRequest, readRequest } from './signing-requests.js'
 
 it('signs leaves that its authority verifies, with the names they ask for', async () => {

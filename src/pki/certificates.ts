@@ -4,7 +4,9 @@
  * and a general X.509 library takes longer for that than everything else at the start.
  */
 import { createHash, createPrivateKey, X509Certificate as NodeCertificate, type KeyObject, randomBytes, sign } from 'node:crypto'
-import { bits, boolean, type Der, elements, explicit, implicit, integer, nothing, octets, oid, sequence, set, time, utf8 } from './der.js'
+import { parseOldIp } from '../api/ip.js'
+import { bits, boolean, type Der, explicit, implicit, integer, nothing, octets, oid, sequence, set, time, utf8 } from './der.js'
+import { elements } from './der-reader.js'
 import { generateKeys, type KeyAlgorithm, KeyStock, type Keys } from './key-stock.js'
 
 export interface KeyPair {
@@ -203,12 +205,9 @@ function ipName(address: string): Der {
 }
 
 function addressBytes(address: string): Uint8Array {
-  if (!address.includes(':')) return Uint8Array.from(address.split('.').map(Number))
-  const [before = '', after] = address.split('::')
-  const groups = (text: string) => (text === '' ? [] : text.split(':').map((group) => Number.parseInt(group, 16)))
-  const [head, tail] = [groups(before), groups(after ?? '')]
-  const all = [...head, ...Array<number>(8 - head.length - tail.length).fill(0), ...tail]
-  return Uint8Array.from(all.flatMap((group) => [group >> 8, group & 0xff]))
+  const ip = parseOldIp(address)
+  if (!ip) throw new TypeError(`cannot put ${JSON.stringify(address)} into a certificate: it is not an IP address`)
+  return Buffer.from(ip.value.toString(16).padStart(ip.family === 'IPv4' ? 8 : 32, '0'), 'hex')
 }
 
 interface Issuer {

@@ -1,4 +1,4 @@
-/** Writes and walks DER (X.690), as far as certificates need it: a certificate is a few hundred bytes of nested values. */
+/** Writes DER (X.690), as far as certificates need it: a certificate is a few hundred bytes of nested values. */
 
 export type Der = Uint8Array
 
@@ -20,8 +20,9 @@ export function tagged(tag: number, ...parts: readonly Der[]): Der {
 
 function lengthBytes(size: number): number[] {
   if (size < 0x80) return [size]
-  if (size < 0x100) return [0x81, size]
-  return [0x82, size >> 8, size & 0xff]
+  const bytes: number[] = []
+  for (let left = size; left > 0; left = Math.floor(left / 256)) bytes.unshift(left % 256)
+  return [0x80 | bytes.length, ...bytes]
 }
 
 export const sequence = (...parts: readonly Der[]): Der => tagged(0x30, ...parts)
@@ -54,32 +55,4 @@ export function oid(text: string): Der {
 export function time(ms: number): Der {
   const text = new Date(ms).toISOString().replaceAll(/[-:T]|\.\d+/g, '')
   return text < '2050' ? tagged(0x17, encoder.encode(text.slice(2))) : tagged(0x18, encoder.encode(text))
-}
-
-export interface Element {
-  readonly tag: number
-  /** The value with its tag and length. */
-  readonly whole: Der
-  readonly content: Der
-}
-
-/** The values that follow each other in `bytes`. */
-export function elements(bytes: Der): Element[] {
-  const found: Element[] = []
-  for (let at = 0; at < bytes.length; ) {
-    const tag = bytes[at] ?? 0
-    let size = bytes[at + 1] ?? 0
-    let from = at + 2
-    if (size & 0x80) {
-      const count = size & 0x7f
-      size = 0
-      for (let index = 0; index < count; index++) size = size * 256 + (bytes[from + index] ?? 0)
-      from += count
-    }
-    const end = from + size
-    if (end > bytes.length) throw new RangeError('the value is cut')
-    found.push({ tag, whole: bytes.subarray(at, end), content: bytes.subarray(from, end) })
-    at = end
-  }
-  return found
 }

@@ -20,11 +20,23 @@ export function pemBlocks(text: string): PemBlock[] {
     const end = text.indexOf('\n-----', from)
     if (end < 0) break
     if (!text.startsWith(`\n-----END ${type}-----`, end)) continue
-    const lines = text.slice(from, end).split('\n')
-    const data = lines.filter((line) => !line.includes(':'))
-    blocks.push({ type, hasHeaders: data.length < lines.length, der: Buffer.from(data.join(''), 'base64') })
+    const block = blockOf(type, text.slice(from, end))
+    if (block) blocks.push(block)
   }
   return blocks
+}
+
+/** Skips a block that is not valid base64, as Go does. Node's decoder alone would ignore stray characters and read it. */
+function blockOf(type: string, body: string): PemBlock | undefined {
+  const lines = body.split('\n').slice(1)
+  const firstDataLine = lines.findIndex((line) => !line.includes(':'))
+  if (firstDataLine < 0) return undefined
+  const data = lines
+    .slice(firstDataLine)
+    .join('')
+    .replaceAll(/[ \t\r]/g, '')
+  if (data.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(data)) return undefined
+  return { type, hasHeaders: firstDataLine > 0, der: Buffer.from(data, 'base64') }
 }
 
 /** Throws a TypeError unless the text has certificates, and no blocks of anything else. */

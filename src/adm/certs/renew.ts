@@ -5,6 +5,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { parse } from 'yaml'
 import { QuorateError } from '../../base/errors.js'
+import { readCertificateNames } from '../../pki/certificate-names.js'
 import type { LeafOptions } from '../../pki/certificates.js'
 import { type Kubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
 import { kubeconfigPath, type KubeconfigName, type KubeconfigOwner, makeKubeconfig } from '../kubeconfigs/kubeconfigs.js'
@@ -48,9 +49,7 @@ export function serverIn(text: string): string | undefined {
   return (parse(text) as Partial<Kubeconfig> | null)?.clusters?.[0]?.cluster.server
 }
 
-/** "DNS:cp-1, IP Address:10.0.0.1" */
-function namesOf({ subject, subjectAltName = '' }: X509Certificate): Pick<LeafOptions, 'commonName' | 'dnsNames' | 'ipAddresses'> {
-  const [, commonName = ''] = /^CN=(.*)$/m.exec(subject) ?? []
-  const of = (kind: string) => subjectAltName.split(', ').flatMap((name) => (name.startsWith(kind) ? [name.slice(kind.length)] : []))
-  return { commonName, dnsNames: of('DNS:'), ipAddresses: of('IP Address:') }
+function namesOf(certificate: X509Certificate): Pick<LeafOptions, 'commonName' | 'dnsNames' | 'ipAddresses'> {
+  const { commonName, dnsNames, ipAddresses } = readCertificateNames(certificate)
+  return { commonName, dnsNames, ipAddresses }
 }

@@ -1,6 +1,7 @@
 /** --tls-sni-cert-key: which certificate a client is shown, by the name that it asks for. */
 import { X509Certificate } from 'node:crypto'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
+import { readCertificateNames } from '../../pki/certificate-names.js'
 
 export interface NamedCertificate {
   readonly cert: string
@@ -25,9 +26,8 @@ export function certificateByName(certificates: readonly NamedCertificate[]): (n
 
 /** The common name counts where it reads like a host's; addresses do not, since nobody asks for one by SNI (RFC 6066, 3). */
 function namesOf(pem: string): string[] {
-  const { subjectAltName = '', subject } = new X509Certificate(pem)
-  const commonNames = [...subject.matchAll(/^CN=(\*|(?:\*\.)?[a-z0-9.-]+)$/gm)]
-  return [...commonNames, ...subjectAltName.matchAll(/DNS:([^\s,]+)/g)].map(([, name = '']) => name)
+  const { commonName, dnsNames } = readCertificateNames(new X509Certificate(pem))
+  return /^(\*|(\*\.)?[a-z0-9.-]+)$/.test(commonName) ? [commonName, ...dnsNames] : [...dnsNames]
 }
 
 /** For node's option SNICallback. `common` is what all connections share; without a certificate of the name they get the server's own. */

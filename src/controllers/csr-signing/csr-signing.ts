@@ -31,11 +31,9 @@ export function certificateSigningController(options: CertificateSigningOptions)
       if (!request || request.status?.certificate || !isApproved(request) || hasCondition(request, 'Failed')) return
       const authority = options.pairs[request.spec.signerName]
       if (!authority) return
-      const fault = faultOf(request, options)
-      if (fault !== undefined) return writeFailure(request, fault, view)
-      const { usages = [], expirationSeconds } = request.spec
-      const valid = validity(options.durationMs, expirationSeconds, view.clock.now())
-      const certificate = btoa(options.issue(authority, requestPem(request), { usages, ...valid }))
+      const outcome = sign(request, authority, options, view.clock.now())
+      if ('failure' in outcome) return writeFailure(request, outcome.failure, view)
+      const { certificate } = outcome
       await view.client
         .resource<Request>(resources.certificateSigningRequests)
         .updateStatus({ ...request, status: { ...request.status, certificate } })
@@ -43,11 +41,21 @@ export function certificateSigningController(options: CertificateSigningOptions)
   }
 }
 
-function faultOf(request: Request, { read }: CertificateSigningOptions): string | undefined {
+function sign(
+  request: Request,
+  ca: SigningPair,
+  { read, issue, durationMs }: CertificateSigningOptions,
+  nowMs: number,
+): { certificate: string } | { failure: string } {
+  const { signerName, usages = [], expirationSeconds } = request.spec
   try {
-    return signerFault(request.spec.signerName, read(requestPem(request)), request.spec.usages ?? [])
+    const pem = requestPem(request)
+    const failure = signerFault(signerName, read(pem), usages)
+    if (failure !== undefined) return { failure }
+    return { certificate: btoa(issue(ca, pem, { usages, ...validity(durationMs, expirationSeconds, nowMs) })) }
   } catch (error) {
-    if (error instanceof TypeError) return messageOf(error)
+    // A TypeError means that the request is invalid, so a retry would fail too.
+    if (error instanceof TypeError) return { failure: messageOf(error) }
     throw error
   }
 }

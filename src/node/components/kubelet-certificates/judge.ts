@@ -1,5 +1,6 @@
 /** Why a cluster refuses a kubelet's certificate, said on the node: an API server answers no more than "Unauthorized". */
 import { X509Certificate } from 'node:crypto'
+import { readCertificateNames } from '../../../pki/certificate-names.js'
 import type { Clock } from '../../../base/clock.js'
 import type { Logger } from '../../../base/logger.js'
 import type { Transport, TransportRequest } from '../../../client/client.js'
@@ -20,9 +21,9 @@ export function certificateFault({ cert, ca, nodeName, nowMs }: Judged): string 
     return `the kubelet's client certificate is in force from ${own.validFrom} to ${own.validTo}, and it is ${new Date(nowMs).toUTCString()} now`
   if (ca !== undefined && !isSignedBy(cert, ca))
     return `the kubelet's client certificate is not signed by the authority of its kubeconfig: its issuer is "${oneLine(own.issuer)}"`
-  const subject = own.subject.split('\n')
+  const { commonName, organizations } = readCertificateNames(own)
   const [name, group] = [`CN=system:node:${nodeName}`, 'O=system:nodes']
-  if (!subject.includes(name) || !subject.includes(group))
+  if (commonName !== `system:node:${nodeName}` || !organizations.includes('system:nodes'))
     return `the kubelet's client certificate is for "${oneLine(own.subject)}"; this node needs ${name} and ${group}`
   return undefined
 }
