@@ -74,6 +74,8 @@ export interface ServiceAccountOptions {
   readonly jwksUri?: string
   readonly extendExpiration?: boolean
   readonly expirationSecondsMax?: number
+  /** The clock of programs that verify tokens themselves, if it differs from the server's. */
+  readonly verifierClock?: Clock
 }
 
 export interface Authentication {
@@ -128,6 +130,7 @@ export function defaultAuthenticators(
       key: signing,
       clock,
       random,
+      verifierClock: serviceAccounts?.verifierClock,
       ownAudiences: audiences,
       extendExpiration: serviceAccounts?.extendExpiration ?? true,
       ...(serviceAccounts?.expirationSecondsMax ? { expirationSecondsMax: serviceAccounts.expirationSecondsMax } : {}),

@@ -33,6 +33,7 @@ import { runScheduler } from '../scheduler/scheduler.js'
 import { openMemoryStore } from '../storage/memory/memory.js'
 import type { Store } from '../storage/store.js'
 import { type ServedCluster, serve } from './serve.js'
+import { validAtAnyTime } from './validity.js'
 
 export type { UserInfo } from '../apiserver/authn/authenticator.js'
 export type { FleetNode } from '../kubelet/fleet/fleet-node.js'
@@ -81,9 +82,9 @@ const limits = {
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const { clock = realClock(), seed = 1, logger = silentLogger } = options
   const deps = { clock, logger, random: seededRandom(seed) }
-  const [ca, signing] = await Promise.all([createAuthority('kubernetes', { nowMs: clock.now() }), createSigningKey()])
+  const [ca, signing] = await Promise.all([createAuthority('kubernetes', validAtAnyTime), createSigningKey()])
   const store = openMemoryStore({ clock })
-  const server = makeServer(deps, store, signing)
+  const server = makeServer(deps, store, signing, options.serve && options.clock ? realClock() : undefined)
   const clientAs = (user: UserInfo, userAgent: string) => restClient(server.transport(user), { userAgent })
   const as = (name: string) => clientAs({ name, groups: ['system:masters', 'system:authenticated'] }, name)
   const ending = new AbortController()
@@ -119,7 +120,12 @@ interface Parts {
   readonly random: Random
 }
 
-function makeServer({ clock, logger, random }: Parts, store: Store, signing: { key: string; publicKey: string }): ApiServer {
+function makeServer(
+  { clock, logger, random }: Parts,
+  store: Store,
+  signing: { key: string; publicKey: string },
+  verifierClock: Clock | undefined,
+): ApiServer {
   return new ApiServer({
     ...{ store, clock, logger, random, limits, gitVersion, platform: platformName },
     defer: (fn) => setImmediate(fn),
@@ -127,7 +133,7 @@ function makeServer({ clock, logger, random }: Parts, store: Store, signing: { k
       clientCertificates: true,
       bootstrapTokens: true,
       anonymous: true,
-      serviceAccounts: { issuers: [issuer], keyPems: [signing.publicKey], signingKeyPem: signing.key },
+      serviceAccounts: { issuers: [issuer], keyPems: [signing.publicKey], signingKeyPem: signing.key, verifierClock },
     },
     authorizationModes: ['Node', 'RBAC'],
     allocation: { serviceCidrs },

@@ -43,6 +43,9 @@ export interface TokenClaims {
 
 export const legacyIssuer = 'kubernetes/serviceaccount'
 
+/** The seconds by which a token's dates are ahead of the API server's virtual clock. Only test clusters set this claim. */
+export const clockOffsetClaim = 'quorate.dev/clock-offset'
+
 /** Reads a verified payload. undefined when it is not a service-account token after all. */
 export function readClaims(payload: Readonly<Record<string, unknown>>): TokenClaims | undefined {
   return payload['iss'] === legacyIssuer ? readLegacy(payload) : readBound(payload)
@@ -56,6 +59,7 @@ function readBound(payload: Readonly<Record<string, unknown>>): TokenClaims | un
   if (payload['sub'] !== userName(namespace, account.name)) return undefined
   const { aud, exp, nbf, iat, jti } = payload
   const audiences = typeof aud === 'string' ? [aud] : Array.isArray(aud) ? aud.filter((item) => typeof item === 'string') : []
+  const offset = typeof payload[clockOffsetClaim] === 'number' ? payload[clockOffsetClaim] : 0
   const pod = referenceOf(own['pod'])
   const secret = referenceOf(own['secret'])
   const nodeName = textOf(recordOf(own['node'])?.['name'])
@@ -65,10 +69,10 @@ function readBound(payload: Readonly<Record<string, unknown>>): TokenClaims | un
     namespace,
     account,
     audiences,
-    expiresAt: typeof exp === 'number' ? exp : Number.POSITIVE_INFINITY,
-    ...(typeof own['warnafter'] === 'number' ? { warnAfter: own['warnafter'] } : {}),
-    notBefore: typeof nbf === 'number' ? nbf : 0,
-    issuedAt: typeof iat === 'number' ? iat : 0,
+    expiresAt: typeof exp === 'number' ? exp - offset : Number.POSITIVE_INFINITY,
+    ...(typeof own['warnafter'] === 'number' ? { warnAfter: own['warnafter'] - offset } : {}),
+    notBefore: typeof nbf === 'number' ? nbf - offset : 0,
+    issuedAt: typeof iat === 'number' ? iat - offset : 0,
     id: typeof jti === 'string' ? jti : '',
     ...(pod ? { pod } : {}),
     ...(secret ? { secret } : {}),

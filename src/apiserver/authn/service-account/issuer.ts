@@ -2,7 +2,7 @@ import { SignJWT } from 'jose'
 import type { Clock } from '../../../base/clock.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Random } from '../../../base/random.js'
-import { type ObjectReference, userName } from './claims.js'
+import { clockOffsetClaim, type ObjectReference, userName } from './claims.js'
 import type { SigningKey } from './keys.js'
 
 /** What kube-api-access volumes ask for: recognized, so that --service-account-extend-token-expiration applies to them alone. */
@@ -27,6 +27,8 @@ export interface TokenIssuerOptions {
   readonly issuer: string
   readonly key: SigningKey
   readonly clock: Clock
+  /** Dates the standard claims instead of `clock`. The token then also carries the offset between the two clocks. */
+  readonly verifierClock?: Clock
   readonly random: Random
   /** The server's own audiences: only tokens for them are given the longer life. */
   readonly ownAudiences: readonly string[]
@@ -42,6 +44,7 @@ export function tokenIssuer(options: TokenIssuerOptions): TokenIssuer {
   return {
     async issue(spec) {
       const now = Math.floor(clock.now() / 1000)
+      const issuedAt = options.verifierClock ? Math.floor(options.verifierClock.now() / 1000) : now
       const asked = Math.min(spec.expirationSeconds, options.expirationSecondsMax ?? Number.POSITIVE_INFINITY)
       const extend =
         options.extendExpiration &&
@@ -50,20 +53,21 @@ export function tokenIssuer(options: TokenIssuerOptions): TokenIssuer {
         spec.audiences.every((audience) => options.ownAudiences.includes(audience))
       const id = random.uuid()
       const token = await new SignJWT({
+        ...(issuedAt === now ? {} : { [clockOffsetClaim]: issuedAt - now }),
         'kubernetes.io': {
           namespace: spec.namespace,
           ...(spec.node ? { node: spec.node } : {}),
           ...(spec.pod ? { pod: spec.pod } : {}),
           ...(spec.secret ? { secret: spec.secret } : {}),
           serviceaccount: spec.account,
-          ...(extend ? { warnafter: now + asked } : {}),
+          ...(extend ? { warnafter: issuedAt + asked } : {}),
         },
       })
         .setProtectedHeader({ alg: key.algorithm, kid: key.id })
         .setAudience([...spec.audiences])
-        .setExpirationTime(now + (extend ? extendedSeconds : asked))
-        .setIssuedAt(now)
-        .setNotBefore(now)
+        .setExpirationTime(issuedAt + (extend ? extendedSeconds : asked))
+        .setIssuedAt(issuedAt)
+        .setNotBefore(issuedAt)
         .setIssuer(issuer)
         .setJti(id)
         .setSubject(userName(spec.namespace, spec.account.name))
