@@ -36,6 +36,7 @@ import { clusterPaths } from './paths.js'
 import { plannedRealNode } from './real-node.js'
 import { allotBlock, controlPlanePorts, etcdMemberPorts, fleetPort, isPortFree, loadBalancerPort, seedOf } from './port-allotment.js'
 import { storeSocketOnNodes } from './process-specs.js'
+import { permitStoreCreation } from './store-access.js'
 import { userKubeconfig } from './user-kubeconfig.js'
 
 export interface ClusterShape {
@@ -72,6 +73,7 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
     ...state.etcdMembers.map((member) => writeEtcdMemberCredentials(credentials, member)),
   ])
   if (etcdVersion && shape.store === 'stacked') writeEtcdManifests(cluster, etcdVersion)
+  if (shape.store === 'embedded') permitStoreCreation(paths)
   // Last: a cluster without this file is none, and is made anew.
   writeState(paths, state)
   return cluster

@@ -13,6 +13,7 @@ import { simulatedNetworks } from './node-addresses.js'
 import type { ProcessSpec } from './process-table.js'
 import { programPath } from './container-needs.js'
 import { writeRealNode } from './real-node.js'
+import { maintenanceUrl } from './store-access.js'
 
 export const storeProcess = 'store'
 export const balancerProcess = 'lb'
@@ -65,6 +66,8 @@ function storeSpec(context: LocalContext, { paths }: LocalCluster): ProcessSpec 
     '--name=store',
     `--data-dir=${paths.store}`,
     `--listen-client-urls=${socketUrl(socket)}`,
+    `--listen-maintenance-url=${maintenanceUrl(context, paths)}`,
+    '--initial-cluster-state=existing',
   ])
 }
 

@@ -2,13 +2,14 @@
  * Brings a cluster back from a snapshot, on one machine that has a member. It becomes a cluster of one, which serves at once; the other
  * members come back as new ones (`rejoin`). So no two machines must agree on what is restored, and an old member that returns is a stranger.
  */
-import { execFile, spawnSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { QuorateError } from '../../base/errors.js'
-import { readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
+import { lastLine, restoreTool } from '../../storage/etcd/snapshot/restore-tool.js'
+import { assertSnapshotOf, readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 import { clusterStateOf, type EtcdClusterState, hexId } from './cluster-state.js'
 import { type MemberMachine, memberPlace, setDataAside, startMember, stopMember } from './member-machine.js'
@@ -30,6 +31,7 @@ export interface RestoreOptions {
 export async function restoreCluster(machine: MemberMachine, options: RestoreOptions): Promise<SnapshotInfo> {
   const { say, files, member } = machine
   const info = readSnapshot(options.file, options)
+  assertSnapshotOf('etcd', info, options.file)
   const tool = restoreTool()
   const state = await livingCluster(machine)
   if (state && state.quorum.margin >= 0 && !options.force)
@@ -84,24 +86,4 @@ async function removeOthers({ survey, member, say, clock }: MemberMachine, state
       await insist(remove, clock, removalTimeoutMs)
     }
   })
-}
-
-/** etcd 3.6 has moved it from etcdctl to etcdutl, and can there set the revision forward, so that no client takes new for old. */
-function restoreTool(): { program: string; flags: readonly string[] } {
-  for (const program of ['etcdutl', 'etcdctl']) {
-    const { stdout, error } = spawnSync(program, ['snapshot', 'restore', '--help'], {
-      encoding: 'utf8',
-      env: { ...process.env, ETCDCTL_API: '3' },
-    })
-    if (error) continue
-    return { program, flags: stdout.includes('--bump-revision') ? ['--bump-revision=1000000000', '--mark-compacted'] : [] }
-  }
-  throw new QuorateError('EtcdctlMissing', 'neither etcdutl nor etcdctl is installed', {
-    remedy: 'Install it (Debian, Ubuntu: apt-get install etcd-client).',
-  })
-}
-
-function lastLine(error: unknown): string {
-  const { stderr = '', message = '' } = error as { stderr?: string; message?: string }
-  return stderr.trim().split('\n').at(-1) || message
 }

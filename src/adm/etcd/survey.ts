@@ -55,7 +55,8 @@ async function ask(member: EtcdMember, options: SurveyOptions): Promise<MemberAn
     try {
       const status = await client.status()
       const { tls } = options.access
-      const quotaBytes = status.quotaBytes ?? (await memberQuota(url, { timeoutMs: quotaTimeoutMs, ...(tls ? { tls } : {}) }))
+      const quotaBytes =
+        status.quotaBytes ?? (url.startsWith('http') ? await memberQuota(url, { timeoutMs: quotaTimeoutMs, tls }) : undefined)
       return { member, status: { ...status, quotaBytes } }
     } catch (error) {
       faults.push(faultAt(url, error))

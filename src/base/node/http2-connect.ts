@@ -5,6 +5,7 @@
 import { type ClientHttp2Session, connect, type SecureClientSessionOptions } from 'node:http2'
 import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
+import { socketPath } from '../local-socket.js'
 
 export interface Connecting {
   readonly session: ClientHttp2Session
@@ -14,15 +15,17 @@ export interface Connecting {
   giveUp(cause: string): void
 }
 
-/** `url`: http://host:port or https://host:port. */
-export function connectHttp2(url: string, options: SecureClientSessionOptions): Connecting {
+/** `url`: http://host:port or https://host:port, or a local socket (local-socket.ts). */
+export function connectHttp2(target: string, options: SecureClientSessionOptions): Connecting {
+  const path = socketPath(target)
+  const url = path ? 'http://localhost' : target
   const { protocol, hostname, port } = new URL(url)
   const host = hostname.replace(/^\[|\]$/g, '')
   const address = { host, port: Number(port || (protocol === 'https:' ? 443 : 80)) }
   const socket: Socket =
     protocol === 'https:'
       ? connectTls({ servername: isIP(host) ? '' : host, ...options, ...address, ALPNProtocols: ['h2'] })
-      : connectTcp(address)
+      : connectTcp(path ? { path } : address)
   return {
     session: connect(url, { ...options, createConnection: () => socket }),
     onAnswer: (call) => void socket.once('connect', call),

@@ -6,7 +6,9 @@ import type { SurveyOptions } from '../../adm/etcd/survey.js'
 import { type NodeFiles, nodeFiles } from '../../adm/machine/node-files.js'
 import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
-import { openCluster } from '../../local/context.js'
+import { commandOn, type LocalCluster, openCluster } from '../../local/context.js'
+import { storeProcess } from '../../local/process-specs.js'
+import { maintenanceUrl } from '../../local/store-access.js'
 import { localContext } from '../local/context.js'
 import { listOption } from './options.js'
 
@@ -16,7 +18,7 @@ export interface AccessFlags extends EtcdAccessFlags {
 
 /** For what can be done from anywhere. */
 export function withAccess(command: Command): Command {
-  return withEndpoints(command).option('-c, --cluster <name>', 'a cluster of `quorate up --etcd stacked|external`, in place of all these')
+  return withEndpoints(command).option('-c, --cluster <name>', 'name of a `quorate up` cluster, instead of endpoints and certificates')
 }
 
 export function withEndpoints(command: Command): Command {
@@ -28,18 +30,32 @@ export function withEndpoints(command: Command): Command {
 }
 
 export function surveyOf(flags: AccessFlags): SurveyOptions {
+  const embedded = embeddedCluster(flags)
+  if (embedded) return embeddedSurvey(embedded)
   const files = controlPlaneFiles(flags)
   return { access: etcdAccess(flags.cluster === undefined ? flags : {}, files), clock: realClock(), ownFault: () => ownDiskFault(files) }
+}
+
+/** Returns the cluster that `-c` names if it uses the embedded store. */
+export function embeddedCluster({ cluster }: AccessFlags): LocalCluster | undefined {
+  const found = cluster === undefined ? undefined : openCluster(localContext(), cluster)
+  return found?.state.store === 'embedded' ? found : undefined
+}
+
+function embeddedSurvey({ state: { name }, paths, processes }: LocalCluster): SurveyOptions {
+  if (!processes.running(storeProcess))
+    throw new QuorateError('EtcdUnreachable', `the store of cluster ${name} is not running`, {
+      remedy: `Start it with \`${commandOn(name, 'start store')}\`.`,
+    })
+  const ownFault = () =>
+    `If an older release started the store, restart it: \`${commandOn(name, 'stop store')}\`, then \`${commandOn(name, 'start store')}\`.`
+  return { access: { endpoints: [maintenanceUrl(localContext(), paths)] }, clock: realClock(), ownFault }
 }
 
 /** Of this machine; of a cluster on it, those of its first control plane. */
 export function controlPlaneFiles({ cluster }: AccessFlags): NodeFiles {
   if (cluster === undefined) return nodeFiles()
   const { state, paths } = openCluster(localContext(), cluster)
-  if (state.store === 'embedded')
-    throw new QuorateError('BadUsage', `the cluster ${cluster} has no etcd: it keeps its data in the embedded store`, {
-      remedy: 'Make one that has: `quorate up NAME --etcd stacked`.',
-    })
   return nodeFiles(paths.node(state.controlPlanes[0]?.name ?? ''))
 }
 

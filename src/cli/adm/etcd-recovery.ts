@@ -1,7 +1,7 @@
 /** `quorate etcd snapshot restore` and `quorate etcd rejoin`: a cluster comes back from a file, on the machines of its members. */
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { type EtcdAccessFlags, etcdAccess } from '../../adm/etcd/access.js'
 import { memberService } from '../../adm/etcd/etcd-service.js'
@@ -18,6 +18,7 @@ import { nodeFiles } from '../../adm/machine/node-files.js'
 import { waitForApi } from '../../adm/machine/wait-for-api.js'
 import { markAnew } from '../../adm/phases/init/cluster.js'
 import { realClock } from '../../base/real-clock.js'
+import { restoreDataDirectory, restoreLocalCluster } from './etcd-local-restore.js'
 import { withEndpoints } from './etcd-options.js'
 import { examples } from './options.js'
 
@@ -27,12 +28,14 @@ const apiTimeout = '4m0s'
 export function addRestore(snapshot: Command): void {
   const restore = snapshot
     .command('restore')
-    .description('make the member of this machine a cluster of its own with what a file holds')
+    .description("restore this host's etcd member, a `quorate up` cluster or an embedded store from a snapshot")
     .argument('<file>', 'a snapshot')
     .option('--force', 'also while the cluster is alive: what was written since the snapshot is given up')
-    .option('--skip-hash-check', 'the file is a copy of member/snap/db, which has no checksum')
+    .option('--skip-hash-check', 'the file is a copy of member/snap/db or data.mdb, which has no checksum')
+    .option('-c, --cluster <name>', 'name of a `quorate up` cluster to stop, restore and start')
+    .addOption(new Option('--data-dir <dir>', 'data directory of a stopped standalone embedded store').conflicts('cluster'))
     .action(runRestore)
-  examples(restore, ['quorate etcd snapshot restore /var/backups/etcd.db'])
+  examples(restore, ['quorate etcd snapshot restore /var/backups/etcd.db', 'quorate etcd snapshot restore dev.db -c dev --force'])
 }
 
 export function addRejoin(etcd: Command): void {
@@ -55,10 +58,12 @@ export function thisMember(flags: EtcdAccessFlags): MemberMachine {
   return { member, files, clock, survey, service: memberService(member, files, launcher), say: (line) => console.log(line) }
 }
 
-async function runRestore(file: string, flags: { force?: true; skipHashCheck?: true }): Promise<void> {
+async function runRestore(file: string, flags: { force?: true; skipHashCheck?: true; cluster?: string; dataDir?: string }): Promise<void> {
+  const options = { file, force: flags.force === true, checkDigest: flags.skipHashCheck !== true }
+  if (flags.cluster !== undefined) return restoreLocalCluster(flags.cluster, options)
+  if (flags.dataDir !== undefined) return restoreDataDirectory(flags.dataDir, options)
   const machine = thisMember({})
   const { name, clientUrl } = memberPlace(machine.member)
-  const options = { file, force: flags.force === true, checkDigest: flags.skipHashCheck !== true }
   const { members, revision } = await restoreCluster(machine, options)
   await waitForControlPlane(machine)
   const others = members.filter((each) => each.name !== name).map((each) => each.name)

@@ -8,7 +8,7 @@ import { runComponent } from '../component-command.js'
 import { outputOption, table } from '../local/output.js'
 import { addExternal } from './etcd-external.js'
 import { addMembers } from './etcd-members.js'
-import { type AccessFlags, bytesText, surveyOf, withAccess } from './etcd-options.js'
+import { type AccessFlags, bytesText, embeddedCluster, surveyOf, withAccess } from './etcd-options.js'
 import { addRejoin } from './etcd-recovery.js'
 import { addSnapshot } from './etcd-snapshot.js'
 import { examples } from './options.js'
@@ -68,7 +68,7 @@ async function showStatus(flags: OutputFlags): Promise<void> {
   const state = clusterStateOf(await surveyMembers(survey))
   console.log(flags.output === 'json' ? JSON.stringify(state) : statusText(state))
   const own = survey.ownFault?.()
-  if (own !== undefined) console.error(own)
+  if (own !== undefined && !embeddedCluster(flags)) console.error(own)
   if (state.quorum.margin < 0) process.exitCode = 1
 }
 
@@ -124,10 +124,24 @@ async function showHealth(flags: OutputFlags): Promise<void> {
 }
 
 async function runDefragment(flags: AccessFlags): Promise<void> {
-  const failures = await defragment(surveyOf(flags), (member, outcome) =>
+  const survey = surveyOf(flags)
+  if (embeddedCluster(flags)) await compactHistory(survey)
+  const failures = await defragment(survey, (member, outcome) =>
     'fault' in outcome
       ? console.error(`${member}: failed: ${outcome.fault}`)
       : console.log(`${member}: ${bytesText(outcome.beforeBytes)} before, ${bytesText(outcome.afterBytes)} now`),
   )
   if (failures > 0) process.exitCode = 1
+}
+
+/** The embedded store keeps deleted objects as history for some minutes, and their space cannot be returned until it is compacted. */
+async function compactHistory(survey: SurveyOptions): Promise<void> {
+  for (const { member, status } of await surveyMembers(survey)) {
+    const client = memberClient(member.clientUrls[0] ?? '', survey)
+    try {
+      if (status) await client.compact(status.revision)
+    } finally {
+      client.close()
+    }
+  }
 }

@@ -15,6 +15,10 @@ import { serveFramed } from '../../storage/framed/server.js'
 import { durationMs, FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../flags/flags.js'
 import { type ComponentMain, type HostedDeps, running } from './component.js'
 
+const quotaVariable = 'ETCD_QUOTA_BACKEND_BYTES'
+/** The same as etcd's. */
+const defaultQuotaBytes = 2 * 2 ** 30
+
 const definitions: readonly FlagDefinition[] = [
   { name: 'name', type: 'string', default: 'default', section: 'member' },
   {
@@ -39,7 +43,19 @@ const definitions: readonly FlagDefinition[] = [
     help: 'Nobody is listened for: this member is always the only one.',
   },
   { name: 'listen-metrics-urls', type: 'strings', default: '', section: 'member', help: 'Where /health and /metrics are served.' },
-  { name: 'quota-backend-bytes', type: 'int', default: '0', section: 'member', help: 'Writes are refused beyond it; 0: no bound.' },
+  {
+    name: 'listen-maintenance-url',
+    type: 'string',
+    section: 'member',
+    help: 'Socket (unix:///path, or pipe:NAME on Windows) on which to serve the etcd v3 API, for snapshots and defragmentation.',
+  },
+  {
+    name: 'quota-backend-bytes',
+    type: 'int',
+    default: '0',
+    section: 'member',
+    help: `Size of the stored data above which puts are rejected. 0 means $${quotaVariable}, or 2 GiB. A negative value disables the quota.`,
+  },
   {
     name: 'unsafe-no-fsync',
     type: 'bool',
@@ -48,6 +64,13 @@ const definitions: readonly FlagDefinition[] = [
     help: 'Do not wait for the disk: a power cut loses the last writes. For tests.',
   },
   { name: 'advertise-client-urls', type: 'strings', default: '', section: 'clustering', help: 'What the member list says.' },
+  {
+    name: 'initial-cluster-state',
+    type: 'string',
+    default: 'new',
+    section: 'clustering',
+    help: '"new" creates a store if the data directory has none. "existing" fails instead.',
+  },
   { name: 'auto-compaction-mode', type: 'string', default: 'periodic', section: 'clustering' },
   {
     name: 'auto-compaction-retention',
@@ -89,12 +112,26 @@ export const etcd: ComponentMain = {
     for (const url of urls) checkUrl('listen-client-urls', url, /^(unix:\/\/\/|pipe:.|https?:|quorate\+https:)/)
     for (const url of flags.list('listen-metrics-urls')) checkUrl('listen-metrics-urls', url, /^https?:/)
     const compactionIntervalMs = retentionMs(flags.string('auto-compaction-retention'))
+    const maintenanceUrl = flags.string('listen-maintenance-url')
+    const maintenancePath = socketPath(maintenanceUrl)
+    if (maintenanceUrl !== '' && !maintenancePath)
+      throw new FlagError(`--listen-maintenance-url=${maintenanceUrl}: not a socket`, 'Specify unix:///path, or pipe:NAME on Windows.')
+    const clusterState = flags.string('initial-cluster-state')
+    if (clusterState !== 'new' && clusterState !== 'existing')
+      throw new FlagError(`--initial-cluster-state=${clusterState}: unknown state`, 'Specify "new" or "existing".')
+    const quotaBytes = quotaOf(flags, deps)
     const tls = tlsOf(flags, urls, deps)
     const logger = loggerFrom(logLevel(flags), deps.logger)
-    return running(async () => {
+    return running(async (fail) => {
       const engine = await openEmbeddedStore({
-        ...{ dir: deps.resolvePath(flags.string('data-dir')), clock: deps.clock, compactionIntervalMs },
+        dir: deps.resolvePath(flags.string('data-dir')),
+        clock: deps.clock,
+        compactionIntervalMs,
         syncs: !flags.bool('unsafe-no-fsync'),
+        quotaBytes,
+        mustExist: clusterState === 'existing',
+        logger,
+        onDamage: fail,
       })
       const servers: Closable[] = []
       const close = async () => {
@@ -103,9 +140,11 @@ export const etcd: ComponentMain = {
       }
       try {
         for (const url of urls) servers.push(await serve(url, { engine, flags, tls, deps }))
-        for (const url of flags.list('listen-metrics-urls')) {
-          const quotaBytes = flags.int('quota-backend-bytes')
-          servers.push(await serveMetrics({ engine, quotaBytes, ...hostPort(url), ...(url.startsWith('https:') && tls ? { tls } : {}) }))
+        for (const url of flags.list('listen-metrics-urls'))
+          servers.push(await serveMetrics({ engine, ...hostPort(url), ...(url.startsWith('https:') && tls ? { tls } : {}) }))
+        if (maintenancePath) {
+          const address = { path: deps.resolvePath(maintenancePath) }
+          servers.push(await serveEtcd({ engine, clock: deps.clock, name: flags.string('name'), advertiseUrls: [maintenanceUrl], address }))
         }
       } catch (error) {
         await close()
@@ -135,7 +174,6 @@ function serve(url: string, { engine, flags, tls, deps }: Serving): Promise<Clos
     clock: deps.clock,
     name: flags.string('name'),
     advertiseUrls: advertised.length > 0 ? advertised : [url],
-    quotaBytes: flags.int('quota-backend-bytes'),
     address: { ...hostPort(url), ...(url.startsWith('https:') && tls ? { tls } : {}) },
   })
 }
@@ -168,6 +206,13 @@ function readFlagFile(flags: Flags, name: string, resolvePath: (path: string) =>
   } catch (error) {
     throw new QuorateError('FileUnreadable', `--${name}: ${(error as Error).message}`, { cause: error })
   }
+}
+
+/** Returns 0 for no quota. */
+function quotaOf(flags: Flags, { env = process.env }: HostedDeps): number {
+  const variable = env[quotaVariable] || '0'
+  if (!/^-?\d+$/.test(variable)) throw new FlagError(`${quotaVariable}=${variable}: not an integer`, 'Specify a number of bytes.')
+  return Math.max(0, flags.int('quota-backend-bytes') || Number(variable) || defaultQuotaBytes)
 }
 
 function logLevel(flags: Flags): LogLevel {

@@ -1,12 +1,18 @@
 /** The embedded store: the engine over LMDB in a directory of its own, open in one process at a time. */
-import { chmodSync, closeSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Cancel, Clock } from '../../base/clock.js'
-import { processStart } from '../../base/node/process-start.js'
-import { QuorateError, messageOf } from '../../base/errors.js'
+import { assert } from '../../base/errors.js'
+import { type Logger, silentLogger } from '../../base/logger.js'
 import { Engine } from '../engine/engine.js'
+import { creationPermitName, damageError, dataName, logNames, restoreAdvice } from './data-files.js'
+import { formatVersion } from './format/version.js'
+import { type Inspection, inspectDirectory } from './inspect.js'
+import { finishInstallation, installFiles } from './install.js'
+import { takeLock } from './lock.js'
 import { LoggedBackend } from './logged-backend.js'
 import { RecordTable } from './record-table.js'
+import { installSnapshot, isSnapshotFile, verifySnapshot } from './restore.js'
 import { WriteAheadLog } from './write-ahead-log.js'
 
 export interface EmbeddedOptions {
@@ -16,22 +22,27 @@ export interface EmbeddedOptions {
   readonly compactionIntervalMs?: number
   /** False: writes are told of before they are durable, for tests whose data nobody needs after a power cut. */
   readonly syncs?: boolean
+  /** Puts are rejected while the records take more bytes than this. Defaults to no limit. */
+  readonly quotaBytes?: number
+  /** When true, a directory without a store is an error, unless it contains a creation permit (data-files.ts). */
+  readonly mustExist?: boolean
+  readonly logger?: Logger
+  /** Called when a read finds that the data file was damaged while the store is open. */
+  readonly onDamage?: (error: Error) => void
 }
 
-const mapBytesMax = 64 * 2 ** 30
-
-/** Throws QuorateError StoreLocked when another process has the directory, StoreUnusable when it cannot be written. */
-export async function openEmbeddedStore({ dir, clock, compactionIntervalMs = 300_000, syncs = true }: EmbeddedOptions): Promise<Engine> {
+/**
+ * Verifies the directory, migrates it if it has an older format, and opens it. Throws QuorateError StoreLocked when another process has
+ * the directory, StoreFormatTooNew when a newer release wrote it, and StoreUnusable when it is damaged or cannot be written.
+ */
+export async function openEmbeddedStore(options: EmbeddedOptions): Promise<Engine> {
+  const { dir, clock, compactionIntervalMs = 300_000, quotaBytes } = options
   const lock = takeLock(dir)
-  const { open } = await import('lmdb')
-  const file = join(dir, 'data.mdb')
-  // Before LMDB has it: that would make it for everybody to read, and on Windows lets nobody else touch it.
-  closeSync(openSync(file, 'a', 0o600))
-  chmodSync(file, 0o600)
-  const root = open({ path: file, noSubdir: true, mapSize: mapBytesMax, maxDbs: 4, compression: false, cache: false } as never)
-  const backend = new LoggedBackend(new RecordTable(root, file), new WriteAheadLog(dir, clock, { syncs }), clock)
-  await backend.replay()
-  const engine = new Engine(backend, clock)
+  const backend = await openBackend(options).catch((error: unknown) => {
+    lock.release()
+    throw error
+  })
+  const engine = new Engine(backend, clock, { quotaBytes })
   const stopCompaction = compactionIntervalMs > 0 ? compactPeriodically(engine, clock, compactionIntervalMs) : undefined
   const close = engine.close.bind(engine)
   engine.close = async () => {
@@ -42,42 +53,44 @@ export async function openEmbeddedStore({ dir, clock, compactionIntervalMs = 300
   return engine
 }
 
-/** A file that names the process which has the store; one whose process is gone is nobody's. */
-function takeLock(dir: string): { release(): void } {
-  const file = join(dir, 'lock')
-  try {
-    mkdirSync(dir, { recursive: true, mode: 0o700 })
-    chmodSync(dir, 0o700)
-  } catch (error) {
-    throw new QuorateError('StoreUnusable', `the data directory ${dir} cannot be used: ${messageOf(error)}`, {
-      remedy: 'Choose a directory that this user may write.',
-      cause: error,
-    })
-  }
-  for (let tries = 0; ; tries++) {
-    try {
-      const descriptor = openSync(file, 'wx', 0o600)
-      writeSync(descriptor, `${process.pid} ${processStart(process.pid) ?? ''}`)
-      closeSync(descriptor)
-      return { release: () => rmSync(file, { force: true }) }
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST' || tries > 2)
-        throw new QuorateError('StoreUnusable', `the data directory ${dir} cannot be locked: ${messageOf(error)}`, { cause: error })
-      const holder = holderOf(readFileSync(file, 'utf8'))
-      if (holder !== undefined && holder !== process.pid) {
-        throw new QuorateError('StoreLocked', `the data directory ${dir} is in use by process ${holder}`, {
-          remedy: 'Stop that process, or choose another directory.',
-        })
-      }
-      rmSync(file, { force: true })
-    }
-  }
+async function openBackend(options: EmbeddedOptions): Promise<LoggedBackend> {
+  const { dir, clock, syncs, onDamage = () => undefined } = options
+  const found = (await prepareFiles(options)) ?? inspectDirectory(dir)
+  assert(found, 'the files that were just installed exist')
+  rmSync(join(dir, creationPermitName), { force: true })
+  const table = await RecordTable.open(join(dir, dataName), found.data)
+  const log = new WriteAheadLog(dir, clock, { storeId: found.data.state.storeId, sequence: found.changes.sequence, syncs })
+  const backend = new LoggedBackend(table, log, clock, onDamage)
+  await backend.replay(found).catch(async (error: unknown) => {
+    await backend.close()
+    throw error
+  })
+  return backend
 }
 
-/** The process that a lock names, if it is still the one that wrote it: process ids are used again, after a restart of the machine at once. */
-function holderOf(lock: string): number | undefined {
-  const [, pid, start] = /^(\d+) (.+)$/.exec(lock) ?? []
-  return pid !== undefined && processStart(Number(pid)) === start ? Number(pid) : undefined
+/** Leaves valid files of the current format in the directory. Returns their contents, or undefined if it wrote new files. */
+async function prepareFiles({ dir, clock, mustExist, logger = silentLogger }: EmbeddedOptions): Promise<Inspection | undefined> {
+  const file = join(dir, dataName)
+  if (!logNames.some((name) => existsSync(join(dir, name))) && isSnapshotFile(file)) {
+    logger.info('Restoring the snapshot that was copied into the data directory', { file })
+    await installSnapshot(dir, verifySnapshot(file), { nowMs: clock.now() })
+    return undefined
+  }
+  const found = inspectDirectory(dir)
+  if (!found) {
+    if (mustExist && !existsSync(join(dir, creationPermitName)))
+      throw damageError(`${file} is missing, but this store has been started before`, restoreAdvice(dir))
+    await installFiles(dir, {})
+    return undefined
+  }
+  const { data, commit, changes, tornTail, logFiles } = found
+  if (tornTail) logger.warn('Dropping the last write-ahead log entry, which was not written completely', { entry: tornTail })
+  finishInstallation(dir, logFiles)
+  if (data.version < formatVersion) logger.info('Migrating the data directory', { dir, from: data.version, to: formatVersion })
+  else if (data.freePagesProblem) logger.warn('Rebuilding the data file; its records are intact', { file, problem: data.freePagesProblem })
+  else return found
+  await installFiles(dir, { source: { file, commit }, changes })
+  return undefined
 }
 
 /** Each time round, what was the present one time ago becomes the oldest that can be read. */

@@ -2,10 +2,17 @@
  * The engine's records on disk: durable in the log at once, and brought into the database now and then, many at a time. What
  * the database does not have yet is read from memory.
  */
+import { statSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { Cancel, Clock } from '../../base/clock.js'
+import { assert, messageOf } from '../../base/errors.js'
 import type { Backend, PutEvent, Recovered, RevisionRecord, Snapshot, WriteBatch } from '../engine/backend.js'
-import { Changes, decodeBatch, encodeBatch, type LoggedBatch } from './changes.js'
-import { decodeRecord } from './record.js'
+import type { StoreEvent } from '../store.js'
+import { Changes } from './changes.js'
+import { damageError, restoreAdvice } from './data-files.js'
+import { encodeBatch, type LoggedBatch } from './format/batch.js'
+import { decodeRecord } from './format/record.js'
+import type { Inspection } from './inspect.js'
 import type { RecordTable } from './record-table.js'
 import type { WriteAheadLog } from './write-ahead-log.js'
 
@@ -19,27 +26,41 @@ export class LoggedBackend implements Backend {
   readonly #table: RecordTable
   readonly #log: WriteAheadLog
   readonly #clock: Clock
+  readonly #onDamage: (error: Error) => void
   #waiting = new Changes()
   /** On their way into the database. */
   #leaving: Changes | undefined
-  #applying: Promise<void> | undefined
+  /** Work on the database file, one task at a time. Never rejects. */
+  #tasks: Promise<unknown> = Promise.resolve()
+  #isApplyQueued = false
+  #recovered: Recovered | undefined
   #cancelTimer: Cancel | undefined
   #failure: unknown
 
-  constructor(table: RecordTable, log: WriteAheadLog, clock: Clock) {
+  /** `onDamage` is called when a read finds that the database was damaged while it is open. */
+  constructor(table: RecordTable, log: WriteAheadLog, clock: Clock, onDamage: (error: Error) => void) {
+    this.#onDamage = onDamage
     this.#table = table
     this.#log = log
     this.#clock = clock
   }
 
   /** Brings what a crash has left in the log into the database. Before anything else. */
-  async replay(): Promise<void> {
-    if (this.#table.applied === undefined) {
-      // Above whatever a log has that an earlier database has left here, so that it is not taken for this one's.
-      await this.#table.setApplied(this.#clock.now() * 1_000)
+  async replay({ data, changes }: Inspection): Promise<void> {
+    if (changes.sequence > data.state.applied) {
+      this.#waiting = changes
+      await this.#applyAll()
     }
-    for (const { sequence, body } of this.#log.recover(this.#table.applied ?? 0)) this.#waiting.add(sequence, decodeBatch(body))
-    await this.#applyAll()
+    const removed = new Set(changes.removed)
+    const records = data.records.filter(({ revision }) => !removed.has(revision))
+    for (const [revision, bytes] of changes.records)
+      records.push({ revision, events: decodeRecord(bytes, revision, { withValues: false }) })
+    const leases = new Map(data.leases)
+    for (const [id, ttlSeconds] of changes.leases) {
+      if (ttlSeconds === undefined) leases.delete(id)
+      else leases.set(id, ttlSeconds)
+    }
+    this.#recovered = { compacted: changes.compacted ?? data.state.compacted, leases, records }
   }
 
   defer(fn: () => void): void {
@@ -58,19 +79,22 @@ export class LoggedBackend implements Backend {
 
   read(revision: number, key: string): PutEvent | undefined {
     const bytes = this.#leaving?.records.get(revision) ?? this.#waiting.records.get(revision) ?? this.#table.read(revision)
-    const [event] = bytes ? decodeRecord(bytes, revision, { wants: (each) => each === key }) : []
+    const [event] = bytes ? this.#decode(bytes, revision, (each) => each === key) : []
     return event?.type === 'put' ? event : undefined
   }
 
   history(from: number, to: number, wants: (key: string) => boolean, visit: (record: RevisionRecord) => boolean): void {
     for (const [revision, bytes] of this.#records(from, to)) {
-      const events = decodeRecord(bytes, revision, { wants })
+      const events = this.#decode(bytes, revision, wants)
       if (events.length > 0 && !visit({ revision, events })) return
     }
   }
 
   recover(): Recovered {
-    return this.#table.recover()
+    const recovered = this.#recovered
+    assert(recovered, 'the engine recovers once, after the replay')
+    this.#recovered = undefined
+    return recovered
   }
 
   sizeBytes(): number {
@@ -79,7 +103,18 @@ export class LoggedBackend implements Backend {
 
   async snapshot(): Promise<Snapshot> {
     await this.#applyAll()
-    return this.#table.snapshot()
+    return this.#enqueue(() => this.#table.snapshot())
+  }
+
+  fileBytes(): number {
+    return statSync(this.#table.file).size
+  }
+
+  /** Writes continue meanwhile: they wait in the log. */
+  async defragment(): Promise<void> {
+    await this.#applyAll()
+    await this.#enqueue(() => this.#table.defragment())
+    this.#log.shrink()
   }
 
   async close(): Promise<void> {
@@ -97,40 +132,57 @@ export class LoggedBackend implements Backend {
     for (const records of recent) for (const record of records ?? []) if (record[0] >= from && record[0] <= to) yield record
   }
 
+  #decode(bytes: Buffer, revision: number, wants: (key: string) => boolean): StoreEvent[] {
+    try {
+      return decodeRecord(bytes, revision, { wants })
+    } catch (error) {
+      const { file } = this.#table
+      const damage = damageError(`${file} is damaged: ${messageOf(error)}`, restoreAdvice(dirname(file)))
+      this.#failure ??= damage
+      this.#onDamage(damage)
+      throw damage
+    }
+  }
+
   #take(batch: LoggedBatch): void {
     this.#waiting.add(this.#log.sequence, batch)
-    if (this.#waiting.sizeBytes >= applyAtBytes) void this.#apply()
-    else
-      this.#cancelTimer ??= this.#clock.timer(applyAfterMs, () => {
-        void this.#apply()
-      })
+    // Compaction frees space for the quota only once it is applied.
+    if (this.#waiting.sizeBytes >= applyAtBytes || batch.head.compacted !== undefined) this.#applySoon()
+    else this.#cancelTimer ??= this.#clock.timer(applyAfterMs, () => this.#applySoon())
   }
 
   async #applyAll(): Promise<void> {
-    await this.#applying
-    await this.#apply()
+    this.#applySoon()
+    await this.#tasks
     if (this.#failure !== undefined) throw this.#failure
   }
 
-  /** Never rejects: a database that fails ends the store with the next write. */
-  #apply(): Promise<void> {
-    this.#applying ??= this.#applyWaiting()
-      .catch((error: unknown) => {
+  /** A database that fails ends the store with the next write. */
+  #applySoon(): void {
+    if (this.#isApplyQueued) return
+    this.#isApplyQueued = true
+    void this.#enqueue(() => {
+      this.#isApplyQueued = false
+      return this.#applyWaiting().catch((error: unknown) => {
         this.#failure = error
       })
-      .finally(() => {
-        this.#applying = undefined
-      })
-    return this.#applying
+    })
+  }
+
+  #enqueue<T>(task: () => Promise<T>): Promise<T> {
+    const result = this.#tasks.then(task)
+    this.#tasks = result.catch(() => undefined)
+    return result
   }
 
   async #applyWaiting(): Promise<void> {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
-    if (this.#waiting.sequence === 0) return
+    if (this.#waiting.sequence === 0 || this.#failure !== undefined) return
     const leaving = this.#waiting
     this.#leaving = leaving
     this.#waiting = new Changes()
+    await this.#log.checkpoint()
     await this.#table.apply(leaving)
     this.#leaving = undefined
     this.#log.release(leaving.sequence)

@@ -1,84 +1,98 @@
-/** Records in LMDB, one entry a revision, keyed by the revision; leases; and how far the log has been brought in. */
-import { chmodSync, createReadStream, rmSync, statSync } from 'node:fs'
-import type { Database, RootDatabase } from 'lmdb'
-import type { Recovered, RevisionRecord, Snapshot } from '../engine/backend.js'
-import type { LeaseId } from '../store.js'
+/** Reads and writes data.mdb (format/data-file.ts) through LMDB. The file must have been verified before it is opened. */
+import { chmodSync, closeSync, createReadStream, fsyncSync, openSync, renameSync, rmSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Database, open as openLmdb, RootDatabase } from 'lmdb'
+import { syncDirectory } from '../../base/node/files.js'
+import type { Snapshot } from '../engine/backend.js'
 import type { Changes } from './changes.js'
-import { decodeRecord } from './record.js'
+import { naming, restoreAdvice, stagedSuffix, withSource } from './data-files.js'
+import {
+  appliedKey,
+  type DataContents,
+  type DataState,
+  encodeState,
+  leaseChecksum,
+  olderReleaseGuard,
+  readDataFile,
+  revisionKey,
+  stateKey,
+} from './format/data-file.js'
+import { readCommits } from './format/lmdb-file.js'
+import { checksumOf } from './format/record.js'
 
-const compactedKey = 'compacted'
-const appliedKey = 'applied'
+const mapBytesMax = 64 * 2 ** 30
+
+interface Databases {
+  readonly root: RootDatabase
+  readonly records: Database<Buffer, Buffer>
+  readonly leases: Database<number, string>
+  readonly meta: Database<Buffer, string>
+}
 
 export class RecordTable {
-  readonly #root: RootDatabase
-  readonly #records: Database<Buffer, number>
-  readonly #leases: Database<number, string>
-  readonly #meta: Database<number, string>
-  readonly #file: string
-  #sizeBytes = 0
+  readonly file: string
+  readonly #open: typeof openLmdb
+  #databases: Databases
+  #state: DataState
+  #sizeBytes: number
   #snapshots = 0
 
-  constructor(root: RootDatabase, file: string) {
-    this.#root = root
-    this.#file = file
-    this.#records = root.openDB<Buffer, number>({ name: 'records', encoding: 'binary', keyEncoding: 'uint32', cache: false } as never)
-    this.#leases = root.openDB<number, string>({ name: 'leases', encoding: 'json' })
-    this.#meta = root.openDB<number, string>({ name: 'meta', encoding: 'json' })
+  private constructor(open: typeof openLmdb, file: string, { state, recordBytes }: Pick<DataContents, 'state' | 'recordBytes'>) {
+    this.file = file
+    this.#open = open
+    this.#state = state
+    this.#sizeBytes = recordBytes
+    this.#databases = this.#openDatabases()
   }
 
-  /** The log's number of the last batch that is here; undefined in a new database. */
-  get applied(): number | undefined {
-    return this.#meta.get(appliedKey)
+  /** Opens a file whose verified contents are `contents`. */
+  static async open(file: string, contents: Pick<DataContents, 'state' | 'recordBytes'>): Promise<RecordTable> {
+    chmodSync(file, 0o600)
+    return new RecordTable((await import('lmdb')).open, file, contents)
   }
 
-  async setApplied(sequence: number): Promise<void> {
-    await this.#meta.put(appliedKey, sequence)
-    await this.#root.flushed
+  /** Creates a file. It is valid after the first `applySync`. */
+  static create(file: string, storeId: string): Promise<RecordTable> {
+    // LMDB would create it readable by everyone.
+    closeSync(openSync(file, 'wx', 0o600))
+    return RecordTable.open(file, { state: { storeId, applied: 0, compacted: 0, digest: 0 }, recordBytes: 0 })
   }
 
+  /** The total size of the records. */
   get sizeBytes(): number {
     return this.#sizeBytes
   }
 
   /** All or nothing; resolves when it survives a crash. */
-  async apply({ records, leases, removed, compacted, sequence }: Changes): Promise<void> {
-    for (const revision of removed) this.#sizeBytes -= this.#records.get(revision)?.length ?? 0
-    await this.#root.batch(() => {
-      for (const [revision, bytes] of records) {
-        this.#sizeBytes += bytes.length
-        void this.#records.put(revision, bytes)
-      }
-      for (const [id, ttlSeconds] of leases) {
-        if (ttlSeconds === undefined) void this.#leases.remove(id)
-        else void this.#leases.put(id, ttlSeconds)
-      }
-      for (const revision of removed) void this.#records.remove(revision)
-      if (compacted !== undefined) void this.#meta.put(compactedKey, compacted)
-      void this.#meta.put(appliedKey, sequence)
-    })
-    await this.#root.flushed
+  async apply(changes: Changes): Promise<void> {
+    const { root } = this.#databases
+    await root.batch(() => this.#write(changes, changes.sequence))
+    await root.flushed
   }
 
-  /** The database's own memory: good until the end of this turn. */
+  /** Fills a new file. Its log position stays 0. */
+  applySync(changes: Changes): void {
+    this.#databases.root.transactionSync(() => {
+      this.#write(changes, 0)
+      void this.#databases.meta.put(appliedKey, Buffer.from(olderReleaseGuard))
+    })
+  }
+
   read(revision: number): Buffer | undefined {
-    return this.#records.get(revision)
+    return this.#databases.records.get(revisionKey(revision))
   }
 
   *range(from: number, to: number): Iterable<[revision: number, bytes: Buffer]> {
-    for (const { key, value } of this.#records.getRange({ start: from, end: to + 1 })) yield [key, value]
-  }
-
-  recover(): Recovered {
-    const leases = new Map<LeaseId, number>()
-    for (const { key, value } of this.#leases.getRange()) leases.set(key, value)
-    return { compacted: this.#meta.get(compactedKey) ?? 0, leases, records: this.#allRecords() }
+    if (from > to) return
+    for (const { key, value } of this.#databases.records.getRange({ start: revisionKey(Math.max(from, 0)), end: revisionKey(to + 1) }))
+      yield [key.readDoubleBE(), value]
   }
 
   /** The database's own copy of itself, made beside it and removed once it has been read. */
   async snapshot(): Promise<Snapshot> {
-    const file = `${this.#file}.snapshot-${process.pid}-${++this.#snapshots}`
-    await (this.#root as unknown as { backup(path: string, compact: boolean): Promise<void> }).backup(file, true)
-    chmodSync(file, 0o600)
+    const file = `${this.file}.snapshot-${process.pid}-${++this.#snapshots}`
+    await this.#copyTo(file)
     const { size } = statSync(file)
     async function* chunks() {
       try {
@@ -90,14 +104,79 @@ export class RecordTable {
     return { sizeBytes: size, chunks: chunks() }
   }
 
-  async close(): Promise<void> {
-    await this.#root.close()
+  /** Replaces the file by a copy without free pages. Reads continue meanwhile; `apply` must not run. */
+  async defragment(): Promise<void> {
+    const copy = this.file + stagedSuffix
+    await this.#copyTo(copy)
+    try {
+      naming(copy, restoreAdvice(dirname(copy)), () =>
+        withSource(copy, (source) => readCommits(source).map((commit) => readDataFile(source, commit))),
+      )
+      const descriptor = openSync(copy, 'r+')
+      try {
+        fsyncSync(descriptor)
+      } finally {
+        closeSync(descriptor)
+      }
+      // Windows cannot replace an open file. An idle database closes within one turn of the event loop, so no read sees it closed.
+      await nextTurn()
+      await this.close()
+      try {
+        renameSync(copy, this.file)
+      } finally {
+        this.#databases = this.#openDatabases()
+      }
+      syncDirectory(dirname(this.file))
+    } finally {
+      rmSync(copy, { force: true })
+    }
   }
 
-  *#allRecords(): Iterable<RevisionRecord> {
-    for (const { key: revision, value } of this.#records.getRange()) {
-      this.#sizeBytes += value.length
-      yield { revision, events: decodeRecord(value, revision, { withValues: false }) }
+  async close(): Promise<void> {
+    await this.#databases.root.close()
+  }
+
+  #openDatabases(): Databases {
+    // Without `overlappingSync` the newest commit is always complete, even after a power cut.
+    const root = this.#open({ path: this.file, noSubdir: true, mapSize: mapBytesMax, maxDbs: 4, overlappingSync: false })
+    return root.transactionSync(() => ({
+      root,
+      records: root.openDB<Buffer, Buffer>({ name: 'records', encoding: 'binary', keyEncoding: 'binary' }),
+      leases: root.openDB<number, string>({ name: 'leases', encoding: 'json' }),
+      meta: root.openDB<Buffer, string>({ name: 'meta', encoding: 'binary' }),
+    }))
+  }
+
+  #write(changes: Changes, applied: number): void {
+    const { records, leases, meta } = this.#databases
+    let { digest } = this.#state
+    for (const revision of changes.removed) {
+      const bytes = this.read(revision)
+      if (!bytes) continue
+      this.#sizeBytes -= bytes.length
+      digest ^= checksumOf(bytes)
+      void records.remove(revisionKey(revision))
+    }
+    for (const [revision, bytes] of changes.records) {
+      this.#sizeBytes += bytes.length
+      digest ^= checksumOf(bytes)
+      void records.put(revisionKey(revision), bytes)
+    }
+    for (const [id, ttlSeconds] of changes.leases) {
+      for (const each of [leases.get(id), ttlSeconds]) if (each !== undefined) digest ^= leaseChecksum(id, each)
+      void (ttlSeconds === undefined ? leases.remove(id) : leases.put(id, ttlSeconds))
+    }
+    this.#state = { storeId: this.#state.storeId, applied, compacted: changes.compacted ?? this.#state.compacted, digest }
+    void meta.put(stateKey, encodeState(this.#state))
+  }
+
+  async #copyTo(file: string): Promise<void> {
+    try {
+      await (this.#databases.root as unknown as { backup(path: string, compact: boolean): Promise<void> }).backup(file, true)
+      chmodSync(file, 0o600)
+    } catch (error) {
+      rmSync(file, { force: true })
+      throw error
     }
   }
 }

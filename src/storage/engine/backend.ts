@@ -47,6 +47,10 @@ export interface Backend {
   sizeBytes(): number
   /** A consistent copy of what is durable, for backups. */
   snapshot?(): Promise<Snapshot>
+  /** The size of the data file, free space included. */
+  fileBytes?(): number
+  /** Returns free space to the file system. */
+  defragment?(): Promise<void>
   close(): Promise<void>
 }
 

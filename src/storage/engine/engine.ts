@@ -45,7 +45,24 @@ export interface Transaction {
   readonly revision: number
 }
 
+export interface EngineOptions {
+  /** Puts are rejected while the backend's records take more bytes than this. Defaults to 0, no limit. */
+  readonly quotaBytes?: number
+}
+
+/** A put was rejected because the store is over its quota. The message starts with etcd's, which clients recognize. */
+export class NoSpaceError extends Error {
+  override readonly name = 'NoSpaceError'
+  constructor(quotaBytes: number) {
+    super(
+      `etcdserver: mvcc: database space exceeded: the store is over its quota of ${quotaBytes} bytes. ` +
+        'Delete objects and run "quorate etcd defrag", or raise the quota (--quota-backend-bytes or ETCD_QUOTA_BACKEND_BYTES).',
+    )
+  }
+}
+
 export class Engine implements Store {
+  readonly quotaBytes: number
   readonly #backend: Backend
   readonly #clock: Clock
   readonly #index = new KeyIndex()
@@ -67,7 +84,8 @@ export class Engine implements Store {
   #failure: StoreUnavailableError | undefined
   #closed = false
 
-  constructor(backend: Backend, clock: Clock) {
+  constructor(backend: Backend, clock: Clock, { quotaBytes = 0 }: EngineOptions = {}) {
+    this.quotaBytes = quotaBytes
     this.#backend = backend
     this.#clock = clock
     this.#leases = new Leases(clock, (id) => {
@@ -96,6 +114,11 @@ export class Engine implements Store {
 
   get leases(): Leases {
     return this.#leases
+  }
+
+  /** True while puts are rejected (etcd's NOSPACE alarm). Reads, deletions and compaction still work. */
+  get isOverQuota(): boolean {
+    return this.quotaBytes > 0 && this.#backend.sizeBytes() > this.quotaBytes
   }
 
   async get(key: string, options: ReadOptions = {}): Promise<Entry | undefined> {
@@ -147,6 +170,7 @@ export class Engine implements Store {
       await this.#settled()
       return { ok: false, current: before ? this.#entryIfKept(key, before) : undefined, revision: this.#durable }
     }
+    if (change.value && this.isOverQuota) throw new NoSpaceError(this.quotaBytes)
     if (change.value && change.lease !== undefined && !this.#leases.has(change.lease)) throw new Error('requested lease not found')
     const operation: Operation =
       change.value === undefined ? { type: 'delete', key } : { type: 'put', key, value: change.value, lease: change.lease }
@@ -296,6 +320,17 @@ export class Engine implements Store {
     return this.#backend.sizeBytes()
   }
 
+  /** The size of the data file, free space included. */
+  fileBytes(): number {
+    return this.#backend.fileBytes?.() ?? this.#backend.sizeBytes()
+  }
+
+  /** Returns the space that compaction has freed to the file system. */
+  async defragment(): Promise<void> {
+    this.#assertOpen()
+    await this.#backend.defragment?.()
+  }
+
   async close(): Promise<void> {
     if (this.#closed) return
     await this.#settled().catch(() => undefined)
@@ -310,9 +345,11 @@ export class Engine implements Store {
     this.#compacted = compacted
     for (const [id, ttlSeconds] of leases) this.#leases.start(id, ttlSeconds)
     for (const { revision, events } of records) {
+      if (leases.size > 0)
+        for (const event of events)
+          this.#leases.move(event.key, this.peek(event.key)?.lease, event.type === 'put' ? event.lease : undefined)
       this.#index.apply(revision, events)
       this.#revision = Math.max(this.#revision, revision)
-      for (const event of events) this.#leases.move(event.key, undefined, event.type === 'put' ? event.lease : undefined)
     }
     this.#revision = Math.max(this.#revision, compacted)
     this.#durable = this.#revision

@@ -7,6 +7,7 @@ import type { Server, Socket } from 'node:net'
 import { createSecureServer, createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2'
 import { dirname } from 'node:path'
 import { messageOf } from '../../base/errors.js'
+import { isPipe } from '../../base/local-socket.js'
 import { frameMessage, MessageError, MessageReader } from '../etcd/framing.js'
 import { code } from '../etcd/rpc.js'
 import { RpcFault } from './faults.js'
@@ -97,7 +98,7 @@ export function serveGrpc(methods: Methods, address: ListenAddress, httpOne?: Ht
   return new Promise((resolve, reject) => {
     door.once('error', reject)
     const done = () => {
-      if ('path' in address) chmodSync(address.path, 0o600)
+      if ('path' in address && !isPipe(address.path)) chmodSync(address.path, 0o600)
       const bound = door.address()
       resolve({
         port: typeof bound === 'object' && bound ? bound.port : undefined,
@@ -109,9 +110,11 @@ export function serveGrpc(methods: Methods, address: ListenAddress, httpOne?: Ht
       })
     }
     if ('path' in address) {
-      mkdirSync(dirname(address.path), { recursive: true, mode: 0o700 })
-      // What a killed process left; the lock of the data directory has made sure that it is nobody's.
-      rmSync(address.path, { force: true })
+      if (!isPipe(address.path)) {
+        mkdirSync(dirname(address.path), { recursive: true, mode: 0o700 })
+        // What a killed process left; the lock of the data directory has made sure that it is nobody's.
+        rmSync(address.path, { force: true })
+      }
       door.listen(address.path, done)
     } else door.listen(address.port, address.host, done)
   })

@@ -41,7 +41,7 @@ export class KvService {
 
   async put(bytes: Buffer): Promise<Uint8Array> {
     const request = rpc.putRequest.decode(bytes)
-    await this.#checkRoom(bytes)
+    this.#checkRoom(bytes)
     const [response, revision] = await this.#write([{ put: request }])
     return rpc.putResponse.encode({ ...response?.put, header: headerOf(this.#member, revision) })
   }
@@ -55,7 +55,7 @@ export class KvService {
   async txn(bytes: Buffer): Promise<Uint8Array> {
     const request = rpc.txnRequest.decode(bytes)
     checkTransaction(request, 0)
-    if (changes(request)) await this.#checkRoom(bytes)
+    if (changes(request)) this.#checkRoom(bytes)
     try {
       return await this.#engine.atomically((transaction) => {
         const plan = this.#plan(request, transaction)
@@ -94,10 +94,9 @@ export class KvService {
     }
   }
 
-  async #checkRoom(request: Buffer): Promise<void> {
+  #checkRoom(request: Buffer): void {
     if (request.length > requestBytesMax) throw faults.requestTooLarge()
-    const { quotaBytes } = this.#member
-    if (quotaBytes > 0 && (await this.#engine.sizeBytes()) > quotaBytes) throw faults.noSpace()
+    if (this.#engine.isOverQuota) throw faults.noSpace()
   }
 
   /** A range of what is durable. */

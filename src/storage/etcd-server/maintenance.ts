@@ -19,26 +19,33 @@ export class MaintenanceService {
 
   async status(): Promise<Uint8Array> {
     const { engine, memberId } = this.#member
-    const dbSize = await engine.sizeBytes()
+    const dbSizeInUse = await engine.sizeBytes()
     const index = engine.durableRevision
     return rpc.statusResponse.encode({
       header: headerOf(this.#member),
-      ...{ version: apiVersion, dbSize, dbSizeInUse: dbSize, leader: memberId },
-      ...{ raftIndex: index, raftAppliedIndex: index, raftTerm },
+      version: apiVersion,
+      // Recent records are in the log and not in the data file yet.
+      dbSize: Math.max(engine.fileBytes(), dbSizeInUse),
+      dbSizeInUse,
+      dbSizeQuota: engine.quotaBytes,
+      leader: memberId,
+      raftIndex: index,
+      raftAppliedIndex: index,
+      raftTerm,
+      errors: engine.isOverQuota ? [Buffer.from(`memberID:${memberId} alarm:NOSPACE `)] : [],
     })
   }
 
   /** Alarms are facts here, not switches: NOSPACE stands while the quota is exceeded and goes by itself. */
   async alarm(bytes: Buffer): Promise<Uint8Array> {
     const { action } = rpc.alarmRequest.decode(bytes)
-    const { engine, memberId, quotaBytes } = this.#member
-    const full = quotaBytes > 0 && (await engine.sizeBytes()) > quotaBytes
-    const alarms = full && action === actionGet ? [{ memberId, alarm: noSpaceAlarm }] : []
+    const { engine, memberId } = this.#member
+    const alarms = engine.isOverQuota && action === actionGet ? [{ memberId, alarm: noSpaceAlarm }] : []
     return rpc.alarmResponse.encode({ header: headerOf(this.#member), alarms })
   }
 
-  /** LMDB uses its free pages again by itself: there is nothing to do. */
   async defragment(): Promise<Uint8Array> {
+    await this.#member.engine.defragment()
     return rpc.headerResponse.encode({ header: headerOf(this.#member) })
   }
 
@@ -62,7 +69,7 @@ export class MaintenanceService {
     }
   }
 
-  /** The database file, then its SHA-256: what etcdctl expects. To restore, it becomes data.mdb of an empty data directory. */
+  /** The database file, then its SHA-256: what etcdctl expects. embedded/restore.ts reads it. */
   async *snapshot(): AsyncGenerator<Uint8Array> {
     const snapshot = await this.#member.engine.snapshot()
     if (!snapshot) throw faults.unsupported('a snapshot of a store in memory')

@@ -5,14 +5,15 @@ import { Metrics } from '../../base/metrics.js'
 import type { Engine } from '../engine/engine.js'
 import { apiVersion } from './member.js'
 
-export function memberPages({ engine, quotaBytes }: { readonly engine: Engine; readonly quotaBytes: number }): RequestListener {
+export function memberPages(engine: Engine): RequestListener {
   let sizeBytes = 0
   const metrics = new Metrics()
   const gauge = (name: string, help: string, read: () => number) => metrics.gaugeOf(name, help, [], () => [[[], read()]])
   gauge('etcd_server_has_leader', 'Whether or not a leader exists. 1 is existence, 0 is not.', () => 1)
   gauge('etcd_server_is_leader', 'Whether or not this member is a leader. 1 if is, 0 otherwise.', () => 1)
-  gauge('etcd_server_quota_backend_bytes', 'Current backend storage quota size in bytes.', () => quotaBytes)
-  gauge('etcd_mvcc_db_total_size_in_bytes', 'Size of the stored records in bytes.', () => sizeBytes)
+  gauge('etcd_server_quota_backend_bytes', 'Current backend storage quota size in bytes.', () => engine.quotaBytes)
+  gauge('etcd_mvcc_db_total_size_in_bytes', 'Size of the data file in bytes.', () => engine.fileBytes())
+  gauge('etcd_mvcc_db_total_size_in_use_in_bytes', 'Size of the stored records in bytes.', () => sizeBytes)
   gauge('etcd_debugging_mvcc_current_revision', 'The current revision of store.', () => engine.durableRevision)
   gauge('etcd_debugging_mvcc_compact_revision', 'The revision of the last compaction in store.', () => engine.compactedRevision)
   gauge('etcd_debugging_lease_leases', 'Leases that are held.', () => engine.leases.ids().length)

@@ -8,8 +8,6 @@ export interface Member {
   readonly memberId: string
   readonly clientUrls: readonly string[]
   readonly peerUrls: readonly string[]
-  /** Writes beyond it are refused (etcd's NOSPACE alarm); 0: no bound. */
-  readonly quotaBytes: number
 }
 
 /** The level of the etcd API that is served: what clients base their own decisions on. */

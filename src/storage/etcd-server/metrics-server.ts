@@ -10,7 +10,6 @@ export interface MetricsServerOptions {
   readonly host: string
   readonly port: number
   readonly tls?: { readonly cert: string; readonly key: string; readonly ca?: string }
-  readonly quotaBytes: number
 }
 
 export interface MetricsServer {
@@ -18,11 +17,11 @@ export interface MetricsServer {
   close(): Promise<void>
 }
 
-export function serveMetrics({ engine, host, port, tls, quotaBytes }: MetricsServerOptions): Promise<MetricsServer> {
+export function serveMetrics({ engine, host, port, tls }: MetricsServerOptions): Promise<MetricsServer> {
   const server: Server = tls
     ? createTlsServer({ ...tls, requestCert: Boolean(tls.ca), rejectUnauthorized: Boolean(tls.ca), minVersion: 'TLSv1.2' })
     : createServer()
-  server.on('request', memberPages({ engine, quotaBytes }))
+  server.on('request', memberPages(engine))
   return new Promise((resolve, reject) => {
     server.once('error', reject)
     server.listen(port, host, () =>

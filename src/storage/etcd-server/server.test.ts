@@ -11,15 +11,14 @@ import { Channel } from '../etcd/channel.js'
 import { openEtcdStore } from '../etcd/etcd.js'
 import * as rpc from '../etcd/rpc.js'
 import { connectFramed } from '../framed/client.js'
-import { FramesNotOffered, upgradedSocket } from '../framed/upgrade.js'
 import { openMemoryStore } from '../memory/memory.js'
 import { storeContract } from '../store.contract.js'
 import { serveEtcd } from './server.js'
 
 async function open(options: { quotaBytes?: number } = {}) {
   const clock = new VirtualClock()
-  const engine = openMemoryStore({ clock })
-  const server = await serveEtcd({ engine, clock, address: { host: '127.0.0.1', port: 0 }, name: 'one', ...options })
+  const engine = openMemoryStore({ clock, ...options })
+  const server = await serveEtcd({ engine, clock, address: { host: '127.0.0.1', port: 0 }, name: 'one' })
   const url = `http://127.0.0.1:${server.port}`
   const store = openEtcdStore({ endpoints: [url], clock: realClock(), logger: silentLogger })
   const channel = new Channel({ url, clock: realClock() })
@@ -76,10 +75,14 @@ describe('the port of the etcd API over HTTP/1.1', () => {
     await server.close()
   })
 
-  it('offers no frames where writes have a quota, which they do not know', async () => {
+  it('enforces the quota on frames too', async () => {
     const clock = new VirtualClock()
-    const server = await serveEtcd({ engine: openMemoryStore({ clock }), clock, address: { host: '127.0.0.1', port: 0 }, quotaBytes: 1 })
-    await expect(upgradedSocket({ url: `http://127.0.0.1:${server.port}` })).rejects.toBeInstanceOf(FramesNotOffered)
+    const server = await serveEtcd({ engine: openMemoryStore({ clock, quotaBytes: 1 }), clock, address: { host: '127.0.0.1', port: 0 } })
+    const store = connectFramed({ address: { url: `http://127.0.0.1:${server.port}` }, clock })
+    await store.commit({ key: '/a', expect: 'any', value: Buffer.from('full') })
+    await expect(store.commit({ key: '/b', expect: 'any', value: Buffer.from('x') })).rejects.toThrow('database space exceeded')
+    expect(await store.commit({ key: '/a', expect: 'any' })).toMatchObject({ ok: true })
+    await store.close()
     await server.close()
   })
 })

@@ -27,20 +27,12 @@ export interface EtcdServerOptions {
   readonly name?: string
   /** What the member list says; default: none. */
   readonly advertiseUrls?: readonly string[]
-  /** Writes are refused beyond it (--quota-backend-bytes); default: no bound. */
-  readonly quotaBytes?: number
 }
 
-export function serveEtcd({
-  engine,
-  clock,
-  address,
-  name = 'default',
-  advertiseUrls = [],
-  quotaBytes = 0,
-}: EtcdServerOptions): Promise<GrpcServer> {
+export function serveEtcd({ engine, clock, address, name = 'default', advertiseUrls = [] }: EtcdServerOptions): Promise<GrpcServer> {
   const member: Member = {
-    ...{ engine, name, quotaBytes },
+    engine,
+    name,
     clusterId: idOf(`cluster ${name}`),
     memberId: idOf(`member ${name}`),
     clientUrls: advertiseUrls,
@@ -80,12 +72,8 @@ export function serveEtcd({
       `/etcdserverpb.Auth/${method}`,
       unary(() => Promise.reject(faults.authNotEnabled())),
     )
-  const upgrade = (message: IncomingMessage, socket: Socket) => {
-    // The leaner transport has no quota.
-    if (quotaBytes > 0) socket.destroy()
-    else acceptUpgrade(engine, message, socket)
-  }
-  return serveGrpc(methods, address, { request: jsonGateway(kv, memberPages({ engine, quotaBytes })), upgrade })
+  const upgrade = (message: IncomingMessage, socket: Socket) => acceptUpgrade(engine, message, socket)
+  return serveGrpc(methods, address, { request: jsonGateway(kv, memberPages(engine)), upgrade })
 }
 
 const authMethods = [

@@ -28,6 +28,7 @@ export class BoltFile {
   readonly #path: string
   readonly #pageBytes: number
   readonly #root: number
+  readonly #metaPage: number
 
   /** Throws QuorateError SnapshotUnusable when the file is no such database. */
   constructor(path: string) {
@@ -41,6 +42,7 @@ export class BoltFile {
       const latest = metas.toSorted((a, b) => (a.transaction < b.transaction ? 1 : -1))[0]
       if (!latest) throw this.#fault('it does not begin as one')
       this.#root = latest.root
+      this.#metaPage = latest.page
     } catch (error) {
       closeSync(this.#file)
       throw error
@@ -56,6 +58,16 @@ export class BoltFile {
       const page = root === 0 ? value.subarray(bucketHeaderBytes) : this.#page(root)
       for (const entry of this.#walk(page, 0)) if (!(entry.flags & isBucket)) yield entry
     }
+  }
+
+  /** The entries of the root bucket. Each value is a bucket's header, followed by its page if the bucket is inline. */
+  buckets(): BoltEntry[] {
+    return [...this.#walk(this.#page(this.#root), 0)]
+  }
+
+  /** The current meta page. */
+  metaPage(): Buffer {
+    return this.#read(this.#metaPage * this.#pageBytes, this.#pageBytes)
   }
 
   close(): void {
@@ -80,10 +92,10 @@ export class BoltFile {
     }
   }
 
-  #meta(page: number): { root: number; transaction: bigint }[] {
+  #meta(page: number): { page: number; root: number; transaction: bigint }[] {
     const bytes = this.#read(page * this.#pageBytes, pageHeaderBytes + 64).subarray(pageHeaderBytes)
     if (bytes.readUInt32LE(0) !== magic || bytes.readUInt32LE(4) !== formatVersion) return []
-    return [{ root: Number(bytes.readBigUInt64LE(16)), transaction: bytes.readBigUInt64LE(48) }]
+    return [{ page, root: Number(bytes.readBigUInt64LE(16)), transaction: bytes.readBigUInt64LE(48) }]
   }
 
   /** With the pages that it flows over to. */

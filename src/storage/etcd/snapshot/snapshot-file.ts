@@ -1,10 +1,13 @@
-/** A snapshot of etcd as a file: its database with a SHA-256 of it at the end, as etcdctl writes and reads it. */
-import { createHash } from 'node:crypto'
-import { closeSync, openSync, readSync, statSync } from 'node:fs'
+/** A snapshot of etcd or the embedded store as a file: its database with a SHA-256 of it at the end, as etcdctl writes and reads it. */
+import { statSync } from 'node:fs'
 import { QuorateError } from '../../../base/errors.js'
+import { isEmbeddedFile, verifySnapshot } from '../../embedded/restore.js'
 import { BoltFile } from './bolt-file.js'
+import { assertDigest } from './digest.js'
 
 export interface SnapshotInfo {
+  /** The kind of store that the snapshot was taken from, and can be restored to. */
+  readonly store: 'etcd' | 'embedded'
   readonly sizeBytes: number
   /** The last revision that it holds. */
   readonly revision: number
@@ -19,17 +22,17 @@ export interface SnapshotMember {
   readonly peerUrls: readonly string[]
 }
 
-const digestBytes = 32
-const sectorBytes = 512
-const pieceBytes = 2 ** 20
-
 /** Throws QuorateError SnapshotUnusable for a file that is none, or that was cut or changed. `checkDigest` false: a copy of a member's own file. */
 export function readSnapshot(path: string, { checkDigest = true }: { checkDigest?: boolean } = {}): SnapshotInfo {
   const sizeBytes = statSync(path, { throwIfNoEntry: false })?.size
   if (sizeBytes === undefined) throw new QuorateError('SnapshotUnusable', `there is no file ${path}`)
+  if (isEmbeddedFile(path)) {
+    const { revision, totalKeys } = verifySnapshot(path, { checkDigest })
+    return { store: 'embedded', sizeBytes, revision, totalKeys, members: [] }
+  }
   const file = new BoltFile(path)
   try {
-    if (checkDigest) assertWhole(path, sizeBytes)
+    if (checkDigest) assertDigest(path)
     let totalKeys = 0
     let last: Buffer | undefined
     for (const { key } of file.entries('key')) {
@@ -37,32 +40,19 @@ export function readSnapshot(path: string, { checkDigest = true }: { checkDigest
       last = key
     }
     const revision = last ? Number(last.readBigInt64BE(0)) : 0
-    return { sizeBytes, revision, totalKeys, members: [...file.entries('members')].flatMap(({ value }) => memberOf(value)) }
+    return { store: 'etcd', sizeBytes, revision, totalKeys, members: [...file.entries('members')].flatMap(({ value }) => memberOf(value)) }
   } finally {
     file.close()
   }
 }
 
-function assertWhole(path: string, sizeBytes: number): void {
-  const fault = (what: string) =>
-    new QuorateError('SnapshotUnusable', `${path} ${what}`, { remedy: 'Take another snapshot: this one was cut or changed on its way.' })
-  if (sizeBytes % sectorBytes !== digestBytes) throw fault('has no checksum at its end')
-  const file = openSync(path, 'r')
-  try {
-    const hash = createHash('sha256')
-    const piece = Buffer.alloc(pieceBytes)
-    let left = sizeBytes - digestBytes
-    while (left > 0) {
-      const read = readSync(file, piece, 0, Math.min(left, pieceBytes), null)
-      if (read === 0) throw fault('ends too early')
-      hash.update(piece.subarray(0, read))
-      left -= read
-    }
-    readSync(file, piece, 0, digestBytes, null)
-    if (!hash.digest().equals(piece.subarray(0, digestBytes))) throw fault('does not match its checksum')
-  } finally {
-    closeSync(file)
-  }
+/** Throws QuorateError SnapshotUnusable unless a snapshot was taken from this kind of store. */
+export function assertSnapshotOf(store: SnapshotInfo['store'], info: SnapshotInfo, path: string): void {
+  const names = { etcd: 'etcd', embedded: 'the embedded store' }
+  if (info.store !== store)
+    throw new QuorateError('SnapshotUnusable', `${path} is a snapshot of ${names[info.store]}, and cannot be restored to ${names[store]}`, {
+      remedy: `Restore it to a cluster that uses ${names[info.store]}.`,
+    })
 }
 
 /** etcd keeps its members as JSON. */

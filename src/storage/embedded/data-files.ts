@@ -1,0 +1,71 @@
+/** The files of a data directory, and the errors that name them. */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { join } from 'node:path'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import type { ByteSource } from './format/lmdb-file.js'
+import { check, FormatError, formatVersion, NewerFormatError } from './format/version.js'
+
+export const dataName = 'data.mdb'
+export const logNames = ['wal-0', 'wal-1'] as const
+/** The suffix of a file that is complete or being written, and has not replaced the original yet. */
+export const stagedSuffix = '.new'
+/** LMDB creates this file next to each file that it opens. */
+export const lmdbLockSuffix = '-lock'
+/** An empty file that allows a store which must exist to be created once. The store removes it. */
+export const creationPermitName = 'create'
+
+const restoreCommand = 'quorate etcd snapshot restore'
+const target = (dir: string) => `-c CLUSTER (for a standalone store: --data-dir ${dir})`
+
+/** The next step when data.mdb is lost. */
+export function restoreAdvice(dir: string): string {
+  return `Restore a backup: ${restoreCommand} FILE ${target(dir)}. To start empty instead, delete the cluster or the standalone store's directory.`
+}
+
+/** The next steps when data.mdb is intact but the log is not. */
+export function logAdvice(dir: string): string {
+  return (
+    `Restore a backup: ${restoreCommand} FILE ${target(dir)}.\n` +
+    `Without a backup, pass ${join(dir, dataName)} as FILE and add --skip-hash-check. This discards the writes that are only in the log.`
+  )
+}
+
+/** Returns the error for a data directory that cannot be opened without losing data. */
+export function damageError(problem: string, remedy: string): QuorateError {
+  return new QuorateError('StoreUnusable', problem, { remedy })
+}
+
+/** Runs `read`, and converts its parser and I/O errors to errors that name the file. */
+export function naming<T>(file: string, remedy: string, read: () => T, code = 'StoreUnusable'): T {
+  try {
+    return read()
+  } catch (error) {
+    if (error instanceof NewerFormatError)
+      throw new QuorateError(
+        'StoreFormatTooNew',
+        `${file} has format version ${error.version}, and this release reads versions up to ${formatVersion}: upgrade Quorate`,
+        { remedy: 'A newer release of Quorate wrote this file. It was not changed.' },
+      )
+    if (error instanceof FormatError) throw new QuorateError(code, `${file} is damaged: ${error.message}`, { remedy, cause: error })
+    if (!(error as NodeJS.ErrnoException).syscall) throw error
+    throw new QuorateError(code, `cannot read ${file}: ${messageOf(error)}`, {
+      remedy: `Check the file's permissions and its disk. If the file is lost: ${remedy}`,
+      cause: error,
+    })
+  }
+}
+
+/** Gives `use` read access to a file. */
+export function withSource<T>(file: string, use: (source: ByteSource) => T): T {
+  const descriptor = openSync(file, 'r')
+  try {
+    const read = (offset: number, length: number) => {
+      const bytes = Buffer.allocUnsafe(length)
+      check(readSync(descriptor, bytes, 0, length, offset) === length, 'it became shorter while it was read')
+      return bytes
+    }
+    return use({ size: fstatSync(descriptor).size, read })
+  } finally {
+    closeSync(descriptor)
+  }
+}

@@ -1,0 +1,43 @@
+/** Keeps a data directory open in one process at a time. */
+import { chmodSync, closeSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs'
+import { join } from 'node:path'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { processStart } from '../../base/node/process-start.js'
+
+/** A file that names the process which has the store; one whose process is gone is nobody's. */
+export function takeLock(dir: string): { release(): void } {
+  const file = join(dir, 'lock')
+  try {
+    mkdirSync(dir, { recursive: true, mode: 0o700 })
+    chmodSync(dir, 0o700)
+  } catch (error) {
+    throw new QuorateError('StoreUnusable', `the data directory ${dir} cannot be used: ${messageOf(error)}`, {
+      remedy: 'Choose a directory that this user may write.',
+      cause: error,
+    })
+  }
+  for (let tries = 0; ; tries++) {
+    try {
+      const descriptor = openSync(file, 'wx', 0o600)
+      writeSync(descriptor, `${process.pid} ${processStart(process.pid) ?? ''}`)
+      closeSync(descriptor)
+      return { release: () => rmSync(file, { force: true }) }
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST' || tries > 2)
+        throw new QuorateError('StoreUnusable', `the data directory ${dir} cannot be locked: ${messageOf(error)}`, { cause: error })
+      const holder = holderOf(readFileSync(file, 'utf8'))
+      if (holder !== undefined && holder !== process.pid) {
+        throw new QuorateError('StoreLocked', `the data directory ${dir} is in use by process ${holder}`, {
+          remedy: 'Stop that process, or choose another directory.',
+        })
+      }
+      rmSync(file, { force: true })
+    }
+  }
+}
+
+/** The process that a lock names, if it is still the one that wrote it: process ids are used again, after a restart of the machine at once. */
+function holderOf(lock: string): number | undefined {
+  const [, pid, start] = /^(\d+) (.+)$/.exec(lock) ?? []
+  return pid !== undefined && processStart(Number(pid)) === start ? Number(pid) : undefined
+}

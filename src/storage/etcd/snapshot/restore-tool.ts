@@ -1,0 +1,24 @@
+/** The etcd program that turns a snapshot into a member's data directory. */
+import { spawnSync } from 'node:child_process'
+import { QuorateError } from '../../../base/errors.js'
+
+/** etcd 3.6 has moved it from etcdctl to etcdutl, and can there set the revision forward, so that no client takes new for old. */
+export function restoreTool(): { program: string; flags: readonly string[] } {
+  for (const program of ['etcdutl', 'etcdctl']) {
+    const { stdout, error } = spawnSync(program, ['snapshot', 'restore', '--help'], {
+      encoding: 'utf8',
+      env: { ...process.env, ETCDCTL_API: '3' },
+    })
+    if (error) continue
+    return { program, flags: stdout.includes('--bump-revision') ? ['--bump-revision=1000000000', '--mark-compacted'] : [] }
+  }
+  throw new QuorateError('EtcdctlMissing', 'neither etcdutl nor etcdctl is installed', {
+    remedy: 'Install it (Debian, Ubuntu: apt-get install etcd-client).',
+  })
+}
+
+/** Returns the last line that a failed program printed. */
+export function lastLine(error: unknown): string {
+  const { stderr = '', message = '' } = error as { stderr?: string; message?: string }
+  return stderr.trim().split('\n').at(-1) || message
+}
