@@ -27,6 +27,11 @@ export class KeyIndex {
   readonly #blocks: Block[] = []
   /** Records with more than one event: how many of them are still reachable. Single ones need no entry. */
   readonly #shared = new Map<number, number>()
+  /**
+   * For each key, the shared records that contain a compacted put of it. While one of them is stored, the key's deletion must stay
+   * stored too, or the put would come back when the records are read after a restart.
+   */
+  readonly #stalePuts = new Map<string, number[]>()
   #live = 0
 
   /** Keys that exist now. */
@@ -88,10 +93,11 @@ export class KeyIndex {
    */
   compact(revision: number): number[] {
     const freed: number[] = []
-    const drop = (at: number) => {
+    const drop = (at: number, putOf?: string) => {
       const left = this.#shared.get(at)
       if (left !== undefined && left > 1) {
         this.#shared.set(at, left - 1)
+        if (putOf !== undefined) this.#stalePuts.set(putOf, [...(this.#stalePuts.get(putOf) ?? []), at])
         return
       }
       this.#shared.delete(at)
@@ -101,7 +107,7 @@ export class KeyIndex {
       const block = this.#blocks[b] as Block
       let gone = 0
       for (const item of block.items) {
-        compactItem(item, revision, drop)
+        compactItem(item, revision, drop, this.#stalePuts)
         if (isGone(item)) gone++
       }
       if (gone === 0) continue
@@ -109,6 +115,7 @@ export class KeyIndex {
       if (kept.length === 0) this.#blocks.splice(b--, 1)
       else block.items.splice(0, block.items.length, ...kept)
     }
+    for (const [key, records] of this.#stalePuts) if (!records.some((at) => this.#shared.has(at))) this.#stalePuts.delete(key)
     return freed
   }
 
@@ -214,7 +221,12 @@ function isGone(item: KeyItem): boolean {
   return item.revision === 0
 }
 
-function compactItem(item: KeyItem, revision: number, drop: (revision: number) => void): void {
+function compactItem(
+  item: KeyItem,
+  revision: number,
+  drop: (revision: number, putOf?: string) => void,
+  stalePuts: ReadonlyMap<string, unknown>,
+): void {
   const older = item.older
   if (older) {
     let keepFrom = 0
@@ -224,13 +236,13 @@ function compactItem(item: KeyItem, revision: number, drop: (revision: number) =
     while (keepFrom < older.length) {
       const at = older[keepFrom] as number
       if (next(keepFrom + 1) > revision && !(at < 0 && -at < revision)) break
-      drop(Math.abs(at))
+      drop(Math.abs(at), at > 0 ? item.key : undefined)
       keepFrom++
     }
     if (keepFrom === older.length) item.older = undefined
     else if (keepFrom > 0) item.older = older.slice(keepFrom)
   }
-  if (item.version === 0 && item.revision < revision && !item.older) {
+  if (item.version === 0 && item.revision < revision && !item.older && !stalePuts.has(item.key)) {
     drop(item.revision)
     item.revision = 0
   }
