@@ -62,7 +62,7 @@ describe('embedded store', () => {
     await store.commit({ key: '/old', expect: 'any' })
     await Promise.all(['/a', '/b', '/c'].map((key) => store.commit({ key, expect: 'absent', value: value(key), lease })))
     const last = await store.commit({ key: '/a', expect: 'any', value: value('again') })
-    for (const name of ['data.mdb', 'wal-0']) copyFileSync(join(dir, name), join(copy, name))
+    for (const name of ['data.mdb', 'wal-0', 'wal-1']) copyFileSync(join(dir, name), join(copy, name))
     await store.close()
 
     const after = await openEmbeddedStore({ dir: copy, clock })
@@ -75,17 +75,14 @@ describe('embedded store', () => {
     await after.close()
   })
 
-  it("takes no other database's log for its own", async () => {
+  it('does not start empty next to the log of a lost database', async () => {
     const dir = newDir()
     const clock = new VirtualClock()
     const store = await openEmbeddedStore({ dir, clock })
     await store.commit({ key: '/a', expect: 'absent', value: value('1') })
     await store.close()
     rmSync(join(dir, 'data.mdb'))
-    await clock.advance(1_000)
-    const after = await openEmbeddedStore({ dir, clock })
-    expect(await after.get('/a')).toBeUndefined()
-    await after.close()
+    await expect(openEmbeddedStore({ dir, clock })).rejects.toThrow('data.mdb is missing')
   })
 
   it('is open in one process only', async () => {

@@ -1,49 +1,61 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { logHeadBytes, type LogOptions, WriteAheadLog } from './write-ahead-log.js'
+import { logNames } from './data-files.js'
+import { decodeLogHeader, encodeLogHeader, entriesAt, entryHeadBytes, entryTailBytes, scanLog } from './format/log-file.js'
+import { planReplay } from './format/replay.js'
+import { temporaryDirectories } from './testdata/stores.js'
+import { WriteAheadLog } from './write-ahead-log.js'
 
-const fileBytes = 1_000
+const newDir = temporaryDirectories()
+const storeId = '00112233445566778899aabbccddeeff'
+const room = 1_000
 
 describe('write-ahead log', () => {
   let dir: string
   beforeEach(() => {
-    dir = mkdtempSync(join(tmpdir(), 'quorate-log-'))
+    dir = newDir()
+    for (const [index, name] of logNames.entries()) writeFileSync(join(dir, name), encodeLogHeader({ storeId, index, mark: 0 }))
   })
-  afterEach(() => rmSync(dir, { recursive: true, force: true }))
 
-  const open = (options: LogOptions = {}) => new WriteAheadLog(dir, new VirtualClock(), { fileBytes, ...options })
+  const open = (sequence: number, syncs = true) =>
+    new WriteAheadLog(dir, new VirtualClock(), { storeId, sequence, fileBytes: entriesAt + room, syncs })
   const append = (log: WriteAheadLog, text: string) => {
     // A virtual clock finds every disk quick: the entry is durable at once.
-    expect(log.append(Buffer.concat([Buffer.alloc(logHeadBytes), Buffer.from(text)]), true)).toBeUndefined()
+    expect(log.append(Buffer.concat([Buffer.alloc(entryHeadBytes), Buffer.from(text), Buffer.alloc(entryTailBytes)]), true)).toBeUndefined()
   }
-  const found = (applied: number) =>
-    open()
-      .recover(applied)
-      .map(({ sequence, body }) => `${sequence}:${body}`)
+  const replay = (applied: number) => {
+    const files = logNames.map((name) => readFileSync(join(dir, name)))
+    const contents = files.map((bytes) => scanLog(bytes, storeId, applied))
+    return planReplay(contents, applied, Math.max(...files.map((bytes) => decodeLogHeader(bytes).mark)))
+  }
+  const found = (applied: number) => {
+    const { entries, lost } = replay(applied)
+    expect(lost).toBeUndefined()
+    return entries.map(({ sequence, body }) => `${sequence}:${body.toString()}`)
+  }
 
   it('has every entry that the database has not', () => {
-    const log = open()
-    expect(log.recover(7)).toEqual([])
+    const log = open(7)
+    expect(found(7)).toEqual([])
     for (const text of ['a', 'b', 'c']) append(log, text)
     expect(found(7)).toEqual(['8:a', '9:b', '10:c'])
     expect(found(9)).toEqual(['10:c'])
     expect(found(10)).toEqual([])
+    log.close()
   })
 
   it('has them too when it does not wait for the disk, in files no larger than they are', () => {
-    const log = open({ syncs: false })
-    log.recover(0)
+    const log = open(0, false)
     for (const text of ['a', 'b']) append(log, text)
     expect(found(0)).toEqual(['1:a', '2:b'])
-    expect(readFileSync(join(dir, 'wal-0')).length).toBe(2 * (logHeadBytes + 1))
+    expect(readFileSync(join(dir, 'wal-0')).length).toBe(entriesAt + 2 * (entryHeadBytes + 1 + entryTailBytes))
+    log.close()
   })
 
   it('is written round and round, whatever is released when', () => {
-    const log = open()
-    log.recover(0)
+    const log = open(0)
     let applied = 0
     for (let sequence = 1; sequence <= 500; sequence++) {
       append(log, `entry ${sequence} ${'x'.repeat((sequence * 37) % 200)}`)
@@ -52,25 +64,29 @@ describe('write-ahead log', () => {
         Array.from({ length: sequence - applied }, (_, i) => applied + i + 1),
       )
     }
-    for (const name of ['wal-0', 'wal-1']) expect(readFileSync(join(dir, name)).length).toBeLessThan(5 * fileBytes)
+    for (const name of logNames) expect(readFileSync(join(dir, name)).length).toBeLessThan(entriesAt + 5 * room)
+    log.close()
   })
 
   it('ends where a write was cut off', () => {
-    const log = open()
-    log.recover(0)
+    const log = open(0)
     append(log, 'whole')
+    const markFile = readFileSync(join(dir, 'wal-1'))
     append(log, 'cut off')
+    log.close()
+    writeFileSync(join(dir, 'wal-1'), markFile)
     const bytes = readFileSync(join(dir, 'wal-0'))
-    for (let cut = logHeadBytes + 'whole'.length; cut < 2 * logHeadBytes + 'whole'.length + 'cut off'.length; cut++) {
-      writeFileSync(join(dir, 'wal-0'), Buffer.concat([bytes.subarray(0, cut), Buffer.alloc(fileBytes - cut)]))
+    const start = entriesAt + entryHeadBytes + 'whole'.length + entryTailBytes
+    for (let cut = start; cut < start + entryHeadBytes + 'cut off'.length; cut++) {
+      writeFileSync(join(dir, 'wal-0'), Buffer.from(bytes).fill(0, cut))
       expect(found(0)).toEqual(['1:whole'])
     }
   })
 
   it('refuses to go on over a gap', () => {
-    const log = open()
-    log.recover(5)
+    const log = open(5)
     append(log, 'sixth')
-    expect(() => found(3)).toThrow('entry 6 where 4 should be')
+    log.close()
+    expect(replay(3)).toMatchObject({ entries: [], lost: { first: 4, last: 6 } })
   })
 })

@@ -23,7 +23,7 @@ export const appliedKey = 'applied'
  * Releases that write format 1 parse "applied" as JSON before they write anything. This value makes them exit, and it is short enough
  * for the parser's error to quote it whole.
  */
-export const olderReleaseGuard = 'upgrade Quorate to open this data'
+export const olderReleaseGuard = 'upgrade Quorate'
 
 export interface DataState {
   /** Ties the log files to this data file. Random, in hexadecimal; empty in format 1. */
