@@ -5,9 +5,9 @@ import { isNothing, noteEmptied } from '../../api/codec/emptied.js'
 import { withNarrowInts } from '../../api/codec/narrow-ints.js'
 import { kindCodec } from '../../api/scheme.js'
 import { badRequest, conflict, hasReason, unexplained } from '../../api/status.js'
-import { forbiddenRequest } from '../authz/forbidden.js'
 import type { Stored } from '../registry/object-store.js'
 import { applyConfiguration, type ApplyRequest, describeConfiguration } from '../registry/server-side-apply.js'
+import { authorizeCreate } from './authorize-create.js'
 import { decodeObject, fieldValidationOf, UndecodableError } from './body.js'
 import { judgeTwice, parseConfiguration } from './configuration.js'
 import type { RestDeps, RestRequest } from './context.js'
@@ -74,7 +74,7 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
     } catch (error) {
       if (!hasReason(error, 'NotFound') || info.subresource !== '' || tries > triesMax) throw error
     }
-    await assertMayCreate(rest, deps)
+    await authorizeCreate(rest, deps)
     const object = decoded(rest, application, undefined)
     if (!write.dryRun) delete object.metadata.resourceVersion
     if (object.metadata.uid) {
@@ -126,12 +126,4 @@ function asObject<T>(configuration: JsonObject, run: () => T): T {
       `${what}: unable to convert unstructured object to ${versionKind(String(apiVersion), String(kind))}: ${error.why}`,
     )
   }
-}
-
-/** Who applies what is not there creates it, and needs to be allowed to. */
-async function assertMayCreate({ info, user }: RestRequest, { authorizer }: RestDeps): Promise<void> {
-  const { group, version, resource, subresource, namespace, name } = info
-  const attributes = { user, verb: 'create', resource: { group, version, resource, subresource, namespace, name } }
-  const { verdict, reason } = await authorizer.authorize(attributes)
-  if (verdict !== 'allow') throw forbiddenRequest(attributes, reason)
 }

@@ -19,7 +19,7 @@ export interface RestDeps {
   readonly watchSecondsMin: number
   /** Whether a watch may begin with what there is (KEP-3157). */
   readonly watchList: boolean
-  /** For what a request turns out to be besides what it says: an apply that creates. */
+  /** Authorizes the `create` verb when a PUT or an apply creates its object. */
   readonly authorizer: Authorizer
 }
 

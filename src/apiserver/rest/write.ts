@@ -9,6 +9,7 @@ import { type FieldWriter, trackFields } from '../registry/field-tracking.js'
 import { bindNamespace, dropDuplicateOwners, dropSystemMetadata } from '../registry/metadata.js'
 import type { DeletionOptions } from '../registry/deletion.js'
 import type { Stored, WriteRequest } from '../registry/object-store.js'
+import { authorizeCreate } from './authorize-create.js'
 import { fieldValidationOf, parseBody } from './body.js'
 import type { RestDeps, RestRequest } from './context.js'
 import { deletionOptions } from './deletion-options.js'
@@ -62,7 +63,8 @@ interface Replacement {
 }
 
 /** Some kinds may be made by a PUT (Lease, Endpoints); the others must be there. */
-async function updateOrCreate({ served }: RestRequest, deps: RestDeps, { write, writer, object }: Replacement): Promise<Stored> {
+async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer, object }: Replacement): Promise<Stored> {
+  const { served } = rest
   const { strategy } = served.stored
   const mayCreate = strategy.allowCreateOnUpdate === true && write.subresource === ''
   const pristine = stringifyJson(object)
@@ -81,6 +83,7 @@ async function updateOrCreate({ served }: RestRequest, deps: RestDeps, { write, 
     // Which version it was to replace matters no more; that it was to be a certain object does.
     const { uid, name = '' } = object.metadata
     if (uid) throw conflict(served.info, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: `)
+    await authorizeCreate(rest, deps)
     if (!write.dryRun) delete object.metadata.resourceVersion
     trackFields(served, object, undefined, writer)
     return deps.objects.create(write, toStored(served, object))
