@@ -33,6 +33,7 @@ import { runScheduler } from '../scheduler/scheduler.js'
 import { openMemoryStore } from '../storage/memory/memory.js'
 import type { Store } from '../storage/store.js'
 import { type ServedCluster, serve } from './serve.js'
+import { routeSimulatedPods } from './simulated-addresses.js'
 import { validAtAnyTime } from './validity.js'
 
 export type { UserInfo } from '../apiserver/authn/authenticator.js'
@@ -126,7 +127,7 @@ function makeServer(
   signing: { key: string; publicKey: string },
   verifierClock: Clock | undefined,
 ): ApiServer {
-  return new ApiServer({
+  const server = new ApiServer({
     ...{ store, clock, logger, random, limits, gitVersion, platform: platformName },
     defer: (fn) => setImmediate(fn),
     authentication: {
@@ -138,9 +139,11 @@ function makeServer(
     authorizationModes: ['Node', 'RBAC'],
     allocation: { serviceCidrs },
     self: { ip: '192.0.2.1', port: 6443 },
-    aggregate: (access) => remoteServers(access, { random }),
-    webhooks: webhookCaller(),
+    aggregate: (access) => remoteServers(access, { random, route: (host) => route(host) }),
+    webhooks: webhookCaller((host) => route(host)),
   })
+  const route: (host: string) => string = routeSimulatedPods(clusterCidrs, server.access)
+  return server
 }
 
 interface Connected extends Parts {
