@@ -54,6 +54,7 @@ export interface FilterChainDeps {
 /** As whom the server's own parts use it. */
 const ownUser = 'system:apiserver'
 const interactive = new Set(['exec', 'attach', 'portforward'])
+const selectingVerbs = new Set(['list', 'watch', 'deletecollection'])
 const longRunning = new Set(['log', 'exec', 'attach', 'portforward', 'proxy'])
 
 /** One request on its way. */
@@ -244,6 +245,9 @@ class AnswerOnce implements Responder {
 function attributesOf(user: UserInfo, info: RequestInfo, request: ApiRequest): Attributes {
   if (!info.isResource) return { user, verb: info.verb, path: info.path }
   const { group, version, resource, subresource, namespace, name } = info
+  // Other verbs and subresources ignore selectors, so an authorizer must not allow them because of one.
+  if (!selectingVerbs.has(info.verb) || subresource !== '')
+    return { user, verb: info.verb, resource: { group, version, resource, subresource, namespace, name } }
   const fieldSelector = request.query.get('fieldSelector') || undefined
   const labelSelector = request.query.get('labelSelector') || undefined
   return { user, verb: info.verb, resource: { group, version, resource, subresource, namespace, name, fieldSelector, labelSelector } }

@@ -188,7 +188,11 @@ export class ApiServer {
       options.authentication.serviceAccounts ?? {}
     const flow = flowControlOf({ access, clock, random, logger, metrics: this.metrics }, limits)
     this.#flowControl = flow.control
-    const aggregation = new Aggregation({ access, clock, logger, metrics: this.metrics }, options.aggregate?.(access))
+    const aggregation = new Aggregation(
+      { access, clock, logger, metrics: this.metrics },
+      options.aggregate?.(access),
+      options.authentication.requestHeader,
+    )
     this.#chain = new FilterChain({
       aggregation,
       authenticator: measuredAuthenticator(authentication.authenticator, this.metrics, clock),

@@ -10,10 +10,11 @@ import type { Random } from '../../base/random.js'
 import { trustingEach } from '../../base/node/trust.js'
 import type { ServerAccess } from '../access.js'
 import type { UserInfo } from '../authn/authenticator.js'
+import type { RequestHeaderOptions } from '../authn/request-header.js'
 import type { ApiRequest, Responder } from '../handler.js'
 import { type Dialer, dialer, type Endpoint } from '../kubelet-connector/dial.js'
 import { exchange } from '../kubelet-connector/exchange.js'
-import { forwardedHeaders } from '../kubelet-connector/forwarded-headers.js'
+import { forwardedHeaders, upgradeHeaders } from '../kubelet-connector/forwarded-headers.js'
 import { serviceAddress } from '../kubelet-connector/service-address.js'
 import { splice } from '../kubelet-connector/splice.js'
 import type { RemoteApi } from './remote-apis.js'
@@ -27,9 +28,17 @@ export interface RemoteServerOptions {
   route?(host: string): string
 }
 
+export interface ProxyCall {
+  readonly request: ApiRequest
+  readonly responder: Responder
+  readonly user: UserInfo
+  /** The --requestheader-* flags, which aggregated servers read from the extension-apiserver-authentication ConfigMap. */
+  readonly requestHeader: RequestHeaderOptions | undefined
+}
+
 export interface RemoteServers {
   /** Hands a request on in the name of the caller; the answer flows back as it comes. Throws ServiceUnavailable. */
-  proxy(api: RemoteApi, call: { readonly request: ApiRequest; readonly responder: Responder; readonly user: UserInfo }): Promise<void>
+  proxy(api: RemoteApi, call: ProxyCall): Promise<void>
   /** A document, asked for by this server itself. Rejects when there is none within the time or its status is no success. */
   read(api: RemoteApi, path: string, timeoutMs: number): Promise<unknown>
 }
@@ -57,14 +66,15 @@ export function remoteServers(access: ServerAccess, options: RemoteServerOptions
     return { scheme: 'https', host, port, insecure: api.insecure, identity }
   }
   return {
-    async proxy(api, { request, responder, user }) {
+    async proxy(api, { request, responder, user, requestHeader }) {
       if (!api.isAvailable) throw serviceUnavailable('service unavailable')
       const endpoint = await endpointOf(api)
       const query = request.query.toString()
       const path = `${request.path.split('/').map(encodeURIComponent).join('/')}${query ? `?${query}` : ''}`
       const asked = remoteHeaders(user)
-      if (responder.takeOver) return splice(dial, endpoint, path, responder.takeOver, asked)
-      const headers = { ...forwardedHeaders(request), ...asked }
+      const { takeOver } = responder
+      const headers = { ...(takeOver ? upgradeHeaders : forwardedHeaders)(request, requestHeader), ...asked }
+      if (takeOver) return splice(dial, endpoint, { path, headers, takeOver }, { request, responder })
       await exchange(dial, endpoint, { method: request.method, path, headers, refusalsAsStatus: false }, { request, responder })
     },
     async read(api, path, timeoutMs) {
@@ -85,9 +95,9 @@ export function remoteHeaders({ name, uid, groups, extra = {} }: UserInfo): Reco
   }
 }
 
-/** A header as its UTF-8 bytes. Throws BadRequest for one that would end its line: it could say anything behind that. */
+/** Returns a header value as UTF-8 bytes. Throws BadRequest if the backend would read another value: HTTP trims spaces and splits lines. */
 function sent(value: string): string {
-  if (/[\r\n\0]/.test(value)) throw badRequest('the name of the user cannot be passed on to an aggregated server')
+  if (/[\r\n\0]|^[ \t]|[ \t]$/.test(value)) throw badRequest('the name of the user cannot be passed on to an aggregated server')
   return Buffer.from(value, 'utf8').toString('latin1')
 }
 

@@ -279,7 +279,7 @@ describe('front proxy', () => {
   const ask = (commonName: string | undefined): UserInfo | undefined =>
     authenticator.authenticate(
       Object.assign(withHeaders({ 'x-remote-user': 'jane' }), {
-        headerValues: (name: string) => (name === 'x-remote-group' ? ['a', 'b,c', ''] : ['x']),
+        headerValues: (name: string) => ({ 'x-remote-user': ['jane'], 'x-remote-group': ['a', 'b,c', ''] })[name] ?? ['x'],
         headerNames: () => ['x-remote-user', 'x-remote-extra-acme.com%2fproject'],
         ...(commonName ? { frontProxyCertificate: { commonName } } : {}),
       }),

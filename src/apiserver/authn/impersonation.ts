@@ -1,5 +1,6 @@
 import { badRequest } from '../../api/status.js'
 import type { UserInfo } from './authenticator.js'
+import { headerText } from './header-text.js'
 import { allowedGroups, type Impersonation, type Wanted } from './impersonation-modes.js'
 
 /** The Impersonate-* headers of a request; each value apart, since group names may hold commas. */
@@ -24,9 +25,9 @@ export async function impersonate(
   headers: ImpersonationHeaders,
   { request, authorizer }: Pick<Impersonation, 'request' | 'authorizer'>,
 ): Promise<UserInfo> {
-  const [name = ''] = headers.values('impersonate-user')
-  const groups = headers.values('impersonate-group')
-  const [uid = ''] = headers.values('impersonate-uid')
+  const [name = ''] = headers.values('impersonate-user').map(headerText)
+  const groups = headers.values('impersonate-group').map(headerText)
+  const [uid = ''] = headers.values('impersonate-uid').map(headerText)
   const extra = extraOf(headers)
   const hasExtra = Object.keys(extra).length > 0
   const wanted: Wanted = { name, uid, groups, extra }
@@ -63,7 +64,7 @@ function extraOf(headers: ImpersonationHeaders): Record<string, string[]> {
   for (const header of headers.names()) {
     if (!header.startsWith(extraPrefix)) continue
     const key = decodeKey(header.slice(extraPrefix.length)).toLowerCase()
-    extra[key] = [...(extra[key] ?? []), ...headers.values(header)]
+    extra[key] = [...(extra[key] ?? []), ...headers.values(header).map(headerText)]
   }
   return { ...extra }
 }

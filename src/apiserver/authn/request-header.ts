@@ -1,4 +1,5 @@
 import type { Authenticator, Credentials } from './authenticator.js'
+import { headerText } from './header-text.js'
 
 /** What --requestheader-* flags say: whom to believe, and in which headers. */
 export interface RequestHeaderOptions {
@@ -18,7 +19,8 @@ export function requestHeader(options: RequestHeaderOptions): Authenticator {
     authenticate(from) {
       const proxy = from.frontProxyCertificate
       if (!proxy || (options.allowedNames.length > 0 && !options.allowedNames.includes(proxy.commonName))) return undefined
-      const first = (names: readonly string[]) => names.map((name) => from.header(name)).find((value) => value)
+      const first = (names: readonly string[]) =>
+        names.map((name) => headerText(from.headerValues?.(name)[0] ?? from.header(name) ?? '')).find((value) => value)
       const name = first(options.usernameHeaders)
       if (!name) return undefined
       const uid = first(options.uidHeaders)
@@ -46,4 +48,4 @@ function decodeKey(text: string): string {
   }
 }
 
-const valuesOf = (from: Credentials, header: string) => (from.headerValues?.(header) ?? []).filter((value) => value !== '')
+const valuesOf = (from: Credentials, header: string) => (from.headerValues?.(header) ?? []).filter((value) => value !== '').map(headerText)

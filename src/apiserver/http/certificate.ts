@@ -61,7 +61,7 @@ export class ClientCertificates {
   #read(socket: TLSSocket): ClientIdentity {
     const peer = socket.getPeerCertificate(true)
     if (!peer?.subject) return nobody
-    const isVouchedBy = socket.authorized ? isRootOf(peer) : isIssuerOf(peer, this.#clock.now())
+    const isVouchedBy = socket.authorized ? isInChainOf(peer, this.#clock.now()) : isIssuerOf(peer, this.#clock.now())
     const isUser = this.#users.some(isVouchedBy)
     const isFrontProxy = this.#frontProxies.some(isVouchedBy)
     if (!socket.authorized && !isUser && !isFrontProxy) return untrusted
@@ -83,12 +83,20 @@ function issued(authority: X509Certificate, certificate: X509Certificate): boole
 
 type Vouching = (authority: X509Certificate) => boolean
 
-/** By the last certificate of the chain that TLS has checked: a root is its own issuer. */
-function isRootOf(peer: DetailedPeerCertificate): Vouching {
-  let at = peer
-  while (at.issuerCertificate && at.issuerCertificate !== at && at.issuerCertificate.fingerprint256 !== at.fingerprint256)
-    at = at.issuerCertificate
-  return ({ fingerprint256 }) => fingerprint256 === at.fingerprint256
+/**
+ * TLS has verified some chain, but Node does not report that one. It links the certificates that the client sent by their names alone, so
+ * a client could choose the CA at which its chain seems to end. Only links with a valid signature count here.
+ */
+function isInChainOf(peer: DetailedPeerCertificate, nowMs: number): Vouching {
+  let last = new X509Certificate(peer.raw)
+  const chain = [last]
+  // A root is its own issuer.
+  for (let at = peer; at.issuerCertificate && at.issuerCertificate.fingerprint256 !== at.fingerprint256; at = at.issuerCertificate) {
+    const next = new X509Certificate(at.issuerCertificate.raw)
+    if (!next.ca || !isValidAt(next, nowMs) || !issued(next, last)) break
+    chain.push((last = next))
+  }
+  return (ca) => chain.some(({ fingerprint256 }) => fingerprint256 === ca.fingerprint256) || chain.some((link) => issued(ca, link))
 }
 
 /**

@@ -16,7 +16,7 @@ import { isFlagSet } from '../rest/queries.js'
 import { requestedContainer } from './container.js'
 import { type Dialer, dialer, type DialOptions } from './dial.js'
 import { exchange } from './exchange.js'
-import { forwardedHeaders } from './forwarded-headers.js'
+import { forwardedHeaders, upgradeHeaders } from './forwarded-headers.js'
 import { kubeletEndpoint } from './kubelet-endpoint.js'
 import { logQuery } from './log-options.js'
 import { relinkBelow } from './page-links.js'
@@ -60,7 +60,7 @@ export function kubeletConnector(access: ServerAccess, options: KubeletConnector
     const endpoint = await kubeletEndpoint(deps, pod.spec.nodeName)
     const takeOver = rest.responder.takeOver
     if (!takeOver) throw badRequest('Upgrade request required')
-    await splice(deps.dialer, endpoint, path, takeOver)
+    await splice(deps.dialer, endpoint, { path, headers: upgradeHeaders(rest.request), takeOver }, rest)
   }
 }
 
@@ -107,7 +107,8 @@ async function serveProxy(rest: RestRequest, deps: ConnectorDeps): Promise<void>
   if (isBare && !responder.takeOver && (request.method === 'GET' || request.method === 'HEAD'))
     return responder.respond(301, { location: `${request.path}/${query ? `?${query}` : ''}` }, [])
   const path = `/${info.rest.split('/').map(encodeURIComponent).join('/')}${query ? `?${query}` : ''}`
-  if (responder.takeOver) return splice(deps.dialer, endpoint, path, responder.takeOver)
+  const { takeOver } = responder
+  if (takeOver) return splice(deps.dialer, endpoint, { path, headers: upgradeHeaders(request), takeOver }, rest)
   const prefix = request.path.slice(0, request.path.length - info.rest.length).replace(/\/$/, '')
   const headers = { ...forwardedHeaders(request), 'x-forwarded-uri': encodeURI(request.path) }
   const relink = relinkBelow(prefix, [deps.dialer.authority(endpoint), endpoint.host])

@@ -20,7 +20,7 @@ export interface Exchange {
 const refusalBytesMax = 64 * 1024
 const pageBytesMax = 2 ** 20
 
-type Call = Pick<RestRequest, 'request' | 'responder'>
+export type Call = Pick<RestRequest, 'request' | 'responder'>
 
 export async function exchange(dialer: Dialer, endpoint: Endpoint, wanted: Exchange, rest: Call): Promise<void> {
   const hasBody = wanted.method !== 'GET' && wanted.method !== 'HEAD'
@@ -28,7 +28,7 @@ export async function exchange(dialer: Dialer, endpoint: Endpoint, wanted: Excha
   const answer = await send(dialer, endpoint, wanted, body, rest.request.signal)
   const status = answer.statusCode ?? 502
   if (wanted.refusalsAsStatus && status >= 300) throw await refusal(answer, status)
-  await stream(answer, status, rest, wanted.relink)
+  await relayResponse(answer, rest, wanted.relink)
 }
 
 function send(
@@ -68,7 +68,9 @@ async function refusal(answer: IncomingMessage, code: number): Promise<StatusErr
   return new StatusError({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code })
 }
 
-async function stream(answer: IncomingMessage, status: number, { request, responder }: Call, relink?: Relink): Promise<void> {
+/** Streams a backend's response to the client. */
+export async function relayResponse(answer: IncomingMessage, { request, responder }: Call, relink?: Relink): Promise<void> {
+  const status = answer.statusCode ?? 502
   const { location, 'content-type': type = '', 'content-encoding': encoding } = answer.headers
   const headers = passedOn(answer)
   const sink = responder.stream(status, relink && location ? { ...headers, location: relink(location) } : headers)
