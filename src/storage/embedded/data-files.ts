@@ -55,16 +55,27 @@ export function naming<T>(file: string, remedy: string, read: () => T, code = 'S
   }
 }
 
+const readAheadBytesMax = 128 * 1024
+
 /** Gives `use` read access to a file. */
 export function withSource<T>(file: string, use: (source: ByteSource) => T): T {
   const descriptor = openSync(file, 'r')
   try {
+    const { size } = fstatSync(descriptor)
+    let window = { offset: 0, bytes: Buffer.alloc(0) }
     const read = (offset: number, length: number) => {
-      const bytes = Buffer.allocUnsafe(length)
-      check(readSync(descriptor, bytes, 0, length, offset) === length, 'it became shorter while it was read')
-      return bytes
+      const end = window.offset + window.bytes.length
+      if (offset < window.offset || offset + length > end) {
+        // Reads ahead while the caller moves forward through the file, which saves a system call and a buffer for each page.
+        const isSequential = offset >= window.offset && offset <= end + window.bytes.length
+        const ahead = isSequential ? Math.min(4 * window.bytes.length, readAheadBytesMax, size - offset) : 0
+        const bytes = Buffer.allocUnsafe(Math.max(length, ahead))
+        check(readSync(descriptor, bytes, 0, bytes.length, offset) === bytes.length, 'it became shorter while it was read')
+        window = { offset, bytes }
+      }
+      return window.bytes.subarray(offset - window.offset, offset - window.offset + length)
     }
-    return use({ size: fstatSync(descriptor).size, read })
+    return use({ size, read })
   } finally {
     closeSync(descriptor)
   }

@@ -161,6 +161,7 @@ describe('reopening', () => {
         else if (each === 'compact' && store.durableRevision > store.compactedRevision) await store.compact(store.durableRevision)
         // Compaction starts to write the data file, which cannot be copied meanwhile.
         if (each === 'apply' || each === 'compact') await snapshotBytes(store)
+        if (each === 'defragment') expect(await contentsOf(store)).toEqual(Object.fromEntries(expected))
         if (each !== 'crash') continue
         await snapshotBytes(store)
         await write(['/last', 10])

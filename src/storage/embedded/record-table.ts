@@ -79,8 +79,9 @@ export class RecordTable {
     })
   }
 
+  /** The database's own memory: valid until the next read. */
   read(revision: number): Buffer | undefined {
-    return this.#databases.records.get(revisionKey(revision))
+    return this.#databases.records.getBinaryFast(revisionKey(revision))
   }
 
   *range(from: number, to: number): Iterable<[revision: number, bytes: Buffer]> {
