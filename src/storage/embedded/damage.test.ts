@@ -179,8 +179,8 @@ describe.each(['data.mdb', 'wal-0', 'wal-1'])('%s', (name) => {
       expect(await contentsOf(store)).toEqual({ ...expected, '/next': 'next' })
       await store.close()
     })
-    await fc.assert(property, { seed: 7, numRuns: Number(process.env.FLIPS ?? (name === 'wal-1' ? 20 : 80)), endOnFailure: true })
-  }, 900_000)
+    await fc.assert(property, { seed: 7, numRuns: name === 'wal-1' ? 20 : 80, endOnFailure: true })
+  }, 60_000)
 })
 
 describe('a store that must exist', () => {

@@ -101,6 +101,20 @@ describe('defragmenting', () => {
   })
 })
 
+describe('a defragmented store', () => {
+  it('can free many pages in its first transaction', async () => {
+    const dir = newDir()
+    const store = await open(dir)
+    for (let i = 0; i < 6; i++) await put(store, '/big', 'x'.repeat(1_000_000)).then(() => snapshotBytes(store))
+    const revision = await put(store, '/big', 'small')
+    await store.defragment()
+    await store.compact(revision)
+    await store.defragment()
+    await store.close()
+    expect(await readStore(dir)).toEqual({ '/big': 'small' })
+  })
+})
+
 describe('the quota', () => {
   it('rejects puts until objects are deleted and compacted', async () => {
     const store = await open(newDir(), { quotaBytes: 10_000 })
@@ -172,6 +186,6 @@ describe('reopening', () => {
       }
       await store.close()
     })
-    await fc.assert(property, { seed: 11, numRuns: Number(process.env.RUNS ?? 3), endOnFailure: true })
-  }, 900_000)
+    await fc.assert(property, { seed: 11, numRuns: 3, endOnFailure: true })
+  }, 60_000)
 })

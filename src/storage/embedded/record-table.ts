@@ -6,7 +6,7 @@ import type { Database, open as openLmdb, RootDatabase } from 'lmdb'
 import { syncDirectory } from '../../base/node/files.js'
 import type { Snapshot } from '../engine/backend.js'
 import type { Changes } from './changes.js'
-import { naming, restoreAdvice, stagedSuffix, withSource } from './data-files.js'
+import { lmdbLockSuffix, naming, restoreAdvice, stagedSuffix, withSource } from './data-files.js'
 import {
   appliedKey,
   type DataContents,
@@ -113,6 +113,7 @@ export class RecordTable {
       naming(copy, restoreAdvice(dirname(copy)), () =>
         withSource(copy, (source) => readCommits(source).map((commit) => readDataFile(source, commit))),
       )
+      await this.#prime(copy)
       const descriptor = openSync(copy, 'r+')
       try {
         fsyncSync(descriptor)
@@ -129,7 +130,7 @@ export class RecordTable {
       }
       syncDirectory(dirname(this.file))
     } finally {
-      rmSync(copy, { force: true })
+      for (const file of [copy, copy + lmdbLockSuffix]) rmSync(file, { force: true })
     }
   }
 
@@ -137,9 +138,22 @@ export class RecordTable {
     await this.#databases.root.close()
   }
 
-  #openDatabases(): Databases {
+  /**
+   * Gives a compacted copy a list of free pages, by one small transaction. lmdb 3.5 crashes when a file has no such list and its next
+   * transaction frees hundreds of pages.
+   */
+  async #prime(copy: string): Promise<void> {
+    const { root, meta } = this.#openDatabases(copy)
+    try {
+      meta.putSync(stateKey, encodeState(this.#state))
+    } finally {
+      await root.close()
+    }
+  }
+
+  #openDatabases(path = this.file): Databases {
     // Without `overlappingSync` the newest commit is always complete, even after a power cut.
-    const root = this.#open({ path: this.file, noSubdir: true, mapSize: mapBytesMax, maxDbs: 4, overlappingSync: false })
+    const root = this.#open({ path, noSubdir: true, mapSize: mapBytesMax, maxDbs: 4, overlappingSync: false })
     return root.transactionSync(() => ({
       root,
       records: root.openDB<Buffer, Buffer>({ name: 'records', encoding: 'binary', keyEncoding: 'binary' }),
