@@ -237,7 +237,8 @@ class AnswerOnce implements Responder {
 
   fail(error: ReturnType<typeof timeout>): void {
     const text = new TextEncoder().encode(`${JSON.stringify(error.status)}\n`)
-    this.respond(error.code, { 'content-type': 'application/json', 'retry-after': '1' }, [text])
+    // No Retry-After: the request may still take effect, and clients would send it a second time.
+    this.respond(error.code, { 'content-type': 'application/json' }, [text])
   }
 }
 

@@ -3,15 +3,16 @@
  * version; views convert before and after.
  *
  * Guaranteed: a write is judged against the state it replaces (compare and commit; on a conflict the judgement is made anew),
- * so no rule is ever applied to a stale object.
+ * so no rule is ever applied to a stale object. A request is never retried once it may have changed the store.
  */
-import { invalid, conflict, alreadyExists, forbidden, generatedNameTaken, notFound, type Fault } from '../../api/status.js'
+import { invalid, conflict, alreadyExists, forbidden, generatedNameTaken, internalError, notFound, type Fault } from '../../api/status.js'
 import { cloneJson } from '../../api/clone-json.js'
 import { holdsEmptied } from '../../api/codec/emptied.js'
 import type { GroupVersionKind, UnknownObject } from '../../api/object.js'
 import type { Clock } from '../../base/clock.js'
+import { messageOf } from '../../base/errors.js'
 import type { Random } from '../../base/random.js'
-import type { LeaseId } from '../../storage/store.js'
+import { type Change, type CommitResult, type LeaseId, StoreUnavailableError } from '../../storage/store.js'
 import type { Annotate } from '../audit/event.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { AdmissionRequest } from '../admission/admission.js'
@@ -90,6 +91,14 @@ export interface Stored {
   readonly bytes?: Uint8Array
 }
 
+/** Tracks what one update or delete request has done to the store. */
+interface Progress {
+  /** True from the moment a commit is sent, unless the store rejects its comparison. */
+  mayHaveWritten: boolean
+  /** The object as this request marked it for deletion, before removing it. */
+  marked?: UnknownObject
+}
+
 export class ObjectStore {
   readonly #deps: ObjectStoreDeps
 
@@ -155,7 +164,7 @@ export class ObjectStore {
       await request.served.stored.store.rehearse?.(encodeForStore(kept))
       return { object: kept, revision: 0, written: false, created: true }
     } catch (error) {
-      await around?.undo()
+      if (!hasUnknownOutcome(error)) await around?.undo()
       throw error
     }
   }
@@ -198,14 +207,16 @@ export class ObjectStore {
     let old = await this.read(request)
     const { warnings } = request
     const warnedBefore = warnings.length
+    const progress: Progress = { mayHaveWritten: false }
     for (let tries = 1; old && tries <= conflictTriesMax; tries++) {
       const isLive = tries > 1
       // What another state would have been warned of is not so.
       warnings.length = warnedBefore
       let outcome: Stored | 'overtaken'
       try {
-        outcome = await this.#tryUpdate(request, await change(old), old)
+        outcome = await this.#tryUpdate(request, await change(old), old, progress)
       } catch (error) {
+        if (progress.mayHaveWritten) throw error
         // The copy may be behind: a refusal counts only when it holds for the store's own state.
         const fresh = await this.read(request, true)
         if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) throw error
@@ -222,7 +233,7 @@ export class ObjectStore {
     throw conflict(request.served.info, request.name, 'too many writers at once; try again')
   }
 
-  async #tryUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject): Promise<Stored | 'overtaken'> {
+  async #tryUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject, progress: Progress): Promise<Stored | 'overtaken'> {
     const { served, subresource, form } = request
     const { strategy } = served.stored
     const context = this.#context(request)
@@ -265,17 +276,17 @@ export class ObjectStore {
       object.metadata.resourceVersion ??= old.metadata.resourceVersion
       if (admission) await this.#deps.admission.validate(admission)
       defaultAgain(request.served, object)
-      outcome = await this.#commitUpdate(request, object, old)
+      outcome = await this.#commitUpdate(request, object, old, progress)
     } catch (error) {
-      await around?.undo()
+      if (!hasUnknownOutcome(error)) await around?.undo()
       throw error
     }
     if (outcome === 'overtaken') await around?.undo()
-    else if (outcome.written) await around?.done?.()
+    else if (outcome.written) await around?.done?.().catch(failCleanup)
     return outcome
   }
 
-  async #commitUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject): Promise<Stored | 'overtaken'> {
+  async #commitUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject, progress: Progress): Promise<Stored | 'overtaken'> {
     const { stored, info } = request.served
     object.metadata.resourceVersion = old.metadata.resourceVersion
     const kept = asStored(request.served, object)
@@ -293,9 +304,9 @@ export class ObjectStore {
     }
     const gone = this.#isGone(request, object)
     const value = gone ? undefined : encodeForStore(kept)
-    const result = await stored.store.commit(value ? { key, expect, value } : { key, expect })
+    const result = await commit(request, value ? { key, expect, value } : { key, expect }, progress)
     if (!result.ok) return 'overtaken'
-    if (gone) await stored.strategy.afterDelete?.(object, this.#context(request))
+    if (gone) await stored.strategy.afterDelete?.(object, this.#context(request)).catch(failCleanup)
     return written(request, { object: kept, old, value }, result.revision)
   }
 
@@ -363,11 +374,13 @@ export class ObjectStore {
   /** Deletes, or marks as being deleted when it has time left or finalizers. */
   async delete(request: WriteRequest, options: DeletionOptions): Promise<{ object: UnknownObject; gone: boolean }> {
     let old = await this.read(request)
+    const progress: Progress = { mayHaveWritten: false }
     for (let tries = 1; old && tries <= conflictTriesMax; tries++) {
       let outcome: { object: UnknownObject; gone: boolean } | 'overtaken'
       try {
-        outcome = await this.#tryDelete(request, old, options)
+        outcome = await this.#tryDelete(request, old, progress.marked ? { ...options, preconditions: undefined } : options, progress)
       } catch (error) {
+        if (progress.mayHaveWritten) throw error
         const fresh = await this.read(request, true)
         if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) throw error
         old = fresh
@@ -375,6 +388,8 @@ export class ObjectStore {
       }
       if (outcome !== 'overtaken') return outcome
       old = await this.read(request, true)
+      // This request began the deletion, and another one completed it.
+      if (progress.marked && old?.metadata.uid !== progress.marked.metadata.uid) return { object: progress.marked, gone: true }
     }
     if (!old) throw notFound(request.served.info, request.name)
     throw conflict(request.served.info, request.name, 'too many writers at once; try again')
@@ -384,6 +399,7 @@ export class ObjectStore {
     request: WriteRequest,
     old: UnknownObject,
     options: DeletionOptions,
+    progress: Progress,
   ): Promise<{ object: UnknownObject; gone: boolean } | 'overtaken'> {
     const { served, dryRun } = request
     const { strategy } = served.stored
@@ -407,15 +423,16 @@ export class ObjectStore {
       if (dryRun) return { object: last, gone: true }
       // Whoever watches sees that it ends before it is gone, as of those that take their time.
       const marked = strategy.gracePeriod && !sameJson(object, old)
-      const mark = marked ? await served.stored.store.commit({ key, expect, value: encodeForStore(object) }) : undefined
+      const mark = marked ? await commit(request, { key, expect, value: encodeForStore(object) }, progress) : undefined
       if (mark?.ok === false) return 'overtaken'
-      const result = await served.stored.store.commit({ key, expect: mark?.revision ?? expect })
+      if (mark) progress.marked = withDeletionRevision(object, mark.revision)
+      const result = await commit(request, { key, expect: mark?.revision ?? expect }, progress)
       if (!result.ok) return 'overtaken'
-      await strategy.afterDelete?.(object, this.#context(request))
+      await strategy.afterDelete?.(object, this.#context(request)).catch(failCleanup)
       return { object: withDeletionRevision(last, result.revision), gone: true }
     }
     if (dryRun || sameJson(object, old)) return { object, gone: false }
-    const result = await served.stored.store.commit({ key, expect, value: encodeForStore(object) })
+    const result = await commit(request, { key, expect, value: encodeForStore(object) }, progress)
     if (!result.ok) return 'overtaken'
     return { object: written(request, { object }, result.revision).object, gone: false }
   }
@@ -452,6 +469,23 @@ export class ObjectStore {
       annotate,
     }
   }
+}
+
+async function commit({ served }: WriteRequest, change: Change, progress: Progress): Promise<CommitResult> {
+  progress.mayHaveWritten = true
+  const result = await served.stored.store.commit(change)
+  progress.mayHaveWritten = result.ok || progress.marked !== undefined
+  return result
+}
+
+/** An object that may have been written keeps its allocations (cluster IPs, node ports). The repair loop frees unused ones. */
+function hasUnknownOutcome(error: unknown): boolean {
+  return error instanceof StoreUnavailableError && error.unknownOutcome
+}
+
+/** A step that fails after the commit must not look like a rejection of the write. */
+function failCleanup(error: unknown): never {
+  throw internalError(`the change was stored, but releasing the object's allocations failed: ${messageOf(error)}`)
 }
 
 function nameTaken(of: { group: string; resource: string }, { name = '', generateName }: UnknownObject['metadata']): Error {

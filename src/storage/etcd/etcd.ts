@@ -1,7 +1,9 @@
 /**
  * The store contract on real etcd (3.4 to 3.6) over gRPC. Commits are transactions that compare mod_revision; reads are linearizable
- * unless asked otherwise. A write whose answer was lost is never sent again blindly: what has happened to its key is read, and only a
- * comparison that can hold once (with a revision, or that the key is new) is tried again; what stays unclear is thrown as `unknownOutcome`.
+ * unless asked otherwise.
+ *
+ * A write whose response was lost ends in success or in `unknownOutcome`, never in a failed comparison: the state that it failed
+ * against may be its own. It is resent only when at most one of its copies can be applied.
  */
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
@@ -47,7 +49,13 @@ const pageEntriesMax = 10_000
 const pageBytesWanted = 4 * 2 ** 20
 /** etcd's own health check reads this key. */
 const healthKey = keyBytes('health')
+/**
+ * A create requires that this key has not changed since the create was sent, so writing the key invalidates all creates in flight.
+ * Without it, a delayed copy of a create could bring back an object that was created and deleted in the meantime.
+ */
+const fenceKey = keyBytes('quorate_create_fence')
 const writeTimeoutMs = 5_000
+const resendsMax = 4
 /** An election on a busy machine may take most of it, before anything can be read. */
 const settleMs = 10_000
 
@@ -78,11 +86,9 @@ class EtcdStore implements Store {
       clock: options.clock,
       logger: options.logger,
       seen: () => this.#seen,
-      touch: async (key) => {
-        const request = rpc.putRequest.encode({ key: keyBytes(key), value: keyBytes('quorate') })
-        await this.#call(rpc.methods.put, request, rpc.putResponse, { repeatable: true })
-      },
+      touch: (key) => this.#touch(keyBytes(key)),
       probe: () => this.ping(),
+      get: (key, at) => this.get(key, { at }),
     })
   }
 
@@ -121,18 +127,26 @@ class EtcdStore implements Store {
   }
 
   async commit(change: Change): Promise<CommitResult> {
-    const request = transactionOf(change)
-    const since = this.#seen
-    for (let isFirst = true; ; isFirst = false) {
+    let lost: StoreUnavailableError | undefined
+    for (let resends = 0; ; ) {
+      const since = this.#seen
       try {
-        const answer = await this.#transact(change, request)
-        const result = commitResult(change, answer)
-        return isFirst ? result : ownCreation(change, result)
+        const result = commitResult(change, await this.#transact(change, transactionOf(change, since)))
+        if (result.ok) return result
+        const wasFenced = change.expect === 'absent' && !result.current
+        if (wasFenced) continue
+        if (!lost) return result
       } catch (error) {
-        if (!(error instanceof StoreUnavailableError) || !error.unknownOutcome) throw error
-        const settled = await (change.expect === 'absent' ? this.#settleCreation(change, since, error) : this.#settle(change, error))
-        if (settled) return settled
+        if (!(error instanceof StoreUnavailableError) || !error.unknownOutcome) throw lost ?? error
+        lost = error
+        if (change.expect === 'any' || ++resends > resendsMax) throw lost
+        // A key never has the same revision twice, so a comparison with a revision holds for one copy at most.
+        if (change.expect !== 'absent') continue
+        const created = await this.#settleCreation(change, since, lost)
+        if (created) return created
+        continue
       }
+      throw lost
     }
   }
 
@@ -186,7 +200,24 @@ class EtcdStore implements Store {
 
   async #range(request: Parameters<typeof rpc.rangeRequest.encode>[0], signal?: AbortSignal) {
     const options = { repeatable: true, ...(signal ? { signal } : {}) }
-    return this.#call(rpc.methods.range, rpc.rangeRequest.encode(request), rpc.rangeResponse, options, request.revision)
+    const seen = this.#seen
+    const answer = await this.#call(rpc.methods.range, rpc.rangeRequest.encode(request), rpc.rangeResponse, options, request.revision)
+    const revision = answer.header?.revision ?? seen
+    // A linearizable read is never older than an earlier response, unless etcd was restored from a snapshot.
+    if (revision < seen && !request.serializable) {
+      this.#seen = revision
+      this.#term = answer.header?.raftTerm ?? 0
+      const error = new StoreUnavailableError(`the revision of etcd went back from ${seen} to ${revision}`)
+      this.#lanes.failAll(error)
+      // The caller may hold a cache that is ahead of this response and has not been discarded yet.
+      throw error
+    }
+    return answer
+  }
+
+  /** Writes a key whose value means nothing. */
+  async #touch(key: Uint8Array): Promise<void> {
+    await this.#call(rpc.methods.put, rpc.putRequest.encode({ key, value: keyBytes('quorate') }), rpc.putResponse, { repeatable: true })
   }
 
   async #call<F>(path: string, request: Uint8Array, response: Message<F>, options: CallOptions, at = 0) {
@@ -217,41 +248,22 @@ class EtcdStore implements Store {
   }
 
   /**
-   * After a write whose answer was lost: its result when that can be told; undefined when it has not happened and may be sent again;
-   * throws when it stays unclear. Only a comparison with a revision can be judged: no key has the same revision twice, so a late
-   * arrival of the first request is refused once the second has been carried out.
-   */
-  async #settle(change: Change, error: StoreUnavailableError): Promise<CommitResult | undefined> {
-    const { key, expect, value } = change
-    if (typeof expect !== 'number') throw error
-    const current = await this.get(key).catch(() => {
-      throw error
-    })
-    if (current?.revision === expect) return undefined
-    if (current === undefined || (value !== undefined && Buffer.compare(current.value, value) === 0)) throw error
-    const before = await this.get(key, { at: expect }).catch(() => undefined)
-    // One change since, and it is not this one.
-    const isRivals = before && current.createRevision === before.createRevision && current.version === before.version + 1
-    if (!isRivals) throw error
-    return { ok: false, current, revision: this.#seen }
-  }
-
-  /**
-   * The same for a creation, by what has happened to the key since before it was sent: an object that was made and deleted again must not
-   * come back. Values are taken as unique, as those of objects with a uid are.
+   * Resolves a create whose response was lost: returns its result if it was applied, or undefined if it was not and never will be.
+   * Throws `error` if that cannot be determined. Values are assumed to be unique, as those of objects with a UID are.
    */
   async #settleCreation({ key, value }: Change, since: number, error: StoreUnavailableError): Promise<CommitResult | undefined> {
     const ending = new AbortController()
     const cancel = this.#clock.timer(settleMs, () => ending.abort())
+    const created = (revision: number): CommitResult => ({ ok: true, revision, createRevision: revision, version: 1 })
     try {
-      const until = await this.revision()
-      // Nothing at all has happened since.
-      if (until <= since) return undefined
-      const batches = this.#lanes.watch(key, since + 1, ending.signal)
-      this.#lanes.requestProgress()
+      const current = await this.get(key)
+      if (current?.version === 1 && isSame(current.value, value)) return created(current.revision)
+      await this.#touch(fenceKey)
+      const until = this.#seen
+      const batches = this.#lanes.watch(key, since + 1, ending.signal, { withProgress: true })
       for await (const { events, revision } of batches) {
         const made = events.find((event) => event.type === 'put' && event.key === key && isSame(event.value, value))
-        if (made) return { ok: true, revision: made.revision, createRevision: made.revision, version: 1 }
+        if (made) return created(made.revision)
         if (revision >= until) return undefined
       }
     } catch {
@@ -284,8 +296,11 @@ class EtcdStore implements Store {
   }
 }
 
-function transactionOf({ key: text, expect, value, lease }: Change): Uint8Array {
+/** `since` is the latest revision known to the sender. */
+function transactionOf({ key: text, expect, value, lease }: Change, since: number): Uint8Array {
   const key = keyBytes(text)
+  const fence =
+    expect === 'absent' ? [{ result: rpc.compareResult.less, target: rpc.compareTarget.mod, key: fenceKey, modRevision: since + 1 }] : []
   const compare =
     expect === 'any' && value !== undefined
       ? []
@@ -299,7 +314,7 @@ function transactionOf({ key: text, expect, value, lease }: Change): Uint8Array 
         ? [{ put: { key, value, ...(lease ? { lease } : {}) } }]
         : // The new version is only known by reading it in the same transaction.
           [{ put: { key, value, ...(lease ? { lease } : {}) } }, { range: { key, keysOnly: true } }]
-  return rpc.txnRequest.encode({ compare, success, failure: [{ range: { key } }] })
+  return rpc.txnRequest.encode({ compare: [...compare, ...fence], success, failure: [{ range: { key } }] })
 }
 
 function commitResult(change: Change, { header, succeeded, responses }: ReturnType<typeof rpc.txnResponse.decode>): CommitResult {
@@ -316,13 +331,6 @@ function commitResult(change: Change, { header, succeeded, responses }: ReturnTy
 
 function isSame(a: Uint8Array, b: Uint8Array | undefined): boolean {
   return b !== undefined && Buffer.compare(a, b) === 0
-}
-
-/** A creation that was sent twice may meet itself. */
-function ownCreation({ expect, value }: Change, result: CommitResult): CommitResult {
-  if (result.ok || expect !== 'absent' || !result.current || !isSame(result.current.value, value)) return result
-  const { revision, createRevision, version } = result.current
-  return { ok: true, revision, createRevision, version }
 }
 
 function entryOf({ key, value, modRevision, createRevision, version, lease }: rpc.KeyValue): Entry {

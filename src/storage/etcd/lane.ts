@@ -1,7 +1,7 @@
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
-import { type Batch, CompactedError, type StoreEvent } from '../store.js'
+import { type Batch, CompactedError, type Entry, FutureRevisionError, type StoreEvent, StoreUnavailableError } from '../store.js'
 import type { RpcError, Stream } from './channel.js'
 import type { Endpoints } from './endpoints.js'
 import { keyBytes, rangeEnd } from './keys.js'
@@ -14,6 +14,8 @@ export interface LaneOptions {
   readonly endpoints: Endpoints
   readonly clock: Clock
   readonly logger: Logger
+  /** Reads a key as of a revision, linearizably. */
+  get(key: string, at: number): Promise<Entry | undefined>
   /** Called after its position has moved. */
   onAdvance(lane: Lane): void
   /** Called when it has failed for good: its watches have been told. */
@@ -42,6 +44,7 @@ export class Lane {
   #failures = 0
   #stopped = false
   #fragments: ReturnType<typeof rpc.event.decode>[] = []
+  #lastEvent: StoreEvent | undefined
   /** Every event up to this revision has been seen. */
   position: number
 
@@ -132,6 +135,10 @@ export class Lane {
   async #open(): Promise<void> {
     this.#fragments = []
     try {
+      if (this.#lastEvent && !(await this.#isInHistory(this.#lastEvent))) {
+        this.fail(new StoreUnavailableError(`the history of etcd has changed at or before revision ${this.position}`))
+        return this.#options.onEnd()
+      }
       const stream = await this.#options.endpoints.stream(
         rpc.methods.watch,
         // A member that has lost the others must end the stream instead of falling silent.
@@ -149,6 +156,20 @@ export class Lane {
       stream.send(rpc.watchRequest.encode({ create }))
     } catch (error) {
       this.#ended(error as RpcError)
+    }
+  }
+
+  /** After a restore from a snapshot etcd reuses revisions for other writes, and a watch that resumed would skip those. */
+  async #isInHistory(event: StoreEvent): Promise<boolean> {
+    try {
+      const entry = await this.#options.get(event.key, event.revision)
+      if (event.type === 'delete') return entry === undefined
+      return entry?.revision === event.revision && Buffer.compare(entry.value, event.value) === 0
+    } catch (error) {
+      // The watch itself reports a compaction that affects it.
+      if (error instanceof CompactedError) return true
+      if (error instanceof FutureRevisionError) return false
+      throw error
     }
   }
 
@@ -199,6 +220,7 @@ export class Lane {
       }
       if (revision <= this.position) continue
       this.position = revision
+      this.#lastEvent = events.at(-1) ?? this.#lastEvent
       const batch = { revision, events }
       this.#remember(batch)
       for (const [prefix, same] of this.#subscribers) {

@@ -9,7 +9,7 @@
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
-import { type Batch, StoreUnavailableError } from '../store.js'
+import { type Batch, type Entry, StoreUnavailableError } from '../store.js'
 import type { Endpoints } from './endpoints.js'
 import { Lane } from './lane.js'
 import { Subscriber } from './subscriber.js'
@@ -24,6 +24,8 @@ export interface WatchLanesOptions {
   touch(key: string): Promise<void>
   /** A linearizable read; a member that does not answer it is left. */
   probe(): Promise<void>
+  /** Reads a key as of a revision, linearizably. */
+  get(key: string, at: number): Promise<Entry | undefined>
 }
 
 /** A member that was silent for so long is asked whether it lives. */
@@ -37,17 +39,21 @@ export class WatchLanes {
   #cancelProbe: Cancel | undefined
   #cancelMark: Cancel | undefined
   #marking = false
+  /** Progress was requested while a mark was being written, so that mark may come too early. */
+  #markAgain = false
   #closed = false
 
   constructor(options: WatchLanesOptions) {
     this.#options = options
   }
 
-  async *watch(prefix: string, from: number, signal: AbortSignal): AsyncGenerator<Batch> {
+  /** `withProgress` requests progress as soon as the watch is established. */
+  async *watch(prefix: string, from: number, signal: AbortSignal, { withProgress = false } = {}): AsyncGenerator<Batch> {
     if (signal.aborted) return
     if (this.#closed) throw new StoreUnavailableError('the store was closed')
     const subscriber = new Subscriber(prefix, Math.max(1, from))
     this.#attach(subscriber)
+    if (withProgress) this.requestProgress()
     const onAbort = () => subscriber.wake()
     signal.addEventListener('abort', onAbort, { once: true })
     try {
@@ -70,6 +76,7 @@ export class WatchLanes {
     const target = this.#options.seen()
     let behind = false
     for (const lane of this.#lanes) if (!lane.progressTo(target)) behind = true
+    if (behind && this.#marking) this.#markAgain = true
     if (!behind || this.#cancelMark || this.#marking) return
     this.#cancelMark = this.#options.clock.timer(graceMs, () => {
       this.#cancelMark = undefined
@@ -81,7 +88,12 @@ export class WatchLanes {
     this.#closed = true
     this.#cancelProbe?.()
     this.#cancelMark?.()
-    for (const lane of this.#lanes.splice(0)) lane.fail(new StoreUnavailableError('the store was closed'))
+    this.failAll(new StoreUnavailableError('the store was closed'))
+  }
+
+  /** Ends every open watch with this error. */
+  failAll(error: Error): void {
+    for (const lane of this.#lanes.splice(0)) lane.fail(error)
   }
 
   #attach(subscriber: Subscriber): void {
@@ -91,8 +103,8 @@ export class WatchLanes {
   }
 
   #open(root: string, from: number): Lane {
-    const { endpoints, clock, logger } = this.#options
-    const lane = new Lane({ root, from, endpoints, clock, logger, onAdvance: (each) => this.#merge(each), onEnd: () => this.#sweep() })
+    const { endpoints, clock, logger, get } = this.#options
+    const lane = new Lane({ root, from, endpoints, clock, logger, get, onAdvance: (each) => this.#merge(each), onEnd: () => this.#sweep() })
     this.#lanes.push(lane)
     lane.start()
     if (!this.#cancelProbe) this.#watchSilence()
@@ -138,6 +150,9 @@ export class WatchLanes {
     } finally {
       this.#marking = false
     }
+    if (!this.#markAgain) return
+    this.#markAgain = false
+    this.requestProgress()
   }
 }
 

@@ -328,8 +328,8 @@ class Wire {
   }
 }
 
-function errorOf({ n, t, r = 0 }: ErrorBody): Error {
+function errorOf({ n, t, r = 0, u }: ErrorBody): Error {
   if (n === 'compacted') return new CompactedError(r)
   if (n === 'future') return new FutureRevisionError(r)
-  return n === 'unavailable' ? new StoreUnavailableError(t) : new Error(t)
+  return n === 'unavailable' ? new StoreUnavailableError(t, { unknownOutcome: u === 1 }) : new Error(t)
 }

@@ -8,6 +8,7 @@ import { realClock } from '../../base/real-clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { openMemoryStore } from '../memory/memory.js'
 import { storeContract } from '../store.contract.js'
+import { StoreUnavailableError } from '../store.js'
 import { connectFramed } from './client.js'
 import { serveFramed } from './server.js'
 
@@ -92,4 +93,11 @@ it('gives a connection up that leaves the oldest request without an answer for i
   await store.close()
   server.close()
   rmSync(dir, { recursive: true, force: true })
+})
+
+it('passes on that the outcome of a write is unknown to the store itself', async () => {
+  const { store, engine, end } = await open()
+  engine.commit = () => Promise.reject(new StoreUnavailableError('the store cannot write', { unknownOutcome: true }))
+  await expect(store.commit({ key: '/a', expect: 'absent', value: new Uint8Array(1) })).rejects.toMatchObject({ unknownOutcome: true })
+  await end()
 })

@@ -227,11 +227,13 @@ export interface ErrorBody {
   readonly n: 'compacted' | 'future' | 'unavailable' | 'other'
   readonly t: string
   readonly r?: number
+  /** Set when a write may have been applied. */
+  readonly u?: 1
 }
 
 function errorBody(error: unknown): ErrorBody {
   if (error instanceof CompactedError) return { n: 'compacted', t: error.message, r: error.compactedRevision }
   if (error instanceof FutureRevisionError) return { n: 'future', t: error.message, r: error.currentRevision }
-  if (error instanceof StoreUnavailableError) return { n: 'unavailable', t: error.message }
+  if (error instanceof StoreUnavailableError) return { n: 'unavailable', t: error.message, u: error.unknownOutcome ? 1 : undefined }
   return { n: 'other', t: messageOf(error) }
 }
