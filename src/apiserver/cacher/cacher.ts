@@ -3,7 +3,7 @@
  * keeps bytes in key order and a ring of recent events.
  *
  * Guaranteed: readers see revisions in order and never an older one after a newer one; a consistent read waits until the copy
- * has everything that was acknowledged before it asked. Not guaranteed: that a watch can start from any old revision
+ * has everything that was acknowledged before it asked; a watch gets every event or ends with 410 Expired. Not guaranteed: that a watch can start from any old revision
  * (410 Expired sends the reader back to a list).
  */
 import { expired, StatusError, timeout } from '../../api/status.js'
@@ -14,13 +14,21 @@ import { messageOf } from '../../base/errors.js'
 import { lazily } from '../../base/lazily.js'
 import type { Logger } from '../../base/logger.js'
 import { UnreadableValueError } from '../../storage/encryption/transformer.js'
-import { type Batch, CompactedError, FutureRevisionError, type RangeResult, type Store } from '../../storage/store.js'
+import {
+  type Batch,
+  CompactedError,
+  FutureRevisionError,
+  type RangeResult,
+  type Store,
+  StoreUnavailableError,
+} from '../../storage/store.js'
 import { type Cell, cellOfObject, decodeStored, encodeForStore, glanceAt, type Layout, objectOf, withRevision } from './cell.js'
-import { CacheEvent } from './events.js'
+import { CacheEvent, framesOf, initialFrames } from './events.js'
 import type { Filter } from './filter.js'
 import type { Freshness } from './freshness.js'
 import { SortedCells } from './sorted-cells.js'
-import { Watcher, type WatcherOptions, Watchers } from './watchers.js'
+import { Watcher, type WatcherOptions } from './watcher.js'
+import { Watchers } from './watchers.js'
 
 /** A watch that was cut a moment ago goes on from so many last events (an older one is read from the store); trimmed by the slice. */
 const ringEvents = 1024
@@ -79,6 +87,12 @@ export class Cacher {
   #rejectReady: (error: Incurable) => void = () => undefined
   /** Why the copy is behind, when that is no fault of the store (a webhook that converts objects does not answer). */
   #fault: Incurable | undefined
+  /** False from the loss of the store's watch until the cache has been checked against the store: it may have been restored. */
+  #isVerified = false
+  /** Ends the wait before the next attempt to reach the store. */
+  #retryNow: AbortController | undefined
+  /** The highest revision that the store has lost by going back to an earlier one. */
+  #lostUpTo = 0
   #cancelBookmarks: Cancel | undefined
   #startAt: number | undefined
   /** The first write through this server of before the copy was begun. */
@@ -154,16 +168,26 @@ export class Cacher {
   async fresh(): Promise<void> {
     await this.ready()
     const revision = await this.#options.freshness.revision()
-    if (this.#revision >= revision) return
+    if (this.#isVerified && this.#revision >= revision) return
+    this.#retryNow?.abort()
     await this.#options.store.requestProgress()
-    await this.reach(revision)
+    if (!this.#isVerified || this.#revision < revision) await this.#waitFor(revision, reachTimeoutMs)
   }
 
   /** Waits until the copy has this revision. Throws Timeout (ResourceVersionTooLarge) when that takes too long. */
   async reach(revision: number, timeoutMs = reachTimeoutMs): Promise<void> {
     await this.ready(revision)
-    if (this.#revision >= revision) return
-    await new Promise<void>((resolve, reject) => {
+    if (this.#revision < revision) await this.#waitFor(revision, timeoutMs)
+  }
+
+  /** Throws 410 Expired for a revision that the store had before it was restored. Other writes will reuse that revision. */
+  assertNotLost(revision: number): void {
+    if (revision > this.#revision && revision <= this.#lostUpTo)
+      throw expired(`resource version ${revision} is from before the store was restored to an earlier state (${this.#revision})`)
+  }
+
+  #waitFor(revision: number, timeoutMs: number): Promise<void> {
+    return new Promise<void>((resolve, reject) => {
       const waiter = {
         revision,
         resolve: () => {
@@ -183,26 +207,26 @@ export class Cacher {
    * Starts a watch. `from` undefined: the present state comes first, as ADDED events; then changes. Throws 410 Expired when
    * changes since `from` are no longer known. `initialEnd`: mark the end of the present state by a bookmark (KEP-3157).
    */
-  watch(options: WatcherOptions, start: { from?: number; initialEnd?: boolean }): void {
+  watch(options: WatcherOptions, { from, initialEnd }: { from?: number; initialEnd?: boolean }): Watcher {
     this.#deliver()
+    if (from !== undefined && from < this.#ringFrom) throw expired(`too old resource version: ${from} (${this.#ringFrom})`)
     const watcher = new Watcher(options)
-    const { filter, sink } = options
-    let { form } = options
-    const write = (frame: Uint8Array) => {
-      watcher.write(frame)
-      form = form.later ?? form
-    }
-    if (start.from === undefined) {
-      for (const cell of this.list(filter)) write(form.frame('ADDED', cell.bytes))
-      if (start.initialEnd) write(form.bookmark(this.#bookmark({ 'k8s.io/initial-events-end': 'true' })))
+    const { filter, sink, form } = options
+    let hasEvents: boolean
+    if (from === undefined) {
+      const cells = this.list(filter).slice()
+      const bookmark = initialEnd ? this.#bookmark({ 'k8s.io/initial-events-end': 'true' }) : undefined
+      hasEvents = cells.length > 0 || bookmark !== undefined
+      watcher.writeLazily(initialFrames(cells, bookmark, form))
     } else {
-      if (start.from < this.#ringFrom) throw expired(`too old resource version: ${start.from} (${this.#ringFrom})`)
-      for (const event of this.#ring) {
-        const frame = event.revision > start.from ? event.frameFor(filter, form) : undefined
-        if (frame) write(frame)
-      }
+      const events = this.#ring.filter((event) => event.revision > from && event.typeFor(filter))
+      hasEvents = events.length > 0
+      watcher.writeLazily(framesOf(events, filter, form))
     }
-    sink.onClose(this.#watchers.add(watcher, { filter, form }))
+    sink.onClose(this.#watchers.add(watcher, { filter, form: hasEvents ? (form.later ?? form) : form }))
+    // The request found this cache just before a change to its CRD replaced it.
+    if (this.#abort.signal.aborted) watcher.end()
+    return watcher
   }
 
   /**
@@ -244,35 +268,80 @@ export class Cacher {
 
   stop(): void {
     this.#abort.abort()
+    this.#retryNow?.abort()
     this.#cancelBookmarks?.()
-    this.#watchers.endAll()
+    this.endWatches()
   }
 
+  /** Follows the store. After a lost connection it resumes from the store's history; when that is impossible it relists. */
   async #run(): Promise<void> {
     const { store, prefix, clock, logger } = this.#options
     const { signal } = this.#abort
+    let canResume = false
     for (let failures = 0; !signal.aborted; ) {
       try {
-        const { entries, revision } = await this.#firstRange()
-        if (signal.aborted) return
-        this.#takeList(
-          entries.map(({ key, value, revision: at }) => this.#listedCell(key, value, at)),
-          revision,
-        )
+        if (!canResume || !(await this.#matchesStore())) {
+          const { entries, revision } = await this.#firstRange()
+          if (signal.aborted) return
+          this.#takeList(
+            entries.map(({ key, value, revision: at }) => this.#listedCell(key, value, at)),
+            revision,
+          )
+        }
+        canResume = true
         failures = 0
         this.#fault = undefined
+        this.#isVerified = true
+        this.#wakeReaders()
         this.#resolveReady()
-        for await (const batch of store.watch(prefix, { from: revision + 1, signal })) this.#takeBatch(batch)
+        if (this.#waiting.length > 0) this.#requestProgressAgain()
+        for await (const batch of store.watch(prefix, { from: this.#revision + 1, signal })) this.#takeBatch(batch)
       } catch (error) {
         if (signal.aborted) return
         if (error instanceof StatusError || error instanceof UnreadableValueError) {
           this.#fault = error
           if (this.#revision === 0) return this.#giveUp(error)
         }
-        logger.warn('Watching the store ended; listing again', { prefix, error: messageOf(error) })
-        await clock.sleep(Math.min(50 * 2 ** failures++, 2_000), signal).catch(() => undefined)
+        this.#adopted.clear()
+        const isOutage = error instanceof StoreUnavailableError
+        if (isOutage) this.#isVerified = false
+        // An event that cannot be read would fail again, even after its object is gone.
+        else canResume = false
+        logger.warn('The watch of the store ended; retrying', { prefix, error: messageOf(error) })
+        this.#retryNow = isOutage ? new AbortController() : undefined
+        await clock.sleep(Math.min(50 * 2 ** failures++, 2_000), this.#retryNow?.signal ?? signal).catch(() => undefined)
+        this.#retryNow = undefined
       }
     }
+  }
+
+  /** Whether the store still has the cached state at the cached revision, so that its history continues from there. */
+  async #matchesStore(): Promise<boolean> {
+    const { store, prefix } = this.#options
+    try {
+      const { entries } = await store.range(prefix, { at: this.#revision })
+      return entries.length === this.#cells.size && entries.every(({ key, value, revision }) => this.#holds(key, value, revision))
+    } catch (error) {
+      if (error instanceof CompactedError || error instanceof FutureRevisionError) return false
+      throw error
+    }
+  }
+
+  #holds(storeKey: string, value: Uint8Array, revision: number): boolean {
+    const cell = this.#cells.get(storeKey.slice(this.#options.prefix.length))
+    if (cell?.revision !== revision) return false
+    if (isSameBytes(cell.bytes, withRevision(this.layout, value, revision))) return true
+    return isSameBytes(cell.bytes, this.#listedCell(storeKey, value, revision).cell.bytes)
+  }
+
+  /** Readers asked for progress while no watch was open. The round trip lets the new watch reach the store first. */
+  #requestProgressAgain(): void {
+    const { store, freshness } = this.#options
+    freshness
+      .revision()
+      .then(() => store.requestProgress())
+      // The watch fails too, and its retry asks again.
+      .catch(() => undefined)
   }
 
   #giveUp(error: Incurable): void {
@@ -310,24 +379,28 @@ export class Cacher {
     return object ? this.#cell(storeKey, encodeForStore(object), revision) : found
   }
 
-  /** The first list, or one after the watch was lost: then what changed meanwhile is told as events. */
+  /**
+   * Replaces the cached state. A list does not show the changes since the previous state, so watches end with 410 and cannot resume
+   * from before it. Change handlers only mirror the state, so they get the difference.
+   */
   #takeList(found: readonly { cell: Cell; object: UnknownObject }[], revision: number): void {
-    const isFirst = this.#revision === 0
+    this.#deliver()
     const before = new Map(this.#cells.range('').map((cell) => [cell.key, cell]))
     this.#cells.replace(found.map(({ cell }) => cell))
-    if (isFirst) {
-      this.#ringFrom = revision
-      if (this.#handlers.size > 0) for (const { cell, object } of found) this.#tell(cell.key, object, undefined)
-      this.#advance(revision)
-      return
+    const previous = this.#revision
+    if (revision < previous) this.#lostUpTo = Math.max(this.#lostUpTo, previous)
+    this.#revision = revision
+    this.#ring = []
+    this.#ringBytes = 0
+    this.#ringFrom = revision
+    this.#watchers.failAll(expired(`too old resource version: ${previous} (${revision})`))
+    if (this.#handlers.size === 0) return
+    for (const { cell, object } of found) {
+      const old = before.get(cell.key)
+      before.delete(cell.key)
+      if (!old || !isSameBytes(old.bytes, cell.bytes)) this.#tell(cell.key, object, old && glanceAt(old))
     }
-    const changed = found
-      .filter(({ cell }) => before.get(cell.key)?.revision !== cell.revision)
-      .sort((a, b) => a.cell.revision - b.cell.revision)
-    for (const { cell, object } of changed) this.#record(new CacheEvent(this.layout, cell.revision, cell, before.get(cell.key)), object)
-    for (const { cell } of found) before.delete(cell.key)
-    for (const old of before.values()) this.#record(new CacheEvent(this.layout, revision, undefined, old), undefined)
-    this.#advance(revision)
+    for (const old of before.values()) this.#tell(old.key, undefined, glanceAt(old))
   }
 
   #takeBatch(batch: Batch): void {
@@ -381,7 +454,12 @@ export class Cacher {
   #advance(revision: number): void {
     if (revision <= this.#revision) return
     this.#revision = revision
+    this.#wakeReaders()
+  }
+
+  #wakeReaders(): void {
     if (this.#waiting.length === 0) return
+    const revision = this.#revision
     const reached = this.#waiting.filter((waiter) => waiter.revision <= revision)
     if (reached.length === 0) return
     this.#waiting.splice(0, this.#waiting.length, ...this.#waiting.filter((waiter) => waiter.revision > revision))
@@ -407,6 +485,8 @@ export class Cacher {
     }
   }
 }
+
+const isSameBytes = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0
 
 /** Somebody asks for what has not happened yet: it may, so he should try again. */
 export function tooLargeRevision(wanted: number, current: number): StatusError {

@@ -65,13 +65,19 @@ export class CacheEvent {
    * What this change is to a reader who sees only what the filter lets through: an object that begins to match was added, one
    * that stops matching was deleted. undefined: nothing.
    */
-  frameFor(filter: Filter, form: Form): Uint8Array | undefined {
+  typeFor(filter: Filter): EventType | undefined {
     if (!this.key.startsWith(filter.prefix)) return undefined
     const { matches } = filter
     const is = this.cell !== undefined && (!matches || matches(this.cell))
     const was = this.old !== undefined && (!matches || matches(this.old))
-    if (is) return this.#frame(form, was ? 'MODIFIED' : 'ADDED', (this.cell as Cell).bytes)
-    return was ? this.#frame(form, 'DELETED', this.#bytesOfDeleted()) : undefined
+    if (is) return was ? 'MODIFIED' : 'ADDED'
+    return was ? 'DELETED' : undefined
+  }
+
+  /** The change as it goes on the wire to such a reader. */
+  frameFor(filter: Filter, form: Form): Uint8Array | undefined {
+    const type = this.typeFor(filter)
+    return type && this.#frame(form, type, type === 'DELETED' ? this.#bytesOfDeleted() : (this.cell as Cell).bytes)
   }
 
   dropFrames(): void {
@@ -92,6 +98,28 @@ export class CacheEvent {
     this.#deletedBytes ??= atRevision(this.#layout, this.old as Cell, this.revision)
     return this.#deletedBytes
   }
+}
+
+/** Encodes events one at a time, as a reader gets to them. No frame stays in memory. */
+export function* framesOf(events: readonly CacheEvent[], filter: Filter, first: Form): Generator<Uint8Array> {
+  let form = first
+  for (const event of events) {
+    const frame = event.frameFor(filter, form)
+    event.dropFrames()
+    if (!frame) continue
+    yield frame
+    form = form.later ?? form
+  }
+}
+
+/** Encodes a state as ADDED events, one at a time, followed by the bookmark if there is one. */
+export function* initialFrames(cells: readonly Cell[], bookmark: UnknownObject | undefined, first: Form): Generator<Uint8Array> {
+  let form = first
+  for (const { bytes } of cells) {
+    yield form.frame('ADDED', bytes)
+    form = form.later ?? form
+  }
+  if (bookmark) yield form.bookmark(bookmark)
 }
 
 export function concat(parts: readonly Uint8Array[]): Uint8Array {

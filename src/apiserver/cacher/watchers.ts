@@ -1,68 +1,8 @@
 /** The watches of one resource: who sees the same shares the same bytes, and who does not keep up is let go. */
-import type { ByteSink } from '../handler.js'
-import { type CacheEvent, concat, type Form } from './events.js'
+import type { StatusError } from '../../api/status.js'
+import { type CacheEvent, concat, type Form, framesOf } from './events.js'
 import type { Filter } from './filter.js'
-
-/** What one slow reader may have waiting before its watch ends; it lists again and starts anew. */
-const queuedBytesMax = 32 * 2 ** 20
-
-export interface WatcherOptions {
-  readonly sink: ByteSink
-  readonly filter: Filter
-  readonly form: Form
-  readonly bookmarks: boolean
-}
-
-export class Watcher {
-  readonly #sink: ByteSink
-  #queue: Uint8Array[] = []
-  #queuedBytes = 0
-  #blocked = false
-  #ended = false
-  readonly bookmarks: boolean
-
-  constructor({ sink, bookmarks }: WatcherOptions) {
-    this.#sink = sink
-    this.bookmarks = bookmarks
-  }
-
-  get ended(): boolean {
-    return this.#ended
-  }
-
-  write(bytes: Uint8Array): void {
-    if (this.#ended || bytes.length === 0) return
-    if (!this.#blocked) {
-      if (!this.#sink.write(bytes)) this.#waitForReader()
-      return
-    }
-    this.#queue.push(bytes)
-    this.#queuedBytes += bytes.length
-    if (this.#queuedBytes > queuedBytesMax) this.end()
-  }
-
-  end(): void {
-    if (this.#ended) return
-    this.#ended = true
-    this.#queue = []
-    this.#sink.end()
-  }
-
-  #waitForReader(): void {
-    this.#blocked = true
-    this.#sink.drained().then(
-      () => {
-        this.#blocked = false
-        if (this.#queue.length === 0 || this.#ended) return
-        const bytes = concat(this.#queue)
-        this.#queue = []
-        this.#queuedBytes = 0
-        if (!this.#sink.write(bytes)) this.#waitForReader()
-      },
-      () => this.end(),
-    )
-  }
-}
+import type { Watcher, WatcherOptions } from './watcher.js'
 
 interface Group {
   readonly filter: Filter
@@ -101,17 +41,22 @@ export class Watchers {
     const begun: Watcher[] = []
     for (const { filter, form: first, watchers } of this.#groups.values()) {
       const frames: Uint8Array[] = []
+      const matching: CacheEvent[] = []
       let form = first
       for (const event of events) {
         const frame = event.frameFor(filter, form)
         if (!frame) continue
         frames.push(frame)
+        matching.push(event)
         form = form.later ?? form
       }
       if (frames.length === 0) continue
       if (first.later) begun.push(...watchers)
       const bytes = frames.length === 1 ? (frames[0] as Uint8Array) : concat(frames)
-      for (const watcher of watchers) watcher.write(bytes)
+      for (const watcher of watchers) {
+        if (watcher.hasRoomFor(bytes)) watcher.write(bytes)
+        else watcher.writeLazily(framesOf(matching, filter, first), sizeOf(matching))
+      }
     }
     for (const event of events) event.dropFrames()
     this.#moveOn(begun)
@@ -142,6 +87,12 @@ export class Watchers {
   endAll(): void {
     for (const watcher of [...this.#places.keys()]) watcher.end()
   }
+
+  failAll(error: StatusError): void {
+    for (const watcher of [...this.#places.keys()]) watcher.fail(error)
+  }
 }
+
+const sizeOf = (events: readonly CacheEvent[]): number => events.reduce((sum, { size }) => sum + size, 0)
 
 const keyOf = ({ filter, form }: Pick<Group, 'filter' | 'form'>) => `${form.name}|${filter.text}`

@@ -2,6 +2,7 @@
 import { Readable } from 'node:stream'
 import { createGzip } from 'node:zlib'
 import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
+import { coalesced } from './coalesced.js'
 
 /** Below it, compressing costs more than it saves. */
 const bytesMin = 128 * 1024
@@ -31,7 +32,7 @@ function varyOf({ vary }: Headers): string {
 }
 
 function send(chunks: readonly Uint8Array[], sink: ByteSink): void {
-  const gzip = Readable.from(chunks, { objectMode: false }).pipe(createGzip({ level: 1 }))
+  const gzip = Readable.from(coalesced(chunks), { objectMode: false }).pipe(createGzip({ level: 1 }))
   sink.onClose(() => gzip.destroy())
   gzip.on('error', () => sink.end())
   gzip.on('data', (chunk: Buffer) => {

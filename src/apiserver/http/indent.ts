@@ -5,6 +5,7 @@
 import { nextTurn } from '../../base/next-turn.js'
 import { parseBool } from '../../base/parse-bool.js'
 import { type ByteSink, type Responder, sizeOf } from '../handler.js'
+import { coalesced } from './coalesced.js'
 
 /** Longer answers are set out piece by piece, so that others are served in between. */
 const atOnceMax = 512 * 1024
@@ -46,7 +47,7 @@ function isForPeople({ path, query, method, agent = '' }: Asking): boolean {
 
 async function send(chunks: readonly Uint8Array[], indent: Indent, sink: ByteSink): Promise<void> {
   try {
-    for (const chunk of chunks)
+    for (const chunk of coalesced(chunks))
       for (let at = 0; at < chunk.length; at += atOnceMax) {
         if (!sink.write(indent.add(chunk.subarray(at, at + atOnceMax)))) await sink.drained()
         await nextTurn()

@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import type { WebSocketServer } from 'ws'
 import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
+import { coalesced } from './coalesced.js'
 import { messageSink } from './message-sink.js'
 import { drained, type Sink, write } from './sink.js'
 import type { UpgradeConnection } from './upgrade-connection.js'
@@ -106,10 +107,13 @@ function plain(headers: Headers): Record<string, string | string[]> {
 
 /** Writes piece by piece as the reader takes them, so that a long list does not lie in memory twice. */
 function writeAll(sink: Sink, chunks: readonly Uint8Array[]): void {
-  let at = 0
+  const pieces = coalesced(chunks)
+  let left = sizeOf(chunks)
   const next = () => {
-    while (at < chunks.length && !sink.destroyed) {
-      if (!sink.write(chunks[at++] as Uint8Array) && at < chunks.length) {
+    while (left > 0 && !sink.destroyed) {
+      const piece = pieces.next().value as Uint8Array
+      left -= piece.length
+      if (!sink.write(piece) && left > 0) {
         sink.once('drain', next)
         return
       }

@@ -1,19 +1,30 @@
 const encoder = new TextEncoder()
 const firstBytes = 16 * 1024
-/** A long answer is put together in pieces of about this size: few writes, and no copy of the whole. */
-const pieceBytes = 512 * 1024
-const growth = 8
+const pieceBytes = 128 * 1024
 
-/** Bytes and text one after the other. */
+/**
+ * Builds a response body from bytes and text. The start is copied, so that a short response is one write. After that, added bytes are
+ * only referenced: a client that reads a long list slowly holds no copy of the cached objects. Added bytes must never change.
+ */
 export class Pieces {
-  readonly #full: Uint8Array[] = []
+  readonly #chunks: Uint8Array[] = []
   #piece = new Uint8Array(firstBytes)
+  /** The part of the piece that is not in the chunks yet. */
+  #from = 0
   #at = 0
+  #copiedBytes = 0
 
   add(bytes: Uint8Array): void {
+    if (this.#copiedBytes + bytes.length > pieceBytes) {
+      this.#copiedBytes = pieceBytes
+      this.#cut()
+      this.#chunks.push(bytes)
+      return
+    }
     this.#reserve(bytes.length)
     this.#piece.set(bytes, this.#at)
     this.#at += bytes.length
+    this.#copiedBytes += bytes.length
   }
 
   text(text: string): void {
@@ -23,13 +34,20 @@ export class Pieces {
   }
 
   finish(): Uint8Array[] {
-    return [...this.#full, this.#piece.subarray(0, this.#at)]
+    this.#cut()
+    return this.#chunks
+  }
+
+  #cut(): void {
+    if (this.#at > this.#from) this.#chunks.push(this.#piece.subarray(this.#from, this.#at))
+    this.#from = this.#at
   }
 
   #reserve(more: number): void {
     if (this.#at + more <= this.#piece.length) return
-    if (this.#at > 0) this.#full.push(this.#piece.subarray(0, this.#at))
-    this.#piece = new Uint8Array(Math.max(more, Math.min(this.#piece.length * growth, pieceBytes)))
+    this.#cut()
+    this.#piece = new Uint8Array(Math.max(more, pieceBytes))
+    this.#from = 0
     this.#at = 0
   }
 }

@@ -1,5 +1,6 @@
 /** WATCH: changes as they come (API concepts: efficient detection of changes). */
 import { StatusError } from '../../api/status.js'
+import type { Watcher } from '../cacher/watcher.js'
 import { isTrue } from '../request-info.js'
 import type { RestDeps, RestRequest } from './context.js'
 import { watchForm } from './watch-forms.js'
@@ -36,18 +37,23 @@ export async function watchObjects(rest: RestRequest, deps: RestDeps): Promise<v
   // Over before it begins.
   if (seconds < 0) return sink.end()
   let isOver = false
+  let watcher: Watcher | undefined
   const cancel = deps.clock.timer(seconds * 1000, () => {
     isOver = true
-    sink.end()
+    if (watcher) watcher.end()
+    else sink.end()
   })
   sink.onClose(() => {
     isOver = true
     cancel()
   })
   try {
-    if (asked !== undefined && asked > cacher.revision) await cacher.reach(asked, futureWaitMs)
+    if (asked !== undefined && asked > cacher.revision) {
+      cacher.assertNotLost(asked)
+      await cacher.reach(asked, futureWaitMs)
+    }
     if (isOver) return
-    cacher.watch({ sink, filter, form, bookmarks }, startOf(asked, initialEvents, bookmarks) ?? { from: cacher.revision })
+    watcher = cacher.watch({ sink, filter, form, bookmarks }, startOf(asked, initialEvents, bookmarks) ?? { from: cacher.revision })
   } catch (error) {
     if (!(error instanceof StatusError)) throw error
     // A watch that has been accepted fails by an event, not by its status.

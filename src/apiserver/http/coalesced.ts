@@ -1,0 +1,14 @@
+/** The size of one write of a long response. It is also about what a stalled client keeps in memory. */
+const pieceBytes = 512 * 1024
+
+/** Joins small chunks into pieces that are worth a write, one piece at a time. Large chunks are passed on without a copy. */
+export function* coalesced(chunks: readonly Uint8Array[]): Generator<Uint8Array, undefined> {
+  for (let from = 0; from < chunks.length; ) {
+    let to = from
+    let size = 0
+    do size += (chunks[to++] as Uint8Array).length
+    while (to < chunks.length && size + (chunks[to] as Uint8Array).length <= pieceBytes)
+    yield to - from === 1 ? (chunks[from] as Uint8Array) : Buffer.concat(chunks.slice(from, to), size)
+    from = to
+  }
+}
