@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test conformance package bench lint format clean packages
+.PHONY: help setup build up down test conformance soak package bench lint format clean packages
 
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -34,6 +34,10 @@ test: build packages ## Run all checks and all tests
 conformance: build packages ## Run Kubernetes' conformance tests (as root; FOCUS=regex of names, PROCS=how many at a time)
 	@node scripts/bundle.mjs test/conformance/main.ts .conformance/main.cjs
 	@node .conformance/main.cjs
+
+soak: build ## Check histories under faults (MINUTES=20, SEED=number, STORE=embedded|etcd|both, QUORATE=another bin/quorate.js)
+	@node scripts/bundle.mjs test/history/soak.ts node_modules/.cache/quorate/soak.cjs
+	@node node_modules/.cache/quorate/soak.cjs
 
 package: setup ## Pack what npm publishes: quorate-VERSION.tgz
 	@node scripts/build.mjs --types && npm pack --loglevel=error
