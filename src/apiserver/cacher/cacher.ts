@@ -288,13 +288,13 @@ export class Cacher {
             revision,
           )
         }
+        if (failures > 0) this.#requestProgressAgain()
         canResume = true
         failures = 0
         this.#fault = undefined
         this.#isVerified = true
         this.#wakeReaders()
         this.#resolveReady()
-        if (this.#waiting.length > 0) this.#requestProgressAgain()
         for await (const batch of store.watch(prefix, { from: this.#revision + 1, signal })) this.#takeBatch(batch)
       } catch (error) {
         if (signal.aborted) return
@@ -334,7 +334,7 @@ export class Cacher {
     return isSameBytes(cell.bytes, this.#listedCell(storeKey, value, revision).cell.bytes)
   }
 
-  /** Readers asked for progress while no watch was open. The round trip lets the new watch reach the store first. */
+  /** Readers may have asked for progress while no watch was open. The round trip lets the new watch reach the store first. */
   #requestProgressAgain(): void {
     const { store, freshness } = this.#options
     freshness
