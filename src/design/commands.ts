@@ -1,4 +1,5 @@
 /** The very commands that make the cluster, in their order. */
+import { sh } from '../base/shell-word.js'
 import type { Endpoint } from './endpoint.js'
 import type { Networks } from './networks.js'
 import { zoneName } from './placement.js'
@@ -26,7 +27,7 @@ export function stepsFor(plan: Plan): Step[] {
   const { topology, endpoint, requirements } = plan
   const { controlPlanes, etcd } = topology
   const { workers, zones } = requirements
-  const join = `quorate join ${endpoint.address} --token ... --discovery-token-ca-cert-hash sha256:...`
+  const join = sh`quorate join ${endpoint.address} --token ... --discovery-token-ca-cert-hash sha256:...`
   return [
     ...(etcd.kind === 'external' ? etcdSteps(etcd.members) : []),
     { on: 'cp-1', run: initCommand(plan) },
@@ -34,14 +35,14 @@ export function stepsFor(plan: Plan): Step[] {
     ...(workers > 0
       ? [{ on: nameRange('worker', 1, workers), run: join }]
       : [{ on: 'cp-1', run: 'kubectl taint nodes --all node-role.kubernetes.io/control-plane-' }]),
-    ...(zones > 1 ? [{ on: 'cp-1, for each node', run: `kubectl label node cp-1 topology.kubernetes.io/zone=${zoneName(0)}` }] : []),
+    ...(zones > 1 ? [{ on: 'cp-1, for each node', run: sh`kubectl label node cp-1 topology.kubernetes.io/zone=${zoneName(0)}` }] : []),
   ]
 }
 
 function etcdSteps(members: number): Step[] {
   const named = etcdAddresses(members).map((address, at) => `etcd-${at + 1}=${address}`)
   return [
-    { on: 'any machine', run: `quorate etcd create ${named.join(' ')}` },
+    { on: 'any machine', run: sh`quorate etcd create ${named}` },
     { on: nameRange('etcd', 1, members), run: 'quorate etcd install NAME' },
     { on: 'cp-1', run: 'mkdir -p /etc/kubernetes && cp -r control-planes/pki /etc/kubernetes/' },
   ]
@@ -57,14 +58,14 @@ function initCommand({ topology, endpoint, networks }: Plan): string {
   return [
     'quorate init',
     ...(topology.etcd.kind === 'external' ? ['--config control-planes/kubeadm.yaml'] : []),
-    endpoint.kind === 'virtual-ip' ? `--virtual-ip ${endpoint.host}` : `--control-plane-endpoint ${endpoint.address}`,
+    endpoint.kind === 'virtual-ip' ? sh`--virtual-ip ${endpoint.host}` : sh`--control-plane-endpoint ${endpoint.address}`,
     ...(hasCompany ? ['--node-load-balancer', '--upload-certs'] : []),
-    `--pod-network-cidr ${networks.podCidr}`,
-    ...(networks.serviceCidr === defaultServiceCidr ? [] : [`--service-cidr ${networks.serviceCidr}`]),
+    sh`--pod-network-cidr ${networks.podCidr}`,
+    ...(networks.serviceCidr === defaultServiceCidr ? [] : [sh`--service-cidr ${networks.serviceCidr}`]),
   ].join(' ')
 }
 
 /** The same shape on one machine, with simulated workers. */
 export function trialCommand({ controlPlanes, etcd }: Topology, workers: number): string {
-  return `quorate up --control-planes ${controlPlanes} --workers ${workers} --etcd ${etcd.kind}`
+  return sh`quorate up --control-planes ${controlPlanes} --workers ${workers} --etcd ${etcd.kind}`
 }

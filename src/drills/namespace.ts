@@ -1,6 +1,7 @@
 /** A drill's own namespace: most of what it makes, and what the trainee adds, goes with it. */
 import { hasReason } from '../api/status.js'
 import { QuorateError } from '../base/errors.js'
+import { sh } from '../base/shell-word.js'
 import { resources } from '../client/resources.js'
 import type { Bench } from './drill.js'
 import { orAbsent, until } from './judge.js'
@@ -13,7 +14,7 @@ export async function createNamespace(bench: Bench): Promise<void> {
   } catch (error) {
     if (!hasReason(error, 'AlreadyExists')) throw error
     throw new QuorateError('NamespaceTaken', `the cluster has a namespace ${namespace} already`, {
-      remedy: `Drills touch nothing that is not theirs. If it can go: kubectl delete namespace ${namespace}`,
+      remedy: sh`Drills touch nothing that is not theirs. If it can go: kubectl delete namespace ${namespace}`,
     })
   }
   const accounts = client.resource(resources.serviceAccounts)

@@ -5,6 +5,7 @@ import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { QuorateError } from '../base/errors.js'
 import { readIfPresent } from '../base/node/files.js'
+import { sh } from '../base/shell-word.js'
 import { idsNeeded, type Owner, subordinateRange } from '../node/container-host/id-maps.js'
 import type { Platform } from './platform.js'
 
@@ -58,7 +59,7 @@ function rootlessNeeds(machine: ContainerMachine): Need[] {
     const range = `100000-${100_000 + idsNeeded - 1}`
     needs.push({
       cause: `${name} has no range of ${idsNeeded} ids in ${without.map((kind) => `/etc/sub${kind}`).join(' and ')}`,
-      remedy: `sudo usermod ${without.map((kind) => `--add-sub${kind}s ${range}`).join(' ')} ${name}`,
+      remedy: `sudo usermod ${without.map((kind) => `--add-sub${kind}s ${range}`).join(' ')} ${sh`${name}`}`,
     })
   }
   if (!machine.canMakeNamespaces()) needs.push({ cause: 'users may not make user namespaces here', remedy: namespaceRemedy(machine) })

@@ -1,3 +1,5 @@
+import { quotedWord } from '../../base/shell-word.js'
+
 /**
  * VMs of Vagrant that are ready for `init` and `join`: packages, kernel settings, Node.js and this package. Each VM has two links; the one
  * with the default route has the same address in every VM, so kubelets and API servers are told the other.
@@ -96,7 +98,7 @@ if [ "$(node --version 2>/dev/null)" != ${nodeVersion} ]; then
   tar -xJf "$file" -C /usr/local --strip-components=1
   rm "$file"
 fi
-npm install -g --no-fund --no-audit '${spec}'
+npm install -g --no-fund --no-audit ${quotedWord(spec)}
 
 # The default route leads to an address that every machine has.
 echo "KUBELET_EXTRA_ARGS=--node-ip=$address" > /etc/default/kubelet

@@ -5,6 +5,7 @@ import { promisify } from 'node:util'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { processStart } from '../../base/node/process-start.js'
 import { realClock } from '../../base/real-clock.js'
+import { sh } from '../../base/shell-word.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { initScriptPath, initScriptText, installInitScript, removeInitScript } from './init-script.js'
 import type { Launcher, MachineService, ServiceSpec } from './machine-service.js'
@@ -34,7 +35,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
     await gone(pid)
   }
   return {
-    logs: `tail -n 50 ${logPath}`,
+    logs: sh`tail -n 50 ${logPath}`,
     restart: `${initScriptPath(spec)} restart`,
     async start() {
       await stop()

@@ -1,5 +1,6 @@
 /** The command by which another machine joins, and the pin of the authority that it checks (RFC 7469, 2.4: of its public key). */
 import { createHash, X509Certificate } from 'node:crypto'
+import { sh } from '../../base/shell-word.js'
 
 export function authorityHash(caPem: string): string {
   const spki = new X509Certificate(caPem).publicKey.export({ type: 'spki', format: 'der' })
@@ -16,6 +17,11 @@ export interface JoinCommandOptions {
 }
 
 export function joinCommand({ endpoint, token, caPem, certificateKey }: JoinCommandOptions): string {
-  const words = ['quorate', 'join', endpoint, '--token', token, '--discovery-token-ca-cert-hash', authorityHash(caPem)]
-  return [...words, ...(certificateKey ? ['--control-plane', '--certificate-key', certificateKey] : [])].join(' ')
+  const words = [sh`quorate join ${endpoint}`, '--token', secretWord(token), '--discovery-token-ca-cert-hash', authorityHash(caPem)]
+  return [...words, ...(certificateKey ? ['--control-plane', '--certificate-key', secretWord(certificateKey)] : [])].join(' ')
+}
+
+/** Placeholders for secrets that are not shown stay as kubeadm prints them. */
+function secretWord(secret: string): string {
+  return secret === '<token>' || secret === '<value withheld>' ? secret : sh`${secret}`
 }

@@ -8,10 +8,11 @@ import { type Cluster, type ClusterOptions, startCluster } from '../../testing/c
 import type { Check, Finding } from '../check.js'
 import { viewCluster } from '../cluster-view.js'
 import { type Diagnosis, diagnose, examine } from '../diagnose.js'
+import { expectSafeRemedies } from './hostile-view.js'
 
 export interface Patient extends Cluster {
   readonly clock: VirtualClock
-  /** What one check finds now. */
+  /** What one check finds now. Every scenario is also checked with hostile text in its objects (hostile-view.ts). */
   findings(check: Check): Promise<readonly Finding[]>
   diagnosis(checks: readonly Check[], namespace?: string): Promise<Diagnosis>
 }
@@ -22,8 +23,18 @@ export async function startPatient(options: Omit<ClusterOptions, 'clock'> = {}):
   const view = (namespace?: string) => viewCluster(cluster.client, { nowMs: clock.now(), ...(namespace ? { namespace } : {}) })
   return {
     ...{ ...cluster, clock },
-    findings: (check) => check.run(view()),
-    diagnosis: async (checks, namespace) => diagnose([await examine(checks, view(namespace))]),
+    async findings(check) {
+      const cluster = view()
+      const found = await check.run(cluster)
+      await expectSafeRemedies([check], cluster)
+      return found
+    },
+    async diagnosis(checks, namespace) {
+      const cluster = view(namespace)
+      const diagnosis = diagnose([await examine(checks, cluster)])
+      await expectSafeRemedies(checks, cluster)
+      return diagnosis
+    },
   }
 }
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { remove, writeFileWhole } from '../../base/node/files.js'
+import { sh } from '../../base/shell-word.js'
 import type { Bench, Drill } from '../drill.js'
 import { replicasMissing, until } from '../judge.js'
 import { app, create } from '../objects.js'
@@ -24,7 +25,7 @@ export const campaign: Drill = {
   solution: {
     fault: `No control plane runs a kube-scheduler: its manifest was moved from etc/kubernetes/manifests to ${backup} everywhere. Nobody gives new pods a node.`,
     find: ['kubectl get pods -n kube-system', 'quorate status'],
-    mend: [`On every control plane: mv ${backup}/kube-scheduler.yaml etc/kubernetes/manifests/`],
+    mend: [sh`On every control plane: mv ${backup}/kube-scheduler.yaml etc/kubernetes/manifests/`],
   },
   async inject(bench) {
     const { machines } = bench

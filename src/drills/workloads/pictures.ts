@@ -1,3 +1,4 @@
+import { sh } from '../../base/shell-word.js'
 import type { Drill } from '../drill.js'
 import { replicasMissing } from '../judge.js'
 import { patchNode } from '../nodes.js'
@@ -20,8 +21,8 @@ export const pictures: Drill = {
   ],
   solution: {
     fault: `The pods want a node with the label ${label}=fast. The old nodes had it, nobody gave it to the new ones.`,
-    find: ['kubectl events -n drill-pictures --types=Warning', `kubectl get nodes -L ${label}`],
-    mend: [`kubectl label nodes -l '!node-role.kubernetes.io/control-plane' ${label}=fast`],
+    find: ['kubectl events -n drill-pictures --types=Warning', sh`kubectl get nodes -L ${label}`],
+    mend: [sh`kubectl label nodes -l '!node-role.kubernetes.io/control-plane' ${label}=fast`],
   },
   inject: (bench) => create(bench, app({ name: 'pictures', pod: { nodeSelector: { [label]: 'fast' } } })),
   faults: (bench) => replicasMissing(bench, 'pictures', 2),

@@ -1,4 +1,5 @@
 import type { ValidatingWebhookConfiguration } from '../../api/types/admissionregistration-v1.js'
+import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
 import type { Bench, Drill } from '../drill.js'
 import { orAbsent, replicasMissing } from '../judge.js'
@@ -34,7 +35,7 @@ export const returns: Drill = {
   solution: {
     fault: `The ValidatingWebhookConfiguration ${name} sends every new pod of the namespace to the Service image-policy, which was uninstalled. With failurePolicy: Fail nobody's answer is a refusal.`,
     find: ['kubectl events -n drill-returns --types=Warning', 'kubectl get validatingwebhookconfigurations'],
-    mend: [`kubectl delete validatingwebhookconfiguration ${name}`, 'kubectl rollout restart deployment/returns -n drill-returns'],
+    mend: [sh`kubectl delete validatingwebhookconfiguration ${name}`, 'kubectl rollout restart deployment/returns -n drill-returns'],
   },
   inject: (bench) => create(bench, policy(bench), app({ name: 'returns' })),
   faults: (bench) => replicasMissing(bench, 'returns', 2),

@@ -1,3 +1,4 @@
+import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
 import type { Drill } from '../drill.js'
 import { replicasMissing } from '../judge.js'
@@ -21,7 +22,7 @@ export const stock: Drill = {
   solution: {
     fault: `The nodes still have the taint ${taint.key}=${taint.value}:NoSchedule, which the pods do not tolerate.`,
     find: ['kubectl events -n drill-stock --types=Warning', 'kubectl describe nodes | grep Taints'],
-    mend: [`kubectl taint nodes -l '!node-role.kubernetes.io/control-plane' ${taint.key}-`],
+    mend: [sh`kubectl taint nodes -l '!node-role.kubernetes.io/control-plane' ${taint.key}-`],
   },
   async inject(bench) {
     const nodes = await openNodes(bench)

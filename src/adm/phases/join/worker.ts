@@ -3,6 +3,7 @@ import type { ConfigMap, Node } from '../../../api/types/core-v1.js'
 import { hasReason } from '../../../api/status.js'
 import { parseDurationMs } from '../../../base/duration.js'
 import { QuorateError } from '../../../base/errors.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { type FoundCluster, skewRemedy, skewText } from '../../discovery/discovery.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
@@ -91,7 +92,7 @@ async function assertNameFree({ join, client }: JoinContext): Promise<void> {
     const isReady = status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True')
     if (isReady)
       throw new QuorateError('NodeExists', `a node with name "${name}" and status "Ready" already exists in the cluster`, {
-        remedy: `Is it gone? "kubectl delete node ${name}" on a control plane. Else give this machine another name: --node-name NAME.`,
+        remedy: sh`Is it gone? "kubectl delete node ${name}" on a control plane. Else give this machine another name: --node-name NAME.`,
       })
   } catch (error) {
     if (!hasReason(error, 'NotFound')) throw error

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { QuorateError } from '../../../base/errors.js'
+import { sh } from '../../../base/shell-word.js'
 import type { HostsFile } from './hosts-file.js'
 import type { Remote, RemoteResult } from './remote.js'
 
@@ -130,7 +131,7 @@ async function must(
     `${name} (${address}): ${isSsh ? 'ssh does not get through' : command.slice(0, 2).join(' ')}: ${said}`,
     {
       remedy: isSsh
-        ? `Try it by hand: ssh ${address}. Keys, users and options are set below "ssh" of the file.`
+        ? sh`Try it by hand: ssh ${address}. Keys, users and options are set below "ssh" of the file.`
         : 'Mend that, and run the same command again: what is done is kept.',
     },
   )

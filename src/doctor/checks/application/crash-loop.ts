@@ -1,5 +1,6 @@
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { ContainerStateTerminated, ContainerStatus } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { restartsAfter } from '../../../kubelet/pods/containers.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -100,7 +101,7 @@ async function causeOf(cluster: ClusterView, { name, pod, container, fault, last
   const line = tellingLine(lastRun?.message?.split('\n') ?? []) ?? tellingLine(log)
   return {
     cause: `${name} ${says}${line ? `: ${line}` : ''}`,
-    remedy: `See all of its log: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name} --previous`,
+    remedy: sh`See all of its log: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name} --previous`,
   }
 }
 

@@ -1,3 +1,4 @@
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -40,7 +41,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [ContainerSeen, .
     ],
     remedy:
       missing.length > 0
-        ? `Create it: kubectl create secret docker-registry ${missing[0]} -n ${pod.metadata.namespace} --docker-server=...`
+        ? sh`Create it: kubectl create secret docker-registry ${missing[0]} -n ${pod.metadata.namespace} --docker-server=...`
         : isThere
           ? `Node ${pod.spec?.nodeName} has it already, and asks the registry only because of imagePullPolicy: Always; set IfNotPresent.`
           : remedy,

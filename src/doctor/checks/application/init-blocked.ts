@@ -1,4 +1,5 @@
 import { humanDuration } from '../../../api/tables/human-duration.js'
+import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { shownLines } from '../../log-lines.js'
@@ -60,7 +61,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [Blocked, ...Bloc
     ],
     remedy: service
       ? unknownServiceRemedy(service)
-      : `See what it waits for: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name}`,
+      : sh`See what it waits for: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name}`,
     ...(service ? {} : { confidence: 'likely' }),
   }
 }

@@ -1,4 +1,5 @@
 import type { Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { environmentNeeds, type Need, volumeNeeds } from '../../../kubelet/volumes/references.js'
 import type { Check, Finding } from '../../check.js'
@@ -108,6 +109,6 @@ function findingOf(fault: readonly [Missing, ...Missing[]], owners: readonly str
 
 function remedyOf({ kind, name, namespace, key }: Pick<Missing, 'kind' | 'name' | 'key'> & { readonly namespace: string }): string {
   if (name === rootAuthority) return 'The controller manager writes it into every namespace: see whether kube-controller-manager runs.'
-  if (key !== undefined) return `Add the key, or correct its name in the pod: kubectl edit ${kind} ${name} -n ${namespace}`
-  return `Create it, or correct its name in the pod: kubectl create ${kind === 'secret' ? 'secret generic' : kind} ${name} -n ${namespace} --from-literal=KEY=VALUE`
+  if (key !== undefined) return sh`Add the key, or correct its name in the pod: kubectl edit ${kind} ${name} -n ${namespace}`
+  return sh`Create it, or correct its name in the pod: kubectl create ${kind === 'secret' ? ['secret', 'generic'] : kind} ${name} -n ${namespace} --from-literal=KEY=VALUE`
 }

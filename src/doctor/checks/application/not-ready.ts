@@ -1,5 +1,6 @@
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Pod, Probe } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
@@ -88,7 +89,7 @@ function remedyOf({ pod, container, kind, probe: { timeoutSeconds = 1 } = {} }: 
   if (isWrongPath(answer)) return `Correct the path of the ${probe}, or have the program answer it.`
   if (/timed out|timeout|deadline exceeded/i.test(answer))
     return `Have it answer sooner, or raise timeoutSeconds of the ${probe} (${timeoutSeconds} now).`
-  return `See what it waits for: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name}`
+  return sh`See what it waits for: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name}`
 }
 
 /** Ports need not be declared: a number that is not may still be right, a name cannot. */

@@ -1,5 +1,6 @@
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -56,12 +57,12 @@ async function findingOf(cluster: ClusterView, fault: readonly [Stuck, ...Stuck[
   const which = podsText([pod, ...others.map((each) => each.pod)])
   const late = `deleted, and ${humanDuration(lateMs(pod, cluster.nowMs))} past the grace period`
   const common = { about: fault.map((each) => subjectOf('Pod', each.pod)), evidence: [`${which}: ${late}`] }
-  const force = `kubectl delete pod ${name} -n ${namespace} --force`
+  const force = sh`kubectl delete pod ${name} -n ${namespace} --force`
   if (finalizers)
     return {
       ...common,
       cause: `${which} cannot be deleted: nobody removes the finalizer ${finalizers}`,
-      remedy: `See why its controller does not; when it is gone for good: kubectl patch pod ${name} -n ${namespace} --type=merge -p '{"metadata":{"finalizers":null}}'`,
+      remedy: sh`See why its controller does not; when it is gone for good: kubectl patch pod ${name} -n ${namespace} --type=merge -p '{"metadata":{"finalizers":null}}'`,
     }
   if (lostNode && isNodeGone)
     return {
@@ -74,7 +75,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [Stuck, ...Stuck[
       ...common,
       cause: `${which} cannot be deleted: Node ${lostNode} does not answer, and may still run ${others.length > 0 ? 'them' : 'it'}`,
       because: [{ kind: 'Node', namespace: '', name: lostNode }],
-      remedy: `Bring the node back. If the machine is surely off: kubectl taint node ${lostNode} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`,
+      remedy: sh`Bring the node back. If the machine is surely off: kubectl taint node ${lostNode} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`,
     }
   const failures = (await cluster.eventsOf(subjectOf('Pod', pod))).filter(({ type }) => type === 'Warning')
   return {

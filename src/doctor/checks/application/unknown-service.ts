@@ -1,4 +1,5 @@
 import type { Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import type { ClusterView } from '../../cluster-view.js'
 
 /** How resolvers and programs say that there is no such name: Go, Node, nslookup, busybox, curl and libpq, Java, nginx, MySQL. */
@@ -26,4 +27,4 @@ export async function unknownService(cluster: ClusterView, { metadata }: Pod, li
 }
 
 export const unknownServiceRemedy = (service: string) =>
-  `Create that Service, or correct the name that the program is given: kubectl get services -n ${service.split('/', 1)[0]}`
+  sh`Create that Service, or correct the name that the program is given: kubectl get services -n ${service.split('/', 1)[0]}`

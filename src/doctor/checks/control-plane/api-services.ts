@@ -1,4 +1,5 @@
 import type { APIService } from '../../../api/types/apiregistration-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -37,7 +38,7 @@ async function findingOf(cluster: ClusterView, api: APIService): Promise<Finding
     because: backend?.because ?? [],
     evidence: [`${reason}: ${message}`, 'while it lasts, no namespace can be deleted'],
     remedy: backend?.fault?.endsWith('does not exist')
-      ? `If it was removed for good: kubectl delete apiservice ${api.metadata.name}`
-      : `kubectl get pods -n ${namespace}; the API servers must reach them on their port, which network policies and firewalls often forbid`,
+      ? sh`If it was removed for good: kubectl delete apiservice ${api.metadata.name}`
+      : sh`kubectl get pods -n ${namespace}; the API servers must reach them on their port, which network policies and firewalls often forbid`,
   }
 }

@@ -25,14 +25,16 @@ export interface Backend {
 export async function backendOf(cluster: ClusterView, { namespace, name, port }: BackendName): Promise<Backend> {
   const called = `Service ${namespace}/${name}`
   const subject = { kind: 'Service', namespace, name }
-  const service = await read<Service>(cluster, `/api/v1/namespaces/${namespace}/services/${name}`)
+  // The API server does not validate the Service reference of a webhook as a name.
+  const scope = `namespaces/${encodeURIComponent(namespace)}`
+  const service = await read<Service>(cluster, `/api/v1/${scope}/services/${encodeURIComponent(name)}`)
   if (!service) return { fault: `${called} does not exist`, because: [subject] }
   const { type, ports = [], selector = {} } = service.spec ?? {}
   if (type === 'ExternalName') return { fault: undefined, because: [subject] }
   const because = [subject, ...(await behind(cluster, namespace, selector))]
   if (!ports.some((each) => each.port === port)) return { fault: `${called} has no port ${port}`, because }
   const query = `labelSelector=${encodeURIComponent(`kubernetes.io/service-name=${name}`)}`
-  const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?${query}`
+  const path = `/apis/discovery.k8s.io/v1/${scope}/endpointslices?${query}`
   const slices = await read<{ readonly items?: readonly EndpointSlice[] }>(cluster, path)
   const isServed = slices?.items?.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false))
   return { fault: isServed ? undefined : `${called} has no pod that is ready`, because }

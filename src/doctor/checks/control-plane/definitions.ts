@@ -1,4 +1,5 @@
 import type { CustomResourceDefinition } from '../../../api/types/apiextensions-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -32,8 +33,8 @@ function notServed(definition: CustomResourceDefinition): Finding | undefined {
     about: [subjectOf('CustomResourceDefinition', definition)],
     evidence: (status?.conditions ?? []).map(({ type, status: is, reason, message }) => `${type} is ${is} (${reason}): ${message}`),
     remedy: isTaken
-      ? `Delete the other definition, or give this one other names: kubectl get crd | grep ${definition.spec.group}`
-      : `kubectl describe crd ${metadata.name}`,
+      ? sh`Delete the other definition, or give this one other names: kubectl get crd | grep ${definition.spec.group}`
+      : sh`kubectl describe crd ${metadata.name}`,
   }
 }
 
@@ -50,6 +51,6 @@ async function notConverted(cluster: ClusterView, definition: CustomResourceDefi
     about: [subjectOf('CustomResourceDefinition', definition)],
     because,
     evidence: [`its conversion webhook is Service ${namespace}/${name}, its versions are ${versions.map((each) => each.name).join(', ')}`],
-    remedy: `Bring the Service back: kubectl get pods -n ${namespace}; until then lists of these objects fail, and with them deletion of namespaces`,
+    remedy: sh`Bring the Service back: kubectl get pods -n ${namespace}; until then lists of these objects fail, and with them deletion of namespaces`,
   }
 }

@@ -1,6 +1,7 @@
 import type { Lease } from '../../../api/types/coordination-v1.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -80,7 +81,7 @@ function findingOf({ component, duty, lease, ageMs, candidates, expected, untouc
     ],
     remedy:
       candidates.length > 0
-        ? `kubectl logs -n kube-system ${candidates[0]?.metadata.name}`
-        : `See whether it runs on the control plane nodes: crictl ps -a --name ${component}; its manifest is in /etc/kubernetes/manifests`,
+        ? sh`kubectl logs -n kube-system ${candidates[0]?.metadata.name}`
+        : sh`See whether it runs on the control plane nodes: crictl ps -a --name ${component}; its manifest is in /etc/kubernetes/manifests`,
   }
 }

@@ -1,3 +1,4 @@
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { isPodReady } from '../../../controllers/common/pods.js'
 import type { Check } from '../../check.js'
@@ -28,7 +29,7 @@ export const missingComponents: Check = {
               about: [staticPodOn(node, component)],
               because: [{ kind: 'Node', namespace: '', name: node }, componentSubject(component, node)],
               evidence: [`kube-system has no static pod ${component}-${node}; ready on other nodes: ${others}`],
-              remedy: `On ${node}: look at /etc/kubernetes/manifests/${component}.yaml; journalctl -u kubelet says what is wrong with it`,
+              remedy: sh`On ${node}: look at /etc/kubernetes/manifests/${component}.yaml; journalctl -u kubelet says what is wrong with it`,
               ...(others > 0 ? { isRisk: true as const } : {}),
             }
           }),

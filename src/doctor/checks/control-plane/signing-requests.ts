@@ -1,4 +1,5 @@
 import type { CertificateSigningRequest } from '../../../api/types/certificates-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
@@ -47,7 +48,7 @@ function findingOf(group: readonly [CertificateSigningRequest, ...CertificateSig
       .map(({ metadata, spec }) => `CertificateSigningRequest ${metadata.name} of ${spec.username}, since ${metadata.creationTimestamp}`),
     remedy: approved
       ? 'The controller manager signs them, with --cluster-signing-cert-file: kubectl logs -n kube-system -l component=kube-controller-manager'
-      : `If you know these machines: kubectl certificate approve ${first.metadata.name}`,
+      : sh`If you know these machines: kubectl certificate approve ${first.metadata.name}`,
     confidence: 'likely',
   }
 }

@@ -1,5 +1,6 @@
 import type { ContainerStatus, Pod } from '../../../api/types/core-v1.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
+import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { shownLines, tellingLine } from '../../log-lines.js'
@@ -55,7 +56,7 @@ async function findingOf(cluster: ClusterView, pod: Pod, status: ContainerStatus
       ...(probe?.message ? [probe.message] : []),
       ...shownLines(lines),
     ],
-    remedy: `On ${node}: mend /etc/kubernetes/manifests/${name}.yaml; the kubelet starts it anew when the file changes. Its log: crictl logs, or /var/log/pods`,
+    remedy: sh`On ${node}: mend /etc/kubernetes/manifests/${name}.yaml; the kubelet starts it anew when the file changes. Its log: crictl logs, or /var/log/pods`,
   }
 }
 

@@ -1,5 +1,6 @@
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -51,7 +52,7 @@ async function obstacleOf(
   told: (type: string) => string | undefined,
 ): Promise<Obstacle> {
   const name = metadata.name ?? ''
-  const find = `kubectl api-resources --verbs=list --namespaced -o name | xargs -n 1 kubectl get -n ${name} --ignore-not-found`
+  const find = sh`kubectl api-resources --verbs=list --namespaced -o name | xargs -n 1 kubectl get -n ${name} --ignore-not-found`
   const finalizers = told('NamespaceFinalizersRemaining')
   if (finalizers) {
     const why = `finalizers keep objects in it: ${afterColon(finalizers)}`
@@ -75,7 +76,7 @@ async function obstacleOf(
     return {
       why: `pods in it have not gone: ${pods.length}${held.length > 0 ? `, kept by finalizers ${held.join(', ')}` : ''}`,
       because: await endingPods(cluster, name),
-      remedy: `See what holds them: kubectl describe pods -n ${name}`,
+      remedy: sh`See what holds them: kubectl describe pods -n ${name}`,
     }
   }
   const foreign = [...(spec?.finalizers ?? []), ...(metadata.finalizers ?? [])].filter((finalizer) => finalizer !== 'kubernetes')

@@ -1,4 +1,5 @@
 import type { KubeObject } from '../../../api/object.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -89,7 +90,7 @@ async function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]]):
         ),
       ...(isLocked ? [`it judges new pods of its own namespace ${home?.metadata.name} too: its own pods cannot come back`] : []),
     ],
-    remedy: `Bring its server back; if that cannot wait, kubectl delete ${configuration.kind.toLowerCase()} ${configuration.name} lets everything through unchecked`,
+    remedy: sh`Bring its server back; if that cannot wait, kubectl delete ${configuration.kind.toLowerCase()} ${configuration.name} lets everything through unchecked`,
     ...(isIgnored ? { isRisk: true as const } : {}),
   }
 }

@@ -1,4 +1,5 @@
 import type { Node, Pod, Service } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { isPodReady } from '../../../controllers/common/pods.js'
 import type { Check, Finding } from '../../check.js'
@@ -66,7 +67,7 @@ async function withoutPods(cluster: ClusterView, service: Service): Promise<Find
     because: workload ? [workload] : [],
     evidence: [workload ? `${subjectText(workload)} has no pods` : `no workload has the labels that ${nameOf(service)} selects`],
     remedy: workload
-      ? `Scale it up: kubectl scale ${targetOf(workload)} --replicas=2`
+      ? sh`Scale it up: kubectl scale ${targetOf(workload)} -n ${workload.namespace} --replicas=2`
       : 'Install its Deployment again: kubeadm init phase addon coredns',
   }
 }
@@ -78,7 +79,7 @@ function notReady(service: Service, pods: readonly [Pod, ...Pod[]], because: rea
     about: [subjectOf('Service', service)],
     because,
     evidence: [`${nameOf(service)} leads to ${podsText(pods)}`],
-    remedy: `See why: kubectl describe pod ${metadata.name} -n ${metadata.namespace}`,
+    remedy: sh`See why: kubectl describe pod ${metadata.name} -n ${metadata.namespace}`,
   }
 }
 
@@ -92,12 +93,12 @@ function onOneNode(service: Service, pods: readonly [Pod, ...Pod[]], workload: S
       evidence: [`${nameOf(service)} leads to ${podsText(pods)}`],
       remedy:
         pods.length === 1
-          ? `Run two: kubectl scale ${targetOf(workload)} --replicas=2`
-          : `Spread its pods over the nodes: kubectl rollout restart ${targetOf(workload)}`,
+          ? sh`Run two: kubectl scale ${targetOf(workload)} -n ${workload.namespace} --replicas=2`
+          : sh`Spread its pods over the nodes: kubectl rollout restart ${targetOf(workload)} -n ${workload.namespace}`,
       isRisk: true,
     },
   ]
 }
 
 const nameOf = (service: Service) => subjectText(subjectOf('Service', service))
-const targetOf = ({ kind, namespace, name }: Subject) => `${kind.toLowerCase()} ${name} -n ${namespace}`
+const targetOf = ({ kind, name }: Subject) => [kind.toLowerCase(), name]

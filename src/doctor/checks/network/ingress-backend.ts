@@ -1,6 +1,7 @@
 import { keyOf } from '../../../api/object.js'
 import type { Ingress, IngressServiceBackend } from '../../../api/types/networking-v1.js'
 import type { Service } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
@@ -50,8 +51,8 @@ function findingOf({ ingress, backend }: Backend, service: Service | undefined):
     about: [subjectOf('Ingress', ingress)],
     evidence: [hostsText(ingress)],
     remedy: service
-      ? `Correct the port: kubectl edit ingress ${name} -n ${namespace}`
-      : `Create the Service in namespace ${namespace}, or correct the name: kubectl edit ingress ${name} -n ${namespace}`,
+      ? sh`Correct the port: kubectl edit ingress ${name} -n ${namespace}`
+      : sh`Create the Service in namespace ${namespace}, or correct the name: kubectl edit ingress ${name} -n ${namespace}`,
   }
 }
 

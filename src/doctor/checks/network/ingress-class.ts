@@ -1,5 +1,6 @@
 import { keyOf } from '../../../api/object.js'
 import type { Ingress, IngressClass } from '../../../api/types/networking-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
@@ -49,8 +50,10 @@ function findingOf(group: readonly [Ingress, ...Ingress[]], classes: readonly In
       `no address in the status of ${keyOf(first)}`,
     ],
     remedy: known
-      ? `Name the class: kubectl patch ingress ${name} -n ${namespace} --type=merge -p '{"spec":{"ingressClassName":"${(standard ?? known).metadata.name}"}}'`
+      ? sh`Name the class: kubectl patch ingress ${name} -n ${namespace} --type=merge -p ${classPatch(standard ?? known)}`
       : 'Install an ingress controller; it brings its IngressClass.',
     ...(wanted ? {} : { confidence: 'likely' }),
   }
 }
+
+const classPatch = ({ metadata }: IngressClass): string => JSON.stringify({ spec: { ingressClassName: metadata.name } })

@@ -1,5 +1,6 @@
 import { keyOf } from '../../../api/object.js'
 import type { Ingress } from '../../../api/types/networking-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
@@ -45,7 +46,7 @@ function findingOf(group: readonly [Named, ...Named[]]): Finding {
     about: group.map((each) => subjectOf('Ingress', each.ingress)),
     evidence: [isIssued(ingress) ? 'cert-manager is to issue it, and has not' : `no secret ${secret} in namespace ${namespace}`],
     remedy: isIssued(ingress)
-      ? `See what holds it up: kubectl describe certificate,certificaterequest,order,challenge -n ${namespace}`
-      : `Create it: kubectl create secret tls ${secret} -n ${namespace} --cert=FILE --key=FILE`,
+      ? sh`See what holds it up: kubectl describe certificate,certificaterequest,order,challenge -n ${namespace}`
+      : sh`Create it: kubectl create secret tls ${secret} -n ${namespace} --cert=FILE --key=FILE`,
   }
 }

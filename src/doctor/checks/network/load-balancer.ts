@@ -1,5 +1,6 @@
 import { keyOf } from '../../../api/object.js'
 import type { Event, Service } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
@@ -46,7 +47,7 @@ function findingOf(group: readonly [Waiting, ...Waiting[]]): Finding {
       cause: `Service ${namespace}/${name} gets no load balancer: ${warning.message ?? warning.reason}`,
       about,
       evidence: [`event ${warning.reason} of ${warning.source?.component || warning.reportingComponent || 'its provider'}`],
-      remedy: `See the rest: kubectl describe service ${name} -n ${namespace}`,
+      remedy: sh`See the rest: kubectl describe service ${name} -n ${namespace}`,
     }
   const { loadBalancerClass } = service.spec ?? {}
   const more = group.length > 1 ? ` and ${group.length - 1} more` : ''

@@ -2,6 +2,7 @@ import { contains, parseCidr, parseIp } from '../../../api/ip.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { NetworkPolicy, NetworkPolicyPeer } from '../../../api/types/networking-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { podIps, targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
@@ -97,7 +98,7 @@ function findingOf(group: readonly [Cut, ...Cut[]], workloads: readonly string[]
     // A pod that is shut in may fail for any reason; only its lookups surely fail for this one.
     about: group.flatMap((each) => [...(isShutIn ? [] : [subjectOf('Pod', each.pod)]), lookupsSubject(each.pod)]),
     evidence: [`${podsText([pod, ...others.map((each) => each.pod)])}: no egress rule covers port 53/UDP of the DNS`],
-    remedy: `Allow ports 53/UDP and 53/TCP to namespace kube-system: kubectl edit networkpolicy ${policy?.metadata.name} -n ${policy?.metadata.namespace}`,
+    remedy: sh`Allow ports 53/UDP and 53/TCP to namespace kube-system: kubectl edit networkpolicy ${policy?.metadata.name} -n ${policy?.metadata.namespace}`,
     confidence: 'likely',
     ...(isShutIn ? { isLatent: true } : {}),
   }

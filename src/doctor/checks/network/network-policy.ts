@@ -1,5 +1,6 @@
 import type { Service } from '../../../api/types/core-v1.js'
 import type { NetworkPolicy } from '../../../api/types/networking-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
@@ -54,6 +55,6 @@ function findingOf(group: readonly [Closed, ...Closed[]]): Finding {
         : 'no policy that selects them has an ingress rule',
       ...(names.length > 1 ? [`Services: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' ...' : ''}`] : []),
     ],
-    remedy: `Allow those who are to reach it, in a policy of its own or here: kubectl edit networkpolicy ${policy?.metadata.name} -n ${policy?.metadata.namespace}`,
+    remedy: sh`Allow those who are to reach it, in a policy of its own or here: kubectl edit networkpolicy ${policy?.metadata.name} -n ${policy?.metadata.namespace}`,
   }
 }

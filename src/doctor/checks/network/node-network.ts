@@ -1,4 +1,5 @@
 import type { Node, NodeCondition, Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { isPodReady } from '../../../controllers/common/pods.js'
 import type { Check, Finding } from '../../check.js'
@@ -82,7 +83,7 @@ function withoutNetwork(group: readonly [Silent, ...Silent[]]): Finding {
     because: pods.map((each) => subjectOf('Pod', each)),
     evidence: [complaint, ...(pod ? [`pod ${pod.metadata.namespace}/${pod.metadata.name}, which provides it, is not ready`] : [])],
     remedy: pod
-      ? `See why its pod fails: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} --all-containers`
+      ? sh`See why its pod fails: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} --all-containers`
       : 'Install a network plugin (Cilium, Calico, Flannel ...), or see whether its DaemonSet covers the node: kubectl get daemonsets -A',
   }
 }
@@ -100,7 +101,7 @@ function withoutProvider(group: readonly [Halting, ...Halting[]], name: string):
     about: group.map(({ node }) => subjectOf('Node', node)),
     because: group.map((each) => subjectOf('Pod', each.pod)),
     evidence: [`${podsText([pod, ...group.slice(1).map((each) => each.pod)])}: not ready`],
-    remedy: `See why: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} --all-containers`,
+    remedy: sh`See why: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} --all-containers`,
   }
 }
 

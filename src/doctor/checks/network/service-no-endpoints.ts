@@ -1,3 +1,4 @@
+import { sh } from '../../../base/shell-word.js'
 import { isPodReady, podCondition } from '../../../controllers/common/pods.js'
 import type { Check } from '../../check.js'
 import { subjectOf } from '../../subject.js'
@@ -32,7 +33,7 @@ export const serviceNoEndpoints: Check = {
         about: [subjectOf('Service', service)],
         because: reasonsOf(pods),
         evidence: [`${podsText(pods)}: ${message ?? 'not ready'}`],
-        remedy: `See why: kubectl describe pod ${pods[0].metadata.name} -n ${namespace}`,
+        remedy: sh`See why: kubectl describe pod ${pods[0].metadata.name} -n ${namespace}`,
       }
     })
   },

@@ -1,5 +1,6 @@
 import { keyOf } from '../../../api/object.js'
 import type { Container, ContainerPort, Pod, ServicePort } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { isHeadless, targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
@@ -63,7 +64,7 @@ function unknownName({ service, pods }: ServiceSeen, port: ServicePort): Finding
     cause: `port ${port.port} of Service ${namespace}/${name} leads to port "${port.targetPort}" (${protocol}), which none of its pods has`,
     about: [subjectOf('Service', service)],
     evidence: [`${podsText(pods)}: ${portsText(declared(pods[0]))}`],
-    remedy: `Name the port in the pods' containers, or correct targetPort: kubectl edit service ${name} -n ${namespace}`,
+    remedy: sh`Name the port in the pods' containers, or correct targetPort: kubectl edit service ${name} -n ${namespace}`,
   }
 }
 
@@ -73,7 +74,7 @@ function doubtfulNumber({ service, pods }: ServiceSeen, port: ServicePort, spare
     cause: `port ${port.port} of Service ${namespace}/${name} leads to port ${numberOf(port)}, but its pods declare ${spare.map(({ containerPort }) => containerPort).join(', ')}`,
     about: [subjectOf('Service', service)],
     evidence: [`${podsText(pods)}: ${portsText(declared(pods[0]))}`],
-    remedy: `If nothing listens on ${numberOf(port)}, correct targetPort: kubectl edit service ${name} -n ${namespace}`,
+    remedy: sh`If nothing listens on ${numberOf(port)}, correct targetPort: kubectl edit service ${name} -n ${namespace}`,
     confidence: 'likely',
   }
 }

@@ -1,5 +1,6 @@
 import { keyOf } from '../../../api/object.js'
 import type { Service } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
@@ -44,7 +45,7 @@ function mismatch(service: Service, { template, asked, instead }: Near, used: re
     cause: `Service ${namespace}/${name} selects ${labelsText(asked)}, but ${subjectText(workload)} ${theirs}`,
     about: [subjectOf('Service', service)],
     evidence: [`no pod in namespace ${namespace} has ${labelsText(service.spec?.selector ?? {})}`, ...usedText(used)],
-    remedy: `Correct the selector: kubectl set selector service ${name} ${labelsText(selector?.matchLabels ?? pod.metadata.labels ?? {})} -n ${namespace}`,
+    remedy: sh`Correct the selector: kubectl set selector service ${name} ${labelsText(selector?.matchLabels ?? pod.metadata.labels ?? {})} -n ${namespace}`,
   }
 }
 
@@ -56,7 +57,7 @@ function withoutPods(service: Service, user: Subject | undefined, templates: rea
     cause: `Service ${namespace}/${name}${user ? `, which ${subjectText(user)} uses,` : ''} has no pods: none in its namespace has ${labelsText(selector)}`,
     about: [subjectOf('Service', service)],
     evidence: elsewhere ? [`${subjectText(elsewhere.workload)} labels its pods so, but a Service selects in its own namespace alone`] : [],
-    remedy: `Deploy what it is for, or correct its selector: kubectl get pods -n ${namespace} --show-labels`,
+    remedy: sh`Deploy what it is for, or correct its selector: kubectl get pods -n ${namespace} --show-labels`,
     confidence: 'likely',
     ...(user ? {} : { isLatent: true }),
   }

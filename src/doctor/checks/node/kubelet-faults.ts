@@ -1,3 +1,5 @@
+import { sh } from '../../../base/shell-word.js'
+
 /**
  * What a kubelet means when it says that it is not ready. The API has one reason for everything (KubeletNotReady), so the stable parts of
  * its message tell the cases apart.
@@ -22,22 +24,22 @@ export const kubeletFaults: readonly KubeletFault[] = [
   {
     says: /container runtime is down|RuntimeReady=false/,
     cause: (nodes) => `the container runtime of ${nodes} is down`,
-    remedy: (node) => `On ${node}: systemctl status containerd, journalctl -u containerd; then restart it.`,
+    remedy: (node) => sh`On ${node}: systemctl status containerd, journalctl -u containerd; then restart it.`,
   },
   {
     says: /PLEG is not healthy/,
     cause: (nodes) => `the container runtime of ${nodes} answers too slowly (PLEG is not healthy)`,
-    remedy: (node) => `On ${node}: look for an overloaded disk or CPU, and for hanging containers: crictl ps, journalctl -u containerd.`,
+    remedy: (node) => sh`On ${node}: look for an overloaded disk or CPU, and for hanging containers: crictl ps, journalctl -u containerd.`,
   },
   {
     says: /CSINode is not yet initialized/,
     cause: (nodes) => `the kubelet of ${nodes} cannot register its volume drivers (CSINode)`,
-    remedy: (node) => `On ${node}: journalctl -u kubelet says what the API server refuses.`,
+    remedy: (node) => sh`On ${node}: journalctl -u kubelet says what the API server refuses.`,
   },
 ]
 
 export const otherFault: KubeletFault = {
   says: /^/,
   cause: (nodes) => `the kubelet of ${nodes} says that it is not ready`,
-  remedy: (node) => `kubectl describe node ${node}; on the machine: journalctl -u kubelet`,
+  remedy: (node) => sh`kubectl describe node ${node}; on the machine: journalctl -u kubelet`,
 }

@@ -2,6 +2,7 @@ import { keyOf } from '../../../api/object.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import { nodeLeaseNamespace } from '../../../api/well-known.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -99,7 +100,7 @@ function findingOf(group: readonly [Ill, ...Ill[]], all: readonly Node[]): Findi
     evidence: group.slice(0, evidenceMost).map(({ seen }) => seen),
     remedy: fault
       ? fault.remedy(name)
-      : `See whether the machine runs and reaches the API server; on ${name}: systemctl status kubelet, journalctl -u kubelet`,
+      : sh`See whether the machine runs and reaches the API server; on ${name}: systemctl status kubelet, journalctl -u kubelet`,
   }
 }
 

@@ -1,5 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../api/types/core-v1.js'
 import type { StorageClass } from '../../../api/types/storage-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
 import { msSince } from '../../age.js'
@@ -53,7 +54,7 @@ export async function claimFault(cluster: ClusterView, claim: PersistentVolumeCl
     if (classes.some(({ metadata }) => metadata.annotations?.[defaultClass] === 'true')) return undefined
     return {
       ...{ claim, why: 'it names no StorageClass, and none is the default' },
-      remedy: `Name one, or make one the default: kubectl annotate storageclass ${classes[0]?.metadata.name ?? 'NAME'} ${defaultClass}=true`,
+      remedy: sh`Name one, or make one the default: kubectl annotate storageclass ${classes[0]?.metadata.name ?? 'NAME'} ${defaultClass}=true`,
     }
   }
   // Until a node is chosen, it is the pod that waits, and not for its claim.
@@ -72,7 +73,7 @@ function chosenVolumeFault(claim: PersistentVolumeClaim, volumes: readonly Persi
     return {
       claim,
       why,
-      remedy: `Choose another volume; if that claim is gone, free this one: kubectl edit pv ${volumeName} (remove claimRef)`,
+      remedy: sh`Choose another volume; if that claim is gone, free this one: kubectl edit pv ${volumeName} (remove claimRef)`,
     }
   }
   const why = misfitText(claim, volume)

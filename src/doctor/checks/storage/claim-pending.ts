@@ -1,5 +1,6 @@
 import { podReferences } from '../../../api/pods/references.js'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf, subjectText } from '../../subject.js'
@@ -53,7 +54,7 @@ function failedVolume(volume: PersistentVolume): Finding {
     cause: `PersistentVolume ${name} has failed: what was on it could not be reclaimed`,
     about: [subjectOf('PersistentVolume', volume)],
     evidence: [[reason, message].filter(Boolean).join(': ') || 'status.phase is Failed'],
-    remedy: `Remove the disk by hand, then the object: kubectl delete pv ${name}`,
+    remedy: sh`Remove the disk by hand, then the object: kubectl delete pv ${name}`,
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Event, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -86,13 +87,13 @@ function faultOf(message: string, { metadata, spec }: Pod): Fault {
   if (driver)
     return {
       why: `CSI driver ${driver} is not registered on node ${spec?.nodeName}`,
-      remedy: `See whether its pod on that node runs: kubectl get pods -A --field-selector spec.nodeName=${spec?.nodeName}`,
+      remedy: sh`See whether its pod on that node runs: kubectl get pods -A --field-selector spec.nodeName=${spec?.nodeName}`,
     }
   // After the volume's name comes what went wrong, the last words being the nearest to it.
   const [, reason] = / for volume "[^"]+" : (.+)$/s.exec(message) ?? []
   return {
     why: `it cannot be ${/[Aa]ttach(?:Volume|er\.Attach)/.test(message) ? 'attached to' : 'mounted on'} node ${spec?.nodeName}${reason ? `: ${clipped(reason)}` : ''}`,
-    remedy: `Mend what the event says, it is tried again by itself: kubectl describe pod ${metadata.name} -n ${metadata.namespace}`,
+    remedy: sh`Mend what the event says, it is tried again by itself: kubectl describe pod ${metadata.name} -n ${metadata.namespace}`,
   }
 }
 
@@ -115,7 +116,7 @@ async function heldElsewhere(cluster: ClusterView, pod: Pod, claim: PersistentVo
   return {
     why: `${node ? `node ${node}` : 'another node'} still holds it${holder ? `, for pod ${holder.metadata.namespace}/${holder.metadata.name}` : ''}`,
     remedy: holder
-      ? `Only one node can have it: stop the other pod, or use strategy Recreate: kubectl delete pod ${holder.metadata.name} -n ${holder.metadata.namespace}`
+      ? sh`Only one node can have it: stop the other pod, or use strategy Recreate: kubectl delete pod ${holder.metadata.name} -n ${holder.metadata.namespace}`
       : 'It comes free some minutes after the other node has let go; see kubectl get volumeattachments',
     because: lost.map((each) => subjectOf('Node', each)),
   }

@@ -1,4 +1,5 @@
 import type { HorizontalPodAutoscaler } from '../../../api/types/autoscaling-v2.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
@@ -38,7 +39,7 @@ function faultOf(nowMs: number, autoscaler: HorizontalPodAutoscaler): Fault | un
       autoscaler,
       message,
       why,
-      remedy: `Correct scaleTargetRef: kubectl edit hpa ${metadata.name} -n ${namespace}`,
+      remedy: sh`Correct scaleTargetRef: kubectl edit hpa ${metadata.name} -n ${namespace}`,
       because: [target],
     }
   }
@@ -70,7 +71,7 @@ function whyInactive(message: string, target: Subject): Pick<Fault, 'why' | 'rem
   if (resource)
     return {
       why: `${container ? `container ${container}` : 'a pod'} of ${subjectText(target)} has no ${resource} request, of which it would be a percentage`,
-      remedy: `Set resources.requests.${resource} in the pod template, of sidecars too.`,
+      remedy: sh`Set resources.requests.${resource} in the pod template, of sidecars too.`,
       because: [],
     }
   return {

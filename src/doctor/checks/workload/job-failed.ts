@@ -1,5 +1,6 @@
 import type { Job } from '../../../api/types/batch-v1.js'
 import type { Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -68,7 +69,7 @@ async function findingOf(cluster: ClusterView, job: Job, count: number): Promise
 function remedyOf(job: Job, pod: Pod | undefined): string {
   if (endOf(job)?.reason === 'DeadlineExceeded') return 'See why it takes so long, or raise activeDeadlineSeconds; its pods were deleted.'
   return pod
-    ? `Read what it wrote, then run it again: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace}`
+    ? sh`Read what it wrote, then run it again: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace}`
     : 'Its pods are gone. To keep the last one, set restartPolicy: Never in its template, then run it again.'
 }
 

@@ -5,6 +5,7 @@
 import { nodeSelectorMatcher, requiredNodeMatcher, untoleratedTaint } from '../../../api/selectors/node.js'
 import type { Node, PersistentVolume, Pod, PodSpec, Taint } from '../../../api/types/core-v1.js'
 import { unschedulableTaint } from '../../../api/well-known.js'
+import { sh } from '../../../base/shell-word.js'
 import { missingLabelText } from './missing-label.js'
 import { askedBy, fits, hostPortsOf, type NodeRoom, shortageText } from './room.js'
 
@@ -45,8 +46,11 @@ export function misfitOf(
     return required ? left.filter(({ node }) => nodeSelectorMatcher(required)(node)) : left
   }, selected)
   if (near.length === 0) {
-    const names = volumes.map(({ metadata }) => metadata.name).join(' ')
-    return { why: `no node that it may run on reaches its volumes (${names})`, remedy: `See where they are: kubectl describe pv ${names}` }
+    const names = volumes.map(({ metadata }) => metadata.name)
+    return {
+      why: `no node that it may run on reaches its volumes (${names.join(' ')})`,
+      remedy: sh`See where they are: kubectl describe pv ${names}`,
+    }
   }
   const refusal = ({ node }: NodeRoom) => untoleratedTaint(onPurpose(node), spec.tolerations, effects)
   const open = near.filter((each) => !refusal(each))
@@ -54,7 +58,7 @@ export function misfitOf(
   const taints = [...new Set(near.map(refusal).map(taintText))].slice(0, 3)
   return {
     why: `it does not tolerate the taint ${taints.join(', ')} of ${nodesText(near)}`,
-    remedy: `Add a toleration to its pods, or remove the taint: kubectl taint nodes NODE ${taints[0]}-`,
+    remedy: sh`Add a toleration to its pods, or remove the taint: kubectl taint nodes NODE ${taints[0]}-`,
   }
 }
 
@@ -87,8 +91,8 @@ function outOfServiceText(large: readonly NodeRoom[], outOfService: readonly Nod
   const cordoned = outOfService.filter(({ spec }) => spec?.unschedulable)
   const state = cordoned.length === 0 ? 'not ready' : cordoned.length === outOfService.length ? 'cordoned' : 'cordoned or not ready'
   const remedy = cordoned[0]
-    ? `Let it take pods again: kubectl uncordon ${cordoned[0].metadata.name}`
-    : `See what is wrong with it: kubectl describe node ${outOfService[0]?.metadata.name}`
+    ? sh`Let it take pods again: kubectl uncordon ${cordoned[0].metadata.name}`
+    : sh`See what is wrong with it: kubectl describe node ${outOfService[0]?.metadata.name}`
   return { why: `${nodesText(large)} ${large.length === 1 ? 'is' : 'are'} ${state}`, remedy, outOfService }
 }
 

@@ -1,4 +1,5 @@
 import type { Deployment } from '../../../api/types/apps-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { msSince } from '../../age.js'
 import type { Check } from '../../check.js'
@@ -25,7 +26,7 @@ export const pausedRollout: Check = {
         evidence: [
           `${updatedReplicas} of ${deployment.spec?.replicas ?? 1} replicas have the new template, paused since ${pausedAt(deployment)}`,
         ],
-        remedy: `Let it go on: kubectl rollout resume deployment ${name} -n ${namespace}`,
+        remedy: sh`Let it go on: kubectl rollout resume deployment ${name} -n ${namespace}`,
         isRisk: true,
       }
     })

@@ -1,5 +1,6 @@
 import { podReferences } from '../../../api/pods/references.js'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
@@ -40,7 +41,7 @@ export async function podClaims(cluster: ClusterView): Promise<(pod: Pod) => Pod
 function missingClaim(namespace: string, name: string): Verdict {
   return {
     why: `its claim ${namespace}/${name} does not exist`,
-    remedy: `Create the PersistentVolumeClaim, or correct its name: kubectl get pvc -n ${namespace}`,
+    remedy: sh`Create the PersistentVolumeClaim, or correct its name: kubectl get pvc -n ${namespace}`,
   }
 }
 
@@ -49,7 +50,7 @@ function openClaim(claim: PersistentVolumeClaim | undefined): Verdict | undefine
   const { namespace, name } = claim.metadata
   return {
     why: `its claim ${namespace}/${name} is not bound`,
-    remedy: `See what it waits for: kubectl describe pvc ${name} -n ${namespace}`,
+    remedy: sh`See what it waits for: kubectl describe pvc ${name} -n ${namespace}`,
     because: [subjectOf('PersistentVolumeClaim', claim)],
   }
 }

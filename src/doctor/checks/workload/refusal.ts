@@ -1,3 +1,4 @@
+import { sh } from '../../../base/shell-word.js'
 import type { Subject } from '../../subject.js'
 
 /** What the API server said when it refused to create a pod, in terms of who refused. */
@@ -17,7 +18,7 @@ const readers: readonly Reader[] = [
     /exceeded quota: (?<quota>[^,]+), requested: (?<asked>.+), used: (?<used>.+), limited: (?<hard>\S+)/,
     ({ quota, asked = '', used = '', hard = '' }, namespace) => ({
       why: `ResourceQuota ${quota} is used up: ${quotaText(asked, used, hard)}`,
-      remedy: `Raise the quota, or free some of it: kubectl describe quota ${quota} -n ${namespace}`,
+      remedy: sh`Raise the quota, or free some of it: kubectl describe quota ${quota} -n ${namespace}`,
     }),
   ],
   [
@@ -39,14 +40,14 @@ const readers: readonly Reader[] = [
     /error looking up service account \S+: serviceaccount "(?<name>[^"]+)" not found/,
     ({ name }, namespace) => ({
       why: `ServiceAccount ${namespace}/${name} does not exist`,
-      remedy: `Create it, or correct serviceAccountName: kubectl create serviceaccount ${name} -n ${namespace}`,
+      remedy: sh`Create it, or correct serviceAccountName: kubectl create serviceaccount ${name} -n ${namespace}`,
     }),
   ],
   [
     /(?<rule>(?:minimum|maximum) \S+ usage per \S+ is .+|\S+ max limit to request ratio per \S+ is .+)/,
     ({ rule }, namespace) => ({
       why: `a LimitRange of namespace ${namespace} forbids them: ${rule}`,
-      remedy: `Change the requests and limits of the pods, or the LimitRange: kubectl describe limitrange -n ${namespace}`,
+      remedy: sh`Change the requests and limits of the pods, or the LimitRange: kubectl describe limitrange -n ${namespace}`,
     }),
   ],
   [
@@ -56,7 +57,7 @@ const readers: readonly Reader[] = [
       return {
         why: `the admission webhook ${webhook} does not answer`,
         remedy: name
-          ? `See whether its pods run: kubectl get endpointslices -n ${namespace} -l kubernetes.io/service-name=${name}`
+          ? sh`See whether its pods run: kubectl get endpointslices -n ${namespace} -l kubernetes.io/service-name=${name}`
           : 'See whether what serves the webhook runs: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
         webhook,
         ...(name && namespace ? { because: [{ kind: 'Service', namespace, name }] } : {}),

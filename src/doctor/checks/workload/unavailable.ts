@@ -1,5 +1,6 @@
 import type { KubeObject } from '../../../api/object.js'
 import type { Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -99,7 +100,7 @@ function findingOf({ subject, wanted, ready, stuck }: Workload, unready: readonl
       ...(first ? [`${podsText([first, ...others])} not ready${why ? `: ${why}` : ''}`] : ['pods are missing']),
     ],
     remedy: first
-      ? `See what its pods wait for: kubectl describe pod ${first.metadata.name} -n ${namespace}`
-      : `See why it has no pods: kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}`,
+      ? sh`See what its pods wait for: kubectl describe pod ${first.metadata.name} -n ${namespace}`
+      : sh`See why it has no pods: kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}`,
   }
 }

@@ -1,4 +1,5 @@
 import type { Pod, PodSpec } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -78,7 +79,7 @@ function verdictOf(pod: Waiting, room: readonly NodeRoom[], { unbound, boundLate
   const { namespace, name } = pod.metadata
   return (
     saidByScheduler(podCondition(pod, 'PodScheduled')?.message ?? '') ??
-    boundLater ?? { why: 'the scheduler refuses each', remedy: `See what it says: kubectl describe pod ${name} -n ${namespace}` }
+    boundLater ?? { why: 'the scheduler refuses each', remedy: sh`See what it says: kubectl describe pod ${name} -n ${namespace}` }
   )
 }
 

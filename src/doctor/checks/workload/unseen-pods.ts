@@ -1,4 +1,5 @@
 import type { Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
 import type { Finding } from '../../check.js'
 import { type Subject, subjectOf } from '../../subject.js'
 import { grouped, podsText } from '../../workloads.js'
@@ -21,7 +22,7 @@ export function unseenFindings(unseen: readonly Pod[]): readonly Finding[] {
       evidence: [`${podsText(group)}: no node, and no condition PodScheduled`],
       remedy: isDefault
         ? 'See whether it runs and what it says: kubectl logs -n kube-system -l component=kube-scheduler'
-        : `Start that scheduler, or take schedulerName: ${scheduler} out of the pod's spec.`,
+        : sh`Start that scheduler, or take schedulerName: ${scheduler} out of the pod's spec.`,
     }
   })
 }

@@ -2,6 +2,7 @@
 import type { CertificateSigningRequest, CertificateSigningRequestSpec } from '../../../api/types/certificates-v1.js'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
+import { sh } from '../../../base/shell-word.js'
 import { type Client, ConnectionError } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { createRequest, type KeyPair } from '../../../pki/certificates.js'
@@ -45,12 +46,12 @@ export async function requestCertificate(client: Client, wish: CertificateWish, 
         'RequestDenied',
         `the certificate request ${metadata.name ?? ''} was ${refusal.type === 'Denied' ? 'denied' : 'failed'}: ${refusal.message ?? refusal.reason ?? ''}`,
         {
-          remedy: `See "kubectl describe csr ${metadata.name ?? ''}".`,
+          remedy: sh`See "kubectl describe csr ${metadata.name}".`,
         },
       )
     if (clock.monotonic() >= deadline)
       throw new QuorateError('RequestNotGranted', `nobody has granted the certificate request ${metadata.name ?? ''}`, {
-        remedy: `Grant it with "kubectl certificate approve ${metadata.name ?? ''}", or see that the controllers run.`,
+        remedy: sh`Grant it with "kubectl certificate approve ${metadata.name}", or see that the controllers run.`,
       })
     await clock.sleep(pauseMs, signal)
   }

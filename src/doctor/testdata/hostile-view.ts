@@ -1,0 +1,66 @@
+/** Replays a scenario with hostile text in its names, labels, messages and logs, and runs the suggested commands in a real shell. */
+import { expect } from 'vitest'
+import { hasShell, pasted } from '../../base/testdata/pasted.js'
+import type { Check } from '../check.js'
+import type { ClusterView } from '../cluster-view.js'
+
+/** Calls `injected` whether it is pasted without quotes, in single quotes or in double quotes. */
+const injection = `~hostile$(injected)'$(injected)'"$(injected)";injected;`
+const option = '--hostile='
+
+/** Fields that hold a name. The API validates many of them, but the doctor reads clusters whose validation it does not know. */
+const nameField = /^(name|namespace|group|key|value|\w+Name|provisioner|driver)$/
+const labelsField = /^(labels|matchLabels|selector|nodeSelector)$/
+/** Checks look for these names, so changing them would hide the scenario. */
+const wellKnown = /^(kube-|etcd|default-scheduler$|node\.kubernetes\.io|kubernetes\.io)/
+
+type Mark = (name: string) => string
+
+function marked<T>(value: T, mark: Mark, field = ''): T {
+  if (typeof value === 'string') {
+    if (field === 'message') return value.replace(/"([\w.-]+)"/g, (_, name: string) => `"${mark(name).replaceAll('"', '')}"`) as T
+    return (nameField.test(field) && value !== '' && !wellKnown.test(value) ? mark(value) : value) as T
+  }
+  if (Array.isArray(value)) return value.map((item) => marked(item, mark, field)) as T
+  if (typeof value !== 'object' || value === null) return value
+  const entries = Object.entries(value).map(([key, item]) => [key, marked(item, mark, labelsField.test(field) && typeof item === 'string' ? 'value' : key)])
+  return Object.fromEntries(entries) as T
+}
+
+function hostileView(view: ClusterView, prefix: string, suffix: string): ClusterView {
+  const mark: Mark = (name) => prefix + name + suffix
+  const plain = (text: string) => text.replaceAll(prefix, '').replaceAll(suffix, '')
+  const plainCopy = <T>(value: T): T => JSON.parse(JSON.stringify(value), (_, item) => (typeof item === 'string' ? plain(item) : item))
+  const markKey = (key: string) => key.split('/').map((name) => marked(name, mark, 'name')).join('/')
+  return {
+    nowMs: view.nowMs,
+    list: async (of) => marked(await view.list(of), mark),
+    names: async (of) => new Set([...(await view.names(of))].map(markKey)),
+    eventsOf: async (subject) => marked(await view.eventsOf(plainCopy(subject)), mark),
+    lastLines: async (pod, container, options) => (await view.lastLines(plainCopy(pod), plain(container), options)).map((line) => line + suffix),
+    text: (path) => view.text(plain(path.replaceAll(encodeURIComponent(suffix), '').replaceAll(encodeURIComponent(prefix), ''))),
+  }
+}
+
+/** Returns the calls that the command of a remedy makes. A note in parentheses may follow the command. */
+export function callsOf(remedy: string): string[][] {
+  const start = remedy.search(/\b(kubectl|quorate|crictl|journalctl|systemctl) /)
+  return start < 0 ? [] : pasted(remedy.slice(start).replace(/ \([\w ]+\)$/, ''))
+}
+
+async function remediesOf(checks: readonly Check[], view: ClusterView): Promise<string[]> {
+  const findings = await Promise.all(checks.map((check) => check.run(view)))
+  return [...new Set(findings.flat().map(({ remedy }) => remedy))]
+}
+
+export async function expectSafeRemedies(checks: readonly Check[], view: ClusterView): Promise<void> {
+  if (!hasShell('sh')) return
+  for (const remedy of await remediesOf(checks, hostileView(view, '', injection))) {
+    const calls = callsOf(remedy)
+    expect(calls.map(([program]) => program), remedy).not.toContain('injected')
+    // A name that was split or expanded would have lost its end.
+    for (const word of calls.flat().filter((each) => each.includes('~hostile'))) expect(word, remedy).toContain(';injected;')
+  }
+  for (const remedy of await remediesOf(checks, hostileView(view, option, '')))
+    expect(callsOf(remedy).flat().filter((word) => word.startsWith(option)), remedy).toEqual([])
+}
