@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { klogLogger } from '../base/node/klog-logger.js'
 import { realRandom } from '../base/random.js'
 import { realClock } from '../base/real-clock.js'
+import { escapeLine } from '../base/terminal-text.js'
 import type { ComponentMain } from '../node/components/component.js'
 import { componentMain } from '../node/components/mains.js'
 import { byAddress } from '../node/machine/by-address.js'
@@ -25,7 +26,7 @@ export async function runComponent(name: string, argv: readonly string[]): Promi
     random: realRandom(),
     logger,
     resolvePath: (path) => path,
-    output: (line) => process.stderr.write(`${line}\n`),
+    output: (line) => process.stderr.write(`${escapeLine(line)}\n`),
     // A kubelet runs the control plane of its machine in this process.
     hostedApiServers: byAddress(),
     hostedHealth: byAddress(),

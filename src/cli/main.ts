@@ -1,12 +1,15 @@
 import { setMaxListeners } from 'node:events'
 import { CommanderError } from 'commander'
-import { messageOf, QuorateError } from '../base/errors.js'
+import { QuorateError } from '../base/errors.js'
 import { plainBooleans } from './boolean-flags.js'
 import { verbosityOf } from './component-command.js'
 import { createProgram } from './program.js'
+import { errorText, escapeConsole } from './safe-output.js'
 
 // A signal here has as many listeners as there are watches and controllers; node's warning is meant for emitters that leak.
 setMaxListeners(0)
+
+escapeConsole(console)
 
 // Whoever reads what is printed may have seen enough (`| head`): that is no failure.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -27,7 +30,7 @@ program.parseAsync(plainBooleans(program, process.argv.slice(2)), { from: 'user'
     process.exitCode = error.exitCode === 0 ? 0 : 2
     return
   }
-  console.error(`quorate: ${messageOf(error)}`)
+  console.error(`quorate: ${errorText(error)}`)
   if (error instanceof QuorateError && error.remedy) console.error(error.remedy)
   if (error instanceof Error && verbosityOf(process.argv) >= stackVerbosity) console.error(error.stack)
   process.exitCode ||= error instanceof QuorateError && usageCodes.has(error.code) ? 2 : 1

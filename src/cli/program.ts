@@ -1,6 +1,7 @@
 /** The tree of commands: what there is, in the order and groups of --help. */
 import { Command, Option } from 'commander'
 import { stringify } from 'yaml'
+import { escapeText } from '../base/terminal-text.js'
 import { gitVersion, packageVersion, platformName } from '../node/version.js'
 import { componentPurposes } from '../node/components/mains.js'
 import { addCerts } from './adm/certs.js'
@@ -54,6 +55,7 @@ export function createProgram(): Command {
     // Else a command would take the flags of the commands below it, where they have the same names, for its own.
     .enablePositionalOptions()
     .showSuggestionAfterError()
+    .configureOutput({ outputError: (text, write) => write(escapeText(text)) })
     .exitOverride()
   program.commandsGroup('A cluster on this machine:')
   for (const add of local) add(program)

@@ -1,6 +1,7 @@
 /** Log lines as Kubernetes components write them (structured klog): what people know from `kubectl logs`. */
 import type { Clock } from '../clock.js'
 import type { LogFields, Logger } from '../logger.js'
+import { escapeText } from '../terminal-text.js'
 
 export interface KlogOptions {
   readonly clock: Clock
@@ -16,7 +17,8 @@ export function klogLogger(options: KlogOptions, fields: LogFields = {}): Logger
   const line = (severity: string, message: string, more: LogFields = {}) => {
     const all = { ...fields, ...more }
     const now = new Date(clock.now())
-    write(format === 'json' ? jsonLine(now, severity, message, all) : textLine(now, severity, name, message, all))
+    // JSON.stringify leaves C1 controls and bidirectional overrides as they are.
+    write(escapeText(format === 'json' ? jsonLine(now, severity, message, all) : textLine(now, severity, name, message, all)))
   }
   return {
     debug(message, more) {

@@ -6,7 +6,6 @@ import { type Expiration, expirations } from '../../adm/certs/expiration.js'
 import { generateRequests } from '../../adm/certs/generate-csr.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { clusterConfigurationText, readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
-import { messageOf } from '../../base/errors.js'
 import { kubeconfigDirectory, kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { renew, renewableNames } from '../../adm/certs/renew.js'
 import { loadInit } from '../../adm/config/load.js'
@@ -17,6 +16,7 @@ import { generateCertificateKey } from '../../adm/tokens/token.js'
 import { expirationOutput } from '../../adm/output/objects.js'
 import { humanDuration } from '../../api/tables/human-duration.js'
 import { table } from '../local/output.js'
+import { errorText } from '../safe-output.js'
 import { formatOption, objectsText, type OutputFormat } from './output.js'
 import { configOption, configSource, examples, rootfsOption } from './options.js'
 
@@ -87,7 +87,7 @@ async function clustersOwn(files: NodeFiles, kubeconfig: string): Promise<string
   try {
     return clusterConfigurationText(await readClusterConfiguration(client, AbortSignal.timeout(answerMs)))
   } catch (error) {
-    console.error(`The cluster does not say how it was made (${messageOf(error)}): kubeadm's defaults are taken.`)
+    console.error(`The cluster does not say how it was made (${errorText(error)}): kubeadm's defaults are taken.`)
     return undefined
   } finally {
     await client.close()

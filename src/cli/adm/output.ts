@@ -2,6 +2,7 @@
 import { Option } from 'commander'
 import type { OutputObject } from '../../adm/output/objects.js'
 import { yamlDocuments } from '../../adm/output/yaml.js'
+import { escapeText } from '../../base/terminal-text.js'
 
 export type OutputFormat = 'text' | 'json' | 'yaml'
 
@@ -11,6 +12,6 @@ export function formatOption(): Option {
 
 /** One document each, as kubeadm prints them: JSON one after another, YAML with a line between. */
 export function objectsText(objects: readonly OutputObject[], format: 'json' | 'yaml'): string {
-  if (format === 'json') return objects.map((object) => `${JSON.stringify(object, undefined, 4)}\n`).join('')
+  if (format === 'json') return objects.map((object) => `${escapeText(JSON.stringify(object, undefined, 4))}\n`).join('')
   return yamlDocuments(objects)
 }

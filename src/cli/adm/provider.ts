@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path'
 import type { Command } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
+import { sh } from '../../base/shell-word.js'
 import { packageVersion } from '../../node/version.js'
 import { exampleHostsFile, readHostsFile } from '../../adm/provider/ssh/hosts-file.js'
 import { installCluster, removeCluster } from '../../adm/provider/ssh/install.js'
@@ -83,7 +84,7 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
   try {
     if (reset) return await removeCluster(file, deps)
     writeFileWhole(kubeconfig, await installCluster(file, deps))
-    console.log(`\nThe cluster has ${hosts.length} nodes. KUBECONFIG=${resolve(kubeconfig)}`)
+    console.log(sh`\nThe cluster has ${hosts.length} nodes. KUBECONFIG=${resolve(kubeconfig)}`)
   } finally {
     rmSync(controlDir, { recursive: true, force: true })
   }

@@ -9,6 +9,7 @@ import { readUpgradeSettings, type UpgradeSettings } from '../../adm/upgrade/con
 import { planUpgrade, type UpgradePlan } from '../../adm/upgrade/plan.js'
 import { parseVersion } from '../../adm/upgrade/versions.js'
 import { QuorateError } from '../../base/errors.js'
+import { escapeLine } from '../../base/terminal-text.js'
 import { gitVersion, kubernetesVersion } from '../../node/version.js'
 import { table } from '../local/output.js'
 import { configOption, idleOptions, readText } from './options.js'
@@ -50,7 +51,7 @@ export function planText({ target, cluster, nodes, faults }: UpgradePlan): strin
   const command = (name: string) => (name === first?.name ? `quorate upgrade apply ${kubernetesVersion}` : 'quorate upgrade node')
   const ordered = behind.toSorted((a, b) => Number(a.role === 'worker') - Number(b.role === 'worker'))
   return [
-    `[upgrade/versions] Cluster version: ${cluster.text}`,
+    `[upgrade/versions] Cluster version: ${escapeLine(cluster.text)}`,
     `[upgrade/versions] Version of this package: ${target.text}`,
     '',
     ...(behind.length === 0
@@ -63,7 +64,7 @@ export function planText({ target, cluster, nodes, faults }: UpgradePlan): strin
           '',
           'Install this version of the package on a node, then run its command; one node after another, in this order.',
         ]),
-    ...faults.map((fault) => `[ERROR] ${fault}`),
+    ...faults.map((fault) => `[ERROR] ${escapeLine(fault)}`),
   ].join('\n')
 }
 

@@ -5,6 +5,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { parseBool } from '../../base/parse-bool.js'
 import { realClock } from '../../base/real-clock.js'
+import { escapeText } from '../../base/terminal-text.js'
 import type { Client } from '../../client/client.js'
 import { defaultInit } from '../../adm/config/defaults.js'
 import { readEndpointConfiguration } from '../../adm/endpoint/objects.js'
@@ -41,7 +42,7 @@ export function addUpgrade(program: Command): void {
   onCluster(upgrade.command('diff').description('show how the static pods of this control plane would change')).action(
     (flags: UpgradeFlags) =>
       withContext(flags, async (context) => {
-        for (const change of manifestChanges(context)) process.stdout.write(manifestDiff(change, context.files))
+        for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change, context.files)))
       }),
   )
   const apply = whole(choosing(upgrade.command('apply').description('upgrade the first control plane, and what the cluster shares')))
@@ -110,7 +111,8 @@ async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags
     if (flags.printConfig) console.log(clusterConfigurationText(context.cluster))
     if (!flags.dryRun) return runPhases(phases, context, flags.skipPhases)
     console.log(planText(context.plan))
-    if (context.isControlPlane) for (const change of manifestChanges(context)) process.stdout.write(manifestDiff(change, context.files))
+    if (context.isControlPlane)
+      for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change, context.files)))
     const skipped = new Set(flags.skipPhases)
     for (const { name, description, when } of phases)
       if (!skipped.has(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)

@@ -18,3 +18,8 @@ test('so are flags, their values, and names of clusters', () => {
   expect(after('kill', 'cp-1', '-c', 'dev')).toEqual(['dev'])
   expect(after('kill', '')).toEqual([])
 })
+
+test('a name that a shell would interpret is never offered', () => {
+  const names = ['dev', 'dev$(injected)', 'dev\nup', 'dev\u001b[2J', 'dev x']
+  expect(candidates(createProgram(), ['status', 'de'], () => names)).toEqual(['dev'])
+})

@@ -1,11 +1,15 @@
 /** What may stand where the Tab key was pressed: a pure look at the tree of commands. */
 import type { Command, Option } from 'commander'
+import { isPlainWord } from '../../base/shell-word.js'
 
 /** `words`: those behind `quorate`; the last one is being written. `clusters` is asked only where the name of one is due. */
 export function candidates(program: Command, words: readonly string[], clusters: () => readonly string[]): readonly string[] {
   const written = words.at(-1) ?? ''
   const [command, option] = placeOf(program, words.slice(0, -1))
-  return offered(command, { option, isFlag: written.startsWith('-'), clusters }).filter((each) => each.startsWith(written))
+  // Bash puts a candidate on the command line unquoted, and cluster names come from directory names.
+  return offered(command, { option, isFlag: written.startsWith('-'), clusters }).filter(
+    (each) => each.startsWith(written) && isPlainWord(each),
+  )
 }
 
 /** The command that the words lead to, and the option whose value comes next. */

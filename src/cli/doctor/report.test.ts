@@ -21,3 +21,12 @@ test('of many consequences the first are shown, and how many more there are', ()
   expect(lines.filter((line) => line.includes('web-'))).toHaveLength(8)
   expect(lines).toContain('             and 32 more')
 })
+
+test('no field can break a line or control the terminal', () => {
+  const [hostile, shown] = ['\u001b[2J\n   do        rm', '\\u001b[2J\\n   do        rm']
+  const report = (text: string) => {
+    const causes = [cause({ cause: text, evidence: [text], leadsTo: [text], remedy: text })]
+    return reportText({ causes, notChecked: [{ check: 'x', why: text }], checked: 1 }, text)
+  }
+  expect(report(hostile)).toBe(report('FIELD').replaceAll('FIELD', shown))
+})

@@ -1,4 +1,5 @@
 /** A diagnosis in words. */
+import { escapeLine } from '../../base/terminal-text.js'
 import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
 import { grouped } from '../../doctor/workloads.js'
 
@@ -10,7 +11,7 @@ export function reportText({ causes, notChecked, checked }: Diagnosis, name: str
   const risks = causes.filter(({ isRisk }) => isRisk)
   const verdict = failures.length > 0 ? counted(failures.length, 'cause of failure', 'causes of failure') : 'nothing fails'
   return [
-    `${name}: ${verdict}${risks.length > 0 ? `, ${counted(risks.length, 'risk')}` : ''} (${counted(checked, 'check')})`,
+    `${escapeLine(name)}: ${verdict}${risks.length > 0 ? `, ${counted(risks.length, 'risk')}` : ''} (${counted(checked, 'check')})`,
     ...failures.map((cause, at) => causeText(cause, `${at + 1}. `)),
     ...risks.map((cause) => causeText(cause, 'Risk: ')),
     ...(notChecked.length > 0 ? [notCheckedText(notChecked)] : []),
@@ -26,7 +27,7 @@ function causeText({ cause, confidence, evidence, leadsTo, remedy }: Cause, mark
     ['do', [remedy]],
   ] as const
   const lines = rows.flatMap(([label, texts]) => texts.map((text, at) => `   ${(at === 0 ? label : '').padEnd(10)}${text}`))
-  return [`${mark}${cause}${confidence === 'likely' ? ' (likely)' : ''}`, ...lines].join('\n')
+  return [`${mark}${cause}${confidence === 'likely' ? ' (likely)' : ''}`, ...lines].map(escapeLine).join('\n')
 }
 
 const checksMost = 5
@@ -38,7 +39,7 @@ function notCheckedText(notChecked: Diagnosis['notChecked']): string {
     'Not checked:',
     ...reasons.map(
       (alike) =>
-        `  ${alike.length > checksMost ? counted(alike.length, 'check') : alike.map(({ check }) => check).join(', ')}: ${alike[0].why}`,
+        `  ${alike.length > checksMost ? counted(alike.length, 'check') : alike.map(({ check }) => check).join(', ')}: ${escapeLine(alike[0].why)}`,
     ),
   ].join('\n')
 }

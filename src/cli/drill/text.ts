@@ -1,4 +1,5 @@
 /** What the commands of drills print. */
+import { escapeLine } from '../../base/terminal-text.js'
 import type { Drill } from '../../drills/drill.js'
 import type { Done } from '../../drills/record.js'
 import { namespaceOf } from '../../drills/session.js'
@@ -29,7 +30,7 @@ export function complaintText(drill: Drill, suffix: string): string {
 
 export function notYetText(faults: readonly string[], suffix: string): string {
   return [
-    ...['Not yet:', ...faults.map((fault) => `  ${fault}`), ''],
+    ...['Not yet:', ...faults.map((fault) => `  ${escapeLine(fault)}`), ''],
     'If you have just mended it: what failed is often tried again only after some seconds, or minutes.',
     `Stuck?    quorate drill hint${suffix}`,
   ].join('\n')

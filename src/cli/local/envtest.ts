@@ -15,7 +15,7 @@ export function addEnvtest(program: Command): void {
     )
     .action(({ print }: { print: 'path' | 'env' }) => {
       const dir = writeEnvtestAssets(localContext())
-      console.log(print === 'env' ? `export KUBEBUILDER_ASSETS=${shellWord(dir)}` : dir)
+      process.stdout.write(print === 'env' ? `export KUBEBUILDER_ASSETS=${shellWord(dir)}\n` : `${dir}\n`)
     })
   withExamples(command, [
     ['KUBEBUILDER_ASSETS="$(quorate envtest)" go test ./...', 'the tests of an operator on this package'],

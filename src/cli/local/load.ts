@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { escapeLine } from '../../base/terminal-text.js'
 import { loadImages } from '../../local/load-images.js'
 import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
@@ -15,7 +16,7 @@ export function addLoad(program: Command): void {
       const context = localContext()
       const of = clusterOf(context, cluster)
       const images = await loadImages(context, of, archive)
-      console.log(output === 'json' ? JSON.stringify({ cluster: of, images }) : `Loaded ${images.join(', ')}.`)
+      console.log(output === 'json' ? JSON.stringify({ cluster: of, images }) : `Loaded ${escapeLine(images.join(', '))}.`)
     })
   withExamples(load, [
     ['docker save app:dev | quorate load -', 'an image that was just built; pods name it with `imagePullPolicy: IfNotPresent`'],

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { escapeText } from '../../base/terminal-text.js'
 import { openCluster } from '../../local/context.js'
 import { showLogs } from '../../local/logs.js'
 import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
@@ -25,7 +26,7 @@ export function addLogs(program: Command): void {
       process.on('SIGINT', () => ending.abort())
       await showLogs(openCluster(context, clusterOf(context, cluster)), context.clock, {
         ...{ target, follow: follow ?? false, tail, signal: ending.signal },
-        write: (text) => void process.stdout.write(text),
+        write: (text) => void process.stdout.write(escapeText(text)),
       })
     })
   withExamples(command, [

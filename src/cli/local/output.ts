@@ -1,11 +1,13 @@
 import { Option } from 'commander'
+import { escapeLine } from '../../base/terminal-text.js'
 
 export function outputOption(): Option {
   return new Option('-o, --output <format>', 'json: for scripts').choices(['json'])
 }
 
 /** Columns padded to their widest cell, two spaces apart; the first row is the header. */
-export function table(rows: readonly (readonly string[])[]): string {
+export function table(cells: readonly (readonly string[])[]): string {
+  const rows = cells.map((row) => row.map(escapeLine))
   const widths: number[] = []
   for (const row of rows) for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length)
   return rows

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.js'
+import { escapeLine } from '../../base/terminal-text.js'
 import type { Progress } from '../../local/up.js'
 
 /** Lines with the time since the start: on a terminal the last one shows what is waited for, elsewhere only what has been reached. */
@@ -15,13 +16,13 @@ export function terminalProgress(clock: Clock, out: NodeJS.WriteStream): Progres
       if (!out.isTTY) return
       clear()
       // 0: the terminal does not say.
-      const line = `${seconds()}  ... ${text}`
+      const line = `${seconds()}  ... ${escapeLine(text)}`
       out.write(line.slice(0, Math.max(20, (out.columns || 80) - 1)))
       open = true
     },
     done(text) {
       clear()
-      out.write(`${seconds()}  ${text}\n`)
+      out.write(`${seconds()}  ${escapeLine(text)}\n`)
     },
     end: clear,
   }

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { escapeLine } from '../../base/terminal-text.js'
 import { type ClusterStatus, clusterStatus, type NodeStatus } from '../../local/status.js'
 import { clusterArgument, clusterOf, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
@@ -44,7 +45,8 @@ function statusText(status: ClusterStatus): string {
       ]),
     ]),
   )
-  for (const { name: component, node, message } of components.filter((each) => each.message)) parts.push(`${component}/${node}: ${message}`)
+  for (const { name: component, node, message } of components.filter((each) => each.message))
+    parts.push(escapeLine(`${component}/${node}: ${message}`))
   parts.push(
     table([['PROCESS', 'PID'], ...processes.map(({ name: process, pid }) => [process, pid === undefined ? 'does not run' : String(pid)])]),
   )

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander'
+import { pathArgument, sh } from '../../base/shell-word.js'
 import { type RuntimeKind, runtimeKinds, type StoreKind, storeKinds } from '../../local/cluster-state.js'
 import { defaultClusterName } from '../../local/context.js'
 import { apiUrl, contextName } from '../../local/credentials.js'
@@ -99,7 +100,7 @@ async function runUp(name: string, flags: UpFlags): Promise<void> {
       )
     else {
       // Without the flag kubectl reads the file that the context is in.
-      const kubectl = flags.kubeconfig === undefined ? 'kubectl' : `kubectl --kubeconfig ${flags.kubeconfig}`
+      const kubectl = flags.kubeconfig === undefined ? 'kubectl' : sh`kubectl --kubeconfig ${pathArgument(flags.kubeconfig)}`
       console.log(
         `\nThe cluster ${name} is up: \`${kubectl} get nodes\` uses it (context ${contextName(name)}); \`${statusCommand(name)}\` shows its parts.`,
       )
