@@ -1,0 +1,93 @@
+/** Runs the built command as a script would, and lists the exit code and the JSON keys of each run. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { vi } from 'vitest'
+import { type Run, run } from '../programs.js'
+
+/** Returns the path and the type of every value. The items of an array share one path. */
+export function keysOf(value: unknown, path = ''): string[] {
+  if (Array.isArray(value)) return [`${path || '.'} array`, ...value.flatMap((item) => keysOf(item, `${path}[]`))]
+  if (typeof value !== 'object' || value === null) return [`${path} ${value === null ? 'null' : typeof value}`]
+  return Object.entries(value).flatMap(([key, item]) => keysOf(item, `${path}.${key}`))
+}
+
+interface Script {
+  /** Runs a command line and records its result. It runs in the script's own QUORATE_HOME. */
+  record(line: string, situation?: string): Promise<void>
+  /** Runs a command line until its output matches, so that the keys recorded next do not depend on timing. */
+  waitFor(line: string, ...patterns: RegExp[]): Promise<void>
+  readonly home: string
+}
+
+async function runScript(root: string, steps: (script: Script) => Promise<void>): Promise<string[]> {
+  const home = mkdtempSync(join(tmpdir(), 'quorate-compat-'))
+  const env = { QUORATE_HOME: home, KUBECONFIG: join(home, 'kubeconfig'), HOME: home }
+  const quorate = (line: string): Promise<Run> =>
+    run(process.execPath, [join(root, 'bin/quorate.js'), ...line.split(' ')], { env, cwd: home, timeoutMs: 120_000 })
+  const results: string[] = []
+  try {
+    await steps({
+      home,
+      async record(line, situation) {
+        const { code, stdout } = await quorate(line)
+        const keys = line.endsWith('-o json') && stdout !== '' ? keysOf(JSON.parse(stdout)) : []
+        results.push(...[`exit ${code}`, ...keys].map((fact) => `quorate ${line}${situation ? ` (${situation})` : ''}: ${fact}`))
+      },
+      waitFor: (line, ...patterns) =>
+        vi.waitFor(
+          async () => {
+            const { stdout, stderr } = await quorate(line)
+            if (!patterns.every((pattern) => pattern.test(stdout))) throw new Error(`quorate ${line} printed: ${stdout}${stderr}`)
+          },
+          { timeout: 60_000, interval: 200 },
+        ),
+    })
+    return results
+  } finally {
+    await quorate('delete default')
+    rmSync(home, { recursive: true, force: true })
+  }
+}
+
+export function runsWithoutCluster(root: string): Promise<string[]> {
+  return runScript(root, async ({ record, home }) => {
+    writeFileSync(join(home, 'bad.yaml'), 'kind: Unknown\n')
+    const json = ['version', 'list', 'doctor --list', 'drill list', 'config images list', 'design', 'design --zones 3 --etcd external']
+    for (const line of json) await record(`${line} -o json`)
+    const others = ['--help', '--version', 'unknown', 'up --unknown', 'up --workers x', 'status', 'doctor', 'delete', 'token generate']
+    for (const line of [...others, 'kube-scheduler --unknown', 'config validate --config bad.yaml']) await record(line)
+  })
+}
+
+export function runsWithEmbeddedStore(root: string): Promise<string[]> {
+  return runScript(root, async ({ record, waitFor }) => {
+    await record('up --control-planes 1 --workers 1 -o json')
+    await waitFor('status -o json', /"kube-scheduler":"cp-1"/, /"kube-controller-manager":"cp-1"/)
+    await record('token create --description ci --ttl 1h')
+    const readOnly = ['list', 'status', 'token list', 'upgrade plan --kubeconfig kubeconfig']
+    for (const line of [...readOnly, 'certs check-expiration --rootfs clusters/default/nodes/cp-1']) await record(`${line} -o json`)
+    await record('doctor -n default -o json', 'healthy')
+    for (const line of ['kill unknown', 'doctor -n unknown', 'drill check', 'load images.tar -o json']) await record(line)
+    for (const line of ['node add', 'node remove worker-2', 'stop worker-1', 'start worker-1']) await record(`${line} -o json`)
+
+    // This drill kills the load balancer.
+    for (const line of ['drill start release', 'drill hint']) await record(`${line} -o json`)
+    for (const line of ['drill check', 'doctor']) await record(`${line} -o json`, 'no load balancer')
+    await record('start lb -o json')
+    await waitFor('status -o json', /"apiAnswers":true/)
+    await record('drill check -o json', 'fixed')
+    for (const line of ['drill start cart', 'drill end', 'kill worker-1']) await record(`${line} -o json`)
+
+    await record('down')
+    for (const line of ['status', 'doctor']) await record(`${line} -o json`, 'down')
+  })
+}
+
+export function runsWithEtcd(root: string): Promise<string[]> {
+  return runScript(root, async ({ record }) => {
+    await record('up --control-planes 1 --workers 0 --etcd stacked')
+    for (const line of ['status', 'health', 'members', 'snapshot save etcd.db']) await record(`etcd ${line} -c default -o json`)
+    await record('etcd snapshot status etcd.db -o json')
+  })
+}
