@@ -61,6 +61,7 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       const archive = join(cluster.home, 'busybox.tar')
       writeFileSync(archive, busyboxImage(image))
       expect(await cluster.quorate('load', archive)).toBe(`Loaded ${image}.\n`)
+      expect(JSON.parse(await cluster.quorate('load', archive, '-o', 'json'))).toEqual({ cluster: name, images: [image] })
       await cluster.kubectlWith(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [web, service] }), 'apply', '-f', '-')
       await cluster.kubectl('wait', 'pod/web', '--for=condition=Ready', '--timeout=30s')
     }, 120_000)

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Container, ContainerStatus } from '../../../api/types/core-v1.js'
 import { viewCluster } from '../../cluster-view.js'
+import { expectSafeRemedies } from '../../testdata/hostile-view.js'
 import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
 import { crashLoop } from './crash-loop.js'
 
@@ -16,7 +17,9 @@ const main: Container = { name: 'main', image: 'registry.example.com/app:1' }
 /** Kubelets of the patient serve no logs: the test says what they hold. */
 const about = async (name: string, log: readonly string[] = []) => {
   const view = viewCluster(patient.client, { nowMs: patient.clock.now() })
-  const findings = await crashLoop.run({ ...view, lastLines: () => Promise.resolve(log) })
+  const withLog = { ...view, lastLines: () => Promise.resolve(log) }
+  const findings = await crashLoop.run(withLog)
+  await expectSafeRemedies([crashLoop], withLog)
   return findings.filter((finding) => finding.about[0]?.name.startsWith(name))
 }
 
