@@ -20,6 +20,7 @@ export async function hostsOf(context: LocalContext, name: string) {
           isServing: healthy >= store.quorum,
           startCommand: store.kind === 'embedded' ? commandOn(name, 'start store') : `quorate up ${name}`,
         },
+        logFile: store.kind === 'embedded' ? paths.log('store') : undefined,
         message: `${healthy} of ${store.members.length} members ${healthy === 1 ? 'is' : 'are'} healthy, ${store.quorum} needed`,
       },
       {

@@ -2,7 +2,8 @@ import type { Check, Finding } from '../check.js'
 import { shownLines, tellingLine } from '../log-lines.js'
 import { componentSubject, machineSubject, processSubject, type Subject } from '../subject.js'
 import { clipped } from '../text.js'
-import { type Host, type HostComponent, type Hosts, lastLinesOn } from './host.js'
+import { fatalErrorIn } from './fatal-error.js'
+import { type Host, type HostComponent, type Hosts, lastLinesOn, type SharedPart } from './host.js'
 
 export const certificatesSubject = ({ node }: Host): Subject => ({ kind: 'Certificates', namespace: '', name: node })
 
@@ -32,15 +33,17 @@ export const sharedParts: Check<Hosts> = {
   id: 'shared-parts',
   area: 'control-plane',
   title: 'the store and the load balancer of a cluster on this machine',
-  run: async ({ shared }) =>
-    shared
-      .filter(({ isServing }) => !isServing)
-      .map(({ name, message, startCommand }) => ({
-        cause: `the ${name} of the cluster does not work`,
-        about: [processSubject(name)],
-        evidence: [message],
-        remedy: `Start it: ${startCommand}`,
-      })),
+  run: async ({ shared }) => shared.filter(({ isServing }) => !isServing).map(sharedPartFinding),
+}
+
+function sharedPartFinding({ name, message, startCommand, logFile }: SharedPart): Finding {
+  const error = logFile === undefined ? undefined : fatalErrorIn(logFile)
+  return {
+    cause: `the ${name} of the cluster does not work${error ? `: ${error.message}` : ''}`,
+    about: [processSubject(name)],
+    evidence: [message],
+    remedy: error?.remedy ? `${error.remedy} If that is already done, start it: ${startCommand}` : `Start it: ${startCommand}`,
+  }
 }
 
 export const components: Check<Hosts> = {

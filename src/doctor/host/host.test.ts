@@ -84,3 +84,24 @@ test('certificates that have expired explain what does not run; those that soon 
     ['a certificate of cp-1 will expire within 30 days', 0, true],
   ])
 })
+
+test('a store that refuses to start is reported with its own error and recovery steps', async () => {
+  const logFile = join(root, 'store.log')
+  const store = { name: 'store', isServing: false, message: 'down', startCommand: 'quorate start store', logFile } as const
+  const found = async () => (await examine(hostChecks, { nowMs, hosts: [], shared: [store] })).found
+  const unexplained = [{ cause: 'the store of the cluster does not work', remedy: 'Start it: quorate start store' }]
+  expect(await found()).toMatchObject(unexplained)
+
+  const started = 'I0101 00:00:00.000000       1 etcd] "Serving"\n'
+  const failed = `${started.repeat(1_000)}quorate: data.mdb is damaged: page 3\nRestore a snapshot.\n`
+  write('store.log', failed)
+  expect(await found()).toMatchObject([
+    {
+      cause: 'the store of the cluster does not work: data.mdb is damaged: page 3',
+      remedy: 'Restore a snapshot. If that is already done, start it: quorate start store',
+    },
+  ])
+
+  write('store.log', failed + started)
+  expect(await found()).toMatchObject(unexplained)
+})

@@ -30,6 +30,8 @@ export interface HostComponent {
 export interface SharedPart extends HostComponent {
   readonly name: 'store' | 'load balancer'
   readonly startCommand: string
+  /** The log of its process, if it is a single process. */
+  readonly logFile?: string
 }
 
 export interface Hosts {
