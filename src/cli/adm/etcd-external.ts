@@ -12,6 +12,7 @@ import { rejoinCluster } from '../../adm/etcd/rejoin.js'
 import { machineEtcd } from '../../adm/machine/facts.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { machineService } from '../../adm/service/choose.js'
+import { pathArgument, sh } from '../../base/shell-word.js'
 import { withEndpoints } from './etcd-options.js'
 import { stepTimeout, thisMember } from './etcd-recovery.js'
 import { examples } from './options.js'
@@ -48,7 +49,8 @@ async function runCreate(texts: readonly string[], { outputDir }: { outputDir: s
   const [running] = await createExternalCluster(members, { files: nodeFiles(), directory, nowMs: realClock().now() })
   const how = running === undefined ? '' : ` --existing --endpoints ${running}`
   const copies = members.map(
-    ({ name, address }) => `  scp -r ${outputDir}/${name} root@${address}: && ssh root@${address} quorate etcd install ${name}${how}`,
+    ({ name, address }) =>
+      sh`  scp -r ${pathArgument(outputDir)}/${name} root@${address}: && ssh root@${address} quorate etcd install ${name}` + how,
   )
   console.log(`${directory} holds a directory for each member, secret as keys are. Take them there:
 
@@ -58,9 +60,9 @@ ${running === undefined ? firstSteps(outputDir) : laterSteps(members)}`)
 }
 
 function firstSteps(outputDir: string): string {
-  return `Then, on the first control plane before it is one (the others are given the certificates when they join):
+  return sh`Then, on the first control plane before it is one (the others are given the certificates when they join):
 
-  scp -r ${outputDir}/control-planes root@HOST:   # from here, then there:
+  scp -r ${pathArgument(outputDir)}/control-planes root@HOST:   # from here, then there:
   mkdir -p /etc/kubernetes && cp -r control-planes/pki /etc/kubernetes/
   quorate init --upload-certs --config control-planes/kubeadm.yaml`
 }

@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import { clusterStateOf, type EtcdClusterState, type MemberState, quorumText } from '../../adm/etcd/cluster-state.js'
 import { defragment, disarm, moveLeader } from '../../adm/etcd/operations.js'
 import { findMembers, memberClient, surveyMembers } from '../../adm/etcd/survey.js'
+import { escapeLine } from '../../base/terminal-text.js'
 import { memberFault } from '../../storage/etcd/member-client.js'
 import { runComponent } from '../component-command.js'
 import { outputOption, table } from '../local/output.js'
@@ -81,8 +82,8 @@ function statusText(state: EtcdClusterState): string {
   return [
     table([['MEMBER', 'ID', 'ROLE', 'HEALTHY', 'VERSION', 'SIZE', 'TERM', 'INDEX', 'LAG'], ...rows]),
     '',
-    ...faults,
-    ...state.alarms.map(({ member, alarm }) => `ALARM ${alarm} of ${member}: ${alarmAdvice[alarm] ?? 'see docs/etcd.md'}`),
+    ...faults.map(escapeLine),
+    ...state.alarms.map(({ member, alarm }) => `ALARM ${alarm} of ${escapeLine(member)}: ${alarmAdvice[alarm] ?? 'see docs/etcd.md'}`),
     quorumText(state),
   ].join('\n')
 }
@@ -119,7 +120,7 @@ async function showHealth(flags: OutputFlags): Promise<void> {
   if (flags.output === 'json') console.log(JSON.stringify(results))
   else
     for (const { member, endpoint, health, tookMs, error } of results)
-      console.log(`${member} (${endpoint}) is ${health ? `healthy: a read took ${tookMs} ms` : `unhealthy: ${error}`}`)
+      console.log(escapeLine(`${member} (${endpoint}) is ${health ? `healthy: a read took ${tookMs} ms` : `unhealthy: ${error}`}`))
   if (results.some(({ health }) => !health)) process.exitCode = 1
 }
 

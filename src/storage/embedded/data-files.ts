@@ -2,6 +2,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { sh } from '../../base/shell-word.js'
 import type { ByteSource } from './format/lmdb-file.js'
 import { check, FormatError, formatVersion, NewerFormatError } from './format/version.js'
 
@@ -15,7 +16,7 @@ export const lmdbLockSuffix = '-lock'
 export const creationPermitName = 'create'
 
 const restoreCommand = 'quorate etcd snapshot restore'
-const target = (dir: string) => `-c CLUSTER (for a standalone store: --data-dir ${dir})`
+const target = (dir: string) => sh`-c CLUSTER (for a standalone store: --data-dir ${dir})`
 
 /** The next step when data.mdb is lost. */
 export function restoreAdvice(dir: string): string {
@@ -26,7 +27,7 @@ export function restoreAdvice(dir: string): string {
 export function logAdvice(dir: string): string {
   return (
     `Restore a backup: ${restoreCommand} FILE ${target(dir)}.\n` +
-    `Without a backup, pass ${join(dir, dataName)} as FILE and add --skip-hash-check. This discards the writes that are only in the log.`
+    sh`Without a backup, pass ${join(dir, dataName)} as FILE and add --skip-hash-check. This discards the writes that are only in the log.`
   )
 }
 
