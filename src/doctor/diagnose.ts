@@ -1,7 +1,9 @@
 /** Runs checks, and tells root causes from what follows from them. */
 import { StatusError } from '../api/status.js'
+import { QuorateError } from '../base/errors.js'
 import type { Area, Check, Finding } from './check.js'
 import { isFoundation, subjectText } from './subject.js'
+import { clipped } from './text.js'
 
 export interface Diagnosis {
   /** What fails first, then risks; among them what the cluster stands on, and whatever explains most. */
@@ -42,8 +44,10 @@ export async function examine<C>(checks: readonly Check<C>[], context: C): Promi
       try {
         for (const finding of await run(context)) found.push({ ...finding, check: id, area })
       } catch (error) {
-        if (!(error instanceof StatusError)) throw error
-        notChecked.push({ check: id, why: whyNot(error) })
+        if (error instanceof StatusError) notChecked.push({ check: id, why: whyNot(error) })
+        else if (error instanceof QuorateError && error.code === 'EtcdUnreachable')
+          notChecked.push({ check: id, why: clipped(error.message) })
+        else throw error
       }
     }),
   )

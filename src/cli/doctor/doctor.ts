@@ -23,6 +23,7 @@ import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { outputOption, table } from '../local/output.js'
 import { reportText } from './report.js'
+import { withStore } from './store-access.js'
 
 /** For a page of a list, over a slow line. */
 const answerMs = 15_000
@@ -104,8 +105,8 @@ async function patientOf(context: LocalContext, access: ContextAccess): Promise<
   const deps = { clock: context.clock, random: realRandom(), logger: silentLogger, resolvePath: (path: string) => path }
   const client = restClient(impatient(accessTransport(access, deps)), { userAgent: userAgentOf('quorate-doctor') })
   const local = listClusterNames(context.home).find((name) => contextName(name) === access.name)
-  if (local !== undefined) return { access, client, machines: await hostsOf(context, local) }
+  if (local !== undefined) return { access, client, machines: withStore(await hostsOf(context, local), local) }
   const isThisCluster = access.ca !== undefined && readIfPresent('/etc/kubernetes/pki/ca.crt')?.trim() === access.ca.trim()
   const machine = isThisCluster ? await surveyThisMachine(hostname().toLowerCase()) : undefined
-  return { access, client, machines: { hosts: machine ? [machine] : [], shared: [] } }
+  return { access, client, machines: withStore({ hosts: machine ? [machine] : [], shared: [] }) }
 }

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { QuorateError } from '../../base/errors.js'
 import { createAuthority, createLeaf } from '../../pki/certificates.js'
 import { diagnose, examine } from '../diagnose.js'
 import { hostChecks } from './checks.js'
@@ -104,4 +105,10 @@ test('a store that refuses to start is reported with its own error and recovery 
 
   write('store.log', failed + started)
   expect(await found()).toMatchObject(unexplained)
+})
+
+test('a store that cannot be queried for alarms is listed as not checked', async () => {
+  const store = { alarms: () => Promise.reject(new QuorateError('EtcdUnreachable', 'no member responds')) }
+  const { notChecked } = await examine(hostChecks, { nowMs, hosts: [], shared: [], store })
+  expect(notChecked).toEqual([{ check: 'store-alarms', why: 'no member responds' }])
 })
