@@ -1,11 +1,11 @@
 /** Printers other than the doctor's report. test/system/hostile-text.test.ts runs whole commands. */
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { yamlDocuments } from '../adm/output/yaml.js'
 import { joinCommand } from '../adm/tokens/join-command.js'
 import { hasShell, pasted } from '../base/testdata/pasted.js'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { createAuthority } from '../pki/certificates.js'
+import { objectsText } from './adm/output.js'
 import { notYetText } from './drill/text.js'
 import { table } from './local/output.js'
 import { terminalProgress } from './local/progress.js'
@@ -34,8 +34,8 @@ test("progress lines and a drill's verdict escape their text", () => {
 test.each(['a\u202eb', 'a\u009bb', 'a\u2028b', 'a\u007f', 'a\r\nb', `${'long '.repeat(20)}\n\\\u202e\n`])(
   'YAML output escapes %j and keeps the data',
   (text) => {
-    const document = { value: text, [text]: [text] }
-    const printed = yamlDocuments([document])
+    const document = { apiVersion: 'v1', kind: 'X', value: text, [text]: [text, 1, '1', true, 'yes', null, ''] }
+    const printed = objectsText([document], 'yaml')
     expect(printed).toMatch(/^[ -~\n]+$/)
     expect(parse(printed)).toEqual(document)
   },

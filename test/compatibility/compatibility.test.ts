@@ -32,6 +32,9 @@ const parts: Record<string, (root: string) => string[] | Promise<string[]>> = {
   'runs-with-etcd': runsWithEtcd,
 }
 
+/** Error codes that cannot occur because the feature whose absence they reported exists. */
+const obsolete = new Set(['NotImplemented'])
+
 function recorded(part: string): { release: string; fact: string }[] {
   return readdirSync(releases).flatMap((release) => {
     const file = join(releases, release, `${part}.txt`)
@@ -49,7 +52,9 @@ test.for(Object.entries(parts))('%s of every release still holds', { timeout: ti
   }
   const expected = recorded(part)
   expect(expected.length).toBeGreaterThan(0)
-  expect(expected.filter(({ fact }) => !current.has(fact)).map(({ release, fact }) => `${release}: ${fact}`)).toEqual([])
+  expect(
+    expected.filter(({ fact }) => !current.has(fact) && !obsolete.has(fact)).map(({ release, fact }) => `${release}: ${fact}`),
+  ).toEqual([])
 })
 
 test('every released command that has -o json is run', () => {
