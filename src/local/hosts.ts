@@ -8,6 +8,7 @@ export async function hostsOf(context: LocalContext, name: string) {
   const healthy = store.members.filter((member) => member.healthy).length
   const balancer = processes.find((process) => process.name === 'lb')
   return {
+    cluster: name,
     hosts: nodes.map(({ name: node, machine, role }) => ({
       ...{ node, isOn: machine === 'on', startCommand: commandOn(name, `start ${node}`) },
       ...(role === 'control-plane' ? { root: paths.node(node) } : {}),

@@ -56,7 +56,7 @@ export function addDoctor(program: Command): void {
       const patient = await patientOf(context, access)
       try {
         const options = { nowMs: context.clock.now(), ...(flags.namespace ? { namespace: flags.namespace } : {}) }
-        const diagnosis = await examineCluster(patient, options)
+        const diagnosis = await examineCluster({ ...patient, machines: withStore(patient.machines) }, options)
         console.log(flags.output === 'json' ? JSON.stringify(diagnosis) : reportText(diagnosis, access.name))
         if (diagnosis.causes.some(({ isRisk }) => !isRisk)) process.exitCode = 1
       } finally {
@@ -105,8 +105,8 @@ async function patientOf(context: LocalContext, access: ContextAccess): Promise<
   const deps = { clock: context.clock, random: realRandom(), logger: silentLogger, resolvePath: (path: string) => path }
   const client = restClient(impatient(accessTransport(access, deps)), { userAgent: userAgentOf('quorate-doctor') })
   const local = listClusterNames(context.home).find((name) => contextName(name) === access.name)
-  if (local !== undefined) return { access, client, machines: withStore(await hostsOf(context, local), local) }
+  if (local !== undefined) return { access, client, machines: await hostsOf(context, local) }
   const isThisCluster = access.ca !== undefined && readIfPresent('/etc/kubernetes/pki/ca.crt')?.trim() === access.ca.trim()
   const machine = isThisCluster ? await surveyThisMachine(hostname().toLowerCase()) : undefined
-  return { access, client, machines: withStore({ hosts: machine ? [machine] : [], shared: [] }) }
+  return { access, client, machines: { hosts: machine ? [machine] : [], shared: [] } }
 }

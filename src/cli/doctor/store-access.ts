@@ -6,10 +6,11 @@ import type { Patient } from '../../doctor/doctor.js'
 import { surveyOf } from '../adm/etcd-options.js'
 
 /** Adds access to the store if it is known to run. Other checks report a store that is down. */
-export function withStore(machines: Patient['machines'], cluster?: string): Patient['machines'] {
+export function withStore(machines: Patient['machines']): Patient['machines'] {
+  const { cluster } = machines
   const parts = cluster === undefined ? machines.hosts.flatMap(({ components }) => components) : machines.shared
   const isRunning = parts.some(({ name, isServing }) => isServing && (name === 'store' || name === 'etcd'))
-  return isRunning ? { ...machines, store: { cluster, alarms: () => alarmsOf(cluster) } } : machines
+  return isRunning ? { ...machines, storeAlarms: () => alarmsOf(cluster) } : machines
 }
 
 async function alarmsOf(cluster: string | undefined): Promise<readonly { member: string; alarm: string }[]> {

@@ -108,7 +108,7 @@ test('a store that refuses to start is reported with its own error and recovery 
 })
 
 test('a store that cannot be queried for alarms is listed as not checked', async () => {
-  const store = { alarms: () => Promise.reject(new QuorateError('EtcdUnreachable', 'no member responds')) }
-  const { notChecked } = await examine(hostChecks, { nowMs, hosts: [], shared: [], store })
+  const storeAlarms = () => Promise.reject(new QuorateError('EtcdUnreachable', 'no member responds'))
+  const { notChecked } = await examine(hostChecks, { nowMs, hosts: [], shared: [], storeAlarms })
   expect(notChecked).toEqual([{ check: 'store-alarms', why: 'no member responds' }])
 })

@@ -38,15 +38,10 @@ export interface Hosts {
   readonly nowMs: number
   readonly hosts: readonly Host[]
   readonly shared: readonly SharedPart[]
-  /** Absent if the store is down or cannot be reached from this host. */
-  readonly store?: StoreAccess
-}
-
-export interface StoreAccess {
   /** The name of the `quorate up` cluster; absent on a real control plane node. */
   readonly cluster?: string
-  /** Throws QuorateError if no member responds. */
-  alarms(): Promise<readonly { readonly member: string; readonly alarm: string }[]>
+  /** Absent if the store is down or runs elsewhere. Throws QuorateError EtcdUnreachable if no member responds. */
+  readonly storeAlarms?: () => Promise<readonly { readonly member: string; readonly alarm: string }[]>
 }
 
 const linesRead = 50
