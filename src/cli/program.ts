@@ -1,7 +1,6 @@
 /** The tree of commands: what there is, in the order and groups of --help. */
 import { Command, Option } from 'commander'
 import { stringify } from 'yaml'
-import { escapeText } from '../base/terminal-text.js'
 import { gitVersion, packageVersion, platformName } from '../node/version.js'
 import { componentPurposes } from '../node/components/mains.js'
 import { addCerts } from './adm/certs.js'
@@ -19,6 +18,7 @@ import { addDesign } from './design/design.js'
 import { addDoctor } from './doctor/doctor.js'
 import { addDrill } from './drill/drill.js'
 import { addMachine } from './machine-command.js'
+import { writeUsageError } from './safe-output.js'
 import { addSupervise } from './supervise-command.js'
 import { addDelete, addDown } from './local/down.js'
 import { addEnvtest } from './local/envtest.js'
@@ -55,7 +55,7 @@ export function createProgram(): Command {
     // Else a command would take the flags of the commands below it, where they have the same names, for its own.
     .enablePositionalOptions()
     .showSuggestionAfterError()
-    .configureOutput({ outputError: (text, write) => write(escapeText(text)) })
+    .configureOutput({ outputError: writeUsageError })
     .exitOverride()
   program.commandsGroup('A cluster on this machine:')
   for (const add of local) add(program)

@@ -24,3 +24,8 @@ export function errorText(error: unknown): string {
     if (cause instanceof StatusError || cause instanceof GrpcError) text = text.split(cause.message).join(escapeLine(cause.message))
   return text
 }
+
+/** Commander repeats the user's arguments in its errors, and writes them past the console. */
+export function writeUsageError(text: string, write: (text: string) => void): void {
+  write(escapeText(text))
+}
