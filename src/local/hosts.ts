@@ -8,6 +8,7 @@ export async function hostsOf(context: LocalContext, name: string) {
   const healthy = store.members.filter((member) => member.healthy).length
   const balancer = processes.find((process) => process.name === 'lb')
   return {
+    cluster: name,
     hosts: nodes.map(({ name: node, machine, role }) => ({
       ...{ node, isOn: machine === 'on', startCommand: commandOn(name, `start ${node}`) },
       ...(role === 'control-plane' ? { root: paths.node(node) } : {}),
@@ -20,6 +21,7 @@ export async function hostsOf(context: LocalContext, name: string) {
           isServing: healthy >= store.quorum,
           startCommand: store.kind === 'embedded' ? commandOn(name, 'start store') : `quorate up ${name}`,
         },
+        logFile: store.kind === 'embedded' ? paths.log('store') : undefined,
         message: `${healthy} of ${store.members.length} members ${healthy === 1 ? 'is' : 'are'} healthy, ${store.quorum} needed`,
       },
       {

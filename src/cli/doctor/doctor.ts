@@ -23,6 +23,7 @@ import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { outputOption, table } from '../local/output.js'
 import { reportText } from './report.js'
+import { withStore } from './store-access.js'
 
 /** For a page of a list, over a slow line. */
 const answerMs = 15_000
@@ -55,7 +56,7 @@ export function addDoctor(program: Command): void {
       const patient = await patientOf(context, access)
       try {
         const options = { nowMs: context.clock.now(), ...(flags.namespace ? { namespace: flags.namespace } : {}) }
-        const diagnosis = await examineCluster(patient, options)
+        const diagnosis = await examineCluster({ ...patient, machines: withStore(patient.machines) }, options)
         console.log(flags.output === 'json' ? JSON.stringify(diagnosis) : reportText(diagnosis, access.name))
         if (diagnosis.causes.some(({ isRisk }) => !isRisk)) process.exitCode = 1
       } finally {
