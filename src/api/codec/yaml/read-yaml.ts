@@ -1,8 +1,9 @@
 /**
  * YAML as Kubernetes reads it, straight into a value of JSON. It is our own because a body may come from anybody: whatever the text,
- * the time is in proportion to its length, and what aliases stand for is limited. The `yaml` library, which reads the files of this
- * machine, takes minutes for a line of question marks.
+ * the time is in proportion to its length, and what aliases stand for is limited. The `yaml` library
+ * takes minutes for a line of question marks.
  */
+import { lineAt } from '../../../base/decode-text.js'
 import type { JsonObject, JsonValue } from '../../object.js'
 import { setMember } from '../../patch/json.js'
 import { depthMax } from '../nesting.js'
@@ -25,6 +26,19 @@ export function readYaml(text: string, twice: string[]): JsonValue {
   const from = text.charCodeAt(0) === 0xfeff ? 1 : 0
   const lines = text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text
   return new YamlReader(from ? lines.slice(from) : lines, twice).read()
+}
+
+export interface YamlDocument {
+  readonly value: JsonValue
+  /** The line on which the document starts. */
+  readonly line: number
+}
+
+/** Returns every document of a text with "\n" line ends. It works as `readYaml` does, but every error names its line. */
+export function readYamlDocuments(text: string, twice: string[]): YamlDocument[] {
+  const control = text.search(controls)
+  if (control >= 0) throw new SyntaxError(`yaml: line ${lineAt(text, control)}: control characters are not allowed`)
+  return new YamlReader(text, twice).readAll()
 }
 
 interface Anchored {
@@ -71,6 +85,22 @@ class YamlReader {
   constructor(text: string, twice: string[]) {
     this.#cursor = new Cursor(text)
     this.#twice = twice
+  }
+
+  readAll(): YamlDocument[] {
+    const cursor = this.#cursor
+    const documents: YamlDocument[] = []
+    try {
+      for (cursor.skip(); cursor.at < cursor.text.length; cursor.skip()) {
+        if (cursor.column === 0 && cursor.isMarker('...')) cursor.at += 3
+        else documents.push({ line: cursor.line(), value: this.read() })
+        this.#anchors.clear()
+      }
+    } catch (error) {
+      const lacksLine = error instanceof SyntaxError && !error.message.startsWith('yaml: line ')
+      throw lacksLine ? cursor.fault(error.message.replace(/^(?:yaml|json): /, '')) : error
+    }
+    return documents
   }
 
   read(): JsonValue {
