@@ -3,6 +3,10 @@ import { QuorateError } from './errors.js'
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
+/** Stands for invalid bytes in a comment. It is an unpaired surrogate, which no valid file decodes to. */
+const invalidMark = '\udcff'
+const comment = /^[ \t]*;.*|(?<!\S)#.*/gm
+
 /**
  * Returns the text of UTF-8 or UTF-16 bytes, without a byte order mark and with "\n" line ends.
  * Throws QuorateError BadEncoding for any other content; `source` names the file in the message.
@@ -11,12 +15,12 @@ export function decodeText(bytes: Uint8Array, source: string): string {
   const encoding = encodingOf(bytes)
   let text: string
   try {
-    text = new TextDecoder(encoding, { fatal: true }).decode(bytes)
+    text = normalizeText(new TextDecoder(encoding, { fatal: true }).decode(bytes))
   } catch {
-    const lossy = normalizeText(new TextDecoder(encoding).decode(bytes))
-    throw badEncoding(source, lossy, lossy.indexOf('\ufffd'), `invalid ${encoding.toUpperCase()}`)
+    text = markInvalidComments(normalizeText(new TextDecoder(encoding).decode(bytes)))
+    const invalid = text.indexOf('\ufffd')
+    if (invalid >= 0) throw badEncoding(source, text, invalid, `invalid ${encoding.toUpperCase()}`)
   }
-  text = normalizeText(text)
   const nul = text.indexOf('\0')
   if (nul >= 0) throw badEncoding(source, text, nul, 'found a NUL character; the file is binary or mixes encodings')
   return text
@@ -24,7 +28,12 @@ export function decodeText(bytes: Uint8Array, source: string): string {
 
 /** Removes byte order marks and converts CRLF and CR line ends to "\n". Concatenated files have a mark at the start of each part. */
 export function normalizeText(text: string): string {
-  return text.replace(/\r\n?/g, '\n').replace(/(^|\n)\ufeff+/g, '$1')
+  return text.replace(/\r\n?/g, '\n').replace(/^\ufeff+/gm, '')
+}
+
+/** Returns whether part of a decoded text contains invalid bytes: what `decodeText` took for a comment may be inside a string. */
+export function hasInvalidBytes(text: string): boolean {
+  return /\p{Surrogate}/u.test(text)
 }
 
 /** Returns the number of the line that contains `offset`, counted from 1. */
@@ -39,6 +48,12 @@ function encodingOf([first, second]: Uint8Array): Encoding {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le'
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== undefined)) return 'utf-16be'
   return 'utf-8'
+}
+
+/** A Latin-1 name in a comment does not change what a file means. In a PEM file, all text around the blocks is a comment. */
+function markInvalidComments(text: string): string {
+  const mark = (part: string) => part.replaceAll('\ufffd', invalidMark)
+  return /^-----BEGIN /m.test(text) ? mark(text) : text.replace(comment, mark)
 }
 
 function badEncoding(source: string, text: string, offset: number, cause: string): QuorateError {

@@ -1,5 +1,5 @@
 /** The KubeletConfiguration of a kubelet, as kubeadm writes it, with the ports of this cluster. */
-import { stringify } from 'yaml'
+import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import type { ControlPlanePorts } from './cluster-state.js'
 
 const common = {
@@ -17,7 +17,7 @@ const common = {
 
 /** Of a control plane's. */
 export function kubeletConfigText(ports?: ControlPlanePorts): string {
-  return stringify({
+  return writeYaml({
     ...common,
     ...(ports ? { address: '127.0.0.1', port: ports.kubelet, healthzBindAddress: '127.0.0.1', healthzPort: ports.kubeletHealthz } : {}),
     rotateCertificates: true,
@@ -36,5 +36,5 @@ export interface RealNodeKubelet {
 
 export function realNodeConfigText({ address, port, endpoint, cgroupRoot }: RealNodeKubelet): string {
   const groups = cgroupRoot === undefined ? { cgroupsPerQOS: false, enforceNodeAllocatable: [] } : { cgroupRoot }
-  return stringify({ ...common, address, port, healthzPort: 0, containerRuntimeEndpoint: endpoint, ...groups })
+  return writeYaml({ ...common, address, port, healthzPort: 0, containerRuntimeEndpoint: endpoint, ...groups })
 }

@@ -1,5 +1,5 @@
 /** The objects of the pod network in a cluster: who it is, what it may do, how it reaches the API server, where it runs. */
-import { stringify } from 'yaml'
+import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { accountKubeconfig } from '../pki/kubeconfig.js'
 import type { ConfigMap, ServiceAccount } from '../api/types/core-v1.js'
 import type { DaemonSet } from '../api/types/apps-v1.js'
@@ -48,7 +48,7 @@ export function networkManifests(options: NetworkManifestOptions): NetworkManife
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name, namespace, labels },
-      data: { 'kubeconfig.conf': stringify(accountKubeconfig(options.server), { indentSeq: false }) },
+      data: { 'kubeconfig.conf': writeYaml(accountKubeconfig(options.server)) },
     },
     daemonSet(options),
   ]

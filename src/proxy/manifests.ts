@@ -1,6 +1,6 @@
 /** The objects of kube-proxy in a cluster, kubeadm's field for field: who it is, its configuration, where it runs. */
 import { createHash } from 'node:crypto'
-import { stringify } from 'yaml'
+import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { accountKubeconfig } from '../pki/kubeconfig.js'
 import type { DaemonSet } from '../api/types/apps-v1.js'
 import type { ConfigMap, ServiceAccount } from '../api/types/core-v1.js'
@@ -148,5 +148,5 @@ function daemonSet(image: string): DaemonSet {
 
 /** As kubeadm's: lists not indented, no line's end at the end. */
 function yaml(value: unknown): string {
-  return stringify(value, { indentSeq: false, lineWidth: 0 }).trimEnd()
+  return writeYaml(value).trimEnd()
 }

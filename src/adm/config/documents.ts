@@ -3,16 +3,17 @@
  * refused as a whole, with every fault; what is not known is left out with a warning (kubeadm's rule). A document of the older v1beta3
  * is brought up to v1beta4 and said to be old.
  */
-import { parseAllDocuments } from 'yaml'
+import { isStringInShape, type Shape, shaped } from '../../api/codec/config-shape.js'
+import { type FieldPath, parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
 import type { Fault } from '../../api/status.js'
-import { QuorateError } from '../../base/errors.js'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { kubeProxyConfigShape } from '../../proxy/config-shape.js'
 import { endpointApiVersion, endpointKind, endpointShape } from '../endpoint/configuration.js'
 import { kubeletFields } from '../../node/components/kubelet-configuration/kubelet-fields.js'
-import { knownPart, readFields } from '../../node/components/kubelet-configuration/read.js'
+import { isStringField, knownPart, readFields } from '../../node/components/kubelet-configuration/read.js'
 import { isRecord } from '../../base/record.js'
 import { fromV1beta3, oldStartTimeout } from './migrate.js'
 import { type DocumentKind, schemas } from './schemas.js'
-import { type Shape, shaped } from './shape.js'
 import { kubeadmApiVersion } from './types.js'
 
 export interface Documents {
@@ -89,17 +90,33 @@ export function readDocuments(text: string, source: string, { strict = false }: 
 
 /** `doubts`: keys that are there twice; the last one counts. */
 function parsed(text: string, source: string, doubts: string[]): Record<string, unknown>[] {
-  const documents = parseAllDocuments(text, { schema: 'core', uniqueKeys: true })
-  const list = 'empty' in documents ? [] : documents
-  const faults: string[] = []
-  for (const { code, message } of list.flatMap(({ errors }) => errors))
-    (code === 'DUPLICATE_KEY' ? doubts : faults).push(message.split('\n')[0] ?? '')
-  if (faults.length > 0) throw badConfig(source, faults)
-  const values = list
-    .map((document) => document.toJS({ maxAliasCount: 100 }) as unknown)
-    .filter((value) => value !== null && value !== undefined)
-  if (values.some((value) => typeof value !== 'object' || Array.isArray(value))) throw badConfig(source, ['a document is not an object'])
-  return values as Record<string, unknown>[]
+  let values: unknown[]
+  try {
+    values = parseYamlDocuments(text, source, {
+      onDuplicateKey: (message) => doubts.push(`${message}. Map keys must be unique.`),
+      isString: isStringInDocument,
+    })
+  } catch (error) {
+    throw badConfig(source, [messageOf(error)])
+  }
+  if (!values.every(isRecord)) throw badConfig(source, ['a document is not an object'])
+  return values
+}
+
+/** Returns whether a word stands in a string field of its configuration document. */
+export function isStringInDocument({ document, path }: TypedWord): boolean {
+  if (!isRecord(document)) return false
+  // Version v1beta3 has maps of flags where v1beta4 has lists.
+  const isOldFlag = document.apiVersion === oldApiVersion && /^(kubeletE|e)xtraArgs$/.test(String(path.at(-2)))
+  return isOldFlag || isStringInKind(document.kind, path)
+}
+
+/** Returns whether a kind of configuration document has a string field at `path`. */
+export function isStringInKind(kind: unknown, path: FieldPath): boolean {
+  if (kind === 'KubeletConfiguration') return isStringField(kubeletFields, path)
+  if (kind === 'KubeProxyConfiguration') return isStringInShape(kubeProxyConfigShape, path)
+  if (kind === endpointKind) return isStringInShape(endpointShape, path)
+  return isKind(kind) && isStringInShape(schemas[kind], path)
 }
 
 function isKind(kind: unknown): kind is DocumentKind {

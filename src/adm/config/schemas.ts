@@ -1,5 +1,5 @@
 /** The fields of kubeadm's documents, v1beta4, and of v1beta3 where they differ (kubeadm reference: configuration). */
-import type { Shape } from './shape.js'
+import type { Shape } from '../../api/codec/config-shape.js'
 
 const strings: Shape = { list: 'string' }
 const args: Shape = { list: { fields: { name: 'string', value: 'string' } } }

@@ -7,7 +7,7 @@ import type { Fault } from '../../api/status.js'
 import { hostPort } from '../../node/static-pods/control-plane.js'
 import { hostOf, portOf } from '../certs/specs.js'
 import { wrong } from '../config/rules.js'
-import type { Shape } from '../config/shape.js'
+import type { Shape } from '../../api/codec/config-shape.js'
 import type { ApiEndpoint, ClusterConfiguration } from '../config/types.js'
 
 export const endpointApiVersion = 'quorate.dev/v1alpha1'

@@ -1,5 +1,5 @@
 /** What a cluster says of its endpoint to those who join, and what the parts of it may do. */
-import { parse, stringify } from 'yaml'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import type { UnknownObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { ConfigMap } from '../../api/types/core-v1.js'
@@ -7,6 +7,7 @@ import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { virtualIpLease } from '../../lb/virtual-ip/virtual-ip.js'
 import { bootstrappers, group, head, published, type Subject } from '../../node/cluster-objects/bootstrap-objects.js'
+import { parseStoredConfig } from '../config/stored.js'
 import { type EndpointConfiguration, endpointApiVersion, endpointKind } from './configuration.js'
 
 const rbac = 'rbac.authorization.k8s.io'
@@ -14,7 +15,7 @@ const configName = 'quorate-endpoint'
 const controllerManager: Subject = { apiGroup: rbac, kind: 'User', name: 'system:kube-controller-manager' }
 
 export function endpointObjects(configuration: EndpointConfiguration): UnknownObject[] {
-  const document = stringify({ apiVersion: endpointApiVersion, kind: endpointKind, ...configuration })
+  const document = writeYaml({ apiVersion: endpointApiVersion, kind: endpointKind, ...configuration })
   return [
     ...published('quorate:endpoint-config', {
       object: { ...head('v1', 'ConfigMap', configName, 'kube-system'), data: { [endpointKind]: document } },
@@ -50,7 +51,7 @@ function granted(name: string, namespace: string, subject: Subject, rule: Readon
 export async function readEndpointConfiguration(client: Client): Promise<EndpointConfiguration> {
   try {
     const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', configName)
-    return (parse(data?.[endpointKind] ?? '{}') as EndpointConfiguration | null) ?? {}
+    return parseStoredConfig(data?.[endpointKind] ?? '{}', `ConfigMap kube-system/${configName}`, endpointKind) as EndpointConfiguration
   } catch (error) {
     if (hasReason(error, 'NotFound') || hasReason(error, 'Forbidden')) return {}
     throw error

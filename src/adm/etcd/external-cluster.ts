@@ -3,7 +3,8 @@
  * servers; a member's machine takes its directory in. Certificates, names and flags are kubeadm's, so that its guide and ours agree.
  */
 import { join } from 'node:path'
-import { parse, stringify } from 'yaml'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
+import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../base/errors.js'
 import { hostPort } from '../../node/static-pods/control-plane.js'
 import { etcdFlags, type EtcdVersion } from '../../node/static-pods/etcd.js'
@@ -58,7 +59,7 @@ export async function createExternalCluster(
   const initialCluster = members.map((member) => ({ name: member.name, peerUrl: peerUrlOf(endpointOf(member)) }))
   for (const member of members) {
     await make(member.name, member, ofMember)
-    files.write(join(directory, member.name, memberFile), stringify({ ...member, initialCluster }), 0o644)
+    files.write(join(directory, member.name, memberFile), writeYaml({ ...member, initialCluster }), 0o644)
   }
   await make(clientDir, { name: clientDir, address: '127.0.0.1' }, ['apiserver-etcd-client'])
   const configuration = join(directory, clientDir, 'kubeadm.yaml')
@@ -90,7 +91,7 @@ function clusterDocument(members: readonly ExternalMember[]): string {
     endpoints: members.map(({ address }) => clientUrl(address)),
     ...{ caFile: `${pkiDir}/etcd/ca.crt`, certFile: `${client}.crt`, keyFile: `${client}.key` },
   }
-  return stringify({ apiVersion: kubeadmApiVersion, kind: 'ClusterConfiguration', etcd: { external } }, { indentSeq: false })
+  return writeYaml({ apiVersion: kubeadmApiVersion, kind: 'ClusterConfiguration', etcd: { external } })
 }
 
 interface MemberDocument extends ExternalMember {
@@ -110,7 +111,8 @@ export function installMember(directory: string, { files, version }: { files: No
     throw new QuorateError('BadUsage', `${directory} is no directory of a member: it has no ${memberFile}`, {
       remedy: 'Copy here what "quorate etcd create" has made for this machine.',
     })
-  const { name, address, initialCluster } = parse(text) as MemberDocument
+  const member = parseYamlFile(text, join(directory, memberFile), { isVerbatim: () => true })
+  const { name, address, initialCluster } = member as unknown as MemberDocument
   const hasData = files.list(dataDir).length > 0
   const renewed = hasData && ownMember(files)?.flag('name') === name
   if (hasData && !renewed)

@@ -19,19 +19,34 @@ export function ownMember(files: NodeFiles): OwnMember | undefined {
   return { runsAs: manifest === undefined ? 'service' : 'pod', flag: (name) => flagIn(text, name) }
 }
 
-/** Of a manifest or a file of flags: there a flag is one word, "--name=value". */
+/** Returns the text with its comments blanked out, so that offsets stay the same. */
+export function withoutComments(text: string): string {
+  return text.replace(/(?<!\S)#.*/g, (comment) => ' '.repeat(comment.length))
+}
+
+/**
+ * Finds the last "--name=value" outside comments, which is the one that takes effect. It searches the text instead of parsing it,
+ * because the etcd commands must work while a manifest is broken.
+ */
+function lastFlag(text: string, name: string): RegExpExecArray | undefined {
+  return [...withoutComments(text).matchAll(new RegExp(`--${name}=([^\\s"']+)`, 'g'))].at(-1)
+}
+
+/** Returns the value of a flag in a manifest or a file of flags. */
 export function flagIn(text: string, name: string): string | undefined {
-  return new RegExp(`--${name}=([^\\s"']+)`).exec(text)?.[1]
+  return lastFlag(text, name)?.[1]
 }
 
 /** With these flags set: each takes the place of the one there is, or comes after --initial-cluster, which every member has. */
 export function withMemberFlags(text: string, flags: Readonly<Record<string, string>>): string {
   return Object.entries(flags).reduce((before, [name, value]) => {
-    const present = new RegExp(`(--${name}=)[^\\s"']+`)
-    if (present.test(before)) return before.replace(present, (_, flag: string) => flag + value)
-    // In a manifest a flag is an item of a list, in a file of flags a word.
-    return before.replace(/^(\s*- )?(.*?)(--initial-cluster=[^\s"']+)/m, (_, item: string | undefined, head: string, after: string) =>
-      item === undefined ? `${head}${after} --${name}=${value}` : `${item}${head}${after}\n${item}--${name}=${value}`,
-    )
+    const present = lastFlag(before, name)
+    if (present) return `${before.slice(0, present.index)}--${name}=${value}${before.slice(present.index + present[0].length)}`
+    const anchor = lastFlag(before, 'initial-cluster')
+    if (!anchor) return before
+    const end = anchor.index + anchor[0].length
+    // In a manifest a flag is an item of a list, which may be in quotes; in a file of flags it is a word.
+    const [item, quote = ''] = /^\s*- +(["']?)$/.exec(before.slice(before.lastIndexOf('\n', end - 1) + 1, anchor.index)) ?? []
+    return `${before.slice(0, end)}${item === undefined ? ' ' : `${quote}\n${item}`}--${name}=${value}${before.slice(end)}`
   }, text)
 }

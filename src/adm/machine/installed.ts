@@ -1,8 +1,9 @@
 /** What `init` or `join` has made of this machine, by the files that they have left. */
 import { QuorateError } from '../../base/errors.js'
-import { parse } from 'yaml'
 import { defaultCriSocket } from '../config/defaults.js'
+import { parseStoredConfig } from '../config/stored.js'
 import type { ApiEndpoint } from '../config/types.js'
+import { withoutComments } from '../etcd/own-member.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 import { kubeletConfigPath, kubeletFlagsPath, kubeletSpec } from '../service/kubelet-service.js'
 import { serviceFlags } from '../service/machine-service.js'
@@ -16,7 +17,7 @@ export interface InstalledNode {
 }
 
 /** kubeadm's annotation of the API server's static pod: ADDRESS:PORT. */
-const endpointPattern = /kube-apiserver\.advertise-address\.endpoint: \S*?"?\[?([0-9a-fA-F.:]+?)\]?:(\d+)"?\s/
+const endpointPattern = /kube-apiserver\.advertise-address\.endpoint["']?\s*:\s*["']?\[?([0-9a-fA-F.:]+?)\]?:(\d+)(?![\w.:\]])/
 
 /** Throws QuorateError NotANode when the machine has not joined a cluster. */
 export function installedNode(files: NodeFiles, hostname: string): InstalledNode {
@@ -26,8 +27,11 @@ export function installedNode(files: NodeFiles, hostname: string): InstalledNode
       remedy: 'Run this where "quorate init" or "quorate join" was run.',
     })
   const override = serviceFlags(kubeletSpec, files.read(kubeletFlagsPath)).find((flag) => flag.startsWith('--hostname-override='))
-  const { containerRuntimeEndpoint = defaultCriSocket } = parse(configuration) as { containerRuntimeEndpoint?: string }
-  const [, advertiseAddress, port] = endpointPattern.exec(files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? '') ?? []
+  const { containerRuntimeEndpoint = defaultCriSocket } = parseStoredConfig(configuration, kubeletConfigPath, 'KubeletConfiguration') as {
+    containerRuntimeEndpoint?: string
+  }
+  const [, advertiseAddress, port] =
+    endpointPattern.exec(withoutComments(files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? '')) ?? []
   return {
     name: override?.split('=')[1] ?? hostname.toLowerCase(),
     criSocket: containerRuntimeEndpoint,

@@ -3,6 +3,7 @@ import { chmodSync, closeSync, existsSync, fdatasyncSync, lstatSync, openSync, r
 import { performance } from 'node:perf_hooks'
 import { dirname, join } from 'node:path'
 import { readIfPresent, remove, writeFileWhole } from '../../base/node/files.js'
+import { readTextFileIfPresent } from '../../base/node/text-file.js'
 
 export interface NodeFiles {
   /** Where a path really is. */
@@ -28,7 +29,8 @@ export function nodeFiles(rootfs = ''): NodeFiles {
   const locate = (path: string) => (rootfs === '' ? path : join(rootfs, path))
   return {
     locate,
-    read: (path) => readIfPresent(locate(path)),
+    // Kernel and runtime files are not written by users, and may contain NULs and arbitrary bytes.
+    read: (path) => (/^\/(proc|sys|run)\//.test(path) ? readIfPresent : readTextFileIfPresent)(locate(path)),
     exists: (path) => existsSync(locate(path)),
     kind: (path) => kindOf(locate(path)),
     syncMs: (directory) => syncMs(locate(directory)),

@@ -1,11 +1,11 @@
 /** kube-system/kubeadm-config: what the cluster was made with, for those who join, upgrade and reset. */
-import { parse } from 'yaml'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { UnknownObject } from '../../api/object.js'
 import { bootstrappers, group, head, published } from '../../node/cluster-objects/bootstrap-objects.js'
 import { defaultCluster } from '../config/defaults.js'
+import { parseStoredConfig } from '../config/stored.js'
 import { type ClusterConfiguration, kubeadmApiVersion } from '../config/types.js'
 import { yamlDocuments } from '../output/yaml.js'
 
@@ -27,5 +27,5 @@ export function clusterConfigurationText(cluster: ClusterConfiguration): string 
 
 export async function readClusterConfiguration(client: Client, signal?: AbortSignal): Promise<ClusterConfiguration> {
   const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', kubeadmConfigName, signal ? { signal } : {})
-  return defaultCluster(parse(data?.ClusterConfiguration ?? '') as Record<string, unknown>)
+  return defaultCluster(parseStoredConfig(data?.ClusterConfiguration, `ConfigMap kube-system/${kubeadmConfigName}`, 'ClusterConfiguration'))
 }

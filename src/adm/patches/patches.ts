@@ -2,7 +2,8 @@
  * `--patches DIRECTORY` (kubeadm documentation: customizing with patches): files TARGET[SUFFIX][+TYPE].yaml|json, in the order of their names.
  * TYPE is strategic (the default), merge or json; a file may hold several patches.
  */
-import { parseAllDocuments } from 'yaml'
+import { isStringInSchema } from '../../api/codec/yaml/string-fields.js'
+import { parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
 import type { JsonValue } from '../../api/object.js'
 import { jsonPatch } from '../../api/patch/json-patch.js'
 import { mergePatch } from '../../api/patch/merge-patch.js'
@@ -10,6 +11,8 @@ import { strategicMergePatch } from '../../api/patch/strategic-merge.js'
 import type { StructSchema } from '../../api/schema/schema.js'
 import { kindCodec } from '../../api/scheme.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { isRecord } from '../../base/record.js'
+import { isStringInKind } from '../config/documents.js'
 import type { NodeFiles } from '../machine/node-files.js'
 
 export const patchTargets = [
@@ -55,12 +58,25 @@ function readPatch(files: NodeFiles, path: string, name: string): FilePatch {
   const [, target, , type = 'strategic'] = filePattern.exec(name) ?? []
   if (target === undefined)
     throw bad(path, `is no name of a patch: TARGET[SUFFIX][+strategic|+merge|+json].yaml, with a TARGET of ${patchTargets.join(', ')}`)
-  const documents = parseAllDocuments(files.read(path) ?? '')
-  const list = 'empty' in documents ? [] : documents
-  const [fault] = list.flatMap(({ errors }) => errors)
-  if (fault) throw bad(path, `cannot be read: ${fault.message.split('\n')[0] ?? ''}`)
-  const patches = list.map((document) => document.toJS({ maxAliasCount: 100 }) as JsonValue).filter((patch) => patch !== null)
-  return { file: path, target: target as PatchTarget, type: type as PatchType, patches }
+  const patch = { file: path, target: target as PatchTarget, type: type as PatchType }
+  try {
+    return { ...patch, patches: parseYamlDocuments(files.read(path) ?? '', path, { isString: (word) => patchesString(patch, word) }) }
+  } catch (error) {
+    throw bad(path, `cannot be read: ${messageOf(error).replace(`${path}: `, '')}`)
+  }
+}
+
+/** Returns whether a word of a patch ends up in a string field of the target. */
+function patchesString({ target, type }: Pick<FilePatch, 'target' | 'type'>, word: TypedWord): boolean {
+  let { path } = word
+  if (type === 'json') {
+    const [index = 0, , ...inValue] = path
+    const operation: unknown = Array.isArray(word.document) ? word.document[Number(index)] : undefined
+    if (!isRecord(operation)) return false
+    path = [...String(operation.path).split('/').slice(1), ...inValue]
+  }
+  const schema = schemaOf(target)
+  return schema ? isStringInSchema(schema, { path, value: word.value }) : isStringInKind('KubeletConfiguration', path)
 }
 
 function applied({ file, target, type, patches }: FilePatch, object: JsonValue): JsonValue {

@@ -55,11 +55,13 @@ pid_file=${places.pidFile}
 
 pid() { cut -d' ' -f1 "$pid_file" 2>/dev/null; }
 running() { [ -n "$(pid)" ] && grep -qs supervise "/proc/$(pid)/cmdline"; }
+# Prints a file without the byte order mark, UTF-16 padding and carriage returns of a Windows editor.
+decoded() { LC_ALL=C tr -d '\\000\\376\\377' <"$1" | LC_ALL=C tr '\\r' '\\n' | LC_ALL=C sed "s/^$(printf '\\357\\273\\277')//"; }
 
 case "$1" in
 start)
   running && exit 0
-${files.map(({ path }) => `  [ -r ${path} ] && . ${path}`).join('\n')}
+${files.map(({ path }) => `  [ -r ${path} ] && eval "$(decoded ${path})"`).join('\n')}
   setsid '${node}' '${entry}' supervise --pid-file="$pid_file" --log-file=${places.logFile} -- \\
     ${[component, ...args, ...files.map(({ variable }) => `$${variable}`)].join(' ')} </dev/null >/dev/null 2>&1 &
   for _ in $(seq 100); do running && exit 0; sleep 0.1; done

@@ -1,4 +1,5 @@
 /** Where services find programs first: systemd's default for them. */
+import { parseEnv } from 'node:util'
 export const servicePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 
 /** A service of the machine: a systemd unit where there is systemd, else a process that another one keeps running. */
@@ -46,6 +47,6 @@ export function serviceFlagsText({ flags: { variable } }: ServiceSpec, flags: re
 }
 
 export function serviceFlags({ flags: { variable } }: ServiceSpec, text: string | undefined): string[] {
-  const [, words = ''] = new RegExp(`^${variable}="(.*)"$`, 'm').exec(text ?? '') ?? []
-  return words.split(' ').filter(Boolean)
+  const words = parseEnv((text ?? '').replaceAll('\\\n', '')) as Readonly<Record<string, string | undefined>>
+  return (words[variable] ?? '').split(/\s+/).filter(Boolean)
 }

@@ -1,5 +1,5 @@
 /** Configuration files of the API server (--audit-policy-file and the like): YAML or JSON of one kind, read strictly. */
-import { readYaml } from '../../api/codec/yaml/read-yaml.js'
+import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { describeFault } from '../../api/status.js'
 import { Faults } from '../../api/validation/faults.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
@@ -20,18 +20,15 @@ export interface ConfigKind<T> {
  * Values of members are never repeated where a reader leaves them out: a file may hold keys.
  */
 export function readConfigFile<T>(textOfFile: string, source: string, { apiVersions, kind, read, validate }: ConfigKind<T>): T {
-  const fail = (what: string) =>
-    new QuorateError('BadConfiguration', `${source}: ${what}`, { remedy: `Correct the file: it is a ${kind} of ${apiVersions[0]}.` })
-  const twice: string[] = []
+  const remedy = `Correct the file: it is a ${kind} of ${apiVersions[0]}.`
+  const fail = (what: string) => new QuorateError('BadConfiguration', `${source}: ${what}`, { remedy })
   let document: unknown
   try {
-    document = textOfFile.trim() === '' ? undefined : readYaml(textOfFile, twice)
+    document = parseYamlFile(textOfFile, source)
   } catch (error) {
-    // What follows the first line is the place in the text, which may hold a key.
-    throw fail((messageOf(error).split('\n', 1)[0] as string).replace(/:$/, ''))
+    throw new QuorateError('BadConfiguration', messageOf(error), { remedy })
   }
   if (typeof document !== 'object' || document === null || Array.isArray(document)) throw fail('the file holds no object')
-  if (twice.length > 0) throw fail(twice.join('; '))
   const { apiVersion, kind: given, ...members } = document as Readonly<Record<string, unknown>>
   if (given !== kind || !apiVersions.includes(String(apiVersion)))
     throw fail(`no kind ${JSON.stringify(given ?? '')} is registered for version ${JSON.stringify(apiVersion ?? '')}`)

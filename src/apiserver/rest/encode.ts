@@ -1,11 +1,11 @@
 /** Values as bytes in the encoding that was agreed on. */
 import { stringifyJson } from '../../api/codec/exact-json.js'
 import { encodeProtobuf, jsonToProtobuf, protobufType } from '../../api/codec/protobuf.js'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { apiVersionOf, parseApiVersion } from '../../api/object.js'
 import { kindSchema } from '../../api/schema/schema.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { Encoding } from './negotiation.js'
-import { writeYaml } from './yaml.js'
 
 const encoder = new TextEncoder()
 
@@ -22,7 +22,7 @@ export interface Encoded {
 
 /** JSON where a kind has no protobuf form. */
 export function encodeValue(value: unknown, encoding: Encoding): Encoded {
-  if (encoding === 'yaml') return { contentType: contentTypes.yaml, bytes: encoder.encode(writeYaml(value)) }
+  if (encoding === 'yaml') return { contentType: contentTypes.yaml, bytes: encoder.encode(writeYaml(value, { sortKeys: true })) }
   if (encoding === 'protobuf') {
     const bytes = protobufOf(value)
     if (bytes) return { contentType: contentTypes.protobuf, bytes }

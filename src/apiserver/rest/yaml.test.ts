@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest'
 import { parseJson } from '../../api/codec/exact-json.js'
 import { readYaml } from '../../api/codec/yaml/read-yaml.js'
 import { decodeProtobuf, encodeProtobuf } from '../../api/codec/protobuf.js'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { parseApiVersion, type UnknownObject } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
-import { writeYaml } from './yaml.js'
 
 const read = (text: string) => readYaml(text, [])
 
@@ -33,7 +33,7 @@ describe.skipIf(names.length === 0)(
       const canonical = JSON.stringify(fromJson, inOrder)
       const fromYaml = read(yaml) as unknown as typeof fromJson
       expect(JSON.stringify(fromYaml, inOrder)).toBe(canonical)
-      expect(writeYaml(fromJson)).toBe(yaml)
+      expect(writeYaml(fromJson, { sortKeys: true })).toBe(yaml)
       const codec = kindCodec({ ...parseApiVersion(fromJson.apiVersion ?? ''), kind: fromJson.kind ?? '' })
       // Versions that v1.36 no longer serves, and what an older release made of an object: it has another protobuf.
       if (!codec || name.endsWith('.after_roundtrip')) return

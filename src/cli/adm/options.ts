@@ -1,8 +1,8 @@
 /** What the commands of a real machine share: kubeadm's flags of the same names. */
-import { readFileSync } from 'node:fs'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { ConfigSource } from '../../adm/config/load.js'
+import { readStandardInput, readTextFile } from '../../base/node/text-file.js'
 
 export function configOption(): Option {
   return new Option('--config <file>', 'a configuration file of kubeadm (kubeadm.k8s.io/v1beta4)')
@@ -20,8 +20,9 @@ export function configSource(file: string | undefined, overrides: ConfigSource['
 
 export function readText(file: string): string {
   try {
-    return readFileSync(file === '-' ? 0 : file, 'utf8')
+    return file === '-' ? readStandardInput() : readTextFile(file)
   } catch (error) {
+    if (error instanceof QuorateError) throw error
     throw new QuorateError('BadUsage', `${file} cannot be read: ${messageOf(error)}`)
   }
 }

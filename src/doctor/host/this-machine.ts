@@ -1,11 +1,12 @@
 /** This machine as a control plane, where it is one. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { join } from 'node:path'
-import { parse } from 'yaml'
 import type { Pod, Probe } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
+import { readTextFile } from '../../base/node/text-file.js'
+import { parsePodManifest } from '../../kubelet/files/static-pod.js'
 import { type Host, type HostComponent, namesIn } from './host.js'
 
 const probeTimeoutMs = 3_000
@@ -25,11 +26,11 @@ export async function surveyThisMachine(node: string, root = '/'): Promise<Host 
 async function staticPod(file: string, fileName: string): Promise<HostComponent> {
   let pod: Pod
   try {
-    pod = parse(readFileSync(file, 'utf8')) as Pod
+    pod = parsePodManifest(readTextFile(file), file)
   } catch (error) {
     return { name: fileName, isServing: false, message: `${file} cannot be read: ${messageOf(error).split('\n', 1)[0]}` }
   }
-  const [container] = pod?.spec?.containers ?? []
+  const [container] = pod.spec?.containers ?? []
   if (!container) return { name: fileName, isServing: false, message: `${file} is no Pod with a container` }
   const httpGet = container.livenessProbe?.httpGet
   const port = typeof httpGet?.port === 'string' ? container.ports?.find(({ name }) => name === httpGet.port)?.containerPort : httpGet?.port

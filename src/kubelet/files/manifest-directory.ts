@@ -3,12 +3,14 @@
  * every so often (fileCheckFrequency) where it does not. A file that cannot be read or says something wrong has no pod, and does
  * not touch the others; what is wrong is logged once and kept in `faults`.
  */
-import { type FSWatcher, readdirSync, readFileSync, watch } from 'node:fs'
+import { type FSWatcher, readdirSync, statSync, watch } from 'node:fs'
 import { join } from 'node:path'
+import { yamlFileMaxBytes } from '../../api/codec/yaml/yaml-file.js'
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import type { Pod } from '../../api/types/core-v1.js'
+import { readTextFile } from '../../base/node/text-file.js'
 import { staticPodOf } from './static-pod.js'
 
 export interface ManifestDirectoryOptions {
@@ -118,9 +120,12 @@ export class ManifestDirectory {
     const file = join(directory, name)
     let text = ''
     try {
-      text = readFileSync(file, 'utf8')
+      // Opening a named pipe would block the kubelet.
+      if (!statSync(file).isFile()) throw new Error(`${file} is not a regular file`)
+      text = readTextFile(file, yamlFileMaxBytes)
       if (this.#files.get(name)?.text === text) return false
-      const pod = staticPodOf(text, { nodeName, file, seenAtMs: clock.now() })
+      const warn = (problem: string) => logger.warn('Ignoring part of a manifest', { problem })
+      const pod = staticPodOf(text, { nodeName, file, seenAtMs: clock.now(), warn })
       this.#files.set(name, { text, pod })
       this.faults.delete(name)
     } catch (error) {

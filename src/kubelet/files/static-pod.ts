@@ -1,22 +1,25 @@
 /** A static pod out of a manifest's text, with what a kubelet adds to it (upstream: pkg/kubelet/config). */
 import { createHash } from 'node:crypto'
-import { parse } from 'yaml'
-import type { JsonValue } from '../../api/object.js'
+import { isStringInSchema } from '../../api/codec/yaml/string-fields.js'
+import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { kindCodec } from '../../api/scheme.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { configHashAnnotation, configSeenAnnotation, configSourceAnnotation } from '../../api/well-known.js'
+import { assert } from '../../base/errors.js'
 
 export interface ManifestSource {
   readonly nodeName: string
   readonly file: string
   readonly seenAtMs: number
+  /** Receives a message for each unknown field and duplicate key; like upstream, the kubelet runs such a pod. */
+  readonly warn?: (message: string) => void
 }
 
 const nameMax = 253
 
 /** Throws with what is wrong. The same text gives the same uid; any change of it gives another. */
-export function staticPodOf(text: string, { nodeName, file, seenAtMs }: ManifestSource): Pod {
-  const pod = decodePod(text)
+export function staticPodOf(text: string, { nodeName, file, seenAtMs, warn }: ManifestSource): Pod {
+  const pod = parsePodManifest(text, file, warn)
   const { name = '', namespace = 'default', annotations, ...metadata } = pod.metadata
   if (name === '') throw new Error('metadata.name: Required value: name or generateName is required')
   const fullName = `${name}-${nodeName.toLowerCase()}`
@@ -50,16 +53,17 @@ export function staticPodOf(text: string, { nodeName, file, seenAtMs }: Manifest
   }
 }
 
-function decodePod(text: string): Pod {
-  const value = parse(text, { schema: 'core', maxAliasCount: 100, uniqueKeys: true }) as JsonValue
+/** Returns the Pod of a manifest with its defaults. Throws if the manifest is not a v1 Pod. */
+export function parsePodManifest(text: string, file: string, warn: (message: string) => void = () => undefined): Pod {
+  const codec = kindCodec({ group: '', version: 'v1', kind: 'Pod' })
+  assert(codec, 'the API has pods')
+  const value = parseYamlFile(text, file, { onDuplicateKey: warn, isString: (word) => isStringInSchema(codec.schema, word) })
   if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new Error('the manifest is no object')
   if (value.apiVersion !== 'v1' || value.kind !== 'Pod')
     throw new Error(
       `no kind "${String(value.kind ?? '')}" of version "${String(value.apiVersion ?? '')}" can be run from a manifest, only a v1 Pod`,
     )
-  const codec = kindCodec({ group: '', version: 'v1', kind: 'Pod' })
-  if (!codec) throw new Error('assertion failed: the API knows no pods')
-  const pod = codec.decode(value)
+  const pod = codec.decode(value, (path) => warn(`${file}: unknown field "${path}"`))
   codec.applyDefaults(pod)
   return pod as unknown as Pod
 }

@@ -1,8 +1,9 @@
 /** `quorate coredns`: the cluster's DNS server, with CoreDNS's flags (written with one dash or two) around its Corefile. */
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { Metrics } from '../../base/metrics.js'
+import { readTextFile } from '../../base/node/text-file.js'
 import { restClient } from '../../client/rest-client.js'
 import { patientTransport } from '../../client/patient-transport.js'
 import type { Client } from '../../client/client.js'
@@ -73,7 +74,7 @@ async function startServer(flags: Flags, { deps, line, fail }: Started) {
     ...{ clock, random, logger, log, registry },
     metrics: dnsMetrics(registry, corednsVersion),
     network: machineNetwork(),
-    readFile: (path) => readFileSync(resolvePath(path), 'utf8'),
+    readFile: (path) => readTextFile(resolvePath(path)),
     cluster: (access) => clusterClient(access, deps),
     // It has said why; nothing may keep it from ending.
     fail: (error) => void instance.stop({ crash: true }).then(() => fail(error)),
@@ -114,8 +115,9 @@ function corefile(flags: Flags, { resolvePath, env = process.env }: HostedDeps):
 
 function readText(path: string, named: string, loading = ''): string {
   try {
-    return readFileSync(path, 'utf8')
+    return readTextFile(path)
   } catch (error) {
+    if (error instanceof QuorateError) throw error
     const { code } = error as NodeJS.ErrnoException
     const why = code === 'ENOENT' ? 'no such file or directory' : code === 'EACCES' ? 'permission denied' : messageOf(error)
     throw new QuorateError('FileUnreadable', `${loading}open ${named}: ${why}`, { cause: error })

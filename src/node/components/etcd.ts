@@ -2,10 +2,10 @@
  * `quorate etcd`: the embedded store as a process of its own, with etcd's own flag names. http(s):// URLs serve the etcd v3 gRPC API;
  * unix:///path and quorate+https://host:port the leaner transport between Quorate's own processes.
  */
-import { readFileSync } from 'node:fs'
 import { QuorateError } from '../../base/errors.js'
 import { socketPath } from '../../base/local-socket.js'
 import { isLogLevel, type LogLevel, logLevels, loggerFrom } from '../../base/logger.js'
+import { readTextFile } from '../../base/node/text-file.js'
 import { openEmbeddedStore } from '../../storage/embedded/embedded.js'
 import type { Engine } from '../../storage/engine/engine.js'
 import { apiVersion } from '../../storage/etcd-server/member.js'
@@ -164,7 +164,7 @@ function readFlagFile(flags: Flags, name: string, resolvePath: (path: string) =>
   const file = flags.string(name)
   if (file === '') return undefined
   try {
-    return readFileSync(resolvePath(file), 'utf8')
+    return readTextFile(resolvePath(file))
   } catch (error) {
     throw new QuorateError('FileUnreadable', `--${name}: ${(error as Error).message}`, { cause: error })
   }

@@ -1,6 +1,9 @@
 /** `quorate fleet`: simulated kubelets, thousands in one process. Runs the nodes of a file, which it follows, and those of --nodes. */
-import { readFileSync, watchFile, unwatchFile } from 'node:fs'
+import { watchFile, unwatchFile } from 'node:fs'
+import type { Shape } from '../../api/codec/config-shape.js'
+import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { readTextFile } from '../../base/node/text-file.js'
 import type { Client } from '../../client/client.js'
 import { type Fleet, startFleet } from '../../kubelet/fleet/fleet.js'
 import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
@@ -19,7 +22,7 @@ const definitions = [
   {
     name: 'config',
     type: 'string',
-    help: 'A JSON file {"nodes": [{"name", "ip", "labels", "taints", "capacity", "stopped"}]} that is followed.',
+    help: 'A JSON or YAML file {"nodes": [{"name", "ip", "labels", "taints", "capacity", "stopped"}]} that is followed.',
   },
   { name: 'address', type: 'ip', default: '0.0.0.0', help: 'Where the kubelet server of all nodes listens.' },
   { name: 'port', type: 'int', default: '10250', help: 'Port of the kubelet server of all nodes; 0 for none.' },
@@ -59,7 +62,7 @@ async function start(
   const { clock, random, logger, resolvePath } = deps
   const client = connectKubeconfig(flags.string('kubeconfig'), deps, { userAgent: 'fleet' })
   const file = flags.string('config') && resolvePath(flags.string('config'))
-  const nodes = [...given, ...(file ? readNodes(file) : [])]
+  const nodes = [...given, ...(file ? readNodes(file, deps) : [])]
   const port = flags.int('port')
   const running = startFleet({
     ...{ client, clock, random, logger, version: packageVersion, nodes },
@@ -92,10 +95,11 @@ function serveApi(flags: Flags, { runtime, workers, keeper }: Fleet, client: Cli
   })
 }
 
-function follow(file: string, given: readonly FleetNode[], fleet: Fleet, { logger }: HostedDeps): void {
+function follow(file: string, given: readonly FleetNode[], fleet: Fleet, deps: HostedDeps): void {
+  const { logger } = deps
   watchFile(file, { interval: followMs }, () => {
     try {
-      const nodes = [...given, ...readNodes(file)]
+      const nodes = [...given, ...readNodes(file, deps)]
       fleet.setNodes(nodes)
       logger.info('The list of nodes has changed', { nodes: nodes.length })
     } catch (error) {
@@ -104,14 +108,28 @@ function follow(file: string, given: readonly FleetNode[], fleet: Fleet, { logge
   })
 }
 
-function readNodes(file: string): FleetNode[] {
+const nodeShape: Shape = {
+  fields: {
+    name: 'string',
+    ip: 'string',
+    labels: { map: 'string' },
+    annotations: { map: 'string' },
+    taints: { list: { fields: { key: 'string', value: 'string', effect: 'string', timeAdded: 'string' } } },
+    capacity: { map: 'any' },
+    allocatable: { map: 'any' },
+    unschedulable: 'boolean',
+    stopped: 'boolean',
+  },
+}
+
+function readNodes(file: string, { logger }: HostedDeps): FleetNode[] {
   try {
-    const { nodes } = JSON.parse(readFileSync(file, 'utf8')) as { nodes?: unknown }
+    const { nodes } = parseShapedFile(readTextFile(file), file, { shape: { fields: { nodes: { list: nodeShape } } }, logger })
     if (!Array.isArray(nodes) || !nodes.every((node) => typeof (node as FleetNode)?.name === 'string'))
-      throw new Error('no list "nodes" with names')
+      throw new Error(`${file}: no list "nodes" with names`)
     return nodes as FleetNode[]
   } catch (error) {
-    throw new QuorateError('FileUnreadable', `--config ${file}: ${messageOf(error)}`, { cause: error })
+    throw new QuorateError('FileUnreadable', `--config: ${messageOf(error)}`, { cause: error })
   }
 }
 

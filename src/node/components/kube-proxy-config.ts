@@ -2,11 +2,12 @@
  * A kube-proxy's configuration: the file of --config (KubeProxyConfiguration, kubeproxy.config.k8s.io/v1alpha1) or, without one, the
  * flags. As upstream has it, a file takes the place of all flags except --hostname-override.
  */
-import { readFileSync } from 'node:fs'
-import { parse } from 'yaml'
+import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { parseCidr, parseIp } from '../../api/ip.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { readTextFile } from '../../base/node/text-file.js'
+import { kubeProxyConfigShape } from '../../proxy/config-shape.js'
 import type { DetectLocal, RuleConfig } from '../../proxy/node-view.js'
 import { FlagError, type Flags } from '../flags/flags.js'
 import type { HostedDeps } from './component.js'
@@ -41,17 +42,6 @@ type Document = Readonly<Record<string, unknown>>
 
 const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
 
-/**
- * Fields that do something, by path. Those of other proxy modes and platforms are accepted and do nothing here, as they do nothing
- * in upstream's mode nftables.
- */
-const fields = new Set([
-  ...['apiVersion', 'kind', 'hostnameOverride', 'healthzBindAddress', 'metricsBindAddress', 'bindAddress', 'bindAddressHardFail'],
-  ...['clientConnection', 'clusterCIDR', 'detectLocalMode', 'detectLocal', 'mode', 'nftables', 'nodePortAddresses', 'conntrack'],
-  ...['configSyncPeriod', 'enableProfiling', 'featureGates', 'iptables', 'ipvs', 'logging', 'oomScoreAdj', 'portRange'],
-  ...['showHiddenMetricsForVersion', 'winkernel', 'windowsRunAsService'],
-])
-
 /** Upstream's defaults for the mode nftables. A zero value in a document means the default. */
 const standard = {
   healthzBindAddress: '0.0.0.0:10256',
@@ -72,18 +62,15 @@ export function kubeProxyConfig(flags: Flags, deps: HostedDeps): KubeProxyConfig
 }
 
 function readDocument(file: string, { resolvePath, logger }: HostedDeps): Document {
-  const fail = (what: string, cause?: unknown) => new QuorateError('BadConfig', `--config: ${file}: ${what}`, { cause })
-  let document: Document | null
-  try {
-    document = parse(readFileSync(resolvePath(file), 'utf8'), { schema: 'core', uniqueKeys: true }) as Document | null
-  } catch (error) {
-    throw fail(messageOf(error), error)
-  }
-  if (document?.kind !== 'KubeProxyConfiguration' || document.apiVersion !== apiVersion)
-    throw fail(`no KubeProxyConfiguration of ${apiVersion}`)
-  const unknown = Object.keys(document).filter((field) => !fields.has(field))
   // Upstream decodes this version leniently: a field of a newer release must not stop a node's Services.
-  if (unknown.length > 0) logger.warn('Unknown fields of the configuration', { fields: unknown.join(',') })
+  let document: Document
+  try {
+    document = parseShapedFile(readTextFile(resolvePath(file)), file, { shape: kubeProxyConfigShape, logger })
+  } catch (error) {
+    throw new QuorateError('BadConfig', `--config: ${messageOf(error)}`, { cause: error })
+  }
+  if (document.kind !== 'KubeProxyConfiguration' || document.apiVersion !== apiVersion)
+    throw new QuorateError('BadConfig', `--config: ${file}: no KubeProxyConfiguration of ${apiVersion}`)
   return document
 }
 

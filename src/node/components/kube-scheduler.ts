@@ -1,12 +1,13 @@
 /** `quorate kube-scheduler`: upstream's flags and configuration file around the scheduler. */
-import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { parse } from 'yaml'
+import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { Health } from '../../apiserver/health.js'
+import { readTextFile } from '../../base/node/text-file.js'
 import { actionRecorder, eventRecorder } from '../../client/event-recorder/recorder.js'
 import { electLeader, type LeaderElection } from '../../client/leader-election/leader-election.js'
 import { defaultConfig, defaultSchedulerName, type SchedulerConfig, schedulerConfigOf } from '../../scheduler/config/config.js'
+import { schedulerConfigShape } from '../../scheduler/config/shape.js'
 import { type RunningScheduler, runScheduler } from '../../scheduler/scheduler.js'
 import definitions from '../flags/data/kube-scheduler.json' with { type: 'json' }
 import { featuresOf } from '../features/feature-gates.js'
@@ -98,13 +99,13 @@ async function startScheduler(flags: Flags, deps: HostedDeps, fail: (error: Erro
   return { stop }
 }
 
-function readConfig(flags: Flags, { resolvePath }: HostedDeps): SchedulerConfig {
+function readConfig(flags: Flags, { resolvePath, logger }: HostedDeps): SchedulerConfig {
   const unschedulableMsMax = flags.durationMs('pod-max-in-unschedulable-pods-duration')
   const file = flags.string('config')
   if (file === '') return { ...defaultConfig, unschedulableMsMax }
   let document: unknown
   try {
-    document = parse(readFileSync(resolvePath(file), 'utf8'))
+    document = parseShapedFile(readTextFile(resolvePath(file)), file, { shape: schedulerConfigShape, logger })
   } catch (error) {
     throw new QuorateError('FileUnreadable', `--config: ${messageOf(error)}`, { cause: error })
   }

@@ -6,11 +6,13 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { dirname, join } from 'node:path'
+import { decodeText } from '../../base/decode-text.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
 import { quantityValue } from '../../api/quantity.js'
 import type { Pod, Secret } from '../../api/types/core-v1.js'
 import type { RuntimeClass } from '../../api/types/node-v1.js'
+import { readTextFile } from '../../base/node/text-file.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { Kubelet } from '../../kubelet/kubelet.js'
@@ -98,7 +100,7 @@ export async function openRealNode(options: RealNodeOptions): Promise<RealNode> 
       cgroupParent: (pod) => features.cgroupParent(pod),
       dns: {
         ...{ servers: configuration.clusterDNS, domain: configuration.clusterDomain },
-        host: parseResolvConf(textOf(resolvePath(configuration.resolvConf || '/etc/resolv.conf'))),
+        host: parseResolvConf(resolvConfText(resolvePath(configuration.resolvConf || '/etc/resolv.conf'), deps)),
       },
     },
     node: { memoryBytes: quantityValue(capacity.memory), cgroupVersion: features.cgroupVersion },
@@ -248,6 +250,16 @@ function defaultAddresses(): string[] {
     .slice(0, 1)
 }
 
+/** Pods start without the host's name servers if the file cannot be read. */
+function resolvConfText(path: string, { logger }: HostedDeps): string {
+  try {
+    return readTextFile(path)
+  } catch (error) {
+    logger.error('Could not read resolv.conf', { path, error: messageOf(error) })
+    return ''
+  }
+}
+
 function textOf(path: string): string {
   try {
     return readFileSync(path, 'utf8')
@@ -270,7 +282,7 @@ function credentialsIn({ data, metadata }: Secret): Credential[] {
   const { uid = '', namespace = '', name = '' } = metadata
   const text = data?.['.dockerconfigjson'] ?? data?.['.dockercfg']
   try {
-    const found = text ? credentialsOf(JSON.parse(Buffer.from(text, 'base64').toString('utf8'))) : []
+    const found = text ? credentialsOf(JSON.parse(decodeText(Buffer.from(text, 'base64'), name))) : []
     return found.map((credential) => ({ ...credential, secret: { uid, namespace, name, credentialHash: hashOf(credential.auth) } }))
   } catch {
     return []

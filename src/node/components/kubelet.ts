@@ -4,13 +4,14 @@
  * other images are a container runtime's where one is named, plain processes with the endpoint `process:`, else simulated
  * (docs/simulation.md).
  */
-import { readFileSync, realpathSync } from 'node:fs'
+import { realpathSync } from 'node:fs'
 import { hostname, uptime } from 'node:os'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
 import { klogLogger } from '../../base/node/klog-logger.js'
 import type { RunningComponent } from '../../base/component.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
+import { readTextFile } from '../../base/node/text-file.js'
 import type { Client } from '../../client/client.js'
 import { ManifestDirectory } from '../../kubelet/files/manifest-directory.js'
 import { type Kubelet, startKubelet } from '../../kubelet/kubelet.js'
@@ -338,7 +339,7 @@ async function serveApi(
 
 function readFile(flag: string, file: string): string {
   try {
-    return readFileSync(file, 'utf8')
+    return readTextFile(file)
   } catch (error) {
     throw new QuorateError('FileUnreadable', `--${flag}: ${messageOf(error)}`, { cause: error })
   }

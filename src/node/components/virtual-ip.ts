@@ -1,7 +1,7 @@
 /** `quorate virtual-ip`: the address of all API servers, on one control plane at a time. It runs as root, in its host's network. */
-import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { parseIp } from '../../api/ip.js'
+import { readTextFile } from '../../base/node/text-file.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import type { Backend } from '../../lb/balancer.js'
 import { isAnyReady, readyzCheck } from '../../lb/readyz.js'
@@ -55,7 +55,7 @@ async function start(address: string, flags: Flags, deps: HostedDeps): Promise<{
   const ending = new AbortController()
   let servers: readonly Backend[] = []
   void followApiServers({ ...{ connect, clock, logger, signal: ending.signal }, onServers: (found) => (servers = found) })
-  const check = readyzCheck(readFileSync(resolvePath(flags.string('ca-file'))))
+  const check = readyzCheck(readTextFile(resolvePath(flags.string('ca-file'))))
   const held = holdVirtualIp({
     ...{ clock, random, logger, client, address: linkAddress(address, link, machine.run) },
     identity: flags.string('hostname-override') || (deps.hostname ?? hostname()).toLowerCase(),

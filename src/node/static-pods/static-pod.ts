@@ -1,5 +1,5 @@
 /** A static pod of a control plane as kubeadm shapes it: names, labels, probes, priority; the image is native unless told otherwise. */
-import { stringify } from 'yaml'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 
 export type HostPath = readonly [name: string, path: string, type: 'DirectoryOrCreate' | 'FileOrCreate']
 
@@ -125,5 +125,5 @@ export function probes({ live, ready, startup, startTimeoutMs = 240_000 }: Probe
 
 export function manifestText(pod: StaticPod): string {
   // No aliases: two probes may be the same value, and people edit these files.
-  return stringify(pod, { lineWidth: 0, indentSeq: false, aliasDuplicateObjects: false })
+  return writeYaml(pod)
 }

@@ -1,9 +1,9 @@
-import { parse } from 'yaml'
 import type { ConfigMap, Node } from '../../../api/types/core-v1.js'
 import { hasReason } from '../../../api/status.js'
 import { parseDurationMs } from '../../../base/duration.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
+import { parseKubeletConfigMap } from '../../config/stored.js'
 import { type FoundCluster, skewRemedy, skewText } from '../../discovery/discovery.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { loadBalancerPod } from '../../endpoint/manifests.js'
@@ -62,7 +62,7 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
       })
     say('[kubelet-start] Reading configuration from the "kubelet-config" ConfigMap in namespace "kube-system"')
     const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
-    const configuration = parse(data?.kubelet ?? '') as Record<string, unknown>
+    const configuration = parseKubeletConfigMap(data)
     say(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
     const own = onThisMachine(configuration, { files, node: join.nodeRegistration })
     files.write(kubeletConfigPath, kubeletConfigurationText(context.patches?.apply('kubeletconfiguration', own) ?? own))

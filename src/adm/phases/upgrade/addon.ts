@@ -1,11 +1,11 @@
 /** Addons of the new version; what an administrator has changed in their configuration stays. */
-import { parse } from 'yaml'
 import type { UnknownObject } from '../../../api/object.js'
 import { hasReason } from '../../../api/status.js'
 import type { Deployment } from '../../../api/types/apps-v1.js'
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
+import { parseStoredConfig } from '../../config/stored.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { addonPhase, dnsObjects } from '../init/addon.js'
 import { type Phase, runPhases } from '../phase.js'
@@ -33,7 +33,11 @@ export const upgradeAddonPhase: Phase<UpgradeContext> = {
       description: 'Upgrade the kube-proxy addon, and the pod network',
       async run(context) {
         const found = await configMap(await context.client(), 'kube-proxy')
-        const kubeProxy = parse(found?.data?.['config.conf'] ?? '{}') as Record<string, unknown>
+        const kubeProxy = parseStoredConfig(
+          found?.data?.['config.conf'] ?? '{}',
+          'ConfigMap kube-system/kube-proxy',
+          'KubeProxyConfiguration',
+        )
         await runPhases([addonPhase], { ...context, kubeProxy }, ['addon/coredns'])
       },
     },

@@ -1,6 +1,6 @@
-import { parse } from 'yaml'
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
+import { parseKubeletConfigMap } from '../../config/stored.js'
 import { kubeletConfigurationText } from '../../kubelet/config.js'
 import { kubeletConfigPath } from '../../service/kubelet-service.js'
 import { patched } from '../init/context.js'
@@ -14,7 +14,7 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
   async run(context) {
     const { say, files, init, service, client, isControlPlane } = context
     const { data } = await (await client()).resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
-    const configuration = parse(data?.kubelet ?? '') as Record<string, unknown>
+    const configuration = parseKubeletConfigMap(data)
     const own = onThisMachine(configuration, { files, node: init.nodeRegistration })
     const text = kubeletConfigurationText(patched(context, 'kubeletconfiguration', own))
     const isNew = files.read(kubeletConfigPath) !== text

@@ -1,9 +1,9 @@
 /** `upgrade apply` on the first control plane, `upgrade node` on every other machine, in kubeadm's order. */
-import { parse } from 'yaml'
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
 import { adminBinding, bootstrapTokenObjects } from '../../../node/cluster-objects/bootstrap-objects.js'
+import { parseKubeletConfigMap } from '../../config/stored.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { certificatesOf } from '../init/context.js'
@@ -42,7 +42,7 @@ const uploadPhase: Phase<UpgradeContext> = {
       if (part.name !== 'kubelet') return part.run?.(context)
       // What an administrator has written there for all kubelets stays.
       const { data } = await (await context.client()).resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
-      await part.run?.({ ...context, kubelet: parse(data?.kubelet ?? '{}') as Record<string, unknown> })
+      await part.run?.({ ...context, kubelet: data?.kubelet === undefined ? {} : parseKubeletConfigMap(data) })
     },
   })),
 }

@@ -3,12 +3,12 @@
  * kubeadm has it.
  */
 import { isIP } from 'node:net'
-import { parseAllDocuments, stringify } from 'yaml'
+import { isStringInShape, type Shape, shapeFaults } from '../../../api/codec/config-shape.js'
+import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
+import { parseYamlDocuments } from '../../../api/codec/yaml/yaml-file.js'
 import { isRecord } from '../../../base/record.js'
-import { QuorateError } from '../../../base/errors.js'
-import { readDocuments } from '../../config/documents.js'
-import { type Shape, shapeFaults } from '../../config/shape.js'
-import { faultText } from '../../config/documents.js'
+import { messageOf, QuorateError } from '../../../base/errors.js'
+import { faultText, isStringInDocument, readDocuments } from '../../config/documents.js'
 
 export interface HostEntry {
   readonly name: string
@@ -49,21 +49,44 @@ const namePattern = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/
 
 /** Throws QuorateError BadConfig with every fault. */
 export function readHostsFile(text: string, source: string): HostsFile {
-  const documents = parseAllDocuments(text)
-  const values = ('empty' in documents ? [] : documents).map((document) => document.toJS({ maxAliasCount: 100 }) as unknown)
-  const hosts = values.find((value) => isRecord(value) && value.kind === kind)
-  if (!isRecord(hosts) || hosts.apiVersion !== apiVersion) throw bad(source, [`there is no document of kind ${kind}, ${apiVersion}`])
+  const values = documentsOf(text, source)
+  const [hosts, another] = values.filter(isHosts)
+  if (hosts?.apiVersion !== apiVersion) throw bad(source, [`there is no document of kind ${kind}, ${apiVersion}`])
+  if (another) throw bad(source, [`there are two documents of kind ${kind}; list all hosts in one`])
   const misshapen = shapeFaults(shape, hosts)
   if (misshapen.length > 0) throw bad(source, misshapen.map(faultText))
-  const { ssh = {}, controlPlanes = [], workers = [], files = {}, package: spec } = hosts as Partial<HostsFile>
+  const { ssh = {}, controlPlanes = [], workers = [], files = {}, package: spec } = withoutNulls(hosts) as Partial<HostsFile>
   const config = values
-    .filter((value) => value !== hosts && value !== null)
-    .map((value) => stringify(value))
+    .filter((value) => value !== hosts)
+    .map((value) => writeYaml(value))
     .join('---\n')
   const faults = [...entryFaults([...controlPlanes, ...workers]), ...endpointFault(controlPlanes, config, source)]
   if (controlPlanes.length === 0) faults.push('controlPlanes: a cluster has one at least')
   if (faults.length > 0) throw bad(source, faults)
   return { ssh, controlPlanes, workers, files, config, ...(spec ? { package: spec } : {}) }
+}
+
+function isHosts(document: unknown): document is Record<string, unknown> {
+  return isRecord(document) && document.kind === kind
+}
+
+function documentsOf(text: string, source: string): unknown[] {
+  try {
+    return parseYamlDocuments(text, source, {
+      isString: isStringInDocument,
+      // A host may be named `no` or `1.10`, and ssh options are words such as `yes` and `10`.
+      isVerbatim: ({ document, path }) => isHosts(document) && isStringInShape(shape, path),
+    })
+  } catch (error) {
+    throw bad(source, [messageOf(error)])
+  }
+}
+
+/** A key without a value counts as absent. An empty list item becomes an empty host, which validation reports. */
+function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map((item) => withoutNulls(item ?? {}))
+  if (!isRecord(value)) return value
+  return Object.fromEntries(Object.entries(value).flatMap(([key, member]) => (member === null ? [] : [[key, withoutNulls(member)]])))
 }
 
 function entryFaults(hosts: readonly HostEntry[]): string[] {

@@ -84,7 +84,11 @@ export class Cursor {
       if (isFlow) continue
       let first = this.code as number
       while (first === sign.space) first = this.text.charCodeAt(++this.at)
-      if (first === sign.tab) throw this.fault('found character that cannot start any token')
+      if (first !== sign.tab) continue
+      // A blank line or a comment has no indentation that a tab could make ambiguous.
+      this.skipBlanks()
+      if (this.text.charCodeAt(this.at) !== sign.hash && !this.isGap(this.at))
+        throw this.fault('found character that cannot start any token')
     }
   }
 

@@ -1,14 +1,14 @@
 /**
  * YAML as Kubernetes reads it, straight into a value of JSON. It is our own because a body may come from anybody: whatever the text,
- * the time is in proportion to its length, and what aliases stand for is limited. The `yaml` library
- * takes minutes for a line of question marks.
+ * the time is in proportion to its length, and what aliases stand for is limited. The `yaml` library takes minutes for a line
+ * of question marks.
  */
-import { lineAt } from '../../../base/decode-text.js'
+import { hasInvalidBytes, lineAt } from '../../../base/decode-text.js'
 import type { JsonObject, JsonValue } from '../../object.js'
 import { setMember } from '../../patch/json.js'
-import { depthMax } from '../nesting.js'
+import { depthMax, isTooDeep } from '../nesting.js'
 import { Cursor, sign } from './cursor.js'
-import { scalarOf, taggedScalar } from './scalars.js'
+import { type Scalar, scalarOf, taggedScalar } from './scalars.js'
 import { blockText, doubleQuoted, plainLine, plainText, singleQuoted } from './strings.js'
 
 /** Characters of what aliases stand for: no more than a body may have without them. */
@@ -34,11 +34,19 @@ export interface YamlDocument {
   readonly line: number
 }
 
-/** Returns every document of a text with "\n" line ends. It works as `readYaml` does, but every error names its line. */
-export function readYamlDocuments(text: string, twice: string[]): YamlDocument[] {
+/**
+ * Returns every document of a decoded file. It works as `readYaml` does, except that every error names its line and keys keep their
+ * spelling. `resolve` gives an unquoted word its value.
+ */
+export function readYamlDocuments(text: string, twice: string[], resolve: (word: string) => Scalar = scalarOf): YamlDocument[] {
   const control = text.search(controls)
   if (control >= 0) throw new SyntaxError(`yaml: line ${lineAt(text, control)}: control characters are not allowed`)
-  return new YamlReader(text, twice).readAll()
+  return new YamlReader(text, twice, { resolve, hasInvalidBytes: hasInvalidBytes(text) }).readAll()
+}
+
+interface FileRules {
+  readonly resolve: (word: string) => Scalar
+  readonly hasInvalidBytes: boolean
 }
 
 interface Anchored {
@@ -58,6 +66,8 @@ interface Key {
   readonly value: JsonValue
   /** "<<": what follows lends its members. */
   readonly isMerge: boolean
+  /** The name of the key, where that is not the string form of `value`. */
+  readonly spelling?: string | undefined
 }
 
 /** Where a value stands outside brackets. */
@@ -70,20 +80,22 @@ interface Place {
 }
 
 const none: Properties = {}
-const anchorName = /[\w-]+/y
+const anchorName = /[^\s,:[\]{}]+/y
 const tagName = /!(?:<[^>\s]*>|[^\s,[\]{}]*)/y
 const longTag = /^!<tag:yaml\.org,2002:(.*)>$/
 
 class YamlReader {
   readonly #cursor: Cursor
   readonly #twice: string[]
+  readonly #file: FileRules | undefined
   readonly #anchors = new Map<string, Anchored>()
   /** Characters that aliases have stood for. */
   #expanded = 0
   #depth = 0
 
-  constructor(text: string, twice: string[]) {
+  constructor(text: string, twice: string[], file?: FileRules) {
     this.#cursor = new Cursor(text)
+    this.#file = file
     this.#twice = twice
   }
 
@@ -115,6 +127,8 @@ class YamlReader {
     const value = this.#block(-1, !isMarked)
     cursor.skip()
     if (!cursor.isEnd()) throw cursor.fault('did not find expected <document start>')
+    // An alias adds the depth of its anchor.
+    if (this.#expanded > 0 && isTooDeep(value)) throw cursor.fault(`exceeded max depth of ${depthMax}`)
     return value
   }
 
@@ -219,7 +233,8 @@ class YamlReader {
   #flowList(): JsonValue[] {
     const cursor = this.#cursor
     const list: JsonValue[] = []
-    while (this.#hasNext(sign.closeBracket, "did not find expected ',' or ']'")) {
+    const start = cursor.at
+    while (this.#hasNext(start, sign.closeBracket, "did not find expected ',' or ']'")) {
       const key = this.#flowItem()
       list.push(cursor.code === sign.colon ? this.#flowMember(new Members(cursor, this.#twice), key).object : key.value)
     }
@@ -228,16 +243,17 @@ class YamlReader {
 
   #flowMap(): JsonObject {
     const members = new Members(this.#cursor, this.#twice)
-    while (this.#hasNext(sign.closeBrace, "did not find expected ',' or '}'")) this.#flowMember(members, this.#flowItem())
+    const start = this.#cursor.at
+    while (this.#hasNext(start, sign.closeBrace, "did not find expected ',' or '}'")) this.#flowMember(members, this.#flowItem())
     return members.object
   }
 
-  /** Goes over the opening bracket or a comma; false behind the closing one. */
-  #hasNext(closing: number, problem: string): boolean {
+  /** Goes over the opening bracket at `start` or a comma; false behind the closing one. */
+  #hasNext(start: number, closing: number, problem: string): boolean {
     const cursor = this.#cursor
     const { code } = cursor
     if (code !== closing) {
-      if (code !== sign.comma && code !== sign.openBracket && code !== sign.openBrace) throw cursor.fault(problem)
+      if (code !== sign.comma && cursor.at !== start) throw cursor.fault(problem)
       cursor.at++
       cursor.skip(true)
       if (cursor.code !== closing) return true
@@ -301,7 +317,10 @@ class YamlReader {
     const first = plainLine(cursor, isFlow)
     if (first === '') throw cursor.fault('did not find expected node content')
     const plain = plainText(cursor, first, indent, isFlow)
-    return { value: this.#keep(properties, this.#scalar(plain, properties)), isMerge: plain === '<<' }
+    // A key has one line. Otherwise a "// comment" in JSON would become part of the next key.
+    if (isFlow && plain !== first && cursor.code === sign.colon) throw cursor.fault('mapping values are not allowed in this context')
+    const value = this.#keep(properties, this.#scalar(plain, properties))
+    return { value, isMerge: plain === '<<', spelling: this.#file && plain }
   }
 
   #asKey(properties: Properties, value: JsonValue): Key {
@@ -309,7 +328,7 @@ class YamlReader {
   }
 
   #scalar(text: string, { tag }: Properties): JsonValue {
-    return (tag === undefined ? scalarOf(text) : taggedScalar(tag, text)) as JsonValue
+    return (tag === undefined ? (this.#file?.resolve ?? scalarOf)(text) : taggedScalar(tag, text)) as JsonValue
   }
 
   #properties(): Properties {
@@ -337,6 +356,7 @@ class YamlReader {
   }
 
   #keep(properties: Properties, value: JsonValue): JsonValue {
+    if (this.#file?.hasInvalidBytes && typeof value === 'string' && hasInvalidBytes(value)) throw this.#cursor.fault('invalid UTF-8')
     const { anchor } = properties
     if (anchor === undefined) return value
     const before = this.#anchors.get(anchor)?.size ?? 0
@@ -377,10 +397,10 @@ class Members {
   }
 
   /** undefined: it has none, but lends those of its value. Throws SyntaxError of what JSON has no name for. */
-  nameOf({ value, isMerge }: Key): string | undefined {
+  nameOf({ value, isMerge, spelling }: Key): string | undefined {
     if (isMerge) return undefined
-    if (typeof value === 'object') throw this.#cursor.fault('unsupported map key')
-    const name = String(value)
+    if (spelling === undefined && typeof value === 'object') throw this.#cursor.fault('unsupported map key')
+    const name = spelling ?? String(value)
     if (Object.hasOwn(this.object, name) && !this.#lent?.delete(name) && this.#twice.length < duplicatesMax)
       this.#twice.push(`line ${this.#cursor.line()}: key ${JSON.stringify(name)} already set in map`)
     return name

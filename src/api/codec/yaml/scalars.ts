@@ -25,10 +25,15 @@ export function scalarOf(text: string): Scalar {
   if (noNumber.test(text)) throw noJsonNumber()
   const plain = text.includes('_') && first !== 0x2e ? text.replaceAll('_', '') : text
   const number = (plain.length <= integerLengthMax ? integerOf(plain) : undefined) ?? (float.test(plain) ? Number(plain) : undefined)
-  if (number === undefined) return text
-  if (typeof number === 'number' && !Number.isFinite(number)) throw noJsonNumber()
+  // Kubernetes keeps a number that overflows as a string, such as the commit hash 123e4567.
+  if (number === undefined || (typeof number === 'number' && !Number.isFinite(number))) return text
   // There is no negative zero in JSON as Go writes it.
   return number === 0 ? 0 : number
+}
+
+/** Returns whether a word without quotes is read as a string. */
+export function isPlainString(text: string): boolean {
+  return !noNumber.test(text) && typeof scalarOf(text) === 'string'
 }
 
 const noJsonNumber = () => new SyntaxError('json: unsupported value: a number that is too large, or none')

@@ -1,17 +1,39 @@
 /** The one reader of YAML and JSON files. It applies Kubernetes' rules, so a file means here what it means to the API server. */
-import { decodeText, normalizeText } from '../../../base/decode-text.js'
+import { decodeText, hasInvalidBytes, normalizeText } from '../../../base/decode-text.js'
 import { QuorateError } from '../../../base/errors.js'
 import type { JsonValue } from '../../object.js'
+import { duplicateKeys } from '../duplicate-keys.js'
+import { parseJsonBody } from '../exact-json.js'
 import { readYamlDocuments, type YamlDocument } from './read-yaml.js'
+
+/** The largest YAML or JSON file; the upstream kubelet has the same limit for manifests. */
+export const yamlFileMaxBytes = 10 * 2 ** 20
+
+/** The keys and list indexes that lead from the root of a document to a field. */
+export type FieldPath = readonly (string | number)[]
+
+/** An unquoted word that Kubernetes reads as a boolean or a number. */
+export interface TypedWord {
+  readonly document: JsonValue
+  readonly path: FieldPath
+  readonly value: boolean | number | bigint
+}
 
 export interface YamlFileOptions {
   /** Accepts duplicate keys, of which the last wins, and receives a message for each. Without it, a duplicate key is an error. */
   readonly onDuplicateKey?: (message: string) => void
+  /**
+   * Identifies string fields. In them, a word that YAML 1.2 reads as a string (`no`, `on`, `1_000`) stays a string, so that files
+   * written by YAML 1.2 rules keep working. `true` and `8080` stay what they are, for the caller to reject.
+   */
+  readonly isString?: (word: TypedWord) => boolean
+  /** Identifies fields in which every word stays a string, `true` and `1.10` too. */
+  readonly isVerbatim?: (word: TypedWord) => boolean
 }
 
 /**
- * Returns the only document of a file, or null if it has none. Empty documents are ignored.
- * Throws QuorateError BadYaml or BadEncoding with `source`, the line and the cause.
+ * Returns the only document of a file, or null if it has none. Empty documents are ignored, and keys keep their spelling.
+ * Throws QuorateError BadYaml, BadEncoding or FileTooLarge with `source`, the line and the cause.
  */
 export function parseYamlFile(content: Uint8Array | string, source: string, options: YamlFileOptions = {}): JsonValue {
   const [first, second] = documentsOf(content, source, options)
@@ -27,8 +49,33 @@ export function parseYamlDocuments(content: Uint8Array | string, source: string,
   return documentsOf(content, source, options).map(({ value }) => value)
 }
 
-function documentsOf(content: Uint8Array | string, source: string, { onDuplicateKey }: YamlFileOptions): YamlDocument[] {
+function documentsOf(content: Uint8Array | string, source: string, options: YamlFileOptions): YamlDocument[] {
+  if (content.length > yamlFileMaxBytes)
+    throw new QuorateError('FileTooLarge', `${source}: the file is larger than ${yamlFileMaxBytes / 2 ** 20} MiB`, {
+      remedy: 'Check that the path names the right file.',
+    })
   const text = typeof content === 'string' ? normalizeText(content) : decodeText(content, source)
+  const json = parseJson(text)
+  if (json !== undefined) return [{ value: json, line: 1 }]
+  const documents = parseYaml(text, source, options)
+  const spellings = options.isString || options.isVerbatim ? readYamlDocuments(text, [], (word) => word) : []
+  return documents
+    .map(({ value, line }, index) => ({ line, value: withStrings(value, spellings[index]?.value, options) }))
+    .filter(({ value }) => value !== null)
+}
+
+/** JSON allows a few characters that YAML does not. Returns undefined for anything else, whose errors the YAML reader locates. */
+function parseJson(text: string): JsonValue | undefined {
+  if (!/^\s*[{[]/.test(text) || hasInvalidBytes(text)) return undefined
+  try {
+    const value = parseJsonBody(text)
+    return duplicateKeys(text, value).length > 0 ? undefined : value
+  } catch {
+    return undefined
+  }
+}
+
+function parseYaml(text: string, source: string, { onDuplicateKey }: YamlFileOptions): YamlDocument[] {
   const badYaml = (cause: string) => new QuorateError('BadYaml', `${source}: ${cause}`, { remedy: 'Correct that line and try again.' })
   const duplicates: string[] = []
   let documents: YamlDocument[]
@@ -39,5 +86,31 @@ function documentsOf(content: Uint8Array | string, source: string, { onDuplicate
   }
   if (onDuplicateKey) for (const message of duplicates) onDuplicateKey(`${source}: ${message}`)
   else if (duplicates.length > 0) throw badYaml(duplicates.join('; '))
-  return documents.filter(({ value }) => value !== null)
+  return documents
+}
+
+const yaml12Typed = /^(?:true|True|TRUE|false|False|FALSE|0o[0-7]+|0x[\da-fA-F]+|[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/
+
+/**
+ * Returns a copy of a document whose string fields come from `spellings`, the same document with every word read as a string.
+ * In the copy, an alias shares no object with its anchor, so a caller can change one without the other.
+ */
+function withStrings(document: JsonValue, spellings: JsonValue | undefined, { isString, isVerbatim }: YamlFileOptions): JsonValue {
+  const path: (string | number)[] = []
+  const child = (key: string | number, value: JsonValue, parent: unknown): JsonValue => {
+    path.push(key)
+    const copied = copy(value, (parent as Record<string | number, unknown> | undefined)?.[key])
+    path.pop()
+    return copied
+  }
+  const copy = (value: JsonValue, spelling: unknown): JsonValue => {
+    if (value === null || typeof value === 'string') return value
+    if (Array.isArray(value)) return value.map((item, index) => child(index, item, spelling))
+    if (typeof value === 'object')
+      return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, child(key, member as JsonValue, spelling)]))
+    if (typeof spelling !== 'string') return value
+    const word = { document, path, value }
+    return isVerbatim?.(word) || (!yaml12Typed.test(spelling) && isString?.(word)) ? spelling : value
+  }
+  return copy(document, spellings)
 }

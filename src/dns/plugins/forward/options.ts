@@ -1,5 +1,5 @@
 /** The forward plugin's lines, checked. */
-import { messageOf } from '../../../base/errors.js'
+import { messageOf, QuorateError } from '../../../base/errors.js'
 import { parseIp } from '../../../api/ip.js'
 import type { Directive } from '../../corefile/corefile.js'
 import { duration, integer, zones } from '../../corefile/values.js'
@@ -197,8 +197,8 @@ function upstreamsOf(
   let file: string
   try {
     file = setup.readFile(text)
-  } catch {
-    throw fault(directive, `not an IP address or file: "${text}"`)
+  } catch (error) {
+    throw fault(directive, error instanceof QuorateError ? error.message : `not an IP address or file: "${text}"`)
   }
   const servers = nameservers(file)
   if (servers.length === 0) throw fault(directive, `no nameservers found in ${text}`)

@@ -1,4 +1,5 @@
 /** Addresses from a hosts file and from the Corefile itself, with the names of those addresses; the file is read again when it changes. */
+import { QuorateError } from '../../../base/errors.js'
 import { authoritative, Body, failure, type Handler } from '../../answer.js'
 import { addressOfReverse } from '../../corefile/address.js'
 import type { Directive } from '../../corefile/corefile.js'
@@ -52,6 +53,7 @@ class HostsLink implements Link {
   readonly #inline: HostTable
   #file = new HostTable('')
   #text: string | undefined
+  #rejection: string | undefined
   readonly #ending = new AbortController()
 
   constructor(options: HostsOptions, setup: Setup) {
@@ -112,14 +114,22 @@ class HostsLink implements Link {
     let text = ''
     try {
       text = readFile(this.#options.file)
-    } catch {
+    } catch (error) {
+      if (error instanceof QuorateError) return this.#reject(error.message)
       if (this.#text !== '') log.of('hosts').warning(`File does not exist: ${this.#options.file}`)
     }
+    this.#rejection = undefined
     if (text === this.#text) return
     this.#text = text
     this.#file = new HostTable(text)
     metrics.hostsEntries.set([], this.#inline.entries + this.#file.entries)
     metrics.hostsReload.set([], Math.floor(clock.now() / 1000))
+  }
+
+  /** A file that cannot be decoded leaves the entries as they are, and is reported once. */
+  #reject(message: string): void {
+    if (message !== this.#rejection) this.#setup.log.of('hosts').warning(message)
+    this.#rejection = message
   }
 }
 

@@ -1,6 +1,6 @@
 /** Files that flags name. */
-import { readFileSync } from 'node:fs'
 import { QuorateError } from '../../../base/errors.js'
+import { readTextFile } from '../../../base/node/text-file.js'
 import type { Flags } from '../../flags/flags.js'
 
 /** undefined when the flag was not given. */
@@ -11,7 +11,7 @@ export function readFlagFile(flags: Flags, name: string, resolvePath: (path: str
 
 export function readFile(file: string, flag: string): string {
   try {
-    return readFileSync(file, 'utf8')
+    return readTextFile(file)
   } catch (error) {
     throw new QuorateError('FileUnreadable', `--${flag}: ${(error as Error).message}`, { cause: error })
   }

@@ -1,10 +1,11 @@
 /** Configuration files that may change while the server runs. */
-import { readFileSync, watch } from 'node:fs'
+import { watch } from 'node:fs'
 import { dirname } from 'node:path'
 import type { Cancel, Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import type { Counter } from '../../../base/metrics.js'
+import { readTextFile } from '../../../base/node/text-file.js'
 
 export interface WatchedFile {
   readonly path: string
@@ -29,7 +30,7 @@ export function watchFile({ path, flag, clock, logger, reloads, apply }: Watched
   let isEnded = false
   const look = async () => {
     try {
-      const text = readFileSync(path, 'utf8')
+      const text = readTextFile(path)
       if (text === present) return
       present = text
       await apply(text)

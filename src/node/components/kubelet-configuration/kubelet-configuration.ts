@@ -2,16 +2,17 @@
  * A kubelet's configuration: defaults, over them the file of --config, the drop-ins of --config-dir in the order of their names
  * (KEP-3983), and the flags that were given. Without a file the flags' own defaults hold, which are laxer (anonymous requests).
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { parse } from 'yaml'
+import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import type { Taint } from '../../../api/types/core-v1.js'
+import { readTextFile } from '../../../base/node/text-file.js'
 import { FlagError, type FlagDefinition, type Flags } from '../../flags/flags.js'
 import type { Field } from './fields.js'
 import { flagPaths, type KubeletConfiguration, kubeletFields } from './kubelet-fields.js'
-import { type Document, merged, readFields, withPath } from './read.js'
+import { type Document, isDocument, isStringField, merged, readFields, withPath } from './read.js'
 import { configurationFaults } from './validate.js'
 
 export interface ReadConfiguration {
@@ -57,11 +58,8 @@ const laxDefaults: Document = {
 
 function readFile(file: string, flag: string): Document {
   try {
-    const {
-      apiVersion: version,
-      kind: found,
-      ...document
-    } = parse(readFileSync(file, 'utf8'), { schema: 'core', uniqueKeys: true }) as Document
+    const parsed = parseYamlFile(readTextFile(file), file, { isString: ({ path }) => isStringField(kubeletFields, path) })
+    const { apiVersion: version, kind: found, ...document }: Document = isDocument(parsed) ? parsed : {}
     if (found !== kind || version !== apiVersion) throw new Error(`no ${kind} of ${apiVersion}`)
     const unknown = readFields(kubeletFields, document).faults
     if (unknown.length > 0) throw new Error(`strict decoding error: ${unknown.join(', ')}`)

@@ -59,6 +59,13 @@ export function knownPart(
   return { document: known, unknown }
 }
 
+/** Returns whether the fields expect a string at the end of a path of keys and list indexes. */
+export function isStringField(fields: Readonly<Record<string, Field>>, [key = '', ...rest]: readonly (string | number)[]): boolean {
+  const field = Object.hasOwn(fields, key) ? fields[key] : undefined
+  if (field?.kind === 'group') return isStringField(field.fields, rest)
+  return field?.kind === 'text' || field?.kind === 'texts' || field?.kind === 'map' || key === 'registerWithTaints'
+}
+
 /** What a Go struct cannot tell from "not given" is the default. */
 function isUnset(field: Field, value: unknown): boolean {
   if (field.kind === 'number') return value === 0 && field.zero !== true

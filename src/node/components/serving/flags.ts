@@ -1,6 +1,6 @@
 /** The serving flags that kube-controller-manager and kube-scheduler share, and what they mean. */
-import { readFileSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { readTextFile } from '../../../base/node/text-file.js'
 import type { Client } from '../../../client/client.js'
 import type { RequestHeaderOptions } from '../../../apiserver/authn/request-header.js'
 import type { Flags } from '../../flags/flags.js'
@@ -81,7 +81,7 @@ export function readFlagFile(flags: Flags, name: string, { resolvePath }: Hosted
   const file = flags.string(name)
   if (file === '') return undefined
   try {
-    return readFileSync(resolvePath(file), 'utf8')
+    return readTextFile(resolvePath(file))
   } catch (error) {
     throw new QuorateError('FileUnreadable', `--${name}: ${messageOf(error)}`, { cause: error })
   }

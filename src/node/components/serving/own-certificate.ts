@@ -4,8 +4,9 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { readIfPresent, writeFileWhole } from '../../../base/node/files.js'
+import { writeFileWhole } from '../../../base/node/files.js'
 import { QuorateError } from '../../../base/errors.js'
+import { readTextFileIfPresent } from '../../../base/node/text-file.js'
 import { createAuthority, createLeaf, type KeyPair, type LeafOptions } from '../../../pki/certificates.js'
 
 export interface OwnCertificate {
@@ -21,7 +22,7 @@ export interface OwnCertificate {
 export async function ownCertificate({ directory, name, names, nowMs }: OwnCertificate): Promise<KeyPair> {
   const [certFile, keyFile] = ['crt', 'key'].map((ending) => join(directory, `${name}.${ending}`)) as [string, string]
   if (directory !== '' && (existsSync(certFile) || existsSync(keyFile))) {
-    const [cert, key] = [readIfPresent(certFile), readIfPresent(keyFile)]
+    const [cert, key] = [readTextFileIfPresent(certFile), readTextFileIfPresent(keyFile)]
     if (cert !== undefined && key !== undefined) return { cert, key }
     throw new QuorateError('CertificateIncomplete', `${certFile} and ${keyFile} belong together, and one of them is not there`, {
       remedy: 'Bring the other one back, or remove both: new ones are made then.',

@@ -1,6 +1,6 @@
 /** What a configuration document may look like. Wrong types and unknown fields are told with their paths. */
 import { isRecord } from '../../base/record.js'
-import type { Fault } from '../../api/status.js'
+import type { Fault } from '../status.js'
 import { parseDurationMs } from '../../base/duration.js'
 
 export type Shape =
@@ -30,6 +30,17 @@ export function shaped(shape: Shape, value: unknown): Shaped {
 export function shapeFaults(shape: Shape, value: unknown): Fault[] {
   const { faults, unknown } = shaped(shape, value)
   return [...faults, ...unknown]
+}
+
+/** Returns whether the shape expects a string at the end of a path of keys and list indexes. */
+export function isStringInShape(root: Shape | undefined, path: readonly (string | number)[]): boolean {
+  let shape = root
+  for (const key of path) {
+    if (typeof shape !== 'object') return false
+    if ('fields' in shape) shape = Object.hasOwn(shape.fields, key) ? shape.fields[key] : undefined
+    else shape = 'list' in shape ? shape.list : shape.map
+  }
+  return shape === 'string'
 }
 
 interface Found {

@@ -1,0 +1,26 @@
+/** Reads a configuration file that has one document and a known shape. */
+import { QuorateError } from '../../../base/errors.js'
+import type { Logger } from '../../../base/logger.js'
+import { isRecord } from '../../../base/record.js'
+import { isStringInShape, type Shape, shaped } from '../config-shape.js'
+import { parseYamlFile } from './yaml-file.js'
+
+export interface ShapedFileOptions {
+  readonly shape: Shape
+  /** Receives warnings about unknown fields and duplicate keys. */
+  readonly logger: Logger
+}
+
+/** Returns the known fields of the file. Throws as `parseYamlFile` does, or QuorateError BadConfig for values of the wrong type. */
+export function parseShapedFile(text: string, source: string, { shape, logger }: ShapedFileOptions): Record<string, unknown> {
+  const document = parseYamlFile(text, source, {
+    onDuplicateKey: (problem) => logger.warn('Using the last value of a duplicate key', { problem }),
+    isString: ({ path }) => isStringInShape(shape, path),
+  })
+  if (!isRecord(document)) throw new QuorateError('BadConfig', `${source}: the file does not contain an object`)
+  const { value, faults, unknown } = shaped(shape, document)
+  if (faults.length > 0)
+    throw new QuorateError('BadConfig', `${source}: ${faults.map(({ path, detail }) => `${path}: ${detail}`).join('; ')}`)
+  if (unknown.length > 0) logger.warn(`Ignoring unknown fields of ${source}`, { fields: unknown.map(({ path }) => path).join(',') })
+  return value as Record<string, unknown>
+}
