@@ -1,7 +1,8 @@
 /** Static pod manifests of control planes, as a trainee finds them on the machine. */
 import { join } from 'node:path'
 import { assert } from '../../base/errors.js'
-import { readIfPresent, writeFileWhole } from '../../base/node/files.js'
+import { writeFileWhole } from '../../base/node/files.js'
+import { readTextFileIfPresent } from '../../base/node/text-file.js'
 import type { Bench } from '../drill.js'
 
 export const manifestOf = ({ machines }: Bench, node: string, component: string) =>
@@ -9,7 +10,7 @@ export const manifestOf = ({ machines }: Bench, node: string, component: string)
 
 /** The text of a manifest, which `restoreManifests` puts back. */
 export function keepManifest(bench: Bench, node: string, component: string): string {
-  const text = readIfPresent(manifestOf(bench, node, component))
+  const text = readTextFileIfPresent(manifestOf(bench, node, component))
   assert(text !== undefined, `${node} has a manifest of ${component}`)
   bench.notes.set(`${node}/${component}`, text)
   return text
@@ -20,6 +21,6 @@ export function restoreManifests(bench: Bench, component: string): void {
   for (const node of bench.machines.controlPlanes) {
     const file = manifestOf(bench, node, component)
     const text = bench.notes.get(`${node}/${component}`)
-    if (text !== undefined && readIfPresent(file) !== text) writeFileWhole(file, text)
+    if (text !== undefined && readTextFileIfPresent(file) !== text) writeFileWhole(file, text)
   }
 }

@@ -118,12 +118,14 @@ class YamlReader {
   read(): JsonValue {
     const cursor = this.#cursor
     cursor.skip()
+    const start = cursor.at
     while (cursor.code === sign.percent && cursor.column === 0) {
       cursor.at = cursor.lineEnd()
       cursor.skip()
     }
     const isMarked = cursor.column === 0 && cursor.isMarker('---')
     if (isMarked) cursor.at += 3
+    else if (cursor.at > start) throw cursor.fault('did not find expected <document start>')
     const value = this.#block(-1, !isMarked)
     cursor.skip()
     if (!cursor.isEnd()) throw cursor.fault('did not find expected <document start>')
@@ -235,8 +237,9 @@ class YamlReader {
     const list: JsonValue[] = []
     const start = cursor.at
     while (this.#hasNext(start, sign.closeBracket, "did not find expected ',' or ']'")) {
+      const isPair = cursor.isSign(sign.question)
       const key = this.#flowItem()
-      list.push(cursor.code === sign.colon ? this.#flowMember(new Members(cursor, this.#twice), key).object : key.value)
+      list.push(isPair || cursor.code === sign.colon ? this.#flowMember(new Members(cursor, this.#twice), key).object : key.value)
     }
     return list
   }
@@ -256,6 +259,7 @@ class YamlReader {
       if (code !== sign.comma && cursor.at !== start) throw cursor.fault(problem)
       cursor.at++
       cursor.skip(true)
+      if (cursor.isSign(sign.dash) || cursor.text[cursor.at] === ',') throw cursor.fault('did not find expected node content')
       if (cursor.code !== closing) return true
     }
     cursor.at++

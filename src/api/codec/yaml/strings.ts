@@ -145,7 +145,7 @@ export function blockText(cursor: Cursor, indent: number): string {
   const value = isFolded ? foldedBlock(kept) : kept.join('\n')
   if (after === '-') return value
   // The text's last line may have no end.
-  const isCut = last === lines.length && cursor.at === text.length && !text.endsWith('\n')
+  const isCut = last === lines.length && cursor.at === text.length && cursor.column > width
   const ends = last === 0 || isCut ? 0 : 1
   return after === '+' ? value + '\n'.repeat(lines.length - last + ends) : value + '\n'.repeat(ends)
 }
