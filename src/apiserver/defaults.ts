@@ -1,5 +1,6 @@
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
+import type { Logger } from '../base/logger.js'
 import { Metrics } from '../base/metrics.js'
 import type { Random } from '../base/random.js'
 import type { Endpoints, Secret } from '../api/types/core-v1.js'
@@ -96,14 +97,15 @@ interface Deps {
 
 export function defaultAuthenticators(
   options: AuthenticationOptions,
-  { access, clock, random, metrics = new Metrics() }: Deps & { readonly metrics?: Metrics },
+  { access, clock, random, metrics = new Metrics(), logger }: Deps & { readonly metrics?: Metrics; readonly logger?: Logger },
 ): Authentication {
+  const warn = (problem: string) => logger?.warn('Ignoring part of the token file', { problem })
   const { serviceAccounts } = options
   const audiences = options.apiAudiences ?? serviceAccounts?.issuers ?? []
   const signing = serviceAccounts?.signingKeyPem ? parseSigningKey(serviceAccounts.signingKeyPem) : undefined
   const keys = [...(serviceAccounts?.keyPems ?? []).flatMap(parseVerificationKeys), ...(signing ? [signing] : [])]
   const tokens = unionTokens([
-    ...(options.tokenFile === undefined ? [] : [staticTokens(parseTokenFile(options.tokenFile), audiences)]),
+    ...(options.tokenFile === undefined ? [] : [staticTokens(parseTokenFile(options.tokenFile, warn), audiences)]),
     ...(serviceAccounts && keys.length > 0
       ? [serviceAccountTokens({ access, clock, issuers: serviceAccounts.issuers, keys, used: tokenCounter(metrics) })]
       : []),

@@ -162,7 +162,7 @@ export class ApiServer {
     const allocators = defaultAllocators(deps, store, options.allocation)
     addBuiltinResources(this.resources, defaultStrategies(deps, allocators, options.eventTtlSeconds), this.cacherDeps)
     // Who looks at resources comes after them: they begin to look when they are made.
-    const authentication = defaultAuthenticators(options.authentication, { ...deps, metrics: this.metrics })
+    const authentication = defaultAuthenticators(options.authentication, { ...deps, metrics: this.metrics, logger })
     const authorization = defaultAuthorizers(options.authorizers ?? choicesOf(options.authorizationModes ?? ['AlwaysAllow']), {
       access,
       decided: decisionCounter(this.metrics),

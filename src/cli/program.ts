@@ -1,6 +1,6 @@
 /** The tree of commands: what there is, in the order and groups of --help. */
 import { Command, Option } from 'commander'
-import { stringify } from 'yaml'
+import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { gitVersion, packageVersion, platformName } from '../node/version.js'
 import { componentPurposes } from '../node/components/mains.js'
 import { addCerts } from './adm/certs.js'
@@ -106,7 +106,7 @@ function versionText(output: 'short' | 'json' | 'yaml' | undefined): string {
   if (output === 'short') return gitVersion
   const [, major, minor] = /^v(\d+)\.(\d+)/.exec(gitVersion) ?? []
   const all = { version: packageVersion, gitVersion, clientVersion: { major, minor, gitVersion, platform: platformName } }
-  return output === 'json' ? JSON.stringify(all) : stringify(all).trimEnd()
+  return output === 'json' ? JSON.stringify(all) : writeYaml(all).trimEnd()
 }
 
 function addComponents(program: Command): void {

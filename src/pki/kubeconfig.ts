@@ -1,5 +1,5 @@
 /** Kubeconfig files with a client certificate inside, named as kubeadm names clusters, users and contexts. */
-import { stringify } from 'yaml'
+import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { createLeaf, type KeyPair, type KeySource } from './certificates.js'
 
 export const accountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount'
@@ -67,7 +67,7 @@ export function accountKubeconfig(
 }
 
 export function kubeconfigText(config: Kubeconfig): string {
-  return stringify(config, { lineWidth: 0 })
+  return writeYaml(config)
 }
 
 function base64(text: string): string {

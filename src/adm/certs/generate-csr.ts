@@ -2,7 +2,7 @@
  * Keys and signing requests for an authority whose key is elsewhere (kubeadm certs generate-csr): FILE.key and FILE.csr for each certificate,
  * and for each kubeconfig one with the key inside and FILE.conf.csr beside it. What is there is kept.
  */
-import { stringify } from 'yaml'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { createRequest } from '../../pki/certificates.js'
 import { kubeconfigSubject, type KubeconfigName, type KubeconfigOwner } from '../kubeconfigs/kubeconfigs.js'
 import type { NodeFiles } from '../machine/node-files.js'
@@ -58,13 +58,10 @@ function unsignedKubeconfig({
   clusterName: string
 }): string {
   const context = `${user}@${clusterName}`
-  return stringify(
-    {
-      ...{ apiVersion: 'v1', kind: 'Config', clusters: [{ name: clusterName, cluster: { server } }] },
-      users: [{ name: user, user: { 'client-key-data': Buffer.from(key).toString('base64') } }],
-      contexts: [{ name: context, context: { cluster: clusterName, user } }],
-      'current-context': context,
-    },
-    { lineWidth: 0 },
-  )
+  return writeYaml({
+    ...{ apiVersion: 'v1', kind: 'Config', clusters: [{ name: clusterName, cluster: { server } }] },
+    users: [{ name: user, user: { 'client-key-data': Buffer.from(key).toString('base64') } }],
+    contexts: [{ name: context, context: { cluster: clusterName, user } }],
+    'current-context': context,
+  })
 }

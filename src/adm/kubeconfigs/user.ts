@@ -1,5 +1,5 @@
 /** A kubeconfig for a further user (kubeadm kubeconfig user): a certificate in its name, or a token that there is. */
-import { stringify } from 'yaml'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
 import { createKubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
@@ -46,14 +46,11 @@ function tokenKubeconfigText(
   { server, clusterName, caPem }: { server: string; clusterName: string; caPem: string },
 ): string {
   const context = `${clientName}@${clusterName}`
-  return stringify(
-    {
-      ...{ apiVersion: 'v1', kind: 'Config' },
-      clusters: [{ name: clusterName, cluster: { server, 'certificate-authority-data': Buffer.from(caPem).toString('base64') } }],
-      users: [{ name: clientName, user: { token } }],
-      contexts: [{ name: context, context: { cluster: clusterName, user: clientName } }],
-      'current-context': context,
-    },
-    { lineWidth: 0 },
-  )
+  return writeYaml({
+    ...{ apiVersion: 'v1', kind: 'Config' },
+    clusters: [{ name: clusterName, cluster: { server, 'certificate-authority-data': Buffer.from(caPem).toString('base64') } }],
+    users: [{ name: clientName, user: { token } }],
+    contexts: [{ name: context, context: { cluster: clusterName, user: clientName } }],
+    'current-context': context,
+  })
 }

@@ -51,7 +51,7 @@ interface Found {
 function known(shape: Shape, value: unknown, path: string, found: Found): unknown {
   if (shape === 'any' || value === null || value === undefined) return value
   const isOther = (wanted: string) => {
-    found.faults.push({ path, reason: 'FieldValueTypeInvalid', value, detail: `must be a ${wanted}` })
+    found.faults.push({ path, reason: 'FieldValueTypeInvalid', value, detail: `must be ${/^[io]/.test(wanted) ? 'an' : 'a'} ${wanted}` })
     return value
   }
   if (typeof shape === 'string') return isScalar(shape, value) ? value : isOther(shape)

@@ -4,20 +4,23 @@ import { agnosticAudiences, type TokenAuthenticator } from './token-authenticato
 
 /**
  * The file of --token-auth-file: lines of `token,user,uid,"group1,group2"` (the groups may be left out).
- * Throws with the line's number, never with its text: it holds a secret.
+ * Throws with the line's number, never with its text: it holds a secret. `warn` receives a message for each part that is ignored.
  */
-export function parseTokenFile(text: string): Map<string, UserInfo> {
+export function parseTokenFile(text: string, warn: (message: string) => void = () => undefined): Map<string, UserInfo> {
   const users = new Map<string, UserInfo>()
   for (const [index, line] of text.split(/\r?\n/).entries()) {
-    if (line.trim() === '' || line.startsWith('#')) continue
+    // A spreadsheet saves an empty row as commas.
+    if (/^[\s,]*$/.test(line) || line.startsWith('#')) continue
     const fields = csvFields(line)
-    if (!fields || fields.length < 3) throw fault(index, 'needs at least the columns token, user name and user uid')
+    if (!fields || fields.length < 3) throw fault(index, 'needs at least the columns token, user name and user uid, separated by commas')
     const [token = '', name = '', uid = '', groups = ''] = fields.map((field) => field.trim())
     if (token === '' || name === '') throw fault(index, 'has an empty token or user name')
     const list = groups
       .split(',')
       .map((group) => group.trim())
       .filter(Boolean)
+    if (users.has(token)) warn(`line ${index + 1} repeats a token and replaces its earlier line`)
+    if (fields.slice(4).some((field) => field.trim() !== '')) warn(`line ${index + 1} has more than four columns; put the groups in quotes`)
     users.set(token, { name, groups: list, ...(uid ? { uid } : {}) })
   }
   return users

@@ -2,7 +2,7 @@
  * The objects that kubeadm makes in a new cluster so that its credentials and nodes work: who its administrators are, and how a
  * machine joins. Names and rules are kubeadm's.
  */
-import { stringify } from 'yaml'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import type { UnknownObject } from '../../api/object.js'
 
 const rbac = 'rbac.authorization.k8s.io'
@@ -96,7 +96,7 @@ export function published(role: string, { object, to }: { object: UnknownObject;
 /** What a machine that knows nothing but the address may read: where the API is and who signs for it. */
 function clusterInfo(server: string, caPem: string): string {
   const cluster = { 'certificate-authority-data': Buffer.from(caPem).toString('base64'), server }
-  return stringify({
+  return writeYaml({
     apiVersion: 'v1',
     clusters: [{ cluster, name: '' }],
     contexts: null,

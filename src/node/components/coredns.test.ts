@@ -13,6 +13,7 @@ import type { RunningComponent } from '../../base/component.js'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
+import { savedAs } from '../../base/testdata/saved-as.js'
 import { machineNetwork } from '../../dns/sockets/machine.js'
 import { framed, unframer } from '../../dns/sockets/framing.js'
 import { queryBytes, replyOf } from '../../dns/testdata/dns-server.js'
@@ -55,7 +56,7 @@ interface Server {
   readonly component: RunningComponent
 }
 
-async function start(corefile: string, { port, argv = [] }: { port?: number; argv?: readonly string[] } = {}): Promise<Server> {
+async function start(corefile: string | Buffer, { port, argv = [] }: { port?: number; argv?: readonly string[] } = {}): Promise<Server> {
   const own = port ?? (await freePort())
   const file = `Corefile-${own}`
   writeFileSync(join(dir, file), corefile)
@@ -72,6 +73,22 @@ async function dig(port: number, ...args: readonly string[]): Promise<string> {
   const { stdout } = await promisify(execFile)('dig', ['@127.0.0.1', '-p', String(port), '+time=2', '+tries=1', ...args])
   return stdout
 }
+
+describe('a Corefile and its hosts file', () => {
+  it.each(savedAs)('may be in %s', async (_, save) => {
+    writeFileSync(join(dir, 'hosts'), save('10.0.0.1 one.test\n10.0.0.2 two.test\n'))
+    const { port } = await start(save('# names\n. {\n bind 127.0.0.1\n hosts /hosts\n}\n'))
+    expect((await queryOver(port, 'two.test')).answers).toEqual(['two.test. 3600 A 10.0.0.2'])
+  })
+
+  it('are reported with the line when they cannot be decoded', async () => {
+    const latin1 = Buffer.from('\n10.0.0.1 zürich.test\n', 'latin1')
+    await expect(start(latin1)).rejects.toThrow(/Corefile-\d+: line 2: invalid UTF-8/)
+    writeFileSync(join(dir, 'hosts'), latin1)
+    await start('. {\n bind 127.0.0.1\n hosts /hosts\n}')
+    expect(lines).toContainEqual(expect.stringContaining('hosts: line 2: invalid UTF-8'))
+  })
+})
 
 describe('flags', () => {
   it('have one dash or two; unknown ones are refused', async () => {

@@ -4,7 +4,7 @@
  * is kept.
  */
 import { existsSync } from 'node:fs'
-import { stringify } from 'yaml'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
 import type { KeyPair } from '../../pki/certificates.js'
@@ -84,7 +84,7 @@ function writeCredentials(
   storePair(resolvePath(certDir), 'kubelet-client', pair, clock.now())
   const { server, ca } = readKubeconfig(resolvePath(bootstrapKubeconfig), resolvePath)
   const path = currentFile(certDir, 'kubelet-client')
-  const text = stringify({
+  const text = writeYaml({
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [

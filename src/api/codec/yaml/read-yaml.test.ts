@@ -14,6 +14,7 @@ describe('YAML as Kubernetes reads it', () => {
     ['a: 2001-12-14\nb: 12:30:45\nc: 2001-12-14T21:59:43Z', { a: '2001-12-14', b: '12:30:45', c: '2001-12-14T21:59:43Z' }],
     ['a: 1.5\nb: 1e3\nc: .5\nd: 1.2.3\ne: .\nf: 1Gi\ng: -a', { a: 1.5, b: 1000, c: 0.5, d: '1.2.3', e: '.', f: '1Gi', g: '-a' }],
     ['a: 9007199254740993\nb: 18446744073709551616', { a: 9007199254740993n, b: 2 ** 64 }],
+    ['a: 123e4567', { a: '123e4567' }],
     ['a: ~\nb:\nc: null', { a: null, b: null, c: null }],
     ['1: a\ntrue: b\n1.5: c', { 1: 'a', true: 'b', 1.5: 'c' }],
     ['a: !!str 12\nb: !!int "12"\nc: !!binary aGk=\nd: !own 12\ne: !!float 1', { a: '12', b: 12, c: 'hi', d: '12', e: 1 }],
@@ -70,7 +71,15 @@ describe('YAML as Kubernetes reads it', () => {
     ['- a\nb', /document start/],
     ['a: !!int b', /cannot decode/],
     ['a: \0', /control characters/],
+    ['a: [[1] [2]]', /did not find expected ',' or '\]'/],
+    ['a: [1,, 2]', /did not find expected node content/],
+    ['%a: 1\nb: 2', /document start/],
   ])('%j is refused, with its line', (text, why) => expect(() => read(text)).toThrow(why))
+
+  it('counts the depth that aliases add', () => {
+    const nested = (inner: string) => `${'['.repeat(300)}${inner}${']'.repeat(300)}`
+    expect(() => read(`a: &x ${nested('')}\nb: ${nested('*x')}`)).toThrow(/exceeded max depth/)
+  })
 
   it('whatever another program writes is read as what it was', () => {
     const text = fc.oneof(
@@ -101,7 +110,7 @@ describe('YAML as Kubernetes reads it', () => {
         fc.pre(again.errors.length === 0 && isDeepStrictEqual(again.toJS(), { given }))
         expect(read(written)).toEqual({ given })
       }),
-      { numRuns: 300 },
+      { seed: 1, numRuns: 300 },
     )
   })
 })

@@ -318,6 +318,8 @@ class YamlReader {
     }
     if (cursor.at >= text.length) throw cursor.fault('found unexpected end of stream')
     if (noPlainStart.includes(text.charAt(cursor.at))) throw cursor.fault('found character that cannot start any token')
+    // Text copied from a web page may be indented with no-break spaces, which would make every key a top-level one.
+    if (this.#file && code === 0xa0) throw cursor.fault('found character that cannot start any token')
     const first = plainLine(cursor, isFlow)
     if (first === '') throw cursor.fault('did not find expected node content')
     const plain = plainText(cursor, first, indent, isFlow)

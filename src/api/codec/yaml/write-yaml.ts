@@ -21,8 +21,8 @@ export function writeYaml(value: unknown, { sortKeys = false }: WriteYamlOptions
 
 /** Numbers have a digit: "." (a key in managedFields) needs no quotes. */
 const withDigit = /^[-+]?(?:[0-9][0-9_]*\.[0-9_]*|\.[0-9][0-9_]*)$/
-/** The library writes these as they are, but YAML 1.1 forbids them or takes them for line breaks, or they reorder text in a terminal. */
-const unprintable = /[\x7f-\x9f\u2028-\u202e\u2066-\u2069\ufeff\ufffe\uffff]/g
+/** The library writes these as they are, but they are forbidden in YAML 1.1, pass for white space, or reorder text in a terminal. */
+const unprintable = /[\x7f-\xa0\u2028-\u202e\u2066-\u2069\ufeff\ufffe\uffff]/g
 /** The library gets the indentation of a block wrong when its first line is blank or indented. */
 const startsWithBlankLine = /^\s.*\n|^\n/
 

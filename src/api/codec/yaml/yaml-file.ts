@@ -82,11 +82,21 @@ function parseYaml(text: string, source: string, { onDuplicateKey }: YamlFileOpt
   try {
     documents = readYamlDocuments(text, duplicates)
   } catch (error) {
-    throw error instanceof SyntaxError ? badYaml(error.message.replace(/^yaml: /, '')) : error
+    throw error instanceof SyntaxError ? badYaml(withHint(error.message.replace(/^yaml: /, ''), text)) : error
   }
   if (onDuplicateKey) for (const message of duplicates) onDuplicateKey(`${source}: ${message}`)
   else if (duplicates.length > 0) throw badYaml(duplicates.join('; '))
   return documents
+}
+
+/** Adds the likely cause of a syntax error where it is a character that an editor does not show. */
+function withHint(message: string, text: string): string {
+  const line = Number(/^line (\d+)/.exec(message)?.[1])
+  const lines = text.split('\n', line).slice(-2)
+  if (/^ *\t/.test(lines.at(-1) ?? '')) return `${message} (the line is indented with a tab; use spaces)`
+  if (lines.some((each) => each.includes('\u00a0')))
+    return `${message} (this line or the one before has a no-break space; use a plain space)`
+  return message
 }
 
 const yaml12Typed = /^(?:true|True|TRUE|false|False|FALSE|0o[0-7]+|0x[\da-fA-F]+|[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/

@@ -45,7 +45,7 @@ function readPolicy(line: string, source: string): Policy {
     new QuorateError('BadConfiguration', `${source}: ${what}`, { remedy: `Write one Policy of ${apiVersion} a line, as JSON.` })
   let document: { readonly apiVersion?: unknown; readonly kind?: unknown; readonly spec?: unknown }
   try {
-    document = JSON.parse(line) as typeof document
+    document = (JSON.parse(line) ?? {}) as typeof document
   } catch (error) {
     throw fail(messageOf(error))
   }

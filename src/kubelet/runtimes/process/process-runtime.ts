@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process'
 import { accessSync, constants, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { stringify } from 'yaml'
+import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import type { ComponentDeps } from '../../../base/component.js'
 import { accountDirectory, accountKubeconfig } from '../../../pki/kubeconfig.js'
@@ -86,7 +86,7 @@ export class ProcessRuntime extends NativeRuntime {
     if (kubeconfig !== undefined) {
       const { namespace } = pod.metadata
       const config = accountKubeconfig(server, { ...(account ? { directory: account } : {}), ...(namespace ? { namespace } : {}) })
-      writeFileSync(kubeconfig, stringify(config), { mode: 0o600 })
+      writeFileSync(kubeconfig, writeYaml(config), { mode: 0o600 })
     }
     const env = environmentOfProcess({ own: process.env, declared, map, kubeconfig, server: new URL(server) })
     const cwd = container.workingDir ? map(container.workingDir) : own

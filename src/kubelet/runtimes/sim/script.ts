@@ -83,14 +83,14 @@ export function endsByItself({ metadata, spec }: Pod): boolean {
 
 function timeOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined
-  const ms = parseDurationMs(text)
+  const ms = parseDurationMs(text.trim())
   return ms !== undefined && ms >= 0 ? ms : undefined
 }
 
 function integerOf(text: string | undefined): number | undefined {
-  return text !== undefined && /^\d{1,9}$/.test(text) ? Number(text) : undefined
+  return text !== undefined && /^\s*\d{1,9}\s*$/.test(text) ? Number(text) : undefined
 }
 
 function isTrue(text: string | undefined): boolean {
-  return text === 'true' || text === ''
+  return text?.trim() === 'true' || text === ''
 }

@@ -44,6 +44,11 @@ describe('scripts', () => {
     expect(script(pod).startDelayMs).toBe(1_000)
   })
 
+  test('white space around a value, as a YAML block leaves it, is ignored', () => {
+    const pod = podOf('p', { 'sim.quorate.dev/start-delay': '5s\n', 'sim.quorate.dev/exit-code': ' 3\r\n' })
+    expect(script(pod)).toMatchObject({ startDelayMs: 5_000, exitCode: 3 })
+  })
+
   test('what cannot be read counts as absent', () => {
     const pod = podOf('p', { 'sim.quorate.dev/start-delay': 'soon', 'sim.quorate.dev/exit-code': '-1' })
     expect(script(pod)).toMatchObject({ startDelayMs: 100, exitAfterMs: undefined })
