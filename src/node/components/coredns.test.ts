@@ -78,7 +78,7 @@ describe('a Corefile and its hosts file', () => {
   it.each(savedAs)('may be in %s', async (_, save) => {
     writeFileSync(join(dir, 'hosts'), save('10.0.0.1 one.test\n10.0.0.2 two.test\n'))
     const { port } = await start(save('# names\n. {\n bind 127.0.0.1\n hosts /hosts\n}\n'))
-    expect((await queryOver(port, 'two.test')).answers).toEqual(['two.test. 3600 A 10.0.0.2'])
+    expect((await queryOver(port, 'two.test', 'udp')).answers).toEqual(['two.test. 3600 A 10.0.0.2'])
   })
 
   it('are reported with the line when they cannot be decoded', async () => {
