@@ -1,5 +1,6 @@
 // Checks the layer rule of docs/ARCHITECTURE.md over every import below src/: a folder imports only from rows above it,
 // the pure layers import no node: module, only apiserver and storage know the store, and no import goes round in a circle.
+// It also keeps the yaml package out of every reader of files.
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -38,6 +39,9 @@ const storeUsers = new Set(['apiserver', 'storage', 'node', 'local', 'cli', 'tes
 /** Siblings of one row do not know each other, nor the API server: they see the cluster through the client. */
 const clientOnly = new Set(['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb'])
 
+/** Other files read and write YAML through api/codec/yaml: the library follows YAML 1.2, where 0400 and `<<` mean something else. */
+const yamlUsers = new Set(['api/codec/yaml/write-yaml.ts', 'client/kubeconfig/edit-text.ts'])
+
 function* files(dir) {
   for (const entry of readdirSync(dir, { withFileTypes: true })) {
     const path = join(dir, entry.name)
@@ -64,6 +68,8 @@ for (const file of files(src)) {
         faults.push(`${from}: imports ${target}; ${folder}/ is pure (see scripts/layers.mjs for its shell)`)
       continue
     }
+    if (/^yaml(\/|$)/.test(target) && !isTest && !yamlUsers.has(from))
+      faults.push(`${from}: imports the yaml package; use parseYamlFile or writeYaml from api/codec/yaml`)
     if (!target.startsWith('.')) continue
     const to = relative(src, join(dirname(file), target)).replace(/\.js$/, '.ts')
     if (!typeOnly && !match[3]) edges.push(to)
