@@ -10,13 +10,16 @@ export interface PatientTransportOptions {
   readonly clock: Clock
   /** Requests under way at once. */
   readonly inFlightMax?: number
+  /** The longest total wait between the attempts of one request. A response that asks for more is returned. Defaults to a minute. */
+  readonly waitMsMax?: number
 }
 
 /** A third of the writes that an API server takes at once by default: several components share it. */
 const inFlightDefault = 64
 const triesMax = 10
 
-export function patientTransport(inner: Transport, { clock, inFlightMax = inFlightDefault }: PatientTransportOptions): Transport {
+export function patientTransport(inner: Transport, options: PatientTransportOptions): Transport {
+  const { clock, inFlightMax = inFlightDefault, waitMsMax = 60_000 } = options
   const places = new Places(inFlightMax)
   const once = async (request: TransportRequest): Promise<TransportResponse> => {
     const waiting = places.enter(request.signal)
@@ -29,10 +32,12 @@ export function patientTransport(inner: Transport, { clock, inFlightMax = inFlig
   }
   return {
     async request(request) {
+      let waitedMs = 0
       for (let tries = 1; ; tries++) {
         const response = await once(request)
         const waitMs = retryAfterMs(response)
-        if (waitMs === undefined || tries > triesMax) return response
+        if (waitMs === undefined || tries > triesMax || waitedMs + waitMs > waitMsMax) return response
+        waitedMs += waitMs
         await clock.sleep(waitMs, request.signal)
       }
     },
@@ -43,8 +48,8 @@ export function patientTransport(inner: Transport, { clock, inFlightMax = inFlig
 
 function retryAfterMs({ status, headers }: TransportResponse): number | undefined {
   if (status !== 429 && status < 500) return undefined
-  const seconds = Number(headers['retry-after'] ?? '')
-  return seconds > 0 ? seconds * 1000 : undefined
+  const seconds = Number(headers['retry-after'] || Number.NaN)
+  return seconds >= 0 ? seconds * 1000 : undefined
 }
 
 class Places {

@@ -6,11 +6,11 @@ import { keyOf, type KubeObject, type TypedResource } from '../api/object.js'
 import { builtinResource } from '../api/registry.js'
 import { StatusError } from '../api/status.js'
 import type { Event, Pod } from '../api/types/core-v1.js'
-import type { Client, ListOptions } from '../client/client.js'
+import type { Client } from '../client/client.js'
+import { listAll } from '../client/list-all.js'
 import { resources } from '../client/resources.js'
 import type { Subject } from './subject.js'
 
-const pageSize = 500
 /** Enough for the exception above a stack trace. */
 const logLines = 50
 
@@ -39,7 +39,7 @@ export function viewCluster(client: Client, { nowMs, namespace }: ClusterViewOpt
   const scope = namespace === undefined ? {} : { namespace }
   const once = <T extends KubeObject>(of: TypedResource<T>, metadataOnly: boolean): Promise<readonly T[]> => {
     const name = `${of.group}/${of.resource}/${metadataOnly}`
-    const known = lists.get(name) ?? listAll(client, of, { metadataOnly, ...(builtinResource(of)?.namespaced ? scope : {}) })
+    const known = lists.get(name) ?? listIfServed(client, of, { metadataOnly, ...(builtinResource(of)?.namespaced ? scope : {}) })
     lists.set(name, known)
     return known as Promise<readonly T[]>
   }
@@ -65,20 +65,13 @@ export function viewCluster(client: Client, { nowMs, namespace }: ClusterViewOpt
   }
 }
 
-async function listAll<T extends KubeObject>(
+async function listIfServed<T extends KubeObject>(
   client: Client,
   of: TypedResource<T>,
   { metadataOnly, ...scope }: { readonly metadataOnly: boolean; readonly namespace?: string },
 ): Promise<readonly T[]> {
-  const items: T[] = []
-  let options: ListOptions = { ...scope, limit: pageSize }
   try {
-    for (;;) {
-      const page = await client.resource(of, { metadataOnly }).list(options)
-      items.push(...page.items)
-      if (!page.continue) return items
-      options = { ...options, continue: page.continue }
-    }
+    return (await listAll(client.resource(of, { metadataOnly }), scope)).items
   } catch (error) {
     // Older clusters, and those without an add-on, do not know every kind.
     if (error instanceof StatusError && error.code === 404) return []

@@ -8,8 +8,6 @@ import { connect as connectTls } from 'node:tls'
 
 export interface Connecting {
   readonly session: ClientHttp2Session
-  /** Calls once the machine has answered, before the two have agreed on anything. */
-  onAnswer(call: () => void): void
   /** Ends it, connected or not: the session closes, with this cause as its error when it was not connected yet. */
   giveUp(cause: string): void
 }
@@ -25,7 +23,6 @@ export function connectHttp2(url: string, options: SecureClientSessionOptions): 
       : connectTcp(address)
   return {
     session: connect(url, { ...options, createConnection: () => socket }),
-    onAnswer: (call) => void socket.once('connect', call),
     giveUp: (cause) => void socket.destroy(new Error(cause)),
   }
 }

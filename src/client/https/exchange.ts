@@ -2,13 +2,15 @@
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2'
 import type { Clock } from '../../base/clock.js'
 import { ConnectionError, NotSent, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
-import type { Session } from './session.js'
+import { plainHeaders, responseTimeoutMs } from './session.js'
 
-/** Longer than an API server lets a request take (60 s): the server says so itself, this is for one that says nothing. */
-const answerTimeoutMs = 70_000
+interface Connection {
+  /** Why it closed, once it has. */
+  cause(): string
+}
 
 /** The answer with its whole body. */
-export function readBody(stream: ClientHttp2Stream, session: Session, request: TransportRequest, clock: Clock): Promise<TransportResponse> {
+export function readBody(stream: ClientHttp2Stream, session: Connection, request: TransportRequest, clock: Clock): Promise<TransportResponse> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = []
     let head: IncomingHttpHeaders | undefined
@@ -20,7 +22,7 @@ export function readBody(stream: ClientHttp2Stream, session: Session, request: T
     stream.once('end', () => {
       if (!head || stream.rstCode !== constants.NGHTTP2_NO_ERROR) return
       const body = chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)
-      done(() => resolve({ status: Number(head?.[':status']), headers: plain(head ?? {}), body }))
+      done(() => resolve({ status: Number(head?.[':status']), headers: plainHeaders(head ?? {}), body }))
     })
     onLoss(stream, session, (loss) => done(() => reject(loss())))
     if (request.body !== undefined) stream.end(request.body)
@@ -28,11 +30,11 @@ export function readBody(stream: ClientHttp2Stream, session: Session, request: T
 }
 
 /** The answer as soon as its head is there; the body is read as it comes, no faster than the caller takes it. */
-export function readHead(stream: ClientHttp2Stream, session: Session, request: TransportRequest, clock: Clock): Promise<TransportStream> {
+export function readHead(stream: ClientHttp2Stream, session: Connection, request: TransportRequest, clock: Clock): Promise<TransportStream> {
   return new Promise((resolve, reject) => {
     const done = once(stream, request, clock, reject)
     stream.once('response', (headers) =>
-      done(() => resolve({ status: Number(headers[':status']), headers: plain(headers), body: bodyOf(stream, session, request.signal) })),
+      done(() => resolve({ status: Number(headers[':status']), headers: plainHeaders(headers), body: bodyOf(stream, session, request.signal) })),
     )
     onLoss(stream, session, (loss) => done(() => reject(loss())))
     if (request.body !== undefined) stream.end(request.body)
@@ -42,7 +44,7 @@ export function readHead(stream: ClientHttp2Stream, session: Session, request: T
 /** Settles once: by the returned function, by the abort of the request, or by its timeout. */
 function once(
   stream: ClientHttp2Stream,
-  { signal, timeoutMs = answerTimeoutMs }: TransportRequest,
+  { signal, timeoutMs = responseTimeoutMs }: TransportRequest,
   clock: Clock,
   reject: (error: Error) => void,
 ): (settle: () => void) => void {
@@ -71,18 +73,18 @@ function once(
 }
 
 /** Every stream closes: what was lost is only worked out for those that had not been answered. */
-function onLoss(stream: ClientHttp2Stream, session: Session, lost: (loss: () => ConnectionError) => void): void {
+function onLoss(stream: ClientHttp2Stream, session: Connection, lost: (loss: () => ConnectionError) => void): void {
   stream.on('error', (error) => lost(() => lossOf(stream, session, error)))
   stream.once('close', () => lost(() => lossOf(stream, session)))
 }
 
-function lossOf(stream: ClientHttp2Stream, session: Session, error?: Error): ConnectionError {
+function lossOf(stream: ClientHttp2Stream, session: Connection, error?: Error): ConnectionError {
   const refused = stream.rstCode === constants.NGHTTP2_REFUSED_STREAM
   if (refused) return new NotSent('the server did not take the request up')
   return new ConnectionError(error?.message ?? session.cause())
 }
 
-async function* bodyOf(stream: ClientHttp2Stream, session: Session, signal: AbortSignal | undefined): AsyncIterable<Uint8Array> {
+async function* bodyOf(stream: ClientHttp2Stream, session: Connection, signal: AbortSignal | undefined): AsyncIterable<Uint8Array> {
   const cancel = () => stream.close(constants.NGHTTP2_CANCEL)
   if (signal?.aborted) cancel()
   else signal?.addEventListener('abort', cancel, { once: true })
@@ -97,13 +99,4 @@ async function* bodyOf(stream: ClientHttp2Stream, session: Session, signal: Abor
     signal?.removeEventListener('abort', cancel)
     cancel()
   }
-}
-
-function plain(headers: IncomingHttpHeaders): Record<string, string> {
-  const all: Record<string, string> = {}
-  for (const [name, value] of Object.entries(headers)) {
-    if (name.startsWith(':') || value === undefined) continue
-    all[name] = typeof value === 'string' ? value : value.join(', ')
-  }
-  return all
 }

@@ -1,90 +1,33 @@
-/**
- * An HTTP/2 session to one address that is pinged, so that a peer that is gone is noticed within a few seconds however open its
- * socket looks. It never reconnects: who wants another one opens it.
- */
-import type { ClientHttp2Session, SecureClientSessionOptions } from 'node:http2'
-import { isIP } from 'node:net'
-import { checkServerIdentity } from 'node:tls'
-import type { Cancel, Clock } from '../../base/clock.js'
-import { connectHttp2 } from '../../base/node/http2-connect.js'
-import { keepAlive } from '../../base/node/http2-keep-alive.js'
-import { trustingEach } from '../../base/node/trust.js'
-import { ConnectionError } from '../client.js'
-
-export interface TlsOptions {
-  /** PEM bundle; the machine's own authorities without it. */
-  readonly ca?: string
-  /** PEM client certificate (chain) and key. */
-  readonly cert?: string
-  readonly key?: string
-  /** The name that the server's certificate must have, where it is not the host of the URL. */
-  readonly serverName?: string
-  readonly insecureSkipVerify?: boolean
-}
-
-export interface SessionOptions {
-  /** Of the URL: what the certificate is for. */
-  readonly hostname: string
-  readonly dialHost: string
-  readonly port: number
-  readonly tls: TlsOptions
-  readonly clock: Clock
-}
-
-/** Until the machine has answered at all; then its server, which may be busy, has as long as Go's clients give it. */
-const connectTimeoutMs = 5_000
-const handshakeTimeoutMs = 10_000
-const pings = { pingEveryMs: 2_000, pingTimeoutMs: 3_000 }
-/** Of a stream, and of all together: a list of thousands of objects must not wait for permission every 64 KiB. */
-const streamWindowBytes = 2 ** 20
-const sessionWindowBytes = 16 * 2 ** 20
+/** What carries requests to one server: an HTTP/2 connection, or a pool of HTTP/1.1 connections. */
+import type { OutgoingHttpHeaders } from 'node:http'
+import type { TransportRequest, TransportResponse, TransportStream } from '../client.js'
 
 export interface Session {
-  readonly http2: ClientHttp2Session
-  /** Why it ended, once it has. */
-  cause(): string
+  /** `headers` is a new object with all headers of the request, which the session may change. */
+  request(request: TransportRequest, headers: OutgoingHttpHeaders): Promise<TransportResponse>
+  stream(request: TransportRequest, headers: OutgoingHttpHeaders): Promise<TransportStream>
+  /** Whether it accepts new requests. */
+  isOpen(): boolean
+  /** Prepares for another attempt after a request was lost. Returns false if that attempt needs a new session. */
+  recover(): boolean
+  /** Closes it once the requests in progress have finished. */
+  close(): void
+  /** Closes it now. Requests in progress fail with a ConnectionError. */
+  destroy(): void
 }
 
-/** Resolves when connected; rejects with a ConnectionError. `onEnd` is called once no new request may be sent on it. */
-export function openSession({ hostname, dialHost, port, tls, clock }: SessionOptions, onEnd: () => void): Promise<Session> {
-  const name = tls.serverName ?? hostname
-  const secure: SecureClientSessionOptions = {
-    minVersion: 'TLSv1.2',
-    servername: isIP(name) ? '' : name,
-    // The address that is dialled may be another one than the certificate's.
-    checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
-    ...(tls.ca === undefined ? {} : { ca: tls.ca, ...trustingEach }),
-    ...(tls.cert === undefined ? {} : { cert: tls.cert, key: tls.key }),
-    ...(tls.insecureSkipVerify ? { rejectUnauthorized: false } : {}),
-    settings: { initialWindowSize: streamWindowBytes, enablePush: false },
+/** Longer than an API server lets a request take (60 s): the server reports that itself, and this is for one that stays silent. */
+export const responseTimeoutMs = 70_000
+
+/** Returns the response headers without pseudo-headers, and with repeated ones joined. */
+export function plainHeaders(headers: NodeJS.Dict<string | string[]>): Record<string, string> {
+  const all: Record<string, string> = {}
+  for (const [name, value] of Object.entries(headers)) {
+    if (name.startsWith(':') || value === undefined) continue
+    all[name] = typeof value === 'string' ? value : value.join(', ')
   }
-  return new Promise((resolve, reject) => {
-    const { session, onAnswer, giveUp } = connectHttp2(`https://${isIP(dialHost) === 6 ? `[${dialHost}]` : dialHost}:${port}`, secure)
-    let cause = 'the connection was closed'
-    let cancelPing: Cancel = () => undefined
-    const within = (ms: number) => clock.timer(ms, () => giveUp(`no connection within ${ms} ms`))
-    let cancelConnect = within(connectTimeoutMs)
-    onAnswer(() => {
-      cancelConnect()
-      cancelConnect = within(handshakeTimeoutMs)
-    })
-    session.once('connect', () => {
-      cancelConnect()
-      if (session.destroyed) return
-      session.setLocalWindowSize(sessionWindowBytes)
-      cancelPing = keepAlive(session, clock, pings)
-      resolve({ http2: session, cause: () => cause })
-    })
-    session.on('error', (error) => {
-      cause = error.message
-    })
-    // A server that goes away finishes what it has accepted; new requests need a new session.
-    session.once('goaway', onEnd)
-    session.once('close', () => {
-      cancelConnect()
-      cancelPing()
-      onEnd()
-      reject(new ConnectionError(cause))
-    })
-  })
+  return all
 }
+
+/** Returns the path that a server's URL puts in front of every request path. */
+export const pathPrefix = (url: URL): string => url.pathname.replace(/\/+$/, '')

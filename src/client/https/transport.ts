@@ -1,30 +1,38 @@
 /**
- * The wire to an API server: HTTP/2 over TLS, one session for all requests and watches, opened when it is first needed and again
- * after it was lost. What is under way on a session that is lost ends with a ConnectionError. A request is sent a second time, on
+ * The connection to an API server: HTTP/2 where the server offers it, else HTTP/1.1. One session carries all requests and watches. It is
+ * opened when it is first needed and again after it was lost.
+ * What is under way on a session that is lost ends with a ConnectionError. A request is sent a second time, on
  * a fresh session, only when that cannot do harm: a GET, or one that the server is known not to have taken up.
  */
-import { constants } from 'node:http2'
+import type { OutgoingHttpHeaders } from 'node:http'
+import type { TLSSocket } from 'node:tls'
 import type { Clock } from '../../base/clock.js'
-import { messageOf } from '../../base/errors.js'
 import { ConnectionError, NotSent, type Transport, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
-import { readBody, readHead } from './exchange.js'
-import { openSession, type Session, type TlsOptions } from './session.js'
+import { dialer, type Route, type TlsOptions } from './dial.js'
+import { Http1Session } from './http1-session.js'
+import { openHttp2Session } from './http2-session.js'
+import type { Session } from './session.js'
 
-export type { TlsOptions } from './session.js'
+export type { TlsOptions } from './dial.js'
 
 export interface HttpsTransportOptions {
-  /** https://HOST:PORT, perhaps with a path in front of the API's. */
+  /** https://HOST:PORT or http://HOST:PORT, perhaps with a path in front of the API's. */
   readonly url: string
   /** A function is asked for each request: when it gives another object, new requests go over a new session, and the old one ends when it is idle. */
   readonly tls?: TlsOptions | (() => TlsOptions)
   /** The host to dial instead of the URL's. */
   readonly dialHost?: string
+  /** An http, https or socks5 proxy. The environment's proxy variables are never consulted here. */
+  readonly proxy?: URL
   /** Asked for each request. */
   token?(): string | undefined
   /** Sent with each request (impersonation); those of a list one by one. */
   readonly headers?: Readonly<Record<string, string | readonly string[]>>
   readonly clock: Clock
 }
+
+/** One object, because a different one would start a new session for each request. */
+const defaultTls: TlsOptions = {}
 
 export function httpsTransport(options: HttpsTransportOptions): Transport {
   return new HttpsTransport(options)
@@ -33,7 +41,6 @@ export function httpsTransport(options: HttpsTransportOptions): Transport {
 class HttpsTransport implements Transport {
   readonly #options: HttpsTransportOptions
   readonly #url: URL
-  readonly #prefix: string
   #session: Promise<Session> | undefined
   /** What the session was opened with. */
   #tls: TlsOptions | undefined
@@ -42,16 +49,15 @@ class HttpsTransport implements Transport {
   constructor(options: HttpsTransportOptions) {
     this.#options = options
     this.#url = new URL(options.url)
-    if (this.#url.protocol !== 'https:') throw new TypeError(`${options.url}: only https servers are supported`)
-    this.#prefix = this.#url.pathname.replace(/\/$/, '')
+    if (!['https:', 'http:'].includes(this.#url.protocol)) throw new TypeError(`${options.url}: only https and http servers are supported`)
   }
 
   request(request: TransportRequest): Promise<TransportResponse> {
-    return this.#exchange(request, (session) => readBody(this.#open(session, request), session, request, this.#options.clock))
+    return this.#exchange(request, (session) => session.request(request, this.#headers(request)))
   }
 
   stream(request: TransportRequest): Promise<TransportStream> {
-    return this.#exchange(request, (session) => readHead(this.#open(session, request), session, request, this.#options.clock))
+    return this.#exchange(request, (session) => session.stream(request, this.#headers(request)))
   }
 
   async close(): Promise<void> {
@@ -59,8 +65,7 @@ class HttpsTransport implements Transport {
     const session = this.#session
     this.#session = undefined
     await session?.then(
-      // Not from within its own callbacks: node's HTTP/2 does not survive that.
-      ({ http2 }) => void setImmediate(() => http2.destroy()),
+      (open) => open.destroy(),
       () => undefined,
     )
   }
@@ -72,55 +77,38 @@ class HttpsTransport implements Transport {
     } catch (error) {
       const harmless = error instanceof NotSent || (error instanceof ConnectionError && request.method === 'GET')
       if (!harmless || this.#closed || request.signal?.aborted) throw error
-      this.#drop(session)
+      if (!session.recover()) this.#drop(session)
     }
     return send(await this.#connected(request.signal))
   }
 
-  #open(session: Session, request: TransportRequest) {
+  #headers(request: TransportRequest): OutgoingHttpHeaders {
     const token = this.#options.token?.()
-    const { method, path, headers, body } = request
-    try {
-      return session.http2.request(
-        {
-          [constants.HTTP2_HEADER_METHOD]: method,
-          [constants.HTTP2_HEADER_PATH]: this.#prefix + path,
-          [constants.HTTP2_HEADER_AUTHORITY]: this.#url.host,
-          ...this.#options.headers,
-          ...headers,
-          ...(token ? { authorization: `Bearer ${token}` } : {}),
-        },
-        { endStream: body === undefined },
-      )
-    } catch (error) {
-      // The session has ended, or was told to end, since it was handed out.
-      throw new NotSent(messageOf(error))
-    }
+    const headers = { ...this.#options.headers, ...request.headers } as OutgoingHttpHeaders
+    if (token) headers.authorization = `Bearer ${token}`
+    return headers
   }
 
   async #connected(signal: AbortSignal | undefined): Promise<Session> {
     for (;;) {
       signal?.throwIfAborted()
       if (this.#closed) throw new ConnectionError('the client has been closed')
-      const { tls = {} } = this.#options
+      const { tls = defaultTls } = this.#options
       const wanted = typeof tls === 'function' ? tls() : tls
       if (wanted !== this.#tls) this.#retire(wanted)
       this.#session ??= this.#connect()
       const session = await this.#session
-      if (!session.http2.destroyed && !session.http2.closed) return session
+      if (session.isOpen()) return session
       this.#drop(session)
     }
   }
 
   #connect(): Promise<Session> {
-    const { dialHost, clock } = this.#options
-    const tls = this.#tls ?? {}
-    const hostname = this.#url.hostname.replace(/^\[|\]$/g, '')
+    const { dialHost, proxy, clock } = this.#options
     const forget = () => {
       if (this.#session === opening) this.#session = undefined
     }
-    const where = { hostname, dialHost: dialHost ?? hostname, port: Number(this.#url.port || 443) }
-    const opening = openSession({ ...where, tls, clock }, forget).catch((error: Error) => {
+    const opening = openSession({ url: this.#url, dialHost, proxy, tls: this.#tls ?? defaultTls, clock }, forget).catch((error: Error) => {
       forget()
       throw new NotSent(`${this.#url.origin}: ${error.message}`)
     })
@@ -133,7 +121,7 @@ class HttpsTransport implements Transport {
     this.#tls = tls
     this.#session = undefined
     session?.then(
-      ({ http2 }) => http2.close(),
+      (open) => open.close(),
       () => undefined,
     )
   }
@@ -148,4 +136,10 @@ class HttpsTransport implements Transport {
       () => undefined,
     )
   }
+}
+
+async function openSession(route: Route, onEnd: () => void): Promise<Session> {
+  const dial = dialer(route)
+  const socket = await dial(['h2', 'http/1.1'])
+  return (socket as TLSSocket).alpnProtocol === 'h2' ? openHttp2Session(socket, route, onEnd) : new Http1Session(socket, route, dial)
 }

@@ -11,6 +11,7 @@ import type { Logger } from '../../base/logger.js'
 import type { Random } from '../../base/random.js'
 import { nextTurn } from '../../base/next-turn.js'
 import { ConnectionError, type ResourceClient, type WatchEvent, type WatchOptions } from '../client.js'
+import { listAll } from '../list-all.js'
 import { ReflectorBackoff } from './backoff.js'
 import type { SharedInformer } from './shared-informer.js'
 
@@ -30,7 +31,6 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly signal: AbortSignal
 }
 
-const pageSize = 500
 /** A watch is asked to end after five to ten minutes, so that load spreads over the servers anew. */
 const watchSecondsMin = 300
 /** Refusals that a list would meet too: who asks, and that he asks too much. */
@@ -113,17 +113,9 @@ export class Reflector<T extends KubeObject> {
 
   async #list(): Promise<void> {
     const { resource, selection, signal } = this.#options
-    const objects: T[] = []
-    let next: string | undefined
-    let resourceVersion: string
-    do {
-      const page = await resource.list({ ...selection, limit: pageSize, ...(next ? { continue: next } : {}), signal })
-      for (const object of page.items) objects.push(object)
-      next = page.continue
-      resourceVersion = page.resourceVersion
-    } while (next)
+    const { items, resourceVersion } = await listAll(resource, { ...selection, signal })
     this.#works()
-    await this.#replace(objects, resourceVersion)
+    await this.#replace(items, resourceVersion)
     this.#current = true
   }
 

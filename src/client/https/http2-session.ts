@@ -1,0 +1,67 @@
+/**
+ * An HTTP/2 session that is pinged, so that a dead peer is noticed within a few seconds however open its socket looks. It never
+ * reconnects.
+ */
+import type { OutgoingHttpHeaders } from 'node:http'
+import { type ClientHttp2Stream, connect } from 'node:http2'
+import type { Socket } from 'node:net'
+import type { Cancel } from '../../base/clock.js'
+import { messageOf } from '../../base/errors.js'
+import { keepAlive } from '../../base/node/http2-keep-alive.js'
+import { ConnectionError, NotSent, type TransportRequest } from '../client.js'
+import type { Route } from './dial.js'
+import { readBody, readHead } from './exchange.js'
+import { pathPrefix, type Session } from './session.js'
+
+const pings = { pingEveryMs: 2_000, pingTimeoutMs: 3_000 }
+/** For one stream, and for all together: a list of thousands of objects must not wait for a window update every 64 KiB. */
+const streamWindowBytes = 2 ** 20
+const sessionWindowBytes = 16 * 2 ** 20
+
+/** `socket` has negotiated HTTP/2. `onEnd` is called once no new request may be sent. Rejects with a ConnectionError. */
+export function openHttp2Session(socket: Socket, { url, clock }: Route, onEnd: () => void): Promise<Session> {
+  const http2 = connect(url.origin, { createConnection: () => socket, settings: { initialWindowSize: streamWindowBytes, enablePush: false } })
+  const prefix = pathPrefix(url)
+  const { host } = url
+  let cause = 'the connection was closed'
+  const connection = { cause: () => cause }
+  const open = ({ method, path, body }: TransportRequest, headers: OutgoingHttpHeaders): ClientHttp2Stream => {
+    headers[':method'] = method
+    headers[':path'] = prefix + path
+    headers[':authority'] = host
+    try {
+      return http2.request(headers, { endStream: body === undefined })
+    } catch (error) {
+      // The session has closed, or has begun to, since it was handed out.
+      throw new NotSent(messageOf(error))
+    }
+  }
+  const session: Session = {
+    request: (request, headers) => readBody(open(request, headers), connection, request, clock),
+    stream: (request, headers) => readHead(open(request, headers), connection, request, clock),
+    isOpen: () => !http2.destroyed && !http2.closed,
+    recover: () => false,
+    close: () => http2.close(),
+    // Node's HTTP/2 does not survive being destroyed from within its own callbacks.
+    destroy: () => void setImmediate(() => http2.destroy()),
+  }
+  return new Promise((resolve, reject) => {
+    let cancelPing: Cancel = () => undefined
+    http2.once('connect', () => {
+      if (http2.destroyed) return
+      http2.setLocalWindowSize(sessionWindowBytes)
+      cancelPing = keepAlive(http2, clock, pings)
+      resolve(session)
+    })
+    http2.on('error', (error) => {
+      cause = error.message
+    })
+    // A server that shuts down finishes the requests it has accepted. New requests need a new session.
+    http2.once('goaway', onEnd)
+    http2.once('close', () => {
+      cancelPing()
+      onEnd()
+      reject(new ConnectionError(cause))
+    })
+  })
+}
