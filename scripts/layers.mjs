@@ -28,7 +28,7 @@ const shell = [
   /^apiserver\/(http|authn|aggregation|webhooks|kubelet-connector)\//,
   /^apiserver\/audit\/backends\//,
   /^kubelet\/(server|runtimes\/(native|process|cri)|files|volumes|machine)\//,
-  /^client\/https\//,
+  /^client\/(https|kubeconfig)\//,
   /^storage\/(embedded|etcd|etcd-server|framed|encryption)\//,
   /^base\/node\//,
 ]

@@ -84,4 +84,21 @@ describe('patient transport', () => {
     expect((await last).status).toBe(503)
     expect(tries).toBe(1 + 11)
   })
+
+  it.each([
+    ['0', 11],
+    ['25', 3],
+    ['86400', 1],
+  ])('waits a minute in total at most: Retry-After %s gives %i attempts', async (seconds, attempts) => {
+    const clock = new VirtualClock()
+    let tries = 0
+    const request = async () => {
+      tries++
+      return respond(429, { 'retry-after': seconds })
+    }
+    const response = patientTransport({ ...held().inner, request }, { clock }).request(get('a'))
+    await clock.advance(20 * 86_400_000)
+    expect((await response).status).toBe(429)
+    expect(tries).toBe(attempts)
+  })
 })

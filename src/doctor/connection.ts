@@ -1,25 +1,28 @@
 /** Why an API server does not answer, as far as the wire tells. */
-import { lookup } from 'node:dns/promises'
-import { connect } from 'node:tls'
 import { messageOf } from '../base/errors.js'
-import { trustingEach } from '../base/node/trust.js'
+import { realClock } from '../base/real-clock.js'
+import type { TransportResponse } from '../client/client.js'
+import { addressOf } from '../client/https/address.js'
+import { type Dial, dialer, ProxyError } from '../client/https/dial.js'
+import type { CredentialSource } from '../client/kubeconfig/credentials.js'
 import { notAfterMsOf } from '../pki/signing-requests.js'
 import type { Check, Finding } from './check.js'
 import type { Subject } from './subject.js'
 
 export interface Connection {
-  /** https://HOST:PORT */
+  /** An https or http URL. */
   readonly server: string
+  readonly proxy?: URL
   readonly ca?: string
   readonly cert?: string
+  readonly key?: string
+  readonly credentials?: CredentialSource
   readonly serverName?: string
   readonly insecureSkipVerify: boolean
   readonly nowMs: number
   /** What the server runs on, where it is known: their trouble explains this one. */
   readonly behind: readonly Subject[]
 }
-
-const timeoutMs = 5_000
 
 export const connection: Check<Connection> = {
   id: 'connection',
@@ -33,35 +36,67 @@ export const connection: Check<Connection> = {
   },
 }
 
+/** The errors with which an API server itself may respond to GET /api. */
+const apiServerErrors = new Set([401, 403, 429, 500, 503, 504])
+
+/** Returns false if a response to GET /api comes from a proxy or a web server. Behind a wrong path, every list would look empty. */
+export function isFromApiServer({ status, body }: TransportResponse): boolean {
+  return status === 200 ? /^\s*\{/.test(new TextDecoder().decode(body)) : apiServerErrors.has(status)
+}
+
+export const notAnApiServer: Check<{ readonly server: string; readonly status: number }> = {
+  ...connection,
+  run: async ({ server, status }) => [
+    {
+      cause: `no API server responds at ${server}`,
+      about: [],
+      evidence: [`GET /api returned HTTP ${status}${status === 200 ? ' without JSON' : ''}`],
+      remedy: "Check the scheme, port and path of the kubeconfig's server, and any proxy or front end on the way to it.",
+    },
+  ],
+}
+
 type Fault = Pick<Finding, 'cause' | 'remedy'> & { readonly evidence: string }
 
 async function whatFails(asked: Connection): Promise<Fault> {
-  const { hostname, port, host } = new URL(asked.server)
-  const bare = hostname.replace(/^\[|\]$/g, '')
-  const untilMs = asked.cert ? notAfterMsOf(asked.cert) : undefined
+  const url = new URL(asked.server)
+  const { cert, key } = asked.credentials?.latest?.cert ? asked.credentials.latest : asked
+  const untilMs = cert ? notAfterMsOf(cert) : undefined
   if (untilMs !== undefined && untilMs <= asked.nowMs)
     return {
       cause: 'the client certificate of the kubeconfig has expired',
       evidence: `valid until ${new Date(untilMs).toISOString()}`,
       remedy: 'Take a new kubeconfig: /etc/kubernetes/admin.conf of a control plane, after its certificates are renewed.',
     }
+  let dial: Dial
   try {
-    await lookup(bare)
+    dial = dialer({ url, proxy: asked.proxy, tls: { ...asked, cert, key }, clock: realClock() })
   } catch (error) {
     return {
-      cause: `the name ${bare} of the API server does not resolve`,
+      cause: 'the client certificate and key of the kubeconfig cannot be used',
       evidence: messageOf(error),
-      remedy: "Mend the DNS record, or the kubeconfig's server.",
+      remedy: 'Check that the key belongs to the certificate and is not encrypted, or get a new kubeconfig.',
     }
   }
-  const error = await handshakeError(asked, bare, Number(port || 443))
-  return error ? faultOf(error, host) : hanging(host)
+  try {
+    const socket = await dial(['h2', 'http/1.1'])
+    socket.destroy()
+    return hanging(url)
+  } catch (error) {
+    return error instanceof ProxyError ? proxyFault(error, url) : faultOf(error as WireError, url, asked)
+  }
 }
 
-const hanging = (host: string): Fault => ({
+const hanging = ({ host, protocol }: URL): Fault => ({
   cause: `the API server at ${host} takes connections, but does not answer`,
-  evidence: 'the TLS handshake succeeds, requests time out',
+  evidence: `${protocol === 'https:' ? 'the TLS handshake' : 'the connection'} succeeds, requests time out`,
   remedy: 'Look at its store and its load: a kube-apiserver that waits for etcd hangs so. Its log is on the control plane: /var/log/pods.',
+})
+
+const proxyFault = ({ message }: ProxyError, { host, hostname }: URL): Fault => ({
+  cause: `the API server at ${host} cannot be reached through the proxy`,
+  evidence: message,
+  remedy: `Check the proxy's address and credentials in the kubeconfig's proxy-url or in HTTPS_PROXY. To bypass HTTPS_PROXY, add ${hostname} to NO_PROXY.`,
 })
 
 interface WireError {
@@ -69,28 +104,14 @@ interface WireError {
   readonly message: string
 }
 
-/** undefined when the server proves to be the one that the kubeconfig means. */
-function handshakeError({ ca, serverName, insecureSkipVerify }: Connection, host: string, port: number): Promise<WireError | undefined> {
-  return new Promise((resolve) => {
-    const isAddress = /^[\d.]+$|:/.test(host)
-    const name = serverName ?? (isAddress ? undefined : host)
-    const socket = connect({
-      ...{ host, port, rejectUnauthorized: !insecureSkipVerify, timeout: timeoutMs },
-      ...(ca ? { ca, ...trustingEach } : {}),
-      ...(name ? { servername: name } : {}),
-    })
-    const done = (error?: WireError) => {
-      socket.destroy()
-      resolve(error)
+function faultOf({ code = '', message }: WireError, url: URL, { ca }: Connection): Fault {
+  const { host } = url
+  if (code === 'ENOTFOUND' || code.startsWith('EAI_'))
+    return {
+      cause: `the name ${addressOf(url).host} of the API server does not resolve`,
+      evidence: message,
+      remedy: "Mend the DNS record, or the kubeconfig's server.",
     }
-    socket.once('secureConnect', () => done())
-    socket.once('timeout', () => done({ code: 'ETIMEDOUT', message: `no answer within ${timeoutMs / 1000} s` }))
-    socket.once('error', done)
-    socket.once('close', () => done({ code: 'ECONNRESET', message: 'the connection was closed' }))
-  })
-}
-
-function faultOf({ code = '', message }: WireError, host: string): Fault {
   const evidence = `${host}: ${message}`
   if (code === 'ECONNREFUSED')
     return {
@@ -122,7 +143,14 @@ function faultOf({ code = '', message }: WireError, host: string): Fault {
       evidence,
       remedy: 'Add the name to certSANs and renew the certificate, or use a name that it has.',
     }
-  if (/SELF_SIGNED|UNABLE_TO_|CERT_/.test(code))
+  const isUntrusted = /SELF_SIGNED|UNABLE_TO_|CERT_/.test(code)
+  if (isUntrusted && ca === undefined)
+    return {
+      cause: `the certificate of the API server at ${host} is not signed by a CA that this host trusts`,
+      evidence,
+      remedy: 'Set certificate-authority in the kubeconfig, or add the CA to the system trust store or SSL_CERT_FILE.',
+    }
+  if (isUntrusted)
     return {
       cause: `the API server at ${host} belongs to another cluster than the kubeconfig: its certificate is from another authority`,
       evidence,

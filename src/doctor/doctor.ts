@@ -8,7 +8,7 @@ import type { ClusterAccess } from '../node/components/kubeconfig-file.js'
 import type { Check } from './check.js'
 import { checks } from './checks/checks.js'
 import { viewCluster } from './cluster-view.js'
-import { connection } from './connection.js'
+import { connection, isFromApiServer, notAnApiServer } from './connection.js'
 import { type Diagnosis, diagnose, type Examination, examine } from './diagnose.js'
 import { hostChecks } from './host/checks.js'
 import type { Hosts } from './host/host.js'
@@ -46,8 +46,10 @@ async function examineByApi(
   if (hosts.shared.some(({ name, isServing }) => name === 'store' && !isServing))
     return { ...unexamined('the API servers have no store'), isReached: false }
   try {
-    const { status } = await client.raw({ method: 'GET', path: '/api', timeoutMs: firstAnswerMs })
+    const response = await client.raw({ method: 'GET', path: '/api', timeoutMs: firstAnswerMs })
+    const { status } = response
     if (status === 401) return { ...(await examine([stranger], access)), isReached: false }
+    if (!isFromApiServer(response)) return { ...(await examine([notAnApiServer], { server: access.server, status })), isReached: false }
     if (options.namespace !== undefined) await assertNamespace(client, options.namespace)
     return { ...(await examine(checks, viewCluster(client, options))), isReached: true }
   } catch (error) {
@@ -75,12 +77,19 @@ const stranger: Check<ClusterAccess> = {
   id: 'credentials',
   area: 'control-plane',
   title: 'whether the API server knows the user',
-  run: async ({ server, cert, token, tokenFile }) => [
+  run: async (access) => [
     {
-      cause: `the API server at ${new URL(server).host} does not know the user of the kubeconfig`,
+      cause: `the API server at ${new URL(access.server).host} does not know the user of the kubeconfig`,
       about: [],
-      evidence: [`401 Unauthorized, with ${cert ? 'a client certificate' : token || tokenFile ? 'a token' : 'no credentials'}`],
+      evidence: [`401 Unauthorized, with ${credentialsText(access)}`],
       remedy: 'Take a new kubeconfig: the token or the certificate has expired, or is from another cluster.',
     },
   ],
+}
+
+function credentialsText({ server, cert, token, tokenFile, credentials, headers }: ClusterAccess): string {
+  if (cert || credentials?.latest?.cert) return 'a client certificate'
+  if (token || tokenFile || credentials) return 'a token'
+  if (headers.authorization) return 'a username and password'
+  return server.startsWith('http:') ? 'no credentials, because they are never sent over plain HTTP' : 'no credentials'
 }

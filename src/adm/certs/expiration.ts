@@ -1,10 +1,9 @@
 /** When the certificates of a control plane run out (kubeadm certs check-expiration). */
 import { X509Certificate } from 'node:crypto'
-import { parse } from 'yaml'
+import { currentUser, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import { kubeconfigPath, type KubeconfigName } from '../kubeconfigs/kubeconfigs.js'
 import type { NodeFiles } from '../machine/node-files.js'
-import type { Kubeconfig } from '../../pki/kubeconfig.js'
 import { CertificateDirectory } from './directory.js'
 import { authorities, isOwn, leaves } from './specs.js'
 
@@ -31,7 +30,7 @@ export function expirations(
   const ofConfigs = renewedKubeconfigs.map(
     (name): Expiration => ({
       name: `${name}.conf`,
-      expiresAtMs: endOf(embeddedCertificate(files.read(kubeconfigPath(name)))),
+      expiresAtMs: endOf(embeddedCertificate(files.read(kubeconfigPath(name)), kubeconfigPath(name))),
       authority: 'ca',
       externallyManaged: directory.isExternal('ca'),
     }),
@@ -65,10 +64,7 @@ function endOf(certificate: X509Certificate | undefined): number | undefined {
 }
 
 /** The client certificate of a kubeconfig's current user. */
-export function embeddedCertificate(text: string | undefined): X509Certificate | undefined {
-  if (text === undefined) return undefined
-  const config = parse(text) as Kubeconfig | null
-  const user = config?.contexts?.find(({ name }) => name === config['current-context'])?.context.user
-  const data = config?.users?.find(({ name }) => name === user)?.user['client-certificate-data']
-  return data ? new X509Certificate(Buffer.from(data, 'base64')) : undefined
+export function embeddedCertificate(text: string | undefined, source = 'the kubeconfig'): X509Certificate | undefined {
+  const pem = currentUser(parseKubeconfig(text ?? '', source))?.value['client-certificate-data']
+  return pem ? new X509Certificate(pem) : undefined
 }

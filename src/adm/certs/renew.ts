@@ -3,11 +3,11 @@
  * the cluster's configuration may not be at hand.
  */
 import type { X509Certificate } from 'node:crypto'
-import { parse } from 'yaml'
+import { currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { QuorateError } from '../../base/errors.js'
 import { readCertificateNames } from '../../pki/certificate-names.js'
 import type { LeafOptions } from '../../pki/certificates.js'
-import { type Kubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
+import { kubeconfigText } from '../../pki/kubeconfig.js'
 import { kubeconfigPath, type KubeconfigName, type KubeconfigOwner, makeKubeconfig } from '../kubeconfigs/kubeconfigs.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { CertificateDirectory } from './directory.js'
@@ -40,13 +40,13 @@ async function renewKubeconfig(
   const path = kubeconfigPath(name)
   const before = files.read(path)
   if (before === undefined) return false
-  files.write(path, kubeconfigText(await makeKubeconfig(name, owner, directory, serverIn(before))))
+  files.write(path, kubeconfigText(await makeKubeconfig(name, owner, directory, serverIn(before, path))))
   return true
 }
 
-/** Of a kubeconfig's first cluster: kubeadm's files have one. */
-export function serverIn(text: string): string | undefined {
-  return (parse(text) as Partial<Kubeconfig> | null)?.clusters?.[0]?.cluster.server
+/** Returns the server of a kubeconfig's current context. */
+export function serverIn(text: string, source: string): string | undefined {
+  return currentCluster(parseKubeconfig(text, source))?.value.server
 }
 
 function namesOf(certificate: X509Certificate): Pick<LeafOptions, 'commonName' | 'dnsNames' | 'ipAddresses'> {

@@ -4,12 +4,13 @@
  * authority in it is the one whose hash the administrator has given. Then the API is asked again, over TLS that this authority signs.
  */
 import { createHmac, timingSafeEqual, X509Certificate } from 'node:crypto'
-import { parse } from 'yaml'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Transport } from '../../client/client.js'
+import { currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
+import { EntryReader } from '../../client/kubeconfig/files.js'
 import { authorityHash } from '../tokens/join-command.js'
 import type { Discovery } from '../config/types.js'
 
@@ -25,8 +26,8 @@ export interface DiscoveryDeps {
   readonly clock: Clock
   /** A way to the API: with this authority, or without trust. */
   connect(server: string, caPem: string | undefined): Transport
-  /** The text of a kubeconfig file or URL of file discovery. */
-  read(path: string): Promise<string>
+  /** Returns the content of the kubeconfig for file discovery. */
+  read(path: string): Promise<Uint8Array | string>
 }
 
 const retryMs = 1_000
@@ -39,7 +40,7 @@ const clusterInfoPath = '/api/v1/namespaces/kube-public/configmaps/cluster-info'
 
 /** Tries until the timeout ("5m0s"). Throws QuorateError with what stood in the way last. */
 export async function discover(discovery: Discovery, timeout: string, deps: DiscoveryDeps): Promise<FoundCluster> {
-  if (discovery.file) return clusterOf(await deps.read(discovery.file.kubeConfigPath), discovery.file.kubeConfigPath)
+  if (discovery.file) return byFile(discovery.file.kubeConfigPath, deps)
   const token = discovery.bootstrapToken
   if (!token) throw new QuorateError('BadUsage', 'neither a token nor a file tells where the cluster is')
   const deadline = deps.clock.monotonic() + (parseDurationMs(timeout) ?? 0)
@@ -72,7 +73,7 @@ async function byToken({ token, apiServerEndpoint, caCertHashes = [] }: ByToken,
   const first = await clusterInfo(deps.connect(server, undefined), server)
   const skewMs = skewOf(first.date, deps.clock)
   const text = verified(first.info, token)
-  const found = { ...clusterOf(text, 'cluster-info'), skewMs }
+  const found = { ...byClusterInfo(text), skewMs }
   if (caCertHashes.length === 0) return found
   assertPinned(found.caPem, caCertHashes)
   // Whoever answered first may have been somebody else with the same text: now the connection itself proves it.
@@ -147,10 +148,19 @@ function assertPinned(caPem: string, hashes: readonly string[]): void {
   })
 }
 
-function clusterOf(text: string, source: string): FoundCluster {
-  const config = parse(text) as { clusters?: { cluster?: { server?: string; 'certificate-authority-data'?: string } }[] } | null
-  const { server, 'certificate-authority-data': data } = config?.clusters?.[0]?.cluster ?? {}
-  const caPem = Buffer.from(data ?? '', 'base64').toString()
+async function byFile(file: string, deps: DiscoveryDeps): Promise<FoundCluster> {
+  const entry = currentCluster(parseKubeconfig(await deps.read(file), file))
+  const { server, 'certificate-authority-data': data, 'certificate-authority': path } = entry?.value ?? {}
+  return foundCluster(file, server, entry && new EntryReader('cluster', entry).pem('certificate-authority', data, path))
+}
+
+/** The text comes from the network, so a file name in it is ignored. */
+function byClusterInfo(text: string): FoundCluster {
+  const cluster = currentCluster(parseKubeconfig(text, 'cluster-info'))?.value
+  return foundCluster('cluster-info', cluster?.server, cluster?.['certificate-authority-data'])
+}
+
+function foundCluster(source: string, server: string | undefined, caPem = ''): FoundCluster {
   try {
     if (server && new X509Certificate(caPem).ca) return { server, caPem }
   } catch {

@@ -1,8 +1,9 @@
 /** The kubeconfig files of a control plane: names, users and groups as kubeadm has them. */
 import { X509Certificate } from 'node:crypto'
-import { parse } from 'yaml'
 import { parseDurationMs } from '../../base/duration.js'
-import { QuorateError } from '../../base/errors.js'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { type Config, currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
+import { EntryReader } from '../../client/kubeconfig/files.js'
 import { hostPort } from '../../node/static-pods/control-plane.js'
 import { createKubeconfig, type Kubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
 import type { CertificateDirectory, Outcome } from '../certs/directory.js'
@@ -71,7 +72,7 @@ export async function ensureKubeconfig(
   const existing = files.read(path)
   const server = serverOf(name, owner)
   if (existing !== undefined) {
-    assertSameCluster(path, existing, { server, ca: certificates.certificateOf('ca') })
+    assertSameCluster(path, existing, files, { server, ca: certificates.certificateOf('ca') })
     return 'kept'
   }
   files.write(path, kubeconfigText(await makeKubeconfig(name, owner, certificates)))
@@ -108,26 +109,34 @@ function serverOf(name: KubeconfigName, { cluster, nodeName, endpoint, nodeLoadB
   return server === 'endpoint' ? clusterUrl(cluster, endpoint) : localUrl(endpoint)
 }
 
-function assertSameCluster(path: string, text: string, wanted: { server: string; ca: X509Certificate | undefined }): void {
+function assertSameCluster(
+  path: string,
+  text: string,
+  files: NodeFiles,
+  wanted: { server: string; ca: X509Certificate | undefined },
+): void {
   const refuse = (why: string) =>
     new QuorateError('KubeconfigUnusable', `the kubeconfig file ${path} exists already but ${why}`, {
       remedy: 'Remove the file to have it made anew.',
     })
-  let config: Kubeconfig
+  let config: Config
   try {
-    config = parse(text) as Kubeconfig
-  } catch {
-    throw refuse('is not YAML')
+    config = parseKubeconfig(text, files.locate(path))
+  } catch (error) {
+    throw refuse(`is not valid: ${messageOf(error)}`)
   }
-  const context = config?.contexts?.find(({ name }) => name === config['current-context'])?.context
-  const cluster = config?.clusters?.find(({ name }) => name === context?.cluster)?.cluster
-  if (!cluster) throw refuse('has no current context with a cluster')
-  const ca = Buffer.from(cluster['certificate-authority-data'] ?? '', 'base64')
+  const entry = currentCluster(config)
+  if (!entry || !config.currentContext) throw refuse('has no current context with a cluster')
+  const cluster = entry.value
+  const caFile = cluster['certificate-authority']
+  const ca =
+    cluster['certificate-authority-data'] ??
+    (caFile ? new EntryReader('cluster', entry, files.locate).read('certificate-authority', caFile) : '')
   if (wanted.ca && !isSame(ca, wanted.ca)) throw refuse('has got the wrong CA cert')
   if (cluster.server !== wanted.server) throw refuse(`has the API server URL ${cluster.server} instead of ${wanted.server}`)
 }
 
-function isSame(pem: Buffer, certificate: X509Certificate): boolean {
+function isSame(pem: string, certificate: X509Certificate): boolean {
   try {
     return new X509Certificate(pem).fingerprint256 === certificate.fingerprint256
   } catch {

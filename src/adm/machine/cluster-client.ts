@@ -6,7 +6,8 @@ import { realClock } from '../../base/real-clock.js'
 import { realRandom } from '../../base/random.js'
 import { QuorateError } from '../../base/errors.js'
 import { type Client, ConnectionError, NotSent, type Transport } from '../../client/client.js'
-import { connectKubeconfig } from '../../node/components/kubeconfig-client.js'
+import { connectAccess } from '../../node/components/kubeconfig-client.js'
+import { type ClusterAccess, readKubeconfig } from '../../node/components/kubeconfig-file.js'
 import type { NodeFiles } from './node-files.js'
 
 const triesMax = 5
@@ -22,15 +23,21 @@ export interface ClusterClientOptions {
 }
 
 /** By the first of these files that is there. Throws QuorateError KubeconfigMissing. */
-export function clusterClient(files: NodeFiles, paths: readonly string[], { server, patience, around }: ClusterClientOptions = {}): Client {
+export function clusterClient(files: NodeFiles, paths: readonly string[], options: ClusterClientOptions = {}): Client {
   const path = paths.find((each) => files.exists(each))
   if (path === undefined)
     throw new QuorateError('KubeconfigMissing', `there is no kubeconfig ${paths.join(' or ')}`, {
       remedy: 'Run this on a control plane, or name a kubeconfig by --kubeconfig.',
     })
+  const access = readKubeconfig(files.locate(path), (file) => file)
+  return accessClient(access, options)
+}
+
+/** Like `clusterClient`, for a kubeconfig that has been read. */
+export function accessClient(access: ClusterAccess, { server, patience, around }: ClusterClientOptions = {}): Client {
   const clock = realClock()
   const deps = { clock, random: realRandom(), logger: silentLogger, resolvePath: (file: string) => file }
-  return connectKubeconfig(files.locate(path), deps, {
+  return connectAccess(access, deps, {
     userAgent: 'quorate',
     observe(wire) {
       const patient = asksAgain(wire, clock, patience)

@@ -4,7 +4,7 @@ import { hasReason } from '../../api/status.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import { parse } from 'yaml'
+import { currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import type { BootstrapToken } from '../config/types.js'
 import { type KnownToken, tokenOf, tokenSecret, tokenSecretName, tokenSecretType } from '../objects/bootstrap-token.js'
 
@@ -43,13 +43,11 @@ export async function deleteToken(client: Client, token: string): Promise<void> 
 /** Where others reach the API, and who signs for it: from kube-public/cluster-info. */
 export async function clusterInfo(client: Client): Promise<{ endpoint: string; caPem: string }> {
   const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-public', 'cluster-info')
-  const config = parse(data?.kubeconfig ?? '') as {
-    clusters?: { cluster: { server: string; 'certificate-authority-data': string } }[]
-  } | null
-  const cluster = config?.clusters?.[0]?.cluster
-  if (!cluster)
+  const cluster = currentCluster(parseKubeconfig(data?.kubeconfig ?? '', 'kube-public/cluster-info'))?.value
+  const { server, 'certificate-authority-data': caPem } = cluster ?? {}
+  if (!server || !caPem)
     throw new QuorateError('ClusterInfoUnusable', 'kube-public/cluster-info has no cluster', {
       remedy: 'Run "quorate init phase bootstrap-token".',
     })
-  return { endpoint: new URL(cluster.server).host, caPem: Buffer.from(cluster['certificate-authority-data'], 'base64').toString() }
+  return { endpoint: new URL(server).host, caPem }
 }

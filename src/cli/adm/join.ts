@@ -7,6 +7,7 @@ import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
 import type { Client } from '../../client/client.js'
 import { httpsTransport } from '../../client/https/transport.js'
+import { patientTransport } from '../../client/patient-transport.js'
 import { restClient } from '../../client/rest-client.js'
 import { keysFor } from '../../adm/certs/keys.js'
 import type { KeyStock } from '../../pki/key-stock.js'
@@ -124,7 +125,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
     (found ??= discover(join.discovery, join.timeouts.discovery, {
       clock,
       connect: wire,
-      read: async (file) => readFileSync(file, 'utf8'),
+      read: async (file) => readFileSync(file),
     }))
   const context: JoinContext = {
     ...{ join, files, clock, hostname: hostname(), cluster, ignoredErrors: flags.ignorePreflightErrors ?? [] },
@@ -137,7 +138,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
           remedy: 'Give --token or --tls-bootstrap-token.',
         })
       const { server, caPem } = await cluster()
-      const transport = asksAgain(wire(server, caPem, token), clock, join.timeouts.kubernetesAPICall)
+      const transport = asksAgain(patientTransport(wire(server, caPem, token), { clock }), clock, join.timeouts.kubernetesAPICall)
       return (client ??= restClient(dryRun ? dryTransport(transport, say) : transport))
     },
     keys: () => (keys ??= context.configuration().then((given) => keysFor('join', given))),

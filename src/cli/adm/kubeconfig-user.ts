@@ -35,7 +35,7 @@ export function addKubeconfigUser(kubeconfig: Command): void {
       const files = nodeFiles(rootfs)
       const certificates = new CertificateDirectory(files, cluster, nowMs)
       // Without a configuration the administrator's own file says where the cluster is.
-      const known = config === undefined ? serverIn(files.read(kubeconfigPath('admin')) ?? '') : undefined
+      const known = config === undefined ? serverIn(files.read(kubeconfigPath('admin')) ?? '', kubeconfigPath('admin')) : undefined
       const server = known ?? clusterUrl(cluster, init.localAPIEndpoint)
       const asked = { clientName, organizations: org, validityPeriod, ...(token ? { token } : {}) }
       process.stdout.write(await userKubeconfigText(asked, { server, cluster, nowMs }, certificates))

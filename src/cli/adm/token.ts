@@ -10,7 +10,7 @@ import { machineFacts } from '../../adm/machine/facts.js'
 import { defaultTokenTtl, nodeTokenGroup, tokenUsages } from '../../adm/config/defaults.js'
 import { faultText } from '../../adm/config/documents.js'
 import { tokenFaults } from '../../adm/config/validation.js'
-import { clusterClient } from '../../adm/machine/cluster-client.js'
+import { accessClient, clusterClient } from '../../adm/machine/cluster-client.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import type { KnownToken } from '../../adm/objects/bootstrap-token.js'
 import { tokenOutput } from '../../adm/output/objects.js'
@@ -19,6 +19,7 @@ import { joinCommand } from '../../adm/tokens/join-command.js'
 import { generateToken } from '../../adm/tokens/token.js'
 import { clusterInfo, createToken, deleteToken, listTokens } from '../../adm/tokens/tokens.js'
 import { kubeconfigFiles } from '../../local/kubeconfig-merge.js'
+import { readUserKubeconfig } from '../../node/components/kubeconfig-file.js'
 import { localContext } from '../local/context.js'
 import { table } from '../local/output.js'
 import { formatOption, objectsText, type OutputFormat } from './output.js'
@@ -87,7 +88,10 @@ async function withClient({ kubeconfig, dryRun }: ClusterFlags, work: (client: C
   const around = (transport: Transport) => dryTransport(transport, (line) => console.error(line))
   const { platform, kubeconfigVariable: variable } = localContext()
   const usual = kubeconfigFiles({ given: kubeconfig, variable, listSeparator: platform.listSeparator, home: platform.home() })
-  const client = clusterClient(nodeFiles(), kubeconfig === undefined ? [...usual, adminPath] : usual, dryRun ? { around } : {})
+  const access = readUserKubeconfig(usual, { env: process.env })
+  const options = dryRun ? { around } : {}
+  const fallback = kubeconfig === undefined ? [...usual, adminPath] : usual
+  const client = access ? accessClient(access, options) : clusterClient(nodeFiles(), fallback, options)
   try {
     await work(client)
   } finally {

@@ -1,11 +1,10 @@
-import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { type Command, Option } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { silentLogger } from '../../base/logger.js'
 import { realRandom } from '../../base/random.js'
-import { readIfPresent } from '../../base/node/files.js'
 import type { Transport } from '../../client/client.js'
+import { patientTransport } from '../../client/patient-transport.js'
 import { restClient } from '../../client/rest-client.js'
 import { checks } from '../../doctor/checks/checks.js'
 import { examineCluster, type Patient } from '../../doctor/doctor.js'
@@ -16,9 +15,8 @@ import { contextName } from '../../local/credentials.js'
 import { listClusterNames } from '../../local/cluster-state.js'
 import { hostsOf } from '../../local/hosts.js'
 import { kubeconfigFiles } from '../../local/kubeconfig-merge.js'
-import { withCredentials } from '../../node/components/exec-credential.js'
 import { accessTransport, userAgentOf } from '../../node/components/kubeconfig-client.js'
-import { type ContextAccess, readKubeconfig } from '../../node/components/kubeconfig-file.js'
+import { type ContextAccess, isNodeOf, readKubeconfig, readUserKubeconfig } from '../../node/components/kubeconfig-file.js'
 import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { outputOption, table } from '../local/output.js'
@@ -51,7 +49,7 @@ export function addDoctor(program: Command): void {
     .action(async (flags: Flags) => {
       if (flags.list) return printChecks(flags)
       const context = localContext()
-      const access = await accessOf(context, flags)
+      const access = accessOf(context, flags)
       const patient = await patientOf(context, access)
       try {
         const options = { nowMs: context.clock.now(), ...(flags.namespace ? { namespace: flags.namespace } : {}) }
@@ -76,19 +74,19 @@ function printChecks({ output }: Flags): void {
   else console.log(table([['CHECK', 'AREA', 'LOOKS FOR'], ...all.map(({ id, area, title }) => [id, area, title])]))
 }
 
-async function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen }: Flags): Promise<ContextAccess> {
+function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen }: Flags): ContextAccess {
   const asIs = (path: string) => path
   if (cluster !== undefined) return readKubeconfig(openCluster(context, cluster).paths.kubeconfig, asIs)
   const { platform, kubeconfigVariable } = context
   const files = kubeconfigFiles({
     ...{ given: kubeconfig, variable: kubeconfigVariable, listSeparator: platform.listSeparator, home: platform.home() },
   })
-  const file = files.find((each) => existsSync(each))
-  if (file === undefined)
+  const access = readUserKubeconfig(files, { context: chosen, env: process.env })
+  if (!access)
     throw new QuorateError('KubeconfigMissing', `there is no kubeconfig ${files.join(' or ')}`, {
       remedy: 'Name one by --kubeconfig, or a cluster of `quorate up` by --cluster.',
     })
-  return withCredentials(readKubeconfig(file, asIs, { allowExec: true, ...(chosen === undefined ? {} : { context: chosen }) }))
+  return access
 }
 
 /** A server that does not answer is a finding, and nobody wants to wait a minute for it. */
@@ -102,10 +100,10 @@ function impatient(wire: Transport): Transport {
 
 async function patientOf(context: LocalContext, access: ContextAccess): Promise<Patient> {
   const deps = { clock: context.clock, random: realRandom(), logger: silentLogger, resolvePath: (path: string) => path }
-  const client = restClient(impatient(accessTransport(access, deps)), { userAgent: userAgentOf('quorate-doctor') })
+  const transport = patientTransport(accessTransport(access, deps), { clock: context.clock, waitMsMax: answerMs })
+  const client = restClient(impatient(transport), { userAgent: userAgentOf('quorate-doctor') })
   const local = listClusterNames(context.home).find((name) => contextName(name) === access.name)
   if (local !== undefined) return { access, client, machines: await hostsOf(context, local) }
-  const isThisCluster = access.ca !== undefined && readIfPresent('/etc/kubernetes/pki/ca.crt')?.trim() === access.ca.trim()
-  const machine = isThisCluster ? await surveyThisMachine(hostname().toLowerCase()) : undefined
+  const machine = isNodeOf(access) ? await surveyThisMachine(hostname().toLowerCase()) : undefined
   return { access, client, machines: { hosts: machine ? [machine] : [], shared: [] } }
 }

@@ -16,7 +16,7 @@ export function addKubeconfig(program: Command): void {
     .action(async (given: string | undefined, { merge, kubeconfig }: { merge?: true; kubeconfig?: string }) => {
       const context = localContext()
       const cluster = openCluster(context, clusterOf(context, given))
-      if (merge || kubeconfig !== undefined) console.log(`Merged into ${(await writeContext(context, cluster, kubeconfig)).file}.`)
+      if (merge || kubeconfig !== undefined) console.log(`Merged into ${(await writeContext(context, cluster, kubeconfig)).entriesFile}.`)
       else process.stdout.write(readIfPresent(cluster.paths.kubeconfig) ?? '')
     })
   addKubeconfigUser(command)

@@ -88,7 +88,10 @@ async function connectByProxy(route: Route, proxy: URL, target: Address): Promis
 
 function connect(address: Address, clock: Clock): Promise<Socket> {
   const socket = connectTcp({ ...address, noDelay: true })
-  return step(socket, clock, connectTimeoutMs, (done) => socket.once('connect', done))
+  return step(socket, clock, connectTimeoutMs, (done) => socket.once('connect', done)).catch((error: Error) => {
+    // When every address of a name fails, Node reports an AggregateError without a message.
+    throw error instanceof AggregateError ? (error.errors[0] as Error) : error
+  })
 }
 
 interface Handshake {

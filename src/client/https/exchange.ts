@@ -10,7 +10,12 @@ interface Connection {
 }
 
 /** The answer with its whole body. */
-export function readBody(stream: ClientHttp2Stream, session: Connection, request: TransportRequest, clock: Clock): Promise<TransportResponse> {
+export function readBody(
+  stream: ClientHttp2Stream,
+  session: Connection,
+  request: TransportRequest,
+  clock: Clock,
+): Promise<TransportResponse> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = []
     let head: IncomingHttpHeaders | undefined
@@ -30,11 +35,18 @@ export function readBody(stream: ClientHttp2Stream, session: Connection, request
 }
 
 /** The answer as soon as its head is there; the body is read as it comes, no faster than the caller takes it. */
-export function readHead(stream: ClientHttp2Stream, session: Connection, request: TransportRequest, clock: Clock): Promise<TransportStream> {
+export function readHead(
+  stream: ClientHttp2Stream,
+  session: Connection,
+  request: TransportRequest,
+  clock: Clock,
+): Promise<TransportStream> {
   return new Promise((resolve, reject) => {
     const done = once(stream, request, clock, reject)
     stream.once('response', (headers) =>
-      done(() => resolve({ status: Number(headers[':status']), headers: plainHeaders(headers), body: bodyOf(stream, session, request.signal) })),
+      done(() =>
+        resolve({ status: Number(headers[':status']), headers: plainHeaders(headers), body: bodyOf(stream, session, request.signal) }),
+      ),
     )
     onLoss(stream, session, (loss) => done(() => reject(loss())))
     if (request.body !== undefined) stream.end(request.body)

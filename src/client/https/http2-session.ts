@@ -20,7 +20,10 @@ const sessionWindowBytes = 16 * 2 ** 20
 
 /** `socket` has negotiated HTTP/2. `onEnd` is called once no new request may be sent. Rejects with a ConnectionError. */
 export function openHttp2Session(socket: Socket, { url, clock }: Route, onEnd: () => void): Promise<Session> {
-  const http2 = connect(url.origin, { createConnection: () => socket, settings: { initialWindowSize: streamWindowBytes, enablePush: false } })
+  const http2 = connect(url.origin, {
+    createConnection: () => socket,
+    settings: { initialWindowSize: streamWindowBytes, enablePush: false },
+  })
   const prefix = pathPrefix(url)
   const { host } = url
   let cause = 'the connection was closed'

@@ -38,6 +38,11 @@ async function socksTunnel(socket: Socket, proxy: URL, destination: Address): Pr
     command: 'connect',
     destination,
     existing_socket: socket,
-    proxy: { type: 5, host: proxy.hostname, port: socket.remotePort ?? 0, ...(login && { userId: login.username, password: login.password }) },
+    proxy: {
+      type: 5,
+      host: proxy.hostname,
+      port: socket.remotePort ?? 0,
+      ...(login && { userId: login.username, password: login.password }),
+    },
   })
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parse } from 'yaml'
+import { currentUser } from '../../client/kubeconfig/config.js'
+import { loadKubeconfig } from '../../client/kubeconfig/files.js'
 import { notAfterMsOf } from '../../pki/signing-requests.js'
 import type { Check, Finding } from '../check.js'
 import { certificatesSubject } from './components.js'
@@ -53,17 +54,15 @@ function findingsOf(host: Host, root: string, nowMs: number): readonly Finding[]
 function certificatesOf(directory: string): readonly Dated[] {
   const files = ['', 'pki', 'pki/etcd'].flatMap((folder) => namesIn(join(directory, folder)).map((name) => join(directory, folder, name)))
   return files.flatMap((file) => {
-    const pem = file.endsWith('.crt') ? readIfReadable(file) : file.endsWith('.conf') ? clientCertificate(readIfReadable(file)) : undefined
+    const pem = file.endsWith('.crt') ? readIfReadable(file) : file.endsWith('.conf') ? clientCertificate(file) : undefined
     const untilMs = pem ? notAfterMsOf(pem) : undefined
     return untilMs === undefined ? [] : [{ file, untilMs }]
   })
 }
 
-function clientCertificate(kubeconfig = ''): string | undefined {
+function clientCertificate(file: string): string | undefined {
   try {
-    const { users } = parse(kubeconfig) as { users?: { user?: Record<string, unknown> }[] }
-    const data = users?.[0]?.user?.['client-certificate-data']
-    return typeof data === 'string' ? Buffer.from(data, 'base64').toString() : undefined
+    return currentUser(loadKubeconfig(file))?.value['client-certificate-data']
   } catch {
     return undefined
   }

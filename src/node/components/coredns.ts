@@ -126,8 +126,7 @@ function readText(path: string, named: string, loading = ''): string {
 
 /** By the properties of the kubernetes plugin; without any, as the service account of the pod that this runs in. */
 function clusterClient(access: ClusterAccessOptions, deps: HostedDeps): Client {
-  if (access.context !== undefined) throw new QuorateError('NotImplemented', "kubeconfig's context: only the current one is used")
-  if (access.kubeconfig !== undefined) return connectKubeconfig(access.kubeconfig, deps, { userAgent: name })
+  if (access.kubeconfig !== undefined) return connectKubeconfig(access.kubeconfig, deps, { userAgent: name, context: access.context })
   const to = access.endpoint === undefined ? inCluster(deps) : { server: endpointUrl(access.endpoint), ...certificates(access, deps) }
   const transport = accessTransport({ insecureSkipVerify: false, headers: {}, ...to }, deps)
   return restClient(patientTransport(transport, { clock: deps.clock }), { userAgent: userAgentOf(name) })

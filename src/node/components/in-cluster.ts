@@ -2,18 +2,14 @@
 import { readFileSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
-import { patientTransport } from '../../client/patient-transport.js'
-import { restClient } from '../../client/rest-client.js'
 import type { HostedDeps } from './component.js'
-import { accessTransport, userAgentOf } from './kubeconfig-client.js'
+import { connectAccess } from './kubeconfig-client.js'
 import type { ClusterAccess } from './kubeconfig-file.js'
 
 const serviceAccount = '/var/run/secrets/kubernetes.io/serviceaccount'
 
 export function connectInCluster(deps: HostedDeps, userAgent: string): Client {
-  return restClient(patientTransport(accessTransport(inClusterAccess(deps), deps), { clock: deps.clock }), {
-    userAgent: userAgentOf(userAgent),
-  })
+  return connectAccess(inClusterAccess(deps), deps, { userAgent })
 }
 
 /** Throws QuorateError where this is no pod. */

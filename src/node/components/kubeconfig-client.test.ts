@@ -124,11 +124,11 @@ describe('connectKubeconfig', () => {
     expect(bad({ 'current-context': 'c' })).toThrow(/no entry "c" in contexts/)
     const contexts = [{ name: 'c', context: { cluster: 'k', user: 'u' } }]
     expect(
-      bad({ 'current-context': 'c', contexts, clusters: [{ name: 'k', cluster: { server: 'http://x' } }], users: [{ name: 'u' }] }),
+      bad({ 'current-context': 'c', contexts, clusters: [{ name: 'k', cluster: { server: 'ftp://x' } }], users: [{ name: 'u' }] }),
     ).toThrow(/server must be an https/)
     const clusters = [{ name: 'k', cluster: { server: 'https://x' } }]
     expect(bad({ 'current-context': 'c', contexts, clusters, users: [{ name: 'u', user: { exec: {} } }] })).toThrow(
-      /"exec" is not supported/,
+      /"exec" needs a command/,
     )
     expect(() => connectKubeconfig('/none.conf', deps(), { userAgent: 'test' })).toThrow(/the kubeconfig: ENOENT/)
   })

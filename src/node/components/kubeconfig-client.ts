@@ -4,9 +4,11 @@
  */
 import { setMaxListeners } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { decodeText } from '../../base/decode-text.js'
 import { messageOf } from '../../base/errors.js'
 import { type Client, ConnectionError, type Transport, type TransportRequest, type TransportStream } from '../../client/client.js'
 import { httpsTransport, type TlsOptions } from '../../client/https/transport.js'
+import { type Credentials, refreshingTransport } from '../../client/kubeconfig/credentials.js'
 import { patientTransport } from '../../client/patient-transport.js'
 import { restClient } from '../../client/rest-client.js'
 import type { KeyPair } from '../../pki/certificates.js'
@@ -23,6 +25,8 @@ export interface KubeconfigClientOptions {
   readonly userAgent: string
   /** Takes the place of the kubeconfig's own server: https://HOST:PORT. */
   readonly server?: string
+  /** Defaults to the current context. */
+  readonly context?: string
   /** A file of this machine where newer certificates of the same user are put; it need not be there. */
   readonly renewedPair?: string
   /** Counts the requests (serving/metrics.ts). */
@@ -36,7 +40,15 @@ export function connectKubeconfig(file: string, deps: HostedDeps, options: Kubec
 
 /** The wire below `connectKubeconfig`. */
 export function kubeconfigTransport(file: string, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'> = {}): Transport {
-  const found = readKubeconfig(deps.resolvePath(file), deps.resolvePath)
+  return patientAccess(readKubeconfig(deps.resolvePath(file), deps.resolvePath, options.context), deps, options)
+}
+
+/** Like `connectKubeconfig`, for a kubeconfig that has been read. */
+export function connectAccess(access: ClusterAccess, deps: HostedDeps, options: KubeconfigClientOptions): Client {
+  return restClient(patientAccess(access, deps, options), { userAgent: userAgentOf(options.userAgent) })
+}
+
+function patientAccess(found: ClusterAccess, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'>): Transport {
   const access = options.server ? { ...found, server: options.server } : found
   const transport = patientTransport(accessTransport(access, deps, options.renewedPair), { clock: deps.clock })
   return options.observe?.(transport, new URL(access.server).host) ?? transport
@@ -48,15 +60,8 @@ export function userAgentOf(component: string): string {
 
 /** A transport to the kubeconfig's cluster without its user: each request proves itself by its own token. */
 export function bareTransport(file: string, deps: HostedDeps): Transport {
-  const {
-    cert: _cert,
-    key: _key,
-    token: _token,
-    tokenFile: _tokenFile,
-    pairFiles: _pairFiles,
-    ...cluster
-  } = readKubeconfig(deps.resolvePath(file), deps.resolvePath)
-  return patientTransport(accessTransport({ ...cluster, headers: {} }, deps), { clock: deps.clock })
+  const { server, proxy, ca, serverName, insecureSkipVerify } = readKubeconfig(deps.resolvePath(file), deps.resolvePath)
+  return patientAccess({ server, proxy, ca, serverName, insecureSkipVerify, headers: {} }, deps, {})
 }
 
 export function accessTransport(access: ClusterAccess, deps: HostedDeps, renewedPair?: string): Transport {
@@ -64,15 +69,17 @@ export function accessTransport(access: ClusterAccess, deps: HostedDeps, renewed
   const bare = hostname.replace(/^\[|\]$/g, '')
   const wire = httpsTransport({
     url: access.server,
+    proxy: access.proxy,
     tls: tlsOf(access, deps, renewedPair),
     headers: access.headers,
     clock: deps.clock,
     dialHost: deps.route?.(bare) ?? bare,
     token: tokenOf(access, deps),
   })
+  if (access.credentials) return refreshingTransport(wire, access.credentials, deps.clock)
   const { hostedApiServers } = deps
-  const impersonates = Object.keys(access.headers).length > 0
-  if (!hostedApiServers || impersonates || access.token || access.tokenFile) return wire
+  const hasHeaders = Object.keys(access.headers).length > 0
+  if (!hostedApiServers || hasHeaders || access.token || access.tokenFile) return wire
   const address = port === '' ? `${host}:443` : host
   return new HostedTransport(() => hostedApiServers.find(address), access.cert, wire)
 }
@@ -91,21 +98,28 @@ function tlsOf(access: ClusterAccess, deps: HostedDeps, store: string | undefine
   )
   let made: { readonly pair: KeyPair | undefined; readonly tls: TlsOptions } | undefined
   return () => {
-    const now = pair()
+    const now = pair() ?? fetchedPair(access.credentials?.latest, made?.pair)
     if (!made || made.pair !== now) made = { pair: now, tls: { ...access, ...now } }
     return made.tls
   }
 }
 
-function tokenOf({ token, tokenFile }: ClusterAccess, { clock, logger }: HostedDeps): () => string | undefined {
+/** Returns `before` if the certificate is the same, so that a new token alone does not open a new connection. */
+function fetchedPair({ cert, key }: Credentials = {}, before?: KeyPair): KeyPair | undefined {
+  if (!cert || !key) return undefined
+  return before?.cert === cert ? before : { cert, key }
+}
+
+function tokenOf({ token, tokenFile, credentials }: ClusterAccess, { clock, logger }: HostedDeps): () => string | undefined {
+  if (credentials) return () => credentials.latest?.token
   if (!tokenFile) return () => token
-  let text: string | undefined
+  let text = token
   let readAtMs = Number.NEGATIVE_INFINITY
   return () => {
     if (clock.monotonic() - readAtMs < tokenFileMs) return text
     readAtMs = clock.monotonic()
     try {
-      text = readFileSync(tokenFile, 'utf8').trim()
+      text = decodeText(readFileSync(tokenFile), tokenFile).trim() || text
     } catch (error) {
       // The last token may still be good.
       logger.error('The token file cannot be read', { file: tokenFile, error: messageOf(error) })

@@ -82,7 +82,7 @@ function writeCredentials(
   { clock, resolvePath }: HostedDeps,
 ): void {
   storePair(resolvePath(certDir), 'kubelet-client', pair, clock.now())
-  const { server, ca } = readKubeconfig(resolvePath(bootstrapKubeconfig), resolvePath)
+  const { server, ca, proxy, serverName, insecureSkipVerify } = readKubeconfig(resolvePath(bootstrapKubeconfig), resolvePath)
   const path = currentFile(certDir, 'kubelet-client')
   const text = stringify({
     apiVersion: 'v1',
@@ -90,7 +90,13 @@ function writeCredentials(
     clusters: [
       {
         name: 'default-cluster',
-        cluster: { server: chosen ?? server, ...(ca ? { 'certificate-authority-data': Buffer.from(ca).toString('base64') } : {}) },
+        cluster: {
+          server: chosen ?? server,
+          'certificate-authority-data': ca && Buffer.from(ca).toString('base64'),
+          'proxy-url': proxy?.href,
+          'tls-server-name': serverName,
+          'insecure-skip-tls-verify': insecureSkipVerify || undefined,
+        },
       },
     ],
     users: [{ name: 'default-auth', user: { 'client-certificate': path, 'client-key': path } }],

@@ -1,6 +1,6 @@
 /** What a kubelet has on a machine whose pods are plain processes (`--container-runtime-endpoint=process:`): their files and their runtime. */
-import { readFileSync } from 'node:fs'
-import { parse } from 'yaml'
+import { currentCluster } from '../../client/kubeconfig/config.js'
+import { loadKubeconfig } from '../../client/kubeconfig/files.js'
 import type { Kubelet } from '../../kubelet/kubelet.js'
 import { ProcessRuntime } from '../../kubelet/runtimes/process/process-runtime.js'
 import { openPodResources } from '../../kubelet/volumes/open.js'
@@ -42,6 +42,5 @@ export function openProcessNode({ config, rootDir, description, client, deps, ku
 }
 
 function serverIn(kubeconfig: string): string {
-  const { clusters } = parse(readFileSync(kubeconfig, 'utf8')) as { clusters: readonly { cluster: { server: string } }[] }
-  return clusters[0]?.cluster.server ?? ''
+  return currentCluster(loadKubeconfig(kubeconfig))?.value.server ?? ''
 }

@@ -1,5 +1,5 @@
-import { parse, stringify } from 'yaml'
-import { isRecord } from '../../../base/record.js'
+import { currentUser, kubeconfigData, parseKubeconfig } from '../../../client/kubeconfig/config.js'
+import { editKubeconfig } from '../../../client/kubeconfig/edit-text.js'
 import { kubeletCertificateDirectory, kubeletKubeconfigPath } from '../../service/kubelet-service.js'
 import type { Phase } from '../phase.js'
 import type { InitContext } from './context.js'
@@ -16,12 +16,15 @@ export const kubeletFinalizePhase: Phase<InitContext> = {
       // The kubelet writes the file when it renews its certificate; until then the one inside its kubeconfig is in force.
       when: ({ files }) => files.exists(current),
       run({ say, files }) {
-        const config = parse(files.read(kubeletKubeconfigPath) ?? '') as { users?: { user: unknown }[] } | null
-        const [entry] = config?.users ?? []
-        if (!entry || !isRecord(entry.user) || entry.user['client-certificate'] === current) return
+        const text = files.read(kubeletKubeconfigPath) ?? ''
+        const config = parseKubeconfig(text, kubeletKubeconfigPath)
+        const entry = currentUser(config)
+        if (!entry || entry.value['client-certificate'] === current) return
         say(`[kubelet-finalize] Updating "${kubeletKubeconfigPath}" to point to a rotatable kubelet client certificate and key`)
-        entry.user = { 'client-certificate': current, 'client-key': current }
-        files.write(kubeletKubeconfigPath, stringify(config, { lineWidth: 0 }))
+        const data = kubeconfigData(text, kubeletKubeconfigPath)
+        const user = { 'client-certificate': current, 'client-key': current }
+        const users = (data.users as unknown[]).with(config.users.indexOf(entry), { name: entry.name, user })
+        files.write(kubeletKubeconfigPath, editKubeconfig(text, { ...data, users }, { source: kubeletKubeconfigPath }))
       },
     },
   ],

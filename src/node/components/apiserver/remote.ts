@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import type { WebhookCaller } from '../../../apiserver/admission/webhooks/caller.js'
 import { webhookCaller } from '../../../apiserver/webhooks/webhook-caller.js'
 import type { Clock } from '../../../base/clock.js'
+import { badKubeconfig } from '../../../client/kubeconfig/config.js'
 import type { HostedDeps } from '../component.js'
 import { readKubeconfig } from '../kubeconfig-file.js'
 
@@ -20,6 +21,11 @@ export interface RemoteOptions {
 /** Throws QuorateError for a file that is no kubeconfig. */
 export function remoteOf({ file, timeoutMs, clock, call, resolvePath }: RemoteOptions): Remote {
   const access = readKubeconfig(resolvePath(file), resolvePath)
+  const where = `${file}: context ${JSON.stringify(access.name)}`
+  if (!access.server.startsWith('https://')) throw badKubeconfig(where, 'the server of a webhook must be an https:// URL')
+  if (access.proxy) throw badKubeconfig(where, 'proxy-url is not supported for webhooks')
+  if (access.credentials)
+    throw badKubeconfig(where, 'exec and auth-provider are not supported for webhooks', 'Use a client certificate or a token.')
   const { hostname, port, pathname, search } = new URL(access.server)
   const { ca, cert, key, serverName, insecureSkipVerify, token, tokenFile } = access
   const bearer = () => (tokenFile ? readFileSync(tokenFile, 'utf8').trim() : token)

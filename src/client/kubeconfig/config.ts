@@ -1,0 +1,183 @@
+/** The kubeconfig format. Every reader of a kubeconfig parses it here. Errors name fields and never show their values. */
+import { parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
+import { QuorateError } from '../../base/errors.js'
+import { isRecord } from '../../base/record.js'
+
+/** The type of a field: a scalar, a list, a mapping with known keys, or a mapping with any keys ("*"). */
+type Shape = 'string' | 'boolean' | 'base64' | 'any' | readonly [Shape] | { readonly [key: string]: Shape }
+
+/** The value of a field of this shape. Base64 data is decoded, and null and empty strings are left out of mappings. */
+type Value<S> = S extends 'string' | 'base64'
+  ? string
+  : S extends 'boolean'
+    ? boolean
+    : S extends 'any'
+      ? unknown
+      : S extends readonly [infer Item]
+        ? readonly Value<Item>[]
+        : S extends { readonly '*': infer Member }
+          ? Readonly<Record<string, Value<Member>>>
+          : { readonly [Key in keyof S]?: Value<S[Key]> }
+
+const clusterShape = {
+  server: 'string',
+  'tls-server-name': 'string',
+  'insecure-skip-tls-verify': 'boolean',
+  'certificate-authority': 'string',
+  'certificate-authority-data': 'base64',
+  'proxy-url': 'string',
+  'disable-compression': 'boolean',
+  extensions: [{ name: 'string', extension: 'any' }],
+} as const
+
+const userShape = {
+  'client-certificate': 'string',
+  'client-certificate-data': 'base64',
+  'client-key': 'string',
+  'client-key-data': 'base64',
+  token: 'string',
+  tokenFile: 'string',
+  username: 'string',
+  password: 'string',
+  as: 'string',
+  'as-uid': 'string',
+  'as-groups': ['string'],
+  'as-user-extra': { '*': ['string'] },
+  'auth-provider': { name: 'string', config: { '*': 'string' } },
+  exec: {
+    apiVersion: 'string',
+    command: 'string',
+    args: ['string'],
+    env: [{ name: 'string', value: 'string' }],
+    installHint: 'string',
+    provideClusterInfo: 'boolean',
+    interactiveMode: 'string',
+  },
+} as const
+
+const contextShape = { cluster: 'string', user: 'string', namespace: 'string' } as const
+
+export type Cluster = Value<typeof clusterShape>
+export type User = Value<typeof userShape>
+export type Context = Value<typeof contextShape>
+
+export interface Entry<T> {
+  readonly name: string
+  /** The file that defines the entry. Relative paths in the entry start from its directory. */
+  readonly source: string
+  readonly value: T
+}
+
+/** One kubeconfig, or several merged. */
+export interface Config {
+  readonly sources: readonly string[]
+  readonly currentContext: string | undefined
+  readonly clusters: readonly Entry<Cluster>[]
+  readonly users: readonly Entry<User>[]
+  readonly contexts: readonly Entry<Context>[]
+}
+
+export function badKubeconfig(where: string, problem: string, remedy = 'Correct the kubeconfig, or use another one.'): QuorateError {
+  return new QuorateError('BadKubeconfig', `${where}: ${problem}`, { remedy })
+}
+
+const booleanFields = new Set<unknown>(['insecure-skip-tls-verify', 'disable-compression', 'provideClusterInfo'])
+const isVerbatim = ({ path }: TypedWord): boolean => !booleanFields.has(path.at(-1)) && !path.includes('extension')
+
+/**
+ * Returns the unchecked data of a kubeconfig. As in kubectl, only the first document counts, and the last of duplicate keys wins. An
+ * unquoted number in a string field keeps its spelling. Throws QuorateError BadKubeconfig.
+ */
+export function kubeconfigData(content: Uint8Array | string, source: string): Record<string, unknown> {
+  let data: unknown
+  try {
+    data = parseYamlDocuments(content, source, { onDuplicateKey: () => undefined, isVerbatim })[0] ?? {}
+  } catch (error) {
+    throw error instanceof QuorateError ? new QuorateError('BadKubeconfig', error.message, { remedy: error.remedy }) : error
+  }
+  if (!isRecord(data)) throw badKubeconfig(source, 'the top level is not a mapping')
+  if (data.kind && data.kind !== 'Config') throw badKubeconfig(source, 'its kind is not Config')
+  return data
+}
+
+/** Parses a kubeconfig. An empty file has no entries, and unknown fields are ignored. Throws QuorateError BadKubeconfig. */
+export function parseKubeconfig(content: Uint8Array | string, source: string): Config {
+  const data = kubeconfigData(content, source)
+  const entries = <T>(kind: string, shape: Shape): Entry<T>[] => {
+    const list = `${kind}s`
+    const items = read(data[list], [{ name: 'string', [kind]: shape }], `${source}: ${list}`) as Record<string, unknown>[]
+    const found = items.map((item) => ({ name: (item.name ?? '') as string, source, value: (item[kind] ?? {}) as T }))
+    const names = new Set<string>()
+    for (const { name } of found) {
+      if (names.has(name)) throw badKubeconfig(source, `${list} has two entries named ${JSON.stringify(name)}`, 'Remove or rename one.')
+      names.add(name)
+    }
+    return found
+  }
+  return {
+    sources: [source],
+    currentContext: (read(data['current-context'], 'string', `${source}: current-context`) as string) || undefined,
+    clusters: entries('cluster', clusterShape),
+    users: entries('user', userShape),
+    contexts: entries('context', contextShape),
+  }
+}
+
+function read(value: unknown, shape: Shape, where: string): unknown {
+  const expect = (isRight: boolean, type: string) => {
+    if (!isRight) throw badKubeconfig(where, `must be ${type}`)
+  }
+  if (shape === 'any') return value
+  if (shape === 'boolean') {
+    expect(typeof value === 'boolean', 'true or false, without quotes')
+    return value
+  }
+  if (typeof shape === 'string') {
+    const text = (value ?? '') as string
+    expect(typeof text === 'string', 'a string')
+    if (shape === 'string') return text
+    expect(/^[\w+/=\s-]*$/.test(text), 'base64')
+    return Buffer.from(text, 'base64').toString()
+  }
+  if (Array.isArray(shape)) {
+    const items = (value ?? []) as unknown[]
+    expect(Array.isArray(items), 'a list')
+    return items.map((item, index) => read(item, shape[0] as Shape, `${where}[${index}]`))
+  }
+  expect(isRecord(value ?? {}), 'a mapping')
+  const fields = shape as Readonly<Record<string, Shape>>
+  return Object.fromEntries(
+    Object.entries(value ?? {}).flatMap(([key, member]) => {
+      const memberShape = Object.hasOwn(fields, key) ? fields[key] : fields['*']
+      return memberShape && member !== null && member !== '' ? [[key, read(member, memberShape, `${where}.${key}`)]] : []
+    }),
+  )
+}
+
+/** Merges as kubectl does: the first file that defines a name supplies the whole entry, and the first current-context wins. */
+export function mergeConfigs(configs: readonly Config[]): Config {
+  return {
+    sources: configs.flatMap(({ sources }) => sources),
+    currentContext: configs.find(({ currentContext }) => currentContext)?.currentContext,
+    clusters: configs.flatMap(({ clusters }) => clusters),
+    users: configs.flatMap(({ users }) => users),
+    contexts: configs.flatMap(({ contexts }) => contexts),
+  }
+}
+
+/** Returns the first entry of this name. */
+export function entryNamed<T>(entries: readonly Entry<T>[], name = ''): Entry<T> | undefined {
+  return entries.find((entry) => entry.name === name)
+}
+
+/** Returns the cluster of the current context. A file without a current context, such as cluster-info, gives its first cluster. */
+export function currentCluster({ currentContext, contexts, clusters }: Config): Entry<Cluster> | undefined {
+  const context = entryNamed(contexts, currentContext)
+  return context ? entryNamed(clusters, context.value.cluster) : clusters[0]
+}
+
+/** Returns the user of the current context. A file without a current context gives its first user. */
+export function currentUser({ currentContext, contexts, users }: Config): Entry<User> | undefined {
+  const context = entryNamed(contexts, currentContext)
+  return context ? entryNamed(users, context.value.user) : users[0]
+}
