@@ -88,7 +88,12 @@ async function connectByProxy(route: Route, proxy: URL, target: Address): Promis
 
 function connect(address: Address, clock: Clock): Promise<Socket> {
   const socket = connectTcp({ ...address, noDelay: true })
+  let isResolving = !isIP(address.host)
+  socket.once('lookup', () => {
+    isResolving = false
+  })
   return step(socket, clock, connectTimeoutMs, (done) => socket.once('connect', done)).catch((error: Error) => {
+    if (isResolving) throw Object.assign(new Error(`no DNS answer for ${address.host}: ${error.message}`), { code: 'EAI_AGAIN' })
     // When every address of a name fails, Node reports an AggregateError without a message.
     throw error instanceof AggregateError ? (error.errors[0] as Error) : error
   })
