@@ -1,5 +1,7 @@
 /** Reads the identity in a certificate through OpenSSL, which is the parser that TLS servers use to authenticate clients. */
 import { X509Certificate } from 'node:crypto'
+// On Node 20, calling toLegacyObject before node:tls is loaded leaves that module without createSecureContext.
+import 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import { formatIp, parseIp } from '../api/ip.js'
 import { messageOf } from '../base/errors.js'
