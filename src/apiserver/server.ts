@@ -143,6 +143,7 @@ export class ApiServer {
   readonly #hooksDone = new Set<string>()
   readonly #flowControl: FlowControl
   #retiring: Promise<void> | undefined
+  #hasSynced = false
   #refuses = false
   #stopping = false
 
@@ -246,6 +247,7 @@ export class ApiServer {
   /** Runs the post-start hooks; resolves when the server is ready. Rejects with the first hook that fails. */
   async start(): Promise<void> {
     await this.#synced()
+    this.#hasSynced = true
     await Promise.all(
       this.#hooks.map(async (hook) => {
         await this.#insist(() => hook.start(this.#abort.signal))
@@ -318,7 +320,7 @@ export class ApiServer {
 
   #respondError(request: ApiRequest, responder: Responder, error: unknown): void {
     if (request.signal.aborted) return
-    const status = statusOf(error)
+    const status = this.#hasSynced ? statusOf(error) : statusBeforeSync(error)
     if (status.code >= 500 && !(error instanceof StatusError))
       this.#options.logger.error('Request failed', { method: request.method, path: request.path, error: messageOf(error) })
     respondStatus(responder, status, request.credentials.header('accept'))
@@ -383,6 +385,13 @@ function decisionCounter(metrics: Metrics): (choice: AuthorizerChoice) => (decis
 /** What comes of a store that does not answer, or answers late. */
 const storeReasons = ['ServiceUnavailable', 'Timeout'] as const
 const storeRetryMs = 500
+
+/** Roles, service accounts and bootstrap tokens come from the store. Before they are loaded, a denial says nothing about the client. */
+function statusBeforeSync(error: unknown): StatusError {
+  const status = statusOf(error)
+  if (status.code !== 401 && status.code !== 403) return status
+  return serviceUnavailable('the API server is starting and has not loaded its data from the store yet')
+}
 
 /** What a client is told of an error. Anything unforeseen is an internal error whose text helps to find it. */
 function statusOf(error: unknown): StatusError {

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { klogLogger } from '../base/node/klog-logger.js'
+import { stderrWriter } from '../base/node/process-log.js'
 import { realRandom } from '../base/random.js'
 import { realClock } from '../base/real-clock.js'
 import type { ComponentMain } from '../node/components/component.js'
@@ -19,13 +20,14 @@ export async function runComponent(name: string, argv: readonly string[]): Promi
     return
   }
   const clock = realClock(hostname())
-  const logger = klogLogger({ clock, name, write: (line) => process.stderr.write(line), verbosity: verbosityOf(argv) })
+  const write = stderrWriter()
+  const logger = klogLogger({ clock, name, write, verbosity: verbosityOf(argv) })
   const component = main.start(argv, {
     clock,
     random: realRandom(),
     logger,
     resolvePath: (path) => path,
-    output: (line) => process.stderr.write(`${line}\n`),
+    output: (line) => write(`${line}\n`),
     // A kubelet runs the control plane of its machine in this process.
     hostedApiServers: byAddress(),
     hostedHealth: byAddress(),

@@ -24,7 +24,10 @@ export async function runInForeground(component: RunningComponent, clock: Clock)
   }
   const unwatch = record ? watchRunRecord({ file: record, pid: process.pid, clock, onLost }) : () => undefined
   try {
-    await component.ready
+    // After a stop during the start, `done` reports whether the component failed.
+    await component.ready.catch((error: unknown) => {
+      if (!asked) throw error
+    })
     await component.done
     endSoon(0)
   } catch (error) {

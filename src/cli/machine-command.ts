@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import type { Command } from 'commander'
 import { klogLogger } from '../base/node/klog-logger.js'
+import type { LossyWrite } from '../base/node/log-writer.js'
+import { stderrWriter } from '../base/node/process-log.js'
 import { realRandom } from '../base/random.js'
 import { realClock } from '../base/real-clock.js'
 import type { ComponentDeps, RunningComponent } from '../base/component.js'
@@ -27,14 +29,15 @@ export function addMachine(program: Command): void {
 async function runMachine(file: string): Promise<void> {
   const config = JSON.parse(readFileSync(file, 'utf8')) as Config
   const clock = realClock(hostname())
-  const logger = klogLogger({ clock, name: 'kubelet', write: (line) => process.stderr.write(line) })
-  await runInForeground(start(config, { clock, random: realRandom(), logger }), clock)
+  const write = stderrWriter()
+  const logger = klogLogger({ clock, name: 'kubelet', write })
+  await runInForeground(start(config, { clock, random: realRandom(), logger }, write), clock)
   // What a machine has started may hold its process open.
   if (config.kind) process.exit()
 }
 
-function start(config: Config, deps: ComponentDeps): RunningComponent {
-  if (config.kind === 'containers') return startContainerHost(config, deps)
+function start(config: Config, deps: ComponentDeps, write: LossyWrite): RunningComponent {
+  if (config.kind === 'containers') return startContainerHost(config, deps, write)
   if (config.kind === 'guest') return startGuest({ ...config, kind: 'containers' }, deps)
   return startMachine(config, deps)
 }

@@ -1,8 +1,9 @@
 /** `quorate supervise -- COMMAND ...`: keeps one command of this package running where no service manager does (hidden). */
 import { spawn } from 'node:child_process'
-import { openSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import type { Command } from 'commander'
 import { makeDirectory, writeFileWhole } from '../base/node/files.js'
+import { closeProcessLog, logFileVariable, openProcessLog } from '../base/node/process-log.js'
 import { processStart } from '../base/node/process-start.js'
 import { realClock } from '../base/real-clock.js'
 import { smallEnvironment } from '../node/small-memory.js'
@@ -27,13 +28,14 @@ async function supervise(command: readonly string[], { pidFile, logFile }: { pid
   const stopping = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopping.abort())
   makeDirectory(dirname(logFile))
-  const log = openSync(logFile, 'a', 0o600)
   writeFileWhole(pidFile, `${process.pid} ${processStart(process.pid) ?? ''}\n`)
   while (!stopping.signal.aborted) {
+    const log = openProcessLog(logFile)
     const child = spawn(process.execPath, [process.argv[1] as string, ...command], {
       stdio: ['ignore', log, log],
-      env: { ...process.env, ...smallEnvironment },
+      env: { ...process.env, ...smallEnvironment, [logFileVariable]: logFile },
     })
+    closeProcessLog(log)
     let cancel = () => undefined as void
     const end = () => {
       child.kill('SIGTERM')

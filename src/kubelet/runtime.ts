@@ -38,6 +38,8 @@ export interface Runtime {
   resizePod?(pod: Pod, had: ReadonlyMap<string, ResourceRequirements>): Promise<void>
   /** Forgets these containers, which have ended, one after the other: they begin as if they had never run (KEP-5532). Their logs stay. */
   forgetContainers(uid: string, names: readonly string[]): Promise<void>
+  /** Makes the pod's pending `startContainer` calls reject instead of waiting for an image pull or a hook. Absent: starts never wait long. */
+  cancelStarts?(uid: string): void
   /** Begins to end a container: it has `graceMs` before it is killed. */
   stopContainer(uid: string, container: string, graceMs: number): void
   /** Gives back what a pod that has ended holds of the node (its address); its states and logs stay. */

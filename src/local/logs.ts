@@ -2,11 +2,13 @@
  * `quorate logs`: read from the files of the node, so that it works when no API server does. A static pod's log is where its kubelet
  * keeps it, in the format of the CRI; machines and processes write their own.
  */
-import { closeSync, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
+import { rotatedLogPath } from '../base/node/process-log.js'
 import type { LocalCluster } from './context.js'
+import { LogReader } from './log-reader.js'
 import { parseTarget, type Target } from './targets.js'
 
 export interface LogsOptions {
@@ -19,32 +21,42 @@ export interface LogsOptions {
 }
 
 const pollMs = 200
-const chunkBytes = 65_536
 
 export async function showLogs(cluster: LocalCluster, clock: Clock, options: LogsOptions): Promise<void> {
   const target = parseTarget(cluster.state, options.target)
   const source = sourceOf(cluster, target)
-  let file = source.file()
+  const file = source.file()
   if (file === undefined)
     throw new QuorateError('NoLog', `${options.target} has not written a log yet`, {
       remedy: `See \`quorate status ${cluster.state.name}\`.`,
     })
   let reader = new LogReader(file, source.plain)
-  const lines = reader.read()
+  const lines = [...readWhole(rotatedLogPath(file), source.plain), ...reader.read()]
   const first = options.tail === undefined ? lines : lines.slice(Math.max(0, lines.length - options.tail))
   for (const line of first) options.write(line)
   while (options.follow && !options.signal.aborted) {
     await clock.sleep(pollMs, options.signal).catch(() => undefined)
-    for (const line of reader.read()) options.write(line)
+    // Looked up before the read, so that the old file is read to its end.
     const newest = source.file()
-    // A container that starts again writes a file of its own.
-    if (newest !== undefined && newest !== file) {
-      file = newest
+    const isReplaced = newest !== undefined && !reader.isFile(newest)
+    for (const line of reader.read()) options.write(line)
+    // A restarted container and a rotated container log both continue in a new file.
+    if (isReplaced) {
       reader.close()
-      reader = new LogReader(file, source.plain)
+      reader = new LogReader(newest, source.plain)
     }
   }
   reader.close()
+}
+
+function readWhole(path: string, plain: (line: string) => string): string[] {
+  if (!existsSync(path)) return []
+  const reader = new LogReader(path, plain)
+  try {
+    return reader.read()
+  } finally {
+    reader.close()
+  }
 }
 
 interface LogSource {
@@ -91,37 +103,4 @@ function modifiedMs(file: string): number | undefined {
 /** "2026-11-25T02:00:00.000000000Z stderr F text" → "text" */
 export function withoutCriHead(line: string): string {
   return /^\S+ (?:stdout|stderr) [FP] (.*)$/s.exec(line)?.[1] ?? line
-}
-
-/** The whole lines that a file has gained since the last read. */
-class LogReader {
-  readonly #file: number
-  readonly #plain: (line: string) => string
-  #at = 0
-  #rest = ''
-
-  constructor(path: string, plain: (line: string) => string) {
-    this.#file = openSync(path, 'r')
-    this.#plain = plain
-  }
-
-  read(): string[] {
-    const { size } = fstatSync(this.#file)
-    let text = this.#rest
-    const bytes = Buffer.alloc(chunkBytes)
-    while (this.#at < size) {
-      const got = readSync(this.#file, bytes, 0, Math.min(chunkBytes, size - this.#at), this.#at)
-      if (got === 0) break
-      this.#at += got
-      text += bytes.toString('latin1', 0, got)
-    }
-    const parts = text.split('\n')
-    this.#rest = parts.pop() as string
-    // Bytes that make up one character may come in two reads: a line is decoded whole.
-    return parts.map((line) => `${this.#plain(Buffer.from(line, 'latin1').toString('utf8'))}\n`)
-  }
-
-  close(): void {
-    closeSync(this.#file)
-  }
 }

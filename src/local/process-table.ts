@@ -8,6 +8,7 @@ import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
 import { parseRunRecord, type RunRecord, recordVariable } from '../node/run-record.js'
 import { makeDirectory, readIfPresent, remove, writeFileWhole } from '../base/node/files.js'
+import { closeProcessLog, logFileVariable, openProcessLog } from '../base/node/process-log.js'
 import type { ClusterPaths } from './paths.js'
 import type { Platform } from './platform.js'
 
@@ -46,18 +47,18 @@ export class ProcessTable {
 
   start({ name, command, args, env = {} }: ProcessSpec): StartedProcess {
     makeDirectory(this.#paths.run)
-    const log = openSync(this.#paths.log(name), 'a', 0o600)
-    const logFrom = fstatSync(log).size
+    const log = openProcessLog(this.#paths.log(name))
+    const logFrom = log === 'ignore' ? 0 : fstatSync(log).size
     const record = this.#paths.record(name)
     const mark = this.#platform.newMark()
     const child = spawn(command, args, {
       detached: true,
       windowsHide: true,
       stdio: [mark?.descriptor ?? 'ignore', log, log],
-      env: { ...process.env, ...env, [recordVariable]: record },
+      env: { ...process.env, ...env, [recordVariable]: record, [logFileVariable]: this.#paths.log(name) },
     })
     mark?.giveTo(child.pid)
-    closeSync(log)
+    closeProcessLog(log)
     const ended = new Promise<string>((resolve) => {
       child.once('error', (error) => resolve(`it cannot be started: ${error.message}`))
       child.once('exit', (code, signal) => resolve(this.#obituary(name, { code, signal, logFrom })))
@@ -112,21 +113,22 @@ export class ProcessTable {
 
 const pollMs = 15
 const killWaitMs = 5_000
-const tailBytes = 2_048
+const tailBytes = 16_384
 const tailLines = 4
+const errorLines = 40
 
-/** A few lines of a log, not from before `from`: the first of the error that its process ended with, else the last. */
+/** Returns the error that a process ended with, or else its last lines. It reads from `from` on, unless the log has been rotated. */
 function tail(file: string, from: number): string {
   try {
     const log = openSync(file, 'r')
     try {
       const { size } = fstatSync(log)
-      const start = Math.max(from, size - tailBytes)
+      const start = Math.max(from > size ? 0 : from, size - tailBytes)
       const bytes = Buffer.alloc(size - start)
       readSync(log, bytes, 0, bytes.length, start)
       const lines = bytes.toString('utf8').trim().split('\n')
       const error = lines.findLastIndex((line) => line.startsWith('quorate: '))
-      return (error < 0 ? lines.slice(-tailLines) : lines.slice(error, error + tailLines)).join('\n')
+      return (error < 0 ? lines.slice(-tailLines) : lines.slice(error, error + errorLines)).join('\n').replace(/^quorate: /, '')
     } finally {
       closeSync(log)
     }

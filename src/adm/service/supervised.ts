@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { rotatedLogPath } from '../../base/node/process-log.js'
 import { processStart } from '../../base/node/process-start.js'
 import { realClock } from '../../base/real-clock.js'
 import type { NodeFiles } from '../machine/node-files.js'
@@ -53,7 +54,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
       removeInitScript(spec, files)
       files.remove(pidPath)
       if (files.list(runDirectory).length === 0) files.remove(runDirectory)
-      files.remove(logPath)
+      for (const path of [logPath, rotatedLogPath(logPath)]) files.remove(path)
     },
     isActive: async () => running() !== undefined,
     async launched() {

@@ -3,6 +3,7 @@ import type { GroupVersionResource, KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { messageOf } from '../../base/errors.js'
+import { untilAborted } from '../../base/until-aborted.js'
 import type { Client } from '../../client/client.js'
 import { eventRecorder } from '../../client/event-recorder/recorder.js'
 import type { Informer } from '../../client/informer.js'
@@ -182,13 +183,4 @@ export class ControllerRun {
     else logger.warn('A key is tried again', { key, failures: this.#queue.failures(key) + 1, error: messageOf(error) })
     this.#queue.retry(key)
   }
-}
-
-function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  if (signal.aborted) return Promise.reject(signal.reason as Error)
-  return new Promise((resolve, reject) => {
-    const onAbort = () => reject(signal.reason as Error)
-    signal.addEventListener('abort', onAbort, { once: true })
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort))
-  })
 }

@@ -85,6 +85,10 @@ export class MixedRuntime implements Runtime {
     return this.#of(uid).forgetContainers(uid, names)
   }
 
+  cancelStarts(uid: string): void {
+    this.#of(uid).cancelStarts?.(uid)
+  }
+
   stopContainer(uid: string, container: string, graceMs: number): void {
     this.#of(uid).stopContainer(uid, container, graceMs)
   }

@@ -222,6 +222,7 @@ export class PodWorkers {
     }
     const ending = record.gone || ended || record.verdict !== undefined || record.pod.metadata.deletionTimestamp !== undefined
     let waiting: ReadonlyMap<string, Waiting> = noFailures
+    if (ending && record.busy?.size) runtime.cancelStarts?.(record.uid)
     if (ending) this.#stopContainers(record, planStop({ pod: record.pod, runtime: runtime.pod(record.uid) }).stop)
     else {
       wanted(record, this.#resizes.step(record, nowMs))
@@ -425,6 +426,7 @@ export class PodWorkers {
     const run = () => runtime.startContainer(allocatedPod(record.pod, record.resize), container, attempt)
     const start = checks ? () => references.environment(record.pod, container).then(run) : run
     const failed = (error: unknown) => {
+      if (error instanceof RuntimeError && error.reason === 'StartCanceled') return
       const reason = error instanceof RuntimeError ? error.reason : 'CreateContainerError'
       const before = record.startFailures?.get(name)
       const hadImage = reason === 'ErrImagePull' && hasImage(runtime.images(), container.image ?? '')

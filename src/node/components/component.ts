@@ -1,10 +1,12 @@
 import type { ComponentDeps, RunningComponent } from '../../base/component.js'
+import { QuorateError } from '../../base/errors.js'
+import { nextTurn } from '../../base/next-turn.js'
 import type { Transport } from '../../client/client.js'
 
 /** What a hosted component gets beside the deps of every component. */
 export interface HostedDeps extends ComponentDeps {
-  /** Where lines go that are log lines already: what a program of this machine prints. Absent: they are logged. */
-  output?(line: string): void
+  /** Where lines go that are log lines already: what a program of this machine prints. False: dropped. Absent: they are logged. */
+  output?(line: string): boolean
   /** Maps a path of a flag to the one on disk: the files of a node of `up` lie under the node's own root. */
   resolvePath(path: string): string
   /**
@@ -59,9 +61,12 @@ export interface ComponentMain {
   start(argv: readonly string[], deps: HostedDeps): RunningComponent
 }
 
-/** A RunningComponent around an asynchronous start: `stop` waits for the start that it interrupts, a crash does not. */
+/**
+ * Wraps an asynchronous start in a RunningComponent. `stop` aborts `stopping`: a start that waits for something outside the process
+ * must then release what it holds, such as its port, and reject. A graceful stop waits for that; a crash waits for one turn at most.
+ */
 export function running(
-  start: (fail: (error: Error) => void) => Promise<{ stop(how?: { crash?: boolean }): Promise<void> }>,
+  start: (fail: (error: Error) => void, stopping: AbortSignal) => Promise<{ stop(how?: { crash?: boolean }): Promise<void> }>,
 ): RunningComponent {
   let finish: () => void = () => undefined
   let fail: (error: Error) => void = () => undefined
@@ -71,21 +76,25 @@ export function running(
   })
   // Whoever does not wait for the end must not be killed by its rejection.
   done.catch(() => undefined)
-  const started = start((error) => fail(error))
+  const stopping = new AbortController()
+  const started = start((error) => fail(error), stopping.signal)
   let isStarting = true
   const ready = started
     .finally(() => {
       isStarting = false
     })
     .then(() => undefined)
-  ready.catch((error: Error) => fail(error))
+  ready.catch((error: Error) => {
+    if (error !== stopping.signal.reason) fail(error)
+  })
   return {
     ready,
     done,
     async stop(how) {
+      stopping.abort(new QuorateError('StartInterrupted', 'stopped before it was ready'))
       if (how?.crash && isStarting) {
         // A start that hangs (its store is gone) must not keep alive what is to die.
-        started.then((component) => component.stop(how)).catch(() => undefined)
+        await Promise.race([started.then((component) => component.stop(how)).catch(() => undefined), nextTurn()])
         return finish()
       }
       const component = await started.catch(() => undefined)

@@ -1,6 +1,7 @@
 /** `quorate fleet`: simulated kubelets, thousands in one process. Runs the nodes of a file, which it follows, and those of --nodes. */
 import { readFileSync, watchFile, unwatchFile } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { untilAborted } from '../../base/until-aborted.js'
 import type { Client } from '../../client/client.js'
 import { type Fleet, startFleet } from '../../kubelet/fleet/fleet.js'
 import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
@@ -47,7 +48,7 @@ export const fleet: ComponentMain = {
     const flags = parseFlags(table, argv)
     if (flags.string('kubeconfig') === '') throw new FlagError('--kubeconfig must be specified')
     const given = flags.list('nodes').map(nodeOf)
-    return running(() => start(flags, given, deps))
+    return running((_fail, stopping) => start(flags, given, deps, stopping))
   },
 }
 
@@ -55,6 +56,7 @@ async function start(
   flags: Flags,
   given: readonly FleetNode[],
   deps: HostedDeps,
+  stopping: AbortSignal,
 ): Promise<{ stop(how?: { crash?: boolean }): Promise<void> }> {
   const { clock, random, logger, resolvePath } = deps
   const client = connectKubeconfig(flags.string('kubeconfig'), deps, { userAgent: 'fleet' })
@@ -69,16 +71,20 @@ async function start(
   })
   const serving = port > 0 ? await serveApi(flags, running, client, deps) : undefined
   if (file) follow(file, given, running, deps)
-  await running.ready
-  logger.info('Every node is registered', { nodes: nodes.length })
-  return {
-    async stop(how) {
-      if (file) unwatchFile(file)
-      await serving?.close(how)
-      await running.stop()
-      await client.close()
-    },
+  const stop = async (how?: { crash?: boolean }): Promise<void> => {
+    if (file) unwatchFile(file)
+    await serving?.close(how)
+    await running.stop()
+    await client.close()
   }
+  try {
+    await untilAborted(running.ready, stopping)
+  } catch (error) {
+    await stop({ crash: true })
+    throw error
+  }
+  logger.info('Every node is registered', { nodes: nodes.length })
+  return { stop }
 }
 
 function serveApi(flags: Flags, { runtime, workers, keeper }: Fleet, client: Client, deps: HostedDeps): Promise<Serving> {

@@ -3,6 +3,7 @@ import { hostname, networkInterfaces } from 'node:os'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { QuorateError } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
+import { untilAborted } from '../../base/until-aborted.js'
 import { ApiServer, type ApiServerOptions } from '../../apiserver/server.js'
 import { type RemoteServerOptions, remoteServers } from '../../apiserver/aggregation/remote-server.js'
 import { ClientCertificates } from '../../apiserver/http/certificate.js'
@@ -103,15 +104,23 @@ export const kubeApiserver: ComponentMain = {
   help: () => usage(table, 'The Kubernetes API server: validates and serves the objects of the cluster.'),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
-    return running(async () => {
+    return running(async (_fail, stopping) => {
       const ends: End[] = []
-      const end = async (how?: { crash?: boolean }) => {
-        for (const one of ends.splice(0).reverse()) await one(how)
+      // A step stays in the list until it has finished, so that a crash can cut short a graceful shutdown that hangs in it.
+      const end = async (how?: { crash?: boolean }): Promise<void> => {
+        for (let last = ends.at(-1); last; last = ends.at(-1)) {
+          await last(how)
+          if (ends.at(-1) === last) ends.pop()
+        }
       }
+      const drop = (): Promise<void> => end({ crash: true })
+      const starting = startServer(flags, deps, ends, stopping)
       try {
-        await startServer(flags, deps, ends)
+        await untilAborted(starting, stopping)
       } catch (error) {
-        await end({ crash: true })
+        await drop()
+        // An interrupted start may still open its connection to the store.
+        starting.then(drop, drop).catch(() => undefined)
         throw error
       }
       return { stop: end }
@@ -122,7 +131,7 @@ export const kubeApiserver: ComponentMain = {
 /** Ends something that has been started; the last one first. */
 type End = (how?: { crash?: boolean }) => void | Promise<void>
 
-async function startServer(flags: Flags, deps: HostedDeps, ends: End[]): Promise<void> {
+async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping: AbortSignal): Promise<void> {
   const { clock, logger, resolvePath } = deps
   const read = (name: string) => readFlagFile(flags, name, resolvePath)
   if (flags.list('etcd-servers').length === 0)
@@ -148,6 +157,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[]): Promise
   const store = encryption?.over(plainStore) ?? plainStore
   const clientCa = read('client-ca-file')
   const serving = await servingPair(flags, deps)
+  stopping.throwIfAborted()
   const ip = flags.string('advertise-address') || hostAddress(flags.string('bind-address'))
   const port = flags.int('secure-port')
   const requestHeaderCa = read('requestheader-client-ca-file')
@@ -201,6 +211,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[]): Promise
   ends.push(() => {
     for (const remove of added) remove?.()
   })
+  stopping.throwIfAborted()
   await server.start()
   logger.info('All post-start hooks are done')
 }

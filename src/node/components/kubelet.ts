@@ -119,18 +119,13 @@ export function startKubeletComponent(argv: readonly string[], deps: HostedDeps)
   const flags = parseFlags(table, argv)
   if (flags.string('kubeconfig') === '') throw new FlagError('--kubeconfig must be specified: standalone mode is not implemented')
   let parts: Parts | undefined
-  const stopping = new AbortController()
-  const component = running(async (fail) => {
-    const started = await start(flags, deps, { fail, signal: stopping.signal })
+  const component = running(async (fail, signal) => {
+    const started = await start(flags, deps, { fail, signal })
     parts = started
     return started
   })
   return {
     ...component,
-    stop(how) {
-      stopping.abort()
-      return component.stop(how)
-    },
     crashComponent: (name) => {
       const found = [...(parts?.runtime.pods() ?? [])].find(({ containers }) => containers.some((container) => container.name === name))
       return found !== undefined && (parts?.runtime.crash(found.namespace, found.name, name) ?? false)
@@ -386,7 +381,7 @@ function programOf(name: string, deps: HostedDeps): Promise<Program> | undefined
   return componentMain(name)?.then((main) =>
     componentProgram(name, (argv, write) => {
       const logger = klogLogger({ clock: deps.clock, name, write: (line) => write('stderr', line), verbosity: verbosityOf(argv) })
-      return main.start(argv, { ...deps, logger })
+      return main.start(argv, { ...deps, logger, output: (line) => write('stdout', `${line}\n`) })
     }),
   )
 }

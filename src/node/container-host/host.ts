@@ -10,6 +10,8 @@ import type { ComponentDeps, RunningComponent } from '../../base/component.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { spawnBound } from '../../base/node/bound-child.js'
 import { makeDirectory, remove, writeFileWhole } from '../../base/node/files.js'
+import type { LossyWrite } from '../../base/node/log-writer.js'
+import { untilAborted } from '../../base/until-aborted.js'
 import { running } from '../components/component.js'
 import { askControl } from '../machine/control.js'
 import { bootScript } from './boot-script.js'
@@ -30,9 +32,10 @@ const stopMsMax = 9_000
 /** $1: the file that appears when this process has its ids; then what it becomes. */
 const waitScript = 'until [ -e "$1" ]; do sleep 0.01; done; shift; exec "$@"'
 
-export function startContainerHost(config: ContainerHostConfig, deps: ComponentDeps): RunningComponent {
+/** `write` receives the output of the processes inside the host. */
+export function startContainerHost(config: ContainerHostConfig, deps: ComponentDeps, write: LossyWrite): RunningComponent {
   const { logger } = deps
-  return running(async (fail) => {
+  return running(async (fail, interrupted) => {
     const dir = join(config.root, 'run')
     makeDirectory(dir)
     // Names of sockets are short that way, wherever the directory lies.
@@ -41,8 +44,7 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
     writeFileWhole(configName, `${JSON.stringify({ ...config, kind: 'guest' })}\n`)
     const relays = await openRelays(config, deps)
     const child = spawnBound('unshare', hostCommand(config, dir))
-    child.stdout.pipe(process.stderr)
-    child.stderr.pipe(process.stderr)
+    for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', write)
     const ended = new Promise<void>((resolve) => child.once('close', () => resolve()))
     let stopping = false
     const clear = async () => {
@@ -68,7 +70,8 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
         writeFileWhole(mappedName, '')
       }
       openWayOut(await firstProcess(pid, deps.clock), deps)
-      await Promise.race([untilReady(deps), ended.then(() => Promise.reject(new Error('the host of the containers has ended')))])
+      const failed = ended.then(() => Promise.reject(new Error('the host of the containers has ended')))
+      await untilAborted(Promise.race([untilReady(deps), failed]), interrupted)
     } catch (error) {
       logger.error('The host of the containers does not start', { error: messageOf(error) })
       await stop({ crash: true })

@@ -2,13 +2,14 @@
  * --audit-log-path: a line an event, in a file that only its owner reads. A file that has its size is put aside under the time of
  * its end ("audit-2026-01-31T12-00-00.000.log"), and what is put aside goes by age and number.
  */
-import { closeSync, createReadStream, createWriteStream, fstatSync, openSync, readdirSync, renameSync, rmSync, writeSync } from 'node:fs'
+import { closeSync, createReadStream, createWriteStream, existsSync, fstatSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { makeDirectory } from '../../../base/node/files.js'
+import { LineAppender } from '../../../base/node/log-writer.js'
 
 export interface LogFileOptions {
   readonly path: string
@@ -27,58 +28,73 @@ export interface LogFile {
   close(): Promise<void>
 }
 
-/** Throws QuorateError when the file cannot be opened. */
+/** A disk can recover from these errors. Any other error at startup means that the path is wrong. */
+const diskErrors = ['ENOSPC', 'EDQUOT', 'EROFS', 'EIO']
+
+/** Throws QuorateError when the file cannot be opened, unless the disk is full or failing. */
 export function openLogFile(options: LogFileOptions): LogFile {
   return new RotatingFile(options)
 }
 
 class RotatingFile implements LogFile {
   readonly #options: LogFileOptions
-  #file: number
-  #bytes: number
+  readonly #appender = new LineAppender()
+  /** Undefined while the file cannot be opened. */
+  #file: number | undefined
+  #bytes = 0
   #packing: Promise<void> = Promise.resolve()
 
   constructor(options: LogFileOptions) {
     this.#options = options
-    makeDirectory(dirname(options.path))
-    this.#file = this.#open()
-    this.#bytes = fstatSync(this.#file).size
-    this.#removeOld()
+    try {
+      this.#open()
+      this.#removeOld()
+    } catch (error) {
+      const { code = '', message } = (error instanceof QuorateError ? error.cause : error) as NodeJS.ErrnoException
+      if (!diskErrors.includes(code)) throw new QuorateError('FileUnwritable', `--audit-log-path: ${message}`, { cause: error })
+    }
   }
 
   append(lines: string): void {
-    const bytes = Buffer.from(lines)
-    if (this.#bytes > 0 && this.#bytes + bytes.length > this.#options.maxBytes) this.#rotate()
-    this.#bytes += bytes.length
-    for (let at = 0; at < bytes.length; ) at += writeSync(this.#file, bytes, at)
+    if (this.#bytes > 0 && this.#bytes + Buffer.byteLength(lines) > this.#options.maxBytes) this.#rotate()
+    const written = this.#appender.append(this.#file ?? this.#open(), lines)
+    this.#bytes += written
   }
 
   async close(): Promise<void> {
     await this.#packing
-    closeSync(this.#file)
+    this.#closeFile()
   }
 
   #open(): number {
-    try {
-      return openSync(this.#options.path, 'a', 0o600)
-    } catch (error) {
-      throw new QuorateError('FileUnwritable', `--audit-log-path: ${(error as Error).message}`, { cause: error })
-    }
+    makeDirectory(dirname(this.#options.path))
+    this.#file = openSync(this.#options.path, 'a', 0o600)
+    this.#bytes = fstatSync(this.#file).size
+    return this.#file
+  }
+
+  #closeFile(): void {
+    const file = this.#file
+    this.#file = undefined
+    if (file !== undefined) closeSync(file)
   }
 
   #rotate(): void {
     const { path, clock, compress } = this.#options
-    closeSync(this.#file)
+    this.#closeFile()
     const ending = extname(path)
     const time = new Date(clock.now()).toISOString().slice(0, 23).replace(/:/g, '-')
     const aside = join(dirname(path), `${basename(path, ending)}-${time}${ending}`)
-    renameSync(path, aside)
-    this.#file = this.#open()
+    // Somebody may have deleted the file to free the disk.
+    if (existsSync(path)) renameSync(path, aside)
     this.#bytes = 0
-    this.#packing = this.#packing.then(async () => {
-      if (compress) await pack(aside).catch(() => undefined)
-      this.#removeOld()
-    })
+    this.#packing = this.#packing
+      .then(async () => {
+        if (compress) await pack(aside).catch(() => rmSync(`${aside}.gz`, { force: true }))
+        this.#removeOld()
+      })
+      // The next rotation removes what this one could not.
+      .catch(() => undefined)
   }
 
   /** Names hold the time of their end, so that their order is that of their age. */

@@ -112,7 +112,12 @@ export async function rotateLog(path: string, { filesMax }: Rotation, nowMs: num
 }
 
 async function compress(path: string): Promise<void> {
-  await pipeline(createReadStream(path), createGzip(), createWriteStream(`${path}.tmp`))
+  try {
+    await pipeline(createReadStream(path), createGzip(), createWriteStream(`${path}.tmp`))
+  } catch {
+    // On a full disk the file stays uncompressed. Rotation must continue, because it is what removes old files.
+    return rmSync(`${path}.tmp`, { force: true })
+  }
   renameSync(`${path}.tmp`, `${path}.gz`)
   rmSync(path, { force: true })
 }

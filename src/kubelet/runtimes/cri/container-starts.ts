@@ -6,6 +6,7 @@ import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import { GrpcError } from '../../../base/node/grpc-client.js'
+import { untilAborted } from '../../../base/until-aborted.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { DeviceGrant } from '../../devices/messages.js'
 import { type Notice, RuntimeError } from '../../runtime.js'
@@ -61,6 +62,7 @@ const hookMsMax = 600_000
 export class ContainerStarts {
   readonly #options: ContainerStartsOptions
   readonly #around: Surroundings
+  readonly #pending = new Set<{ readonly uid: string; readonly canceling: AbortController }>()
 
   constructor(options: ContainerStartsOptions, around: Surroundings) {
     this.#options = options
@@ -68,6 +70,22 @@ export class ContainerStarts {
   }
 
   async start(pod: Pod, container: AnyContainer, attempt: number): Promise<void> {
+    const start = { uid: pod.metadata.uid ?? '', canceling: new AbortController() }
+    this.#pending.add(start)
+    try {
+      await this.#run(pod, container, attempt, start.canceling.signal)
+    } finally {
+      this.#pending.delete(start)
+    }
+  }
+
+  /** Abandons the image pulls and postStart hooks that the pod's containers wait for. */
+  cancel(uid: string): void {
+    for (const start of this.#pending)
+      if (start.uid === uid) start.canceling.abort(new RuntimeError('StartCanceled', 'the pod is terminating'))
+  }
+
+  async #run(pod: Pod, container: AnyContainer, attempt: number, canceled: AbortSignal): Promise<void> {
     const uid = pod.metadata.uid ?? ''
     const entry = this.#options.cache.get(uid)
     const sandbox = entry?.sandboxes[0]
@@ -75,13 +93,13 @@ export class ContainerStarts {
     if (entry.containers.some(({ view }) => view.name === container.name && view.attempt === attempt)) return
     const tell: Tell = (reason, message, warning) => this.#around.tell(uid, { container: container.name, reason, message, warning })
     const sandboxConfig = await this.#around.sandboxes.configOf(pod, sandbox.attempt)
-    const { image, message } = await this.#around.images.ensure(pod, container, sandboxConfig, tell)
+    const { image, message } = await untilAborted(this.#around.images.ensure(pod, container, sandboxConfig, tell), canceled)
     tell('Pulled', message, false)
     const criId = await this.#create(entry, sandbox.id, { pod, container, attempt, image, sandboxConfig })
     tell('Created', 'Container created', false)
     await this.#start(entry, sandbox.id, criId, container)
     tell('Started', 'Container started', false)
-    await this.#postStart(entry, criId, { pod, container }, tell)
+    await untilAborted(this.#postStart(entry, criId, { pod, container }, tell), canceled)
   }
 
   async #create(
@@ -132,7 +150,11 @@ export class ContainerStarts {
     const made = this.#around.poller.entryOf(entry, await client.containerStatus(criId), sandboxId)
     cache.put(entry, made)
     cache.show(entry)
-    linkLog(logLinksDir, { pod: entry.name, namespace: entry.namespace, container: name, id: criId }, made.logPath)
+    try {
+      linkLog(logLinksDir, { pod: entry.name, namespace: entry.namespace, container: name, id: criId }, made.logPath)
+    } catch (error) {
+      logger.warn("Failed to create the link to a container's log", { pod: entry.name, container: name, error: messageOf(error) })
+    }
     await this.#dropOld(entry, name)
     if (failure === undefined) return
     logger.warn('A container could not be started', { pod: entry.name, container: name, error: messageOf(failure) })

@@ -264,6 +264,10 @@ export class CriRuntime implements Runtime {
       }
   }
 
+  cancelStarts(uid: string): void {
+    this.#starts.cancel(uid)
+  }
+
   stopContainer(uid: string, container: string, graceMs: number): void {
     this.#stops.stop(uid, container, graceMs)
   }

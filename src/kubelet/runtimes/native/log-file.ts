@@ -1,11 +1,13 @@
 /**
  * The log of one attempt of a container, in the CRI's format: "TIME STREAM TAG TEXT". Lines are written through at once, so that
  * what a component said before it was killed is on disk. Past its size the file is set aside, as the kubelet rotates logs; a few
- * old ones are kept. Readers of this process are told of each line and need not look.
+ * old ones are kept. Readers of this process are told of each line and need not look. Lines that the disk does not take are dropped
+ * and counted.
  */
-import { closeSync, mkdirSync, openSync, readdirSync, renameSync, rmSync, statSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
+import { droppedLinesMessage, LineAppender, type LossyWrite, lossyWriter } from '../../../base/node/log-writer.js'
 
 export interface LogFileOptions {
   readonly path: string
@@ -18,6 +20,9 @@ export interface LogFileOptions {
 
 export type LogStream = 'stdout' | 'stderr'
 
+/** A line without an end is written in parts from this length on, so that it does not fill the memory. */
+const maxPendingChars = 16_384
+
 export class LogFile {
   readonly path: string
   readonly #clock: Clock
@@ -26,8 +31,11 @@ export class LogFile {
   readonly #listeners = new Set<() => void>()
   /** The beginning of a line whose end has not come. */
   readonly #open: Record<LogStream, string> = { stdout: '', stderr: '' }
-  #fd: number
-  #size: number
+  readonly #appender = new LineAppender()
+  readonly #write: LossyWrite
+  /** Undefined while the file cannot be opened. */
+  #fd: number | undefined
+  #size = 0
   #closed = false
 
   constructor({ path, clock, sizeMax = 10 * 2 ** 20, filesMax = 5 }: LogFileOptions) {
@@ -35,9 +43,12 @@ export class LogFile {
     this.#clock = clock
     this.#sizeMax = sizeMax
     this.#filesMax = filesMax
-    mkdirSync(dirname(path), { recursive: true })
-    this.#fd = openSync(path, 'a', 0o640)
-    this.#size = statSync(path).size
+    this.#write = lossyWriter(
+      (text) => this.#append(text),
+      (dropped) => this.#format('stderr', 'F', [droppedLinesMessage(dropped)]),
+    )
+    // Creates the file, so that readers find it before the first line.
+    this.#write('')
   }
 
   get closed(): boolean {
@@ -48,19 +59,25 @@ export class LogFile {
     return this.#size
   }
 
-  write(stream: LogStream, text: string): void {
-    if (this.#closed) return
+  /** Returns false if the text was dropped. Never throws. */
+  write(stream: LogStream, text: string): boolean {
+    if (this.#closed) return false
     const lines = (this.#open[stream] + text).split('\n')
-    this.#open[stream] = lines.pop() ?? ''
-    this.#writeLines(stream, lines)
+    const rest = lines.pop() ?? ''
+    const isLong = rest.length >= maxPendingChars
+    this.#open[stream] = isLong ? '' : rest
+    const isWritten = this.#writeLines(stream, 'F', lines)
+    return isLong ? this.#writeLines(stream, 'P', [rest]) && isWritten : isWritten
   }
 
   /** Nothing more is written; an unfinished line is finished. */
   close(): void {
     if (this.#closed) return
-    for (const stream of ['stdout', 'stderr'] as const) if (this.#open[stream] !== '') this.#writeLines(stream, [this.#open[stream]])
+    for (const stream of ['stdout', 'stderr'] as const) if (this.#open[stream] !== '') this.#writeLines(stream, 'F', [this.#open[stream]])
+    // Reports the dropped lines, if the disk takes that.
+    this.#write('')
     this.#closed = true
-    closeSync(this.#fd)
+    this.#closeFile()
     this.#tell()
   }
 
@@ -70,23 +87,48 @@ export class LogFile {
     return () => this.#listeners.delete(fn)
   }
 
-  #writeLines(stream: LogStream, lines: readonly string[]): void {
-    if (lines.length === 0) return
-    const at = `${new Date(this.#clock.now()).toISOString().slice(0, -1)}000000Z`
-    const text = lines.map((line) => `${at} ${stream} F ${line}\n`).join('')
-    if (this.#size > this.#sizeMax) this.#rotate()
-    this.#size += writeSync(this.#fd, text)
+  #writeLines(stream: LogStream, tag: 'F' | 'P', lines: readonly string[]): boolean {
+    if (lines.length === 0) return true
+    const isWritten = this.#write(this.#format(stream, tag, lines))
     this.#tell()
+    return isWritten
+  }
+
+  #format(stream: LogStream, tag: 'F' | 'P', lines: readonly string[]): string {
+    const at = `${new Date(this.#clock.now()).toISOString().slice(0, -1)}000000Z`
+    return lines.map((line) => `${at} ${stream} ${tag} ${line}\n`).join('')
+  }
+
+  #append(text: string): void {
+    if (this.#size > this.#sizeMax && text !== '') this.#rotate()
+    if (this.#fd === undefined) {
+      mkdirSync(dirname(this.path), { recursive: true })
+      this.#fd = openSync(this.path, 'a', 0o640)
+      this.#size = fstatSync(this.#fd).size
+    }
+    this.#size += this.#appender.append(this.#fd, text)
   }
 
   #rotate(): void {
-    closeSync(this.#fd)
+    this.#closeFile()
     const [dir, name] = [dirname(this.path), basename(this.path)]
-    renameSync(this.path, join(dir, `${name}.${new Date(this.#clock.now()).toISOString().replace(/[-:T]|\..*/g, '')}`))
-    const old = readdirSync(dir).filter((file) => file.startsWith(`${name}.`))
-    for (const file of old.sort().slice(0, Math.max(0, old.length - (this.#filesMax - 1)))) rmSync(join(dir, file), { force: true })
-    this.#fd = openSync(this.path, 'a', 0o640)
+    // Somebody may have deleted the file to free the disk.
+    if (existsSync(this.path)) {
+      renameSync(this.path, join(dir, `${name}.${new Date(this.#clock.now()).toISOString().replace(/[-:T]|\..*/g, '')}`))
+      const old = readdirSync(dir).filter((file) => file.startsWith(`${name}.`))
+      for (const file of old.sort().slice(0, Math.max(0, old.length - (this.#filesMax - 1)))) rmSync(join(dir, file), { force: true })
+    }
     this.#size = 0
+  }
+
+  #closeFile(): void {
+    const fd = this.#fd
+    this.#fd = undefined
+    try {
+      if (fd !== undefined) closeSync(fd)
+    } catch {
+      // Network file systems report failed writes here; the descriptor is closed regardless.
+    }
   }
 
   #tell(): void {

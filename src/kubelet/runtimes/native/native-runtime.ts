@@ -133,7 +133,7 @@ export class NativeRuntime implements Runtime {
     for (const name of filesOf(logsDir)) {
       const dir = join(logsDir, name)
       const isAlive = [...this.#pods.values()].some(({ logDir }) => logDir === dir)
-      if (name.startsWith(prefix) && dir !== own && !isAlive) rmSync(dir, { recursive: true, force: true })
+      if (name.startsWith(prefix) && dir !== own && !isAlive) removeLogs(dir)
     }
   }
 
@@ -196,7 +196,7 @@ export class NativeRuntime implements Runtime {
     for (const old of attempts.slice(0, -1)) owner.containers.splice(owner.containers.indexOf(old), 1)
     const keep = new Set([`${next.attempt}.log`, `${next.attempt - 1}.log`])
     const dir = dirname(next.logPath)
-    for (const file of filesOf(dir)) if (![...keep].some((name) => file.startsWith(name))) rmSync(join(dir, file), { force: true })
+    for (const file of filesOf(dir)) if (![...keep].some((name) => file.startsWith(name))) removeLogs(join(dir, file))
   }
 
   #run(made: NativeContainer, program: Program, container: Container): void {
@@ -298,7 +298,7 @@ export class NativeRuntime implements Runtime {
     for (const container of pod.containers) this.#kill(container)
     await Promise.all(pod.containers.map(ended))
     for (const container of pod.containers) container.log.close()
-    if (existsSync(pod.logDir)) rmSync(pod.logDir, { recursive: true, force: true })
+    removeLogs(pod.logDir)
   }
 
   /**
@@ -385,6 +385,14 @@ export class NativeRuntime implements Runtime {
 
 async function ended({ program }: NativeContainer): Promise<void> {
   await program?.exited.catch(() => undefined)
+}
+
+function removeLogs(path: string): void {
+  try {
+    rmSync(path, { recursive: true, force: true })
+  } catch {
+    // A read-only log disk must not keep a container from starting.
+  }
 }
 
 function filesOf(directory: string): string[] {

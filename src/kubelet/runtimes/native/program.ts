@@ -2,7 +2,8 @@ import type { RunningComponent } from '../../../base/component.js'
 import { messageOf } from '../../../base/errors.js'
 import type { LogStream } from './log-file.js'
 
-export type WriteLog = (stream: LogStream, text: string) => void
+/** Writes to a container's log and returns false if the text was dropped. */
+export type WriteLog = (stream: LogStream, text: string) => boolean
 
 /** What an image of the native runtime runs: a component in this process, or a program of the machine. */
 export interface Program {

@@ -75,14 +75,27 @@ function logSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
           maxBackups: flags.int('audit-log-maxbackup'),
           maxAgeMs: flags.int('audit-log-maxage') * dayMs,
         })
-  const print = deps.output ?? ((line: string) => void process.stdout.write(`${line}\n`))
-  const append = (events: readonly AuditEvent[]) => {
-    const lines = events.map(lineOf)
-    if (file) file.append(`${lines.join('\n')}\n`)
-    else for (const line of lines) print(line)
+  const print = deps.output ?? printToStdout
+  let dropped = 0
+  const append = (events: readonly AuditEvent[]): void => {
+    const text = events.map(lineOf).join('\n')
+    try {
+      if (file) file.append(`${text}\n`)
+      else if (!print(text)) throw new Error('the output of the API server cannot be written')
+    } catch (error) {
+      dropped += events.length
+      throw error
+    }
+    if (dropped > 0) deps.logger.warn('The audit log can be written again', { dropped })
+    dropped = 0
   }
   const send = async (events: readonly AuditEvent[]) => append(events)
   return sinkOf('log', flags, deps, { lost, append, send, close: async () => file?.close() })
+}
+
+function printToStdout(line: string): boolean {
+  process.stdout.write(`${line}\n`)
+  return true
 }
 
 function webhookSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
