@@ -1,9 +1,10 @@
 /** cluster.json: what a cluster is made of. It changes only when nodes come or go; what runs is in run/. */
 import { readdirSync } from 'node:fs'
-import { QuorateError } from '../base/errors.js'
+import { messageOf, QuorateError } from '../base/errors.js'
 import type { EtcdVersion } from '../node/static-pods/etcd.js'
 import { readIfPresent, writeFileWhole } from '../base/node/files.js'
 import { type ClusterPaths, clusterPaths, clustersDirectory } from './paths.js'
+import { readTextIfPresent } from './text-file.js'
 
 export const storeKinds = ['embedded', 'stacked', 'external'] as const
 export type StoreKind = (typeof storeKinds)[number]
@@ -21,6 +22,8 @@ export interface ClusterState {
   readonly apiPort: number
   /** The first port of the cluster's block; see port-allotment.ts. */
   readonly portBlock: number
+  /** The previous block, until every file of the cluster has the new ports; see port-move.ts. */
+  readonly movedFrom?: number
   readonly controlPlanes: readonly ControlPlane[]
   readonly workers: readonly Worker[]
   /** The one node whose containers are real, where one was asked for. */
@@ -82,32 +85,62 @@ export function checkClusterName(name: string): void {
     })
 }
 
+const stateVersion = 1
+
+/** Returns undefined if the cluster does not exist. Throws QuorateError: StateDamaged, or StateTooNew for a later format. */
 export function readState(paths: ClusterPaths): ClusterState | undefined {
-  const text = readIfPresent(paths.state)
-  if (text === undefined) return undefined
-  const damaged = (why: string) =>
-    new QuorateError('StateDamaged', `${paths.state} cannot be used: ${why}`, {
-      remedy: `Restore the file, or remove ${paths.dir}: the processes of the cluster end by themselves then.`,
-    })
-  let state: ClusterState | null
-  try {
-    state = JSON.parse(text) as ClusterState | null
-  } catch (error) {
-    throw damaged((error as Error).message)
-  }
-  if (state?.version !== 1) throw damaged(`its version is ${JSON.stringify(state?.version)}, and this package knows 1`)
-  if (![state.controlPlanes, state.workers, state.etcdMembers].every(Array.isArray)) throw damaged('its nodes are missing')
+  const state = parseState(paths)
+  if (state === undefined) return undefined
+  const version: unknown = state?.version
+  if (typeof version === 'number' && version > stateVersion)
+    throw new QuorateError(
+      'StateTooNew',
+      `${paths.state} has format version ${version}, and this release supports version ${stateVersion}: upgrade Quorate to use the cluster`,
+      { remedy: 'A newer release of Quorate wrote the file. The cluster has not been changed.' },
+    )
+  if (!state || version !== stateVersion) throw damaged(paths, `its version is ${JSON.stringify(version)}, and must be ${stateVersion}`)
+  if (![state.controlPlanes, state.workers, state.etcdMembers].every(Array.isArray)) throw damaged(paths, 'its nodes are missing')
   return state
 }
 
-/** Of a cluster that is only looked at in passing: one whose file is damaged must not be in the way of the others. */
-export function soundState(home: string, name: string): ClusterState | undefined {
+/** Returns the file's JSON without validating it. */
+function parseState(paths: ClusterPaths): ClusterState | null | undefined {
   try {
-    return readState(clusterPaths(home, name))
+    const text = readTextIfPresent(paths.state)
+    return text === undefined ? undefined : (JSON.parse(text) as ClusterState | null)
   } catch (error) {
-    if (error instanceof QuorateError && error.code === 'StateDamaged') return undefined
-    throw error
+    if (error instanceof QuorateError && error.code === 'FileUnreadable') throw error
+    throw damaged(paths, messageOf(error))
   }
+}
+
+function damaged(paths: ClusterPaths, why: string): QuorateError {
+  return new QuorateError('StateDamaged', `${paths.state} cannot be used: ${why}`, {
+    remedy: `Restore the file, or remove ${paths.dir}: the processes of the cluster end by themselves then.`,
+  })
+}
+
+export interface ReservedPorts {
+  readonly cluster: string
+  readonly portBlock: number | undefined
+  readonly apiPort: number | undefined
+}
+
+/** Returns the ports of every cluster in a home, including clusters of a newer release. A damaged file does not hide the others. */
+export function reservedPorts(home: string): ReservedPorts[] {
+  return listClusterNames(home).flatMap((cluster) => {
+    try {
+      const state = parseState(clusterPaths(home, cluster))
+      return [{ cluster, portBlock: state?.portBlock, apiPort: state?.apiPort }]
+    } catch {
+      return []
+    }
+  })
+}
+
+/** Returns the port blocks that belong to the clusters in a home. */
+export function reservedBlocks(home: string): number[] {
+  return reservedPorts(home).flatMap(({ portBlock }) => portBlock ?? [])
 }
 
 export function writeState(paths: ClusterPaths, state: ClusterState): void {

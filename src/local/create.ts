@@ -4,16 +4,7 @@ import { join, resolve } from 'node:path'
 import { timestamp } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
 import { kubeconfigText } from '../pki/kubeconfig.js'
-import {
-  type ClusterState,
-  type ControlPlane,
-  type EtcdMember,
-  listClusterNames,
-  soundState,
-  type RuntimeKind,
-  type StoreKind,
-  writeState,
-} from './cluster-state.js'
+import { type ClusterState, type ControlPlane, type EtcdMember, type RuntimeKind, type StoreKind, writeState } from './cluster-state.js'
 import { type LocalCluster, type LocalContext, processesOf } from './context.js'
 import {
   type AdminConfigs,
@@ -34,7 +25,7 @@ import { controlPlaneManifests } from './manifests.js'
 import { controlPlaneAddress, maxWorkers, workerAddress } from './node-addresses.js'
 import { clusterPaths } from './paths.js'
 import { plannedRealNode } from './real-node.js'
-import { allotBlock, controlPlanePorts, etcdMemberPorts, fleetPort, isPortFree, loadBalancerPort, seedOf } from './port-allotment.js'
+import { controlPlanePorts, etcdMemberPorts, fleetPort, loadBalancerPort } from './port-allotment.js'
 import { storeSocketOnNodes } from './process-specs.js'
 import { userKubeconfig } from './user-kubeconfig.js'
 
@@ -46,6 +37,8 @@ export interface ClusterShape {
   readonly runtime: RuntimeKind
   /** 0: any free port. */
   readonly apiPort: number
+  /** The first port of a block that the caller has claimed. */
+  readonly portBlock: number
   readonly kubeconfig: string | undefined
 }
 
@@ -60,7 +53,8 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
   const etcdVersion = shape.store === 'embedded' ? undefined : installedEtcd(context.platform, etcdVersionText)
   makeDirectory(paths.dir)
   const nowMs = clock.now()
-  const [state, pki] = await Promise.all([plan(context, { ...shape, etcdVersion }, nowMs), createAuthorities(paths, nowMs)])
+  const state = plan(context, { ...shape, etcdVersion }, nowMs)
+  const pki = await createAuthorities(paths, nowMs)
   const cluster: LocalCluster = { state, paths, processes: processesOf(context, paths) }
   const credentials: Credentials = { state, paths, pki, nowMs }
   const admins = await createAdminConfigs(credentials)
@@ -79,10 +73,7 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
 
 type PlannedShape = ClusterShape & { readonly etcdVersion: EtcdVersion | undefined }
 
-async function plan(context: LocalContext, { etcdVersion, ...shape }: PlannedShape, nowMs: number): Promise<ClusterState> {
-  const { home } = context
-  const taken = listClusterNames(home).flatMap((name) => soundState(home, name)?.portBlock ?? [])
-  const block = await allotBlock({ seed: seedOf(shape.name), taken, isFree: isPortFree })
+function plan(context: LocalContext, { etcdVersion, portBlock: block, ...shape }: PlannedShape, nowMs: number): ClusterState {
   return {
     version: 1,
     name: shape.name,

@@ -1,9 +1,9 @@
 /** Starts processes of a cluster, once it is sure that their ports are free. */
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
-import { listClusterNames, soundState } from './cluster-state.js'
+import { type ClusterState, reservedPorts } from './cluster-state.js'
 import type { LocalCluster, LocalContext } from './context.js'
-import { isPortFree } from './port-allotment.js'
+import { isPortFree, loadBalancerPort } from './port-allotment.js'
 import { balancerProcess, fleetProcess, prepareProcess, processNames, processSpec } from './process-specs.js'
 import type { StartedProcess } from './process-table.js'
 
@@ -28,50 +28,65 @@ export async function startProcess(context: LocalContext, cluster: LocalCluster,
   return cluster.processes.start(processSpec(context, cluster, name))
 }
 
-async function checkPorts(context: LocalContext, { state }: LocalCluster, name: string): Promise<void> {
+export interface UsedPort {
+  readonly port: number
+  /** Its purpose, as errors name it. */
+  readonly use: string
+}
+
+/** Returns the ports that a process listens on. */
+export function portsOf(state: ClusterState, name: string): UsedPort[] {
   const ports = state.controlPlanes.find((controlPlane) => controlPlane.name === name)?.ports
-  const wanted: [number, string][] = ports ? Object.entries(ports).map(([use, port]) => [port, `${use} of ${name}`]) : []
-  if (name === balancerProcess) wanted.push([state.apiPort, 'the API'])
-  if (name === fleetProcess) wanted.push([state.fleetPort, 'the fleet'])
-  if (name === state.realNode?.name) wanted.push([state.realNode.kubeletPort, `the kubelet of ${name}`])
+  const used: UsedPort[] = ports ? Object.entries(ports).map(([use, port]) => ({ port, use: `${use} of ${name}` })) : []
+  if (name === balancerProcess) used.push({ port: state.apiPort, use: 'the API' })
+  if (name === fleetProcess) used.push({ port: state.fleetPort, use: 'the fleet' })
+  if (name === state.realNode?.name) used.push({ port: state.realNode.kubeletPort, use: `the kubelet of ${name}` })
   const member = state.etcdMembers.find((each) => each.name === name)
   if (member)
-    wanted.push(
-      [member.clientPort, `clients of ${name}`],
-      [member.peerPort, `peers of ${name}`],
-      [member.metricsPort, `metrics of ${name}`],
+    used.push(
+      { port: member.clientPort, use: `clients of ${name}` },
+      { port: member.peerPort, use: `peers of ${name}` },
+      { port: member.metricsPort, use: `metrics of ${name}` },
     )
+  return used
+}
+
+async function checkPorts(context: LocalContext, { state }: LocalCluster, name: string): Promise<void> {
   await Promise.all(
-    wanted.map(async ([port, use]) => {
-      if (await becomesFree(port, context.clock)) return
-      const other = clusterWithPort(context, port, state.name)
-      throw busy(
-        port,
-        use,
-        other
-          ? `The cluster ${other} was given the same --api-port: \`quorate down ${other}\` first.`
-          : 'End the program that listens there, or delete the cluster and make it anew: it will take other ports.',
-      )
+    portsOf(state, name).map(async ({ port, use }) => {
+      if (!(await becomesFree(() => isPortFree(port), context.clock))) throw busy(port, use, busyRemedy(context, state, port))
     }),
   )
 }
 
-/** Ports of blocks are one cluster's own; that of the API may have been asked for. */
-function clusterWithPort({ home }: LocalContext, port: number, except: string): string | undefined {
-  return listClusterNames(home).find((name) => name !== except && soundState(home, name)?.apiPort === port)
+function busyRemedy({ home }: LocalContext, state: ClusterState, port: number): string {
+  const other = reservedPorts(home).find(({ cluster, apiPort }) => cluster !== state.name && apiPort === port)?.cluster
+  if (other) return `The cluster ${other} was given the same --api-port: \`quorate down ${other}\` first.`
+  const stop = "Stop the program that listens there, which may be a cluster of another user or QUORATE_HOME. The cluster's data is intact."
+  const isChosen = port === state.apiPort && port !== loadBalancerPort(state.portBlock)
+  if (isChosen || !canMovePorts(state)) return stop
+  return `${stop} To move the cluster to free ports instead, run \`quorate down ${state.name}\` and \`quorate up ${state.name}\`.`
+}
+
+/** Real etcd stores its members' ports in its data, and a node with containers has the API's port in objects of the cluster. */
+export function canMovePorts({ store, realNode }: ClusterState): boolean {
+  return store === 'embedded' && realNode?.runtime !== 'cri'
 }
 
 const freeWithinMs = 1_500
 const freePollMs = 25
 
-/** The ports of a process that was killed are given back a moment after it is gone: its threads do not end all at once. */
-async function becomesFree(port: number, clock: Clock): Promise<boolean> {
+/**
+ * Repeats an attempt on a port until its result is truthy or the time is up. The ports of a killed process are released a moment after
+ * it is gone: its threads do not end all at once.
+ */
+export async function becomesFree<T>(attempt: () => Promise<T>, clock: Clock): Promise<T> {
   const deadline = clock.monotonic() + freeWithinMs
-  while (!(await isPortFree(port))) {
-    if (clock.monotonic() > deadline) return false
+  for (;;) {
+    const result = await attempt()
+    if (result || clock.monotonic() > deadline) return result
     await clock.sleep(freePollMs)
   }
-  return true
 }
 
 export function busy(port: number, use: string, remedy: string): QuorateError {

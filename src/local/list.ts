@@ -1,12 +1,15 @@
 /** `quorate list`: every cluster below the home, and whether it runs. Asks no API. */
-import { type ClusterState, listClusterNames, soundState } from './cluster-state.js'
+import { QuorateError } from '../base/errors.js'
+import { type ClusterState, listClusterNames, readState } from './cluster-state.js'
 import { type LocalContext, processesOf } from './context.js'
 import { apiUrl } from './credentials.js'
 import { clusterPaths } from './paths.js'
 import { processNames } from './process-specs.js'
 
-/** Damaged: its cluster.json cannot be used; `quorate status` says why. */
-export type ListedCluster = SoundCluster | { readonly name: string; readonly state: 'Damaged' }
+/** Damaged: its cluster.json cannot be used; `quorate status` says why. NeedsUpgrade: a newer release of Quorate wrote it. */
+type Unusable = 'Damaged' | 'NeedsUpgrade'
+
+export type ListedCluster = SoundCluster | { readonly name: string; readonly state: Unusable }
 
 interface SoundCluster {
   readonly name: string
@@ -19,8 +22,8 @@ interface SoundCluster {
 
 export function listClusters(context: LocalContext): ListedCluster[] {
   return listClusterNames(context.home).map((name) => {
-    const state = soundState(context.home, name)
-    if (!state) return { name, state: 'Damaged' }
+    const state = stateOf(context.home, name)
+    if (typeof state === 'string') return { name, state }
     const processes = processesOf(context, clusterPaths(context.home, name))
     const all = processNames(state)
     const running = all.filter((process) => processes.running(process)).length
@@ -33,4 +36,14 @@ export function listClusters(context: LocalContext): ListedCluster[] {
       server: apiUrl(state),
     }
   })
+}
+
+function stateOf(home: string, name: string): ClusterState | Unusable {
+  try {
+    return readState(clusterPaths(home, name)) ?? 'Damaged'
+  } catch (error) {
+    if (error instanceof QuorateError && error.code === 'StateTooNew') return 'NeedsUpgrade'
+    if (error instanceof QuorateError && error.code === 'StateDamaged') return 'Damaged'
+    throw error
+  }
 }

@@ -13,10 +13,12 @@ import { remove } from '../base/node/files.js'
 import { writeFleetNodes } from './fleet-nodes.js'
 import { startProcess } from './launch.js'
 import { maxWorkers, workerAddress } from './node-addresses.js'
-import { isListening } from './port-allotment.js'
 import { balancerProcess } from './process-specs.js'
+import type { StartedProcess } from './process-table.js'
 import { controlPlanesMax } from './quorum.js'
 import { nodesReady } from './ready.js'
+import { checkCas, dueCertificates } from './renewal.js'
+import { failure, untilListening } from './started.js'
 
 export interface NodeAddition {
   readonly role: 'control-plane' | 'worker'
@@ -27,15 +29,28 @@ export interface NodeAddition {
 
 /** The names of the new nodes. */
 export async function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
-  const [cluster, added] = await withClusterLock(context, name, async () => {
+  const [cluster, added, started = []] = await withClusterLock(context, name, async () => {
     const before = openCluster(context, name)
+    checkCertificates(before, context.clock.now())
     return addition.role === 'worker' ? addWorkers(before, addition.count) : addControlPlanes(context, before, addition.count)
   })
-  if (addition.waitMs > 0 && cluster.processes.running(balancerProcess)) await waitFor(context, cluster, { added, waitMs: addition.waitMs })
+  if (addition.waitMs > 0 && cluster.processes.running(balancerProcess))
+    await waitFor(context, cluster, { added, started, waitMs: addition.waitMs })
   return added
 }
 
-type Changed = [cluster: LocalCluster, names: string[]]
+/** A new node cannot become Ready in a running cluster whose certificates have expired. A stopped one gets new ones when it starts. */
+function checkCertificates(cluster: LocalCluster, nowMs: number): void {
+  checkCas(cluster, nowMs)
+  if (!cluster.processes.running(balancerProcess)) return
+  const expired = dueCertificates(cluster, nowMs).find(({ isInvalid }) => isInvalid)
+  if (expired)
+    throw new QuorateError('CertificateExpired', `the certificate in ${expired.path} has expired or is not valid yet`, {
+      remedy: `Run \`quorate up ${cluster.state.name}\` to renew the cluster's certificates, then add the node.`,
+    })
+}
+
+type Changed = [cluster: LocalCluster, names: string[], started?: StartedProcess[]]
 
 async function addWorkers(cluster: LocalCluster, count: number): Promise<Changed> {
   const { state, paths } = cluster
@@ -62,11 +77,12 @@ async function addControlPlanes(context: LocalContext, cluster: LocalCluster, co
   const admins = await createAdminConfigs(credentials)
   for (const controlPlane of added) await writeControlPlane(credentials, controlPlane, admins)
   writeState(paths, after.state)
+  const started: StartedProcess[] = []
   if (cluster.processes.running(balancerProcess)) {
-    for (const { name } of added) await startProcess(context, after, name)
+    for (const { name } of added) started.push(await startProcess(context, after, name))
     await restartBalancer(context, after)
   }
-  return [after, added.map((controlPlane) => controlPlane.name)]
+  return [after, added.map((controlPlane) => controlPlane.name), started]
 }
 
 /** The smallest numbers that no node's name has. */
@@ -77,26 +93,16 @@ function freeNumbers(nodes: readonly { readonly name: string }[], prefix: string
   return free
 }
 
-const listenPollMs = 20
-
 /** It has its backends from its flags. Connections through it break once, as when it dies. */
 async function restartBalancer(context: LocalContext, cluster: LocalCluster): Promise<void> {
   await cluster.processes.kill(balancerProcess)
-  const { ended } = await startProcess(context, cluster, balancerProcess)
-  let why: string | undefined
-  void ended.then((text) => {
-    why = text
-  })
-  while (!(await isListening(cluster.state.apiPort))) {
-    if (why !== undefined) throw new QuorateError('ProcessEnded', `${balancerProcess} has ended: ${why}`)
-    await context.clock.sleep(listenPollMs)
-  }
+  await untilListening(context, cluster, await startProcess(context, cluster, balancerProcess), Number.POSITIVE_INFINITY)
 }
 
 async function waitFor(
   context: LocalContext,
   cluster: LocalCluster,
-  { added, waitMs }: { added: readonly string[]; waitMs: number },
+  { added, started, waitMs }: { added: readonly string[]; started: readonly StartedProcess[]; waitMs: number },
 ): Promise<void> {
   const isNew = ({ name }: { name: string }) => added.includes(name)
   const only: ClusterState = {
@@ -108,8 +114,10 @@ async function waitFor(
   const late = new AbortController()
   const cancel = context.clock.timer(waitMs, () => late.abort())
   try {
-    await nodesReady(context, { ...cluster, state: only }, client, { signal: late.signal, forReady: true, onProgress: () => undefined })
+    const wait = { signal: late.signal, forReady: true, onProgress: () => undefined }
+    await Promise.race([nodesReady(context, { ...cluster, state: only }, client, wait), ...started.map(failure)])
   } finally {
+    late.abort()
     cancel()
     await client.close()
   }

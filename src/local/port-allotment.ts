@@ -1,5 +1,5 @@
 /**
- * Ports. A cluster has a block of 100 consecutive ports that it keeps for life, below the range from which systems take the ports of
+ * Ports. A cluster has a block of 100 consecutive ports below the range from which systems take the ports of
  * outgoing connections and of NodePort Services, so that they are still free when the cluster starts again.
  */
 import { connect, createServer } from 'node:net'
@@ -9,29 +9,59 @@ import type { ControlPlanePorts, EtcdMember } from './cluster-state.js'
 export const blockSize = 100
 const firstBlock = 20_000
 const blockCount = 99
-/** Places of a block: the load balancer, the fleet and the real node, external etcd members, then nine control planes of eight ports. */
+/** Places of a block: the load balancer, the fleet, the real node, the claim, external etcd members, then nine control planes of eight ports. */
 const fleetAt = 1
 const realNodeAt = 2
+const claimAt = 3
 const etcdAt = 4
 const controlPlanesAt = 20
 const portsPerControlPlane = 8
+
+/** The right to start listening on the ports of a block. */
+export interface BlockClaim {
+  readonly block: number
+  release(): Promise<void>
+}
+
+/**
+ * Claims a block by listening on one of its ports, or returns undefined if that port is in use. Unlike a lock file, this excludes every
+ * home and user on the machine, and it ends with the process.
+ */
+export function claimBlock(block: number): Promise<BlockClaim | undefined> {
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy()).unref()
+    const release = (): Promise<void> => new Promise((released) => server.close(() => released()))
+    server.on('error', () => resolve(undefined))
+    server.listen(block + claimAt, '127.0.0.1', () => resolve({ block, release }))
+  })
+}
+
+/** Claims a free block for the cluster in a directory. Clusters of the same name in different homes start their search at different blocks. */
+export function claimFreeBlock(clusterDir: string, taken: readonly number[]): Promise<BlockClaim> {
+  return allotBlock({ seed: seedOf(clusterDir), taken, claim: claimBlock, isFree: isPortFree })
+}
 
 export interface BlockSearch {
   /** Where the search begins: any number, the same for the same cluster. */
   readonly seed: number
   /** Blocks of clusters that are there, running or not. */
   readonly taken: readonly number[]
+  claim(block: number): Promise<BlockClaim | undefined>
   isFree(port: number): Promise<boolean>
 }
 
-/** The first block none of whose ports is another cluster's or in use. */
-export async function allotBlock({ seed, taken, isFree }: BlockSearch): Promise<number> {
+/** Claims the first block none of whose ports is another cluster's or in use. */
+export async function allotBlock({ seed, taken, claim, isFree }: BlockSearch): Promise<BlockClaim> {
   const used = new Set(taken)
   for (let step = 0; step < blockCount; step++) {
     const block = firstBlock + ((seed + step) % blockCount) * blockSize
-    if (used.has(block)) continue
-    const free = await Promise.all(Array.from({ length: blockSize }, (_, at) => isFree(block + at)))
-    if (free.every(Boolean)) return block
+    const claimed = used.has(block) ? undefined : await claim(block)
+    if (!claimed) continue
+    // A probe holds its port for a moment. Stopping at the first busy one keeps it off the ports of a running cluster's stopped nodes.
+    let at = 0
+    while (at < blockSize && (at === claimAt || (await isFree(block + at)))) at++
+    if (at === blockSize) return claimed
+    await claimed.release()
   }
   throw new QuorateError(
     'PortsExhausted',
@@ -83,9 +113,9 @@ export function isPortFree(port: number): Promise<boolean> {
 }
 
 /** Whether a program listens there now. */
-export function isListening(port: number): Promise<boolean> {
+export function isListening(portOrSocket: number | string): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1')
+    const socket = typeof portOrSocket === 'number' ? connect(portOrSocket, '127.0.0.1') : connect(portOrSocket)
     socket.once('connect', () => {
       socket.destroy()
       resolve(true)
@@ -95,7 +125,7 @@ export function isListening(port: number): Promise<boolean> {
 }
 
 /** A number from a name, for `seed`. */
-export function seedOf(name: string): number {
+function seedOf(name: string): number {
   let seed = 0
   for (const char of name) seed = (seed * 31 + (char.codePointAt(0) ?? 0)) % 1_000_003
   return seed

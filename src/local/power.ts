@@ -5,10 +5,15 @@ import { commandOn, type LocalCluster, type LocalContext, openCluster, withClust
 import { writeFleetNodes } from './fleet-nodes.js'
 import { killComponent } from './machine-access.js'
 import { startProcess } from './launch.js'
+import { finishMove } from './port-move.js'
+import { storeProcess } from './process-specs.js'
+import { checkCas, dueCertificates, renewalMessage, replaceCertificates } from './renewal.js'
+import { untilListening } from './started.js'
 import { parseTarget } from './targets.js'
 
 const graceMs = 10_000
 const controlTimeoutMs = 5_000
+const listenWaitMs = 30_000
 
 /** What happened, as a sentence. */
 export async function killTarget(context: LocalContext, name: string, target: string): Promise<string> {
@@ -41,15 +46,38 @@ export async function stopTarget(context: LocalContext, name: string, target: st
 }
 
 export async function startTarget(context: LocalContext, name: string, target: string): Promise<string> {
-  return withClusterLock(context, name, async () => {
-    const cluster = openCluster(context, name)
+  const outcome = await withClusterLock(context, name, async () => {
+    const { cluster } = await finishMove(context, openCluster(context, name))
     const found = parseTarget(cluster.state, target)
     if (found.kind === 'component') throw componentHasNoPower(found)
     if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: true })
     if (cluster.processes.running(found.name)) return `${found.name} runs already.`
-    await startProcess(context, cluster, found.name)
-    return `${found.name} is started.`
+    const notes = await renewForStart(cluster, found.name, context.clock.now())
+    return { cluster, notes, started: await startProcess(context, cluster, found.name) }
   })
+  if (typeof outcome === 'string') return outcome
+  const { cluster, notes, started } = outcome
+  const summary = (await untilListening(context, cluster, started, listenWaitMs))
+    ? `${started.name} is started.`
+    : `${started.name} is started but does not listen yet. See \`${commandOn(name, `logs ${started.name}`)}\`.`
+  return [summary, ...notes].join(' ')
+}
+
+/** Renews the certificates of one stopped process and returns sentences for the user. The others need the restarts that `up` does. */
+async function renewForStart(cluster: LocalCluster, process: string, nowMs: number): Promise<string[]> {
+  // The embedded store uses no certificate, so it can be backed up after the CA has expired.
+  if (process === storeProcess) return []
+  const warnings = checkCas(cluster, nowMs)
+  const due = dueCertificates(cluster, nowMs)
+  const own = due.filter((each) => each.process === process)
+  await replaceCertificates(cluster, own)
+  return [
+    ...(own.length > 0 ? [`${renewalMessage(own.length)}.`] : []),
+    ...(due.length > own.length
+      ? [`Other certificates are expired or expiring: run \`quorate up ${cluster.state.name}\` to renew them.`]
+      : []),
+    ...warnings,
+  ]
 }
 
 function off(cluster: string, name: string): QuorateError {

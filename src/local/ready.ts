@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { messageOf, QuorateError } from '../base/errors.js'
 import type { GroupVersionResource, KubeObject } from '../api/object.js'
 import { hasReason, StatusError } from '../api/status.js'
-import type { Node } from '../api/types/core-v1.js'
+import type { ConfigMap, Node } from '../api/types/core-v1.js'
 import type { Client, ResourceClient } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { defaultStorageClass } from '../controllers/host-path-provisioner/manifests.js'
@@ -30,6 +30,16 @@ export async function makeUsable(context: LocalContext, cluster: LocalCluster, c
     defaultStorageClass(inTreeProvisionerName),
   ]
   await Promise.all(objects.map((object) => insist(context, signal, () => createOnce(client, object))))
+}
+
+/** Updates the API's address in the cluster-info ConfigMap after the cluster has moved to other ports. */
+export async function republishAddress(context: LocalContext, cluster: LocalCluster, client: Client, signal: AbortSignal): Promise<void> {
+  const configMaps = client.resource<ConfigMap>(resources.configMaps)
+  await insist(context, signal, async () => {
+    const { data } = await configMaps.get('kube-public', 'cluster-info')
+    const kubeconfig = data?.kubeconfig?.replace(/https:\/\/127\.0\.0\.1:\d+/, apiUrl(cluster.state))
+    await configMaps.patch('kube-public', 'cluster-info', { type: 'merge', body: { data: { kubeconfig } } })
+  })
 }
 
 const plurals: Readonly<Record<string, GroupVersionResource>> = {

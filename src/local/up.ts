@@ -1,7 +1,8 @@
 /** `quorate up`: makes a cluster, or starts what is missing of one, and waits until it is usable. */
+import { existsSync } from 'node:fs'
 import { QuorateError } from '../base/errors.js'
 import { connectAsSuperAdmin } from './api-access.js'
-import { type ControlPlane, nodeNames, type RuntimeKind, type StoreKind } from './cluster-state.js'
+import { type ControlPlane, nodeNames, reservedBlocks, type RuntimeKind, type StoreKind } from './cluster-state.js'
 import { checkContainerNeeds, thisContainerMachine } from './container-needs.js'
 import { findCluster, type LocalCluster, type LocalContext, withClusterLock } from './context.js'
 import { checkWorkers, createCluster } from './create.js'
@@ -9,10 +10,14 @@ import { apiUrl } from './credentials.js'
 import { deleteFiles } from './delete.js'
 import { busy, startMissing } from './launch.js'
 import { selectContext } from './kubeconfig-merge.js'
-import { isPortFree } from './port-allotment.js'
+import { clusterPaths } from './paths.js'
+import { type BlockClaim, claimFreeBlock, isPortFree } from './port-allotment.js'
+import { finishMove, securePorts } from './port-move.js'
 import type { StartedProcess } from './process-table.js'
 import { checkControlPlanes } from './quorum.js'
-import { makeUsable, nodesReady, podsWelcome } from './ready.js'
+import { makeUsable, nodesReady, podsWelcome, republishAddress } from './ready.js'
+import { renewalMessage, renewCertificates } from './renewal.js'
+import { failure, watchStaticPods } from './started.js'
 import { serves } from './status.js'
 import { type WrittenContext, writeContext } from './user-kubeconfig.js'
 
@@ -44,6 +49,8 @@ export interface UpReport {
   readonly cluster: LocalCluster
   readonly created: boolean
   readonly started: readonly string[]
+  /** The files whose certificates were renewed. */
+  readonly renewed: readonly string[]
 }
 
 const defaults = { controlPlanes: 3, workers: 2, store: 'embedded', runtime: 'sim', apiPort: 0 } as const
@@ -52,28 +59,58 @@ export async function up(context: LocalContext, options: UpOptions): Promise<UpR
   const { name } = options
   if (options.controlPlanes !== undefined) checkControlPlanes(options.controlPlanes)
   if (options.workers !== undefined) checkWorkers(options.workers)
-  const launched = await withClusterLock(context, name, () => launch(context, options))
-  await settle(context, launched, options)
-  const { cluster, created, started } = launched
-  return { cluster, created, started: started.map((each) => each.name) }
+  // Held until the processes listen, so that no other `up` takes the same ports meanwhile.
+  const claims: BlockClaim[] = []
+  try {
+    const launched = await withClusterLock(context, name, async () => launch(context, await prepare(context, options, claims), options))
+    await settle(context, launched, options)
+    const { cluster, created, started, renewed } = launched
+    return { cluster, created, started: started.map((each) => each.name), renewed }
+  } finally {
+    for (const claim of claims) await claim.release()
+  }
 }
 
-interface Launched {
+/** A cluster whose files are ready for its processes to start. */
+interface Prepared {
   readonly cluster: LocalCluster
   readonly created: boolean
+  /** Whether this command created the cluster's directory. One that only lacked its cluster.json may hold data. */
+  readonly ownsDirectory: boolean
+  readonly hasMoved: boolean
+  readonly renewed: readonly string[]
+}
+
+interface Launched extends Prepared {
   readonly started: readonly StartedProcess[]
   /** What was done to the user's kubeconfig. */
   written?: WrittenContext
 }
 
-async function launch(context: LocalContext, options: UpOptions): Promise<Launched> {
-  const { progress, signal } = options
+async function prepare(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<Prepared> {
+  const { progress } = options
   const existing = findCluster(context, options.name)
   if (existing) checkUnchanged(existing, options)
   if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') checkContainerNeeds(thisContainerMachine(context.platform))
-  const cluster = existing ?? (await create(context, options))
+  if (!existing) {
+    const ownsDirectory = !existsSync(clusterPaths(context.home, options.name).dir)
+    return { cluster: await create(context, options, claims), created: true, ownsDirectory, hasMoved: false, renewed: [] }
+  }
+  const secured = await securePorts(context, existing, Boolean(options.apiPort))
+  if (secured.claim) claims.push(secured.claim)
+  const { cluster, messages } = await finishMove(context, secured.cluster)
+  for (const message of messages) progress.done(message)
+  const { renewed, stopped, warnings } = await renewCertificates(context, cluster)
+  if (renewed.length > 0) progress.done(renewalMessage(renewed.length) + (stopped.length > 0 ? `; restarting ${stopped.join(', ')}` : ''))
+  for (const warning of warnings) progress.done(`Warning: ${warning}`)
+  return { cluster, created: false, ownsDirectory: false, hasMoved: messages.length > 0, renewed }
+}
+
+async function launch(context: LocalContext, prepared: Prepared, options: UpOptions): Promise<Launched> {
+  const { progress, signal } = options
+  const { cluster } = prepared
   const started: StartedProcess[] = []
-  const launched: Launched = { cluster, created: !existing, started }
+  const launched: Launched = { ...prepared, started }
   try {
     await startMissing(context, cluster, (process) => started.push(process))
     launched.written = await writeContext(context, cluster, options.kubeconfig)
@@ -102,6 +139,7 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
   const wait = async () => {
     progress.working('Waiting for the API')
     await makeUsable(context, cluster, client, waiting)
+    if (launched.hasMoved) await republishAddress(context, cluster, client, waiting)
     progress.done(`The API answers at ${apiUrl(cluster.state)}`)
     await nodesReady(context, cluster, client, {
       signal: waiting,
@@ -113,7 +151,9 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
     if (waitMs > 0) progress.done(`Nodes Ready: ${nodeNames(cluster.state).length}`)
   }
   try {
-    await Promise.race([Promise.all([wait(), startDying(context, launched, waiting)]), ...started.map(failure)])
+    const crashed = watchStaticPods(context, cluster, started, waiting)
+    const usable = Promise.all([wait(), startDying(context, launched, waiting)])
+    await Promise.race([usable, crashed.then(() => usable), ...started.map(failure)])
   } catch (error) {
     late.abort()
     const ended = error instanceof QuorateError && error.code === 'ProcessEnded'
@@ -122,6 +162,7 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
     throw error
   } finally {
     cancel()
+    late.abort()
     await client.close()
   }
 }
@@ -139,16 +180,13 @@ async function startDying(context: LocalContext, { cluster, started }: Launched,
   await startMissing(context, cluster, ({ name }) => own.add(name), { except: own })
 }
 
-/** Rejects when the process ends. */
-async function failure({ name, ended }: StartedProcess): Promise<never> {
-  throw new QuorateError('ProcessEnded', `${name} has ended: ${await ended}`)
-}
-
-async function create(context: LocalContext, options: UpOptions): Promise<LocalCluster> {
+async function create(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<LocalCluster> {
   const apiPort = options.apiPort ?? defaults.apiPort
   if (apiPort !== 0 && !(await isPortFree(apiPort)))
     throw busy(apiPort, 'the API (--api-port)', 'Give another --api-port, or 0 for any free one.')
   const runtime = options.runtime ?? defaults.runtime
+  const claim = await claimFreeBlock(clusterPaths(context.home, options.name).dir, reservedBlocks(context.home))
+  claims.push(claim)
   const cluster = await createCluster(context, {
     name: options.name,
     controlPlanes: options.controlPlanes ?? defaults.controlPlanes,
@@ -157,6 +195,7 @@ async function create(context: LocalContext, options: UpOptions): Promise<LocalC
     runtime,
     store: options.store ?? defaults.store,
     apiPort,
+    portBlock: claim.block,
     kubeconfig: options.kubeconfig,
   })
   options.progress.done('Certificates, kubeconfigs and manifests are written')
@@ -180,8 +219,8 @@ function checkUnchanged({ state }: LocalCluster, options: UpOptions): void {
     })
 }
 
-async function undo(context: LocalContext, { cluster, created, started, written }: Launched): Promise<void> {
+async function undo(context: LocalContext, { cluster, ownsDirectory, started, written }: Launched): Promise<void> {
   await Promise.all(started.map(({ name }) => cluster.processes.kill(name)))
-  if (created) await deleteFiles(context, cluster)
+  if (ownsDirectory) await deleteFiles(context, cluster)
   if (written) await selectContext(written.file, written.before, context.clock)
 }

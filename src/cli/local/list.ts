@@ -20,11 +20,13 @@ export function addList(program: Command): void {
         return
       }
       const rows = clusters.map((each) =>
-        each.state === 'Damaged'
-          ? [each.name, each.state, '-', '-', '-', '-']
-          : [each.name, each.state, String(each.controlPlanes), String(each.workers), each.store, each.server],
+        'server' in each
+          ? [each.name, each.state, String(each.controlPlanes), String(each.workers), each.store, each.server]
+          : [each.name, each.state, '-', '-', '-', '-'],
       )
       console.log(table([['NAME', 'STATE', 'CONTROL-PLANES', 'WORKERS', 'STORE', 'SERVER'], ...rows]))
+      if (clusters.some(({ state }) => state === 'NeedsUpgrade'))
+        console.error('NeedsUpgrade: a newer release wrote this cluster; upgrade Quorate to use it.')
     })
   withExamples(command, [
     ['quorate list', 'every cluster, running or not'],

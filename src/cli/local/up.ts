@@ -28,7 +28,8 @@ Examples:
   quorate up --runtime cri                  a node that runs real containers
   quorate up --api-port 6443 -o json        a fixed port, and the result as JSON
 
-Run again on a cluster that exists, it starts what does not run.`
+Run again on a cluster that exists, it starts what does not run and renews certificates that
+are expired or expire within 30 days.`
 
 export function addUp(program: Command): void {
   program
@@ -69,7 +70,7 @@ async function runUp(name: string, flags: UpFlags): Promise<void> {
   process.on('SIGTERM', interrupt)
   const progress = terminalProgress(context.clock, flags.output === 'json' ? process.stderr : process.stdout)
   try {
-    const { cluster, created, started } = await up(context, {
+    const { cluster, created, started, renewed } = await up(context, {
       name,
       controlPlanes: flags.controlPlanes,
       workers: flags.workers,
@@ -89,6 +90,7 @@ async function runUp(name: string, flags: UpFlags): Promise<void> {
             name,
             created,
             started,
+            renewed,
             server: apiUrl(state),
             context: contextName(name),
             kubeconfig: paths.kubeconfig,

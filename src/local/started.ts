@@ -1,0 +1,74 @@
+/** Watches the processes that a command has started, so that the command fails with their own error as soon as one fails. */
+import { QuorateError } from '../base/errors.js'
+import type { Pod } from '../api/types/core-v1.js'
+import { commandOn, type LocalCluster, type LocalContext } from './context.js'
+import { machinePods } from './machine-access.js'
+import { isListening } from './port-allotment.js'
+import { balancerProcess, fleetProcess, storeProcess } from './process-specs.js'
+import type { StartedProcess } from './process-table.js'
+
+const listenPollMs = 25
+const podPollMs = 1_000
+/** A control plane node cannot serve without these static pods. */
+const vitalComponents = ['etcd', 'kube-apiserver']
+
+/** Rejects with the process's last error when the process exits. */
+export async function failure({ name, ended }: StartedProcess): Promise<never> {
+  throw new QuorateError('ProcessEnded', `${name} has ended: ${await ended}`)
+}
+
+/** Rejects when etcd or the API server of a started node keeps crashing. Resolves when the signal is aborted. */
+export async function watchStaticPods(
+  context: LocalContext,
+  cluster: LocalCluster,
+  started: readonly StartedProcess[],
+  signal: AbortSignal,
+): Promise<void> {
+  const { name: clusterName, controlPlanes } = cluster.state
+  const nodes = controlPlanes.filter(({ name }) => started.some((each) => each.name === name))
+  for (;;) {
+    await context.clock.sleep(podPollMs, signal).catch(() => undefined)
+    if (signal.aborted) return
+    for (const { name: node } of nodes) {
+      const pods = await machinePods(context, cluster, node, podPollMs).catch((): Pod[] => [])
+      const containers = pods.flatMap(({ status }) => status?.containerStatuses ?? [])
+      const crashing = containers.find(({ name, state }) => vitalComponents.includes(name) && state?.waiting?.reason === 'CrashLoopBackOff')
+      if (!crashing) continue
+      const { exitCode, message = '' } = crashing.lastState?.terminated ?? {}
+      const target = `${crashing.name}/${node}`
+      throw new QuorateError('NotReady', `${target} keeps exiting with code ${exitCode}: ${message.trim()}`, {
+        remedy: `The cluster is left running. See \`${commandOn(clusterName, `logs ${target}`)}\`.`,
+      })
+    }
+  }
+}
+
+/** Resolves with true once the process listens, or with false after `withinMs`. Rejects if the process exits before that. */
+export async function untilListening(
+  context: LocalContext,
+  cluster: LocalCluster,
+  started: StartedProcess,
+  withinMs: number,
+): Promise<boolean> {
+  const { clock } = context
+  const addresses = addressesOf(context, cluster, started.name)
+  const deadline = clock.monotonic() + withinMs
+  const failed = failure(started)
+  while (clock.monotonic() < deadline) {
+    await Promise.race([failed, clock.sleep(listenPollMs)])
+    if ((await Promise.all(addresses.map(isListening))).includes(true)) return true
+  }
+  return false
+}
+
+/** Returns the ports or the socket that a process opens last, after it has read its files. */
+function addressesOf({ platform }: LocalContext, { state, paths }: LocalCluster, name: string): (number | string)[] {
+  if (name === storeProcess) return [platform.socketAddress(paths.socket(name))]
+  if (name === balancerProcess) return [state.apiPort]
+  if (name === fleetProcess) return [state.fleetPort]
+  if (name === state.realNode?.name) return [state.realNode.kubeletPort]
+  return [
+    ...state.etcdMembers.filter((each) => each.name === name).map(({ metricsPort }) => metricsPort),
+    ...state.controlPlanes.filter((each) => each.name === name).flatMap(({ ports }) => [ports.kubelet, ports.kubeletHealthz]),
+  ]
+}
