@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { appendFileSync, copyFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
@@ -73,4 +73,30 @@ it('followed, goes on with new lines and with the next container', async () => {
   ending.abort()
   await following
   expect(text).toBe('one\ntwo\nthree\n')
+})
+
+it.each(['store', 'kube-scheduler/cp-1'])('follows %s across a rotation without losing or repeating a line', async (target) => {
+  const clock = new VirtualClock()
+  const ending = new AbortController()
+  const isProcess = target === 'store'
+  const file = isProcess ? cluster.paths.log('store') : podLog('a', 0)
+  const format = isProcess ? (text: string) => `${text}\n` : line
+  let text = ''
+  writeFileSync(file, format('one'))
+  const following = showLogs(cluster, clock, {
+    target,
+    follow: true,
+    tail: undefined,
+    signal: ending.signal,
+    write: (more) => void (text += more),
+  })
+  await clock.advance(1_000)
+  appendFileSync(file, format('two'))
+  if (isProcess) copyFileSync(file, `${file}.1`)
+  else renameSync(file, `${file}.20260101000000`)
+  writeFileSync(file, format('three, longer than the old file'))
+  await clock.advance(1_000)
+  ending.abort()
+  await following
+  expect(text).toBe('one\ntwo\nthree, longer than the old file\n')
 })

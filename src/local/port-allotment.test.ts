@@ -1,8 +1,19 @@
 import { describe, expect, it } from 'vitest'
-import { allotBlock, blockSize, controlPlanePorts, etcdMemberPorts, fleetPort, loadBalancerPort } from './port-allotment.js'
+import {
+  allotBlock,
+  type BlockSearch,
+  blockSize,
+  claimFreeBlock,
+  controlPlanePorts,
+  etcdMemberPorts,
+  fleetPort,
+  loadBalancerPort,
+} from './port-allotment.js'
 import { controlPlanesMax } from './quorum.js'
 
 const free = async () => true
+const allot = async (search: Omit<BlockSearch, 'claim'>) =>
+  (await allotBlock({ ...search, claim: async (block) => ({ block, release: async () => undefined }) })).block
 
 describe('the ports of a cluster', () => {
   it('are all different and lie in its block', () => {
@@ -14,17 +25,23 @@ describe('the ports of a cluster', () => {
   })
 
   it('stay below NodePorts and the ports of outgoing connections', async () => {
-    for (const seed of [0, 98, 12_345]) expect((await allotBlock({ seed, taken: [], isFree: free })) + blockSize).toBeLessThan(30_000)
+    for (const seed of [0, 98, 12_345]) expect((await allot({ seed, taken: [], isFree: free })) + blockSize).toBeLessThan(30_000)
   })
 
   it("are neither another cluster's nor another program's", async () => {
-    const first = await allotBlock({ seed: 5, taken: [], isFree: free })
-    const second = await allotBlock({ seed: 5, taken: [first], isFree: free })
-    const third = await allotBlock({ seed: 5, taken: [first], isFree: async (port) => port !== second + 42 })
+    const first = await allot({ seed: 5, taken: [], isFree: free })
+    const second = await allot({ seed: 5, taken: [first], isFree: free })
+    const third = await allot({ seed: 5, taken: [first], isFree: async (port) => port !== second + 42 })
     expect(new Set([first, second, third]).size).toBe(3)
   })
 
+  it('differ for simultaneous searches that start at the same block', async () => {
+    const claims = await Promise.all([1, 2, 3].map(() => claimFreeBlock('/home/clusters/dev', [])))
+    await Promise.all(claims.map((claim) => claim.release()))
+    expect(new Set(claims.map(({ block }) => block)).size).toBe(3)
+  })
+
   it('run out with a clear error', async () => {
-    await expect(allotBlock({ seed: 0, taken: [], isFree: async () => false })).rejects.toThrow(/no 100 consecutive ports are free/)
+    await expect(allot({ seed: 0, taken: [], isFree: async () => false })).rejects.toThrow(/no 100 consecutive ports are free/)
   })
 })

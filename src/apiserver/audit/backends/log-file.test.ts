@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
@@ -28,6 +28,18 @@ describe('the audit log file', () => {
     expect(names()).toEqual(['audit-2026-01-01T00-00-02.000.log', 'audit-2026-01-01T00-00-03.000.log', 'audit.log'])
     expect(names().map((name) => read(name).toString())).toEqual(['second\n', 'third\n', 'fourth\n'])
     expect(statSync(join(dir, 'log/audit.log')).mode & 0o777).toBe(0o600)
+  })
+
+  it('recovers from a rotation that failed', async () => {
+    const file = open()
+    file.append('first\n')
+    rmSync(join(dir, 'log'), { recursive: true })
+    writeFileSync(join(dir, 'log'), 'not a directory')
+    expect(() => file.append('second\n')).toThrow(/log/)
+    rmSync(join(dir, 'log'))
+    file.append('third\n')
+    await file.close()
+    expect(read('audit.log').toString()).toBe('third\n')
   })
 
   it('goes on where it was, is packed, and goes when it is too old', async () => {

@@ -1,5 +1,5 @@
 /** Auditing (audit.k8s.io/v1) of a whole API server, asked over HTTPS. */
-import { statSync } from 'node:fs'
+import { existsSync, statSync, symlinkSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { AuditEvent } from '../../../apiserver/audit/event.js'
 import { ApiserverHost } from '../testdata/apiserver-host.js'
@@ -86,6 +86,20 @@ describe('the audit log', () => {
     await server.stop()
     expect(events('/limitranges').map(({ stage }) => stage)).toEqual(['RequestReceived', 'ResponseStarted', 'ResponseComplete'])
     expect(statSync(host.path('log/audit.log')).mode & 0o777).toBe(0o600)
+  })
+
+  it.skipIf(!existsSync('/dev/full')).each([
+    ['batch', 200],
+    ['blocking', 200],
+    ['blocking-strict', 500],
+  ])('on a full disk in mode %s, lets requests end with %d (skipped without /dev/full)', async (mode, status) => {
+    host.write('all.yaml', 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n  users: [admin]\n')
+    symlinkSync('/dev/full', host.path(`${mode}.log`))
+    const flags = [`--audit-log-path=/${mode}.log`, `--audit-log-mode=${mode}`]
+    const server = await host.apiserver('--audit-policy-file=/all.yaml', ...flags)
+    const answer = await server.ask('/api/v1/nodes', { client: host.admin })
+    await server.stop()
+    expect(answer.status).toBe(status)
   })
 
   it('can be posted to a webhook, many events at once', async () => {

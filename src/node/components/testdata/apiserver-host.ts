@@ -91,7 +91,7 @@ export class ApiserverHost {
   }
 }
 
-function ask(port: number, path: string, { method = 'GET', client, token, headers, body }: Asked = {}): Promise<Answer> {
+export function ask(port: number, path: string, { method = 'GET', client, token, headers, body }: Asked = {}): Promise<Answer> {
   const sent = {
     ...(body ? { 'content-type': 'application/json' } : {}),
     ...(token ? { authorization: `Bearer ${token}` } : {}),
