@@ -243,8 +243,9 @@ it('asks for an upgrade when a newer release wrote cluster.json, and changes not
 
 it('keeps the data of a cluster that has lost its cluster.json when the start fails', slow, async () => {
   const { dir, tryQuorate } = homeForTest()
-  mkdirSync(dir, { recursive: true })
-  writeFileSync(join(dir, 'store'), 'data that the store rejects')
-  expect(await tryQuorate('up', 'dev', ...small)).toMatchObject({ code: 1 })
-  expect(readFileSync(join(dir, 'store'), 'utf8')).toBe('data that the store rejects')
+  // The store cannot open a directory as its data file.
+  const data = join(dir, 'store/data.mdb')
+  mkdirSync(data, { recursive: true })
+  expect(await tryQuorate('up', 'dev', ...small)).toMatchObject({ code: 1, stderr: expect.stringContaining('store has ended') })
+  expect(existsSync(data)).toBe(true)
 })
