@@ -4,7 +4,7 @@ import { VirtualClock } from '../../base/virtual-clock.js'
 import { ConnectionError, type Transport, type TransportResponse } from '../../client/client.js'
 import { detachedSignature } from '../../controllers/bootstrap-signer/detached-signature.js'
 import { createAuthority } from '../../pki/certificates.js'
-import { authorityHash } from '../tokens/join-command.js'
+import { authorityHash, joinCommand } from '../tokens/join-command.js'
 import { discover, type DiscoveryDeps } from './discovery.js'
 
 const token = 'abcdef.0123456789abcdef'
@@ -70,6 +70,16 @@ describe('discovery by token', () => {
     const made = deps([await info(caPem)])
     expect(await discover(by([authorityHash(caPem)]), '5m0s', made)).toMatchObject({ server: 'https://api.example:6443', caPem })
     expect(made.trusted).toEqual([undefined, caPem])
+  })
+
+  it('verifies the server with only the pinned CAs of a bundle', async () => {
+    for (const bundle of [caPem + otherPem, otherPem + caPem]) {
+      const made = deps([await info(bundle)])
+      expect(await discover(by([authorityHash(caPem)]), '5m0s', made)).toMatchObject({ caPem: bundle })
+      expect(made.trusted).toEqual([undefined, caPem])
+      const command = joinCommand({ endpoint: 'api.example:6443', token, caPem: bundle })
+      for (const ca of [caPem, otherPem]) expect(command).toContain(`--discovery-token-ca-cert-hash ${authorityHash(ca)}`)
+    }
   })
 
   it('refuses at once what another secret has signed, and an authority with another hash', async () => {

@@ -11,7 +11,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Transport } from '../../client/client.js'
 import { currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { EntryReader } from '../../client/kubeconfig/files.js'
-import { authorityHash } from '../tokens/join-command.js'
+import { authorityHash, certificatesOfBundle } from '../tokens/join-command.js'
 import type { Discovery } from '../config/types.js'
 
 export interface FoundCluster {
@@ -75,9 +75,9 @@ async function byToken({ token, apiServerEndpoint, caCertHashes = [] }: ByToken,
   const text = verified(first.info, token)
   const found = { ...byClusterInfo(text), skewMs }
   if (caCertHashes.length === 0) return found
-  assertPinned(found.caPem, caCertHashes)
+  const pinned = pinnedCas(found.caPem, caCertHashes)
   // Whoever answered first may have been somebody else with the same text: now the connection itself proves it.
-  const again = verified((await clusterInfo(deps.connect(server, found.caPem), server)).info, token)
+  const again = verified((await clusterInfo(deps.connect(server, pinned), server)).info, token)
   if (again !== text) throw new QuorateError('ClusterInfoChanged', 'cluster-info has changed between two reads', { remedy: 'Try again.' })
   return found
 }
@@ -140,9 +140,11 @@ function verified({ data = {} }: ConfigMap, token: string): string {
   return kubeconfig
 }
 
-function assertPinned(caPem: string, hashes: readonly string[]): void {
+/** Returns the CAs of the bundle that have one of the hashes. Anyone who has the token could have added the others. */
+function pinnedCas(caPem: string, hashes: readonly string[]): string {
+  const pinned = certificatesOfBundle(caPem).filter((ca) => hashes.some((hash) => hash.toLowerCase() === authorityHash(ca)))
+  if (pinned.length > 0) return pinned.join('')
   const actual = authorityHash(caPem)
-  if (hashes.some((hash) => hash.toLowerCase() === actual)) return
   throw new QuorateError('AuthorityWrong', `the cluster's authority has the hash ${actual}, which is not among those that are trusted`, {
     remedy: 'Compare with "quorate token create --print-join-command" on a control plane; if that differs, somebody stands between.',
   })

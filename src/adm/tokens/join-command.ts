@@ -1,10 +1,18 @@
 /** The command by which another machine joins, and the pin of the authority that it checks (RFC 7469, 2.4: of its public key). */
 import { createHash, X509Certificate } from 'node:crypto'
 import { sh } from '../../base/shell-word.js'
+import { pemBlocks } from '../../pki/pem.js'
 
 export function authorityHash(caPem: string): string {
   const spki = new X509Certificate(caPem).publicKey.export({ type: 'spki', format: 'der' })
   return `sha256:${createHash('sha256').update(spki).digest('hex')}`
+}
+
+/** Returns each certificate of a CA bundle as PEM. A bundle holds several while a CA is being rotated. */
+export function certificatesOfBundle(caPem: string): string[] {
+  return pemBlocks(caPem)
+    .filter(({ type }) => type === 'CERTIFICATE')
+    .map(({ der }) => new X509Certificate(der).toString())
 }
 
 export interface JoinCommandOptions {
@@ -17,7 +25,8 @@ export interface JoinCommandOptions {
 }
 
 export function joinCommand({ endpoint, token, caPem, certificateKey }: JoinCommandOptions): string {
-  const words = [sh`quorate join ${endpoint}`, '--token', secretWord(token), '--discovery-token-ca-cert-hash', authorityHash(caPem)]
+  const pins = certificatesOfBundle(caPem).flatMap((ca) => ['--discovery-token-ca-cert-hash', authorityHash(ca)])
+  const words = [sh`quorate join ${endpoint}`, '--token', secretWord(token), ...pins]
   return [...words, ...(certificateKey ? ['--control-plane', '--certificate-key', secretWord(certificateKey)] : [])].join(' ')
 }
 
