@@ -1,5 +1,6 @@
 /** Credentials that have to be fetched and that expire: those of exec plugins and of the oidc auth provider. */
 import type { Clock } from '../../base/clock.js'
+import { untilAborted } from '../../base/until-aborted.js'
 import type { Transport, TransportRequest, TransportStream } from '../client.js'
 
 export interface Credentials {
@@ -81,12 +82,5 @@ async function drained(response: TransportStream): Promise<TransportStream> {
   return { ...response, body: body() }
 }
 
-function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  if (!signal) return promise
-  return new Promise((resolve, reject) => {
-    const onAbort = () => reject(signal.reason as Error)
-    if (signal.aborted) onAbort()
-    else signal.addEventListener('abort', onAbort, { once: true })
-    void promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort))
-  })
-}
+const unlessAborted = <T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> =>
+  signal ? untilAborted(promise, signal) : promise
