@@ -7,7 +7,14 @@ import { text as readText } from 'node:stream/consumers'
 import type { TLSSocket } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { stringify } from 'yaml'
-import { forward, type Listening, serveHttp1, serveHttpProxy, serveSocksProxy } from '../../src/client/https/testdata/front-ends.js'
+import {
+  forward,
+  type Listening,
+  serveHttp1,
+  serveHttp2,
+  serveHttpProxy,
+  serveSocksProxy,
+} from '../../src/client/https/testdata/front-ends.js'
 import { type ServedApi, serveTestApi } from '../../src/client/https/testdata/served.js'
 import { createLeaf, type KeyPair } from '../../src/pki/certificates.js'
 import { command } from '../cluster.js'
@@ -47,13 +54,19 @@ const requires =
     !isAllowed(request) && Boolean(response.writeHead(401).end())
 const bearer = (token: string) => requires(({ headers }) => headers.authorization === `Bearer ${token}`)
 
+const behind = (gate: Gate) => (request: IncomingMessage, response: ServerResponse) =>
+  void (gate(request, response) || forward(served.api.transport, request, response))
+
 /** Starts an HTTP/1.1 front end of the API server, and returns its URL. */
 async function frontEnd(gate: Gate, scheme = 'https'): Promise<string> {
   const tls = scheme === 'https' ? { ...serving, ca: served.ca.cert, requestCert: true, rejectUnauthorized: false } : undefined
-  const { port } = await started(
-    serveHttp1(tls, (request, response) => void (gate(request, response) || forward(served.api.transport, request, response))),
-  )
+  const { port } = await started(serveHttp1(tls, behind(gate)))
   return `${scheme}://127.0.0.1:${port}`
+}
+
+async function http2FrontEnd(gate: Gate): Promise<string> {
+  const { port } = await started(serveHttp2(serving, behind(gate)))
+  return `https://127.0.0.1:${port}`
 }
 
 function write(name: string, content: string | Buffer | object, mode = 0o600): string {
@@ -174,7 +187,7 @@ describe('servers', () => {
 
   it('429 with Retry-After', async () => {
     const seen = new Set<unknown>()
-    const server = await frontEnd(({ url }, response) => {
+    const server = await http2FrontEnd(({ url }, response) => {
       if (!url?.includes('/pods') || seen.has(url)) return false
       seen.add(url)
       return Boolean(response.writeHead(429, { 'retry-after': '1' }).end())
@@ -185,7 +198,7 @@ describe('servers', () => {
   })
 
   it('a continue token that has expired', async () => {
-    const server = await frontEnd(({ url = '' }, response) => {
+    const server = await http2FrontEnd(({ url = '' }, response) => {
       if (url.includes('continue=')) return Boolean(response.writeHead(410).end('{"kind":"Status","code":410,"reason":"Expired"}'))
       return url.includes('limit=') && Boolean(response.end('{"metadata":{"continue":"next"},"items":[]}'))
     })

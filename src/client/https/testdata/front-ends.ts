@@ -1,6 +1,7 @@
-/** Loopback servers that stand between a client and an API server: an HTTP/1.1 front end, and HTTP and SOCKS5 proxies. */
+/** Loopback servers that stand between a client and an API server: front ends, and HTTP and SOCKS5 proxies. */
 import { once } from 'node:events'
 import { createServer as createHttpServer, type IncomingMessage, request, type RequestListener, type ServerResponse } from 'node:http'
+import { createSecureServer } from 'node:http2'
 import { createServer as createHttpsServer, type ServerOptions } from 'node:https'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
@@ -37,6 +38,11 @@ async function listen(server: Server): Promise<Listening> {
 /** Serves HTTP/1.1, with TLS if `tls` is given. */
 export function serveHttp1(tls: ServerOptions | undefined, listener: RequestListener): Promise<Listening> {
   return listen(tls ? createHttpsServer(tls, listener) : createHttpServer(listener))
+}
+
+/** Serves HTTP/2 through Node's compatibility API. */
+export function serveHttp2(tls: ServerOptions, listener: RequestListener): Promise<Listening> {
+  return listen(createSecureServer(tls).on('request', listener as () => void))
 }
 
 /** Passes a request on to an API server, and streams its response back. */
