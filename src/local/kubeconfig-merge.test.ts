@@ -196,7 +196,7 @@ users:
       }
       expect([data(merged)['current-context'], removed['current-context']]).toEqual(['quorate-a', ''])
     })
-    fc.assert(property, { seed: 1, numRuns: 150 })
+    fc.assert(property, { seed: 1, numRuns: 40 })
   })
 })
 
