@@ -1,3 +1,6 @@
+import { stringifyJson } from './codec/exact-json.js'
+import { sortedMembers } from './sorted-members.js'
+
 /** Deep equality of JSON values; a field that is undefined counts as absent. Order matters in arrays, not in objects. Pure. */
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true
@@ -5,6 +8,11 @@ export function sameJson(a: unknown, b: unknown): boolean {
   if (Array.isArray(a) || Array.isArray(b))
     return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, index) => sameJson(item, b[index]))
   return sameMembers(a as Members, b as Members)
+}
+
+/** Returns a text that is equal for two JSON values exactly when `sameJson` holds, for use as a key of a Set or Map. */
+export function jsonKey(value: unknown): string {
+  return stringifyJson(sortedMembers(value))
 }
 
 type Members = Readonly<Record<string, unknown>>

@@ -1,5 +1,6 @@
 import { doubleText } from './cel/numbers.js'
 import { stringifyJson } from './codec/exact-json.js'
+import { abbreviate, lengthMax, limitedCauses } from './error-limits.js'
 import type { Status, StatusCause } from './types/meta-v1.js'
 
 /** One broken rule of an object, as field.Error has it: `path` like "spec.containers[0].name". */
@@ -63,11 +64,16 @@ function failure(code: number, reason: string, message: string, about?: About): 
     apiVersion: 'v1',
     metadata: {},
     status: 'Failure',
-    message,
+    message: abbreviate(message, lengthMax.message),
     reason,
-    ...(about ? { details: { ...about } } : {}),
+    ...(about ? { details: limitedDetails(about) } : {}),
     code,
   })
+}
+
+function limitedDetails(about: About): About {
+  const { name, kind } = about
+  return { ...about, ...(name && { name: abbreviate(name, lengthMax.name) }), ...(kind && { kind: abbreviate(kind, lengthMax.name) }) }
 }
 
 const qualified = (resource: { group: string; resource: string }) =>
@@ -104,10 +110,14 @@ export const forbidden = (of: ResourceName, name: string, why: string) =>
     kind: of.resource,
   })
 export const invalid = (kind: { group: string; kind: string }, name: string, faults: readonly Fault[]) => {
-  const causes = faults.map((fault) => ({ reason: fault.reason, message: describeFault(fault, false), field: fault.path }))
+  const causes = limitedCauses(faults, (fault) => ({
+    reason: fault.reason,
+    message: describeFault(fault, false),
+    field: abbreviate(fault.path, lengthMax.name),
+  }))
   // A fault that is there twice is told once.
-  const list = [...new Set(faults.map((fault) => describeFault(fault, true)))]
-  const message = `${kind.kind}${kind.group ? `.${kind.group}` : ''} "${name}" is invalid: ${list.length === 1 ? list[0] : `[${list.join(', ')}]`}`
+  const list = [...new Set(causes.map(({ field, message }) => (field ? `${field}: ${message}` : message)))]
+  const message = `${kind.kind}${kind.group ? `.${kind.group}` : ''} "${abbreviate(name, lengthMax.name)}" is invalid: ${list.length === 1 ? list[0] : `[${list.join(', ')}]`}`
   return failure(422, 'Invalid', message, { name: name || undefined, group: kind.group || undefined, kind: kind.kind || undefined, causes })
 }
 export const badRequest = (message: string) => failure(400, 'BadRequest', message)
@@ -126,7 +136,14 @@ export const unrouted = (code: 406 | 415, message: string) =>
   failure(code, code === 406 ? 'NotAcceptable' : 'UnsupportedMediaType', message, {})
 /** What upstream has no reason for: its Status has the code alone. */
 export const unexplained = (code: number, message: string) =>
-  new StatusError({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, code })
+  new StatusError({
+    kind: 'Status',
+    apiVersion: 'v1',
+    metadata: {},
+    status: 'Failure',
+    message: abbreviate(message, lengthMax.message),
+    code,
+  })
 /** What a patch would do cannot be done to this object. */
 export const unprocessable = () => failure(422, 'Invalid', 'the server rejected our request due to an error in our request', {})
 export const expired = (message: string) => failure(410, 'Expired', message)
@@ -135,7 +152,7 @@ export const tooLarge = (message: string) => failure(413, 'RequestEntityTooLarge
 export const tooManyRequests = (message: string, retryAfterSeconds: number) =>
   failure(429, 'TooManyRequests', message, { retryAfterSeconds })
 export const internalError = (message: string) =>
-  failure(500, 'InternalError', `Internal error occurred: ${message}`, { causes: [{ message }] })
+  failure(500, 'InternalError', `Internal error occurred: ${message}`, { causes: [{ message: abbreviate(message, lengthMax.detail) }] })
 export const serviceUnavailable = (message: string, retryAfterSeconds?: number) =>
   failure(503, 'ServiceUnavailable', message, retryAfterSeconds === undefined ? undefined : { retryAfterSeconds })
 /** Without a number of seconds nobody is asked to try again: what was wanted may have happened. */
@@ -169,6 +186,6 @@ const valueText = (value: unknown) => (typeof value === 'number' && !Number.isSa
 
 /** "spec.x: Invalid value: 1: why", as upstream writes it. */
 export function describeFault(fault: Fault, withPath: boolean): string {
-  const value = valueless.has(fault.reason) || fault.value === undefined ? '' : `: ${valueText(fault.value)}`
-  return `${withPath && fault.path ? `${fault.path}: ` : ''}${faultTitles[fault.reason]}${value}${fault.detail ? `: ${fault.detail}` : ''}`
+  const value = valueless.has(fault.reason) || fault.value === undefined ? '' : `: ${abbreviate(valueText(fault.value), lengthMax.value)}`
+  return `${withPath && fault.path ? `${fault.path}: ` : ''}${faultTitles[fault.reason]}${value}${fault.detail ? `: ${abbreviate(fault.detail, lengthMax.detail)}` : ''}`
 }

@@ -17,7 +17,12 @@ const endOfName = /"\s*:/g
 /** More than this is told to nobody, as upstream does. */
 const oddMax = 100
 
+/** Longer paths are cut. Otherwise one long name would be copied for every field below it. */
+const pathLengthMax = 1024
+
 interface Level {
+  /** The path of this object or list. */
+  readonly path: string
   /** undefined in a list. */
   readonly names: Set<string> | undefined
   name: string
@@ -73,25 +78,32 @@ export function oddMembers(text: string, unknown: ReadonlySet<string>): OddMembe
     if (code === quote) {
       const end = endOfString(text, at)
       if (level?.names && isName(text, end)) {
-        const odd = enterMember(level, stringAt(text, at, end), levels, unknown)
+        const odd = enterMember(level, stringAt(text, at, end), unknown)
         if (odd && !found.has(odd.path)) found.set(odd.path, odd)
       }
       at = end
     } else if (code === openBrace || code === openBracket) {
       const isUnknown = level !== undefined && (level.isUnknown || level.entersUnknown)
-      levels.push({ names: code === openBrace ? new Set() : undefined, name: '', index: 0, isUnknown, entersUnknown: false })
+      levels.push({
+        path: level ? pathOf(level) : '',
+        names: code === openBrace ? new Set() : undefined,
+        name: '',
+        index: 0,
+        isUnknown,
+        entersUnknown: false,
+      })
     } else if (code === closeBrace || code === closeBracket) levels.pop()
     else if (code === 0x2c && level && !level.names) level.index++
   }
   return [...found.values()]
 }
 
-function enterMember(level: Level, name: string, levels: readonly Level[], unknown: ReadonlySet<string>): OddMember | undefined {
+function enterMember(level: Level, name: string, unknown: ReadonlySet<string>): OddMember | undefined {
   const isTwice = level.names?.has(name) ?? false
   level.names?.add(name)
   level.name = name
   if (level.isUnknown || (!isTwice && unknown.size === 0)) return undefined
-  const path = pathOf(levels)
+  const path = pathOf(level)
   level.entersUnknown = unknown.has(path)
   return isTwice || level.entersUnknown ? { path, isUnknown: level.entersUnknown } : undefined
 }
@@ -102,8 +114,8 @@ function isName(text: string, end: number): boolean {
   return text.charCodeAt(at) === colon
 }
 
-function pathOf(levels: readonly Level[]): string {
-  let path = ''
-  for (const { names, name, index } of levels) path += names ? (path === '' ? name : `.${name}`) : `[${index}]`
-  return path
+function pathOf({ path, names, name, index }: Level): string {
+  if (path.length > pathLengthMax) return path
+  const whole = names ? (path === '' ? name : `${path}.${name}`) : `${path}[${index}]`
+  return whole.length > pathLengthMax ? `${whole.slice(0, pathLengthMax)}...` : whole
 }

@@ -77,7 +77,7 @@ function defaultProbe(probe: Probe): void {
   probe.successThreshold ??= 1
   probe.failureThreshold ??= 3
   if (probe.httpGet) defaultHttpGet(probe.httpGet)
-  if (probe.grpc && probe.grpc.service === undefined) probe.grpc.service = ''
+  if (probe.grpc) probe.grpc.service ??= ''
 }
 
 function defaultHttpGet(action: { path?: string; scheme?: string }): void {

@@ -3,6 +3,7 @@
  * (API conventions: strategic merge patch, with its directives $patch, $retainKeys, $setElementOrder and
  * $deleteFromPrimitiveList). Neither argument is changed.
  */
+import { stringifyJson } from '../codec/exact-json.js'
 import type { JsonObject, JsonValue } from '../object.js'
 import type { Field, Schema, StructSchema } from '../schema/schema.js'
 import { goText } from '../structured-merge/go-values.js'
@@ -14,11 +15,18 @@ const deletePrefix = '$deleteFromPrimitiveList/'
 const retainKeys = '$retainKeys'
 const directive = '$patch'
 
+/** A patch may name one list item many times, and each merge copies the item. This bounds the total size of those repeated merges. */
+const remergedBytesMax = 3 * 2 ** 20
+
+interface Budget {
+  bytes: number
+}
+
 /** Throws PatchError when the patch does not fit the schema. null changes nothing. */
 export function strategicMergePatch(schema: StructSchema, target: JsonValue | undefined, patch: JsonValue): JsonValue {
   if (patch === null && target !== undefined) return target
   if (!isObject(patch)) throw new PatchError('a strategic merge patch must be an object')
-  return mergeObject(schema, isObject(target) ? target : {}, patch)
+  return mergeObject(schema, isObject(target) ? target : {}, patch, { bytes: remergedBytesMax })
 }
 
 /** What is known of a value: its schema, and how its field says that it is patched. */
@@ -44,7 +52,7 @@ function shapeOf(schema: Schema | undefined, key: string): Shape {
   return shape
 }
 
-function mergeObject(schema: Schema | undefined, target: JsonObject, patch: JsonObject): JsonObject {
+function mergeObject(schema: Schema | undefined, target: JsonObject, patch: JsonObject, budget: Budget): JsonObject {
   if (patch[directive] !== undefined) return byDirective(patch)
   const retained = retainedKeys(patch)
   const result: JsonObject = {}
@@ -55,13 +63,13 @@ function mergeObject(schema: Schema | undefined, target: JsonObject, patch: Json
     const name = key.slice(orderPrefix.length)
     const order = asList(key, patch[key])
     if (!isListField(schema, name)) throw unexplained(`unable to find a list ${name} to order`)
-    mergeOrdered(shapeOf(schema, name), result, name, patch, order)
+    mergeOrdered(shapeOf(schema, name), result, name, patch, order, budget)
     ordered.add(name)
   }
   for (const key of Object.keys(patch)) {
     if (key === retainKeys || key.startsWith(orderPrefix) || ordered.has(key)) continue
     if (key.startsWith(deletePrefix)) deleteValues(result, key.slice(deletePrefix.length), patch[key])
-    else mergeMember(shapeOf(schema, key), result, key, patch[key] as JsonValue)
+    else mergeMember(shapeOf(schema, key), result, key, patch[key] as JsonValue, budget)
   }
   return result
 }
@@ -103,7 +111,7 @@ function asList(key: string, value: JsonValue | undefined): readonly JsonValue[]
   return value
 }
 
-function mergeMember(shape: Shape, result: JsonObject, key: string, value: JsonValue): void {
+function mergeMember(shape: Shape, result: JsonObject, key: string, value: JsonValue, budget: Budget): void {
   if (value === null) {
     delete result[key]
     return
@@ -111,8 +119,8 @@ function mergeMember(shape: Shape, result: JsonObject, key: string, value: JsonV
   const old = Object.hasOwn(result, key) ? result[key] : undefined
   if (isObject(value) && isObject(old)) {
     const replaces = shape.strategies.includes('replace')
-    setMember(result, key, replaces ? value : mergeObject(shape.schema, old, value))
-  } else if (Array.isArray(value) && Array.isArray(old)) setMember(result, key, mergeList(shape, old, value))
+    setMember(result, key, replaces ? value : mergeObject(shape.schema, old, value, budget))
+  } else if (Array.isArray(value) && Array.isArray(old)) setMember(result, key, mergeList(shape, old, value, budget))
   else {
     const clean = withoutDirectives(value)
     if (clean === undefined) delete result[key]
@@ -135,11 +143,11 @@ function withoutDirectives(value: JsonValue): JsonValue | undefined {
 }
 
 /** A list whose elements are in the order that the patch wants; without elements of its own the patch only orders. */
-function mergeOrdered(shape: Shape, result: JsonObject, key: string, patch: JsonObject, order: readonly JsonValue[]): void {
+function mergeOrdered(shape: Shape, result: JsonObject, key: string, patch: JsonObject, order: readonly JsonValue[], budget: Budget): void {
   const old = Object.hasOwn(result, key) ? asList(key, result[key]) : undefined
   const wanted = Object.hasOwn(patch, key) ? asList(key, patch[key]) : undefined
   if (wanted && order.length > 0) assertOrder(shape, wanted, order)
-  const merged = !wanted ? old : old ? mergeList(shape, old, wanted) : (withoutDirectives([...wanted]) as JsonValue[])
+  const merged = !wanted ? old : old ? mergeList(shape, old, wanted, budget) : (withoutDirectives([...wanted]) as JsonValue[])
   if (!merged) return
   const { mergeKey } = shape
   const misfit = mergeKey !== undefined && merged.length > 0 && order.find((item) => !isObject(item) || !(mergeKey in item))
@@ -177,30 +185,35 @@ function deleteValues(result: JsonObject, key: string, gone: JsonValue | undefin
   setMember(result, key, left)
 }
 
-function mergeList(shape: Shape, old: readonly JsonValue[], patch: readonly JsonValue[]): JsonValue[] {
+function mergeList(shape: Shape, old: readonly JsonValue[], patch: readonly JsonValue[], budget: Budget): JsonValue[] {
   if (!shape.strategies.includes('merge')) return [...patch]
   if (old.length === 0 && patch.length === 0) return []
   const all = [...old, ...patch]
   if (all.some(Array.isArray)) throw new PatchError('lists of lists are not supported', 'unprocessable')
-  if (all.every(isObject)) return mergeByKey(shape, old as readonly JsonObject[], patch as readonly JsonObject[])
+  if (all.every(isObject)) return mergeByKey(shape, old as readonly JsonObject[], patch as readonly JsonObject[], budget)
   if (all.some(isObject)) throw unexplained(`list element types are not identical: ${goText([old, patch])}`)
   const merged = [...new Set(all)]
   return mergeOrder(merged, patch, old, itemKey(undefined))
 }
 
-function mergeByKey({ schema, mergeKey }: Shape, old: readonly JsonObject[], patch: readonly JsonObject[]): JsonValue[] {
+function mergeByKey({ schema, mergeKey }: Shape, old: readonly JsonObject[], patch: readonly JsonObject[], budget: Budget): JsonValue[] {
   if (mergeKey === undefined) throw unexplained('cannot merge lists without merge key')
   const element = schema?.kind === 'list' ? schema.element : undefined
   const { kept, given } = carryOut(mergeKey, old, patch)
   const merged: JsonObject[] = [...kept]
   const places = new Map<JsonValue | undefined, number>()
   for (const [index, item] of kept.entries()) if (!places.has(item[mergeKey])) places.set(item[mergeKey], index)
+  const seen = new Set<JsonValue>()
   for (const item of given) {
     const key = keyOf(mergeKey, item)
     const at = places.get(key)
+    if (at !== undefined && seen.has(key)) budget.bytes -= stringifyJson(merged[at]).length
+    if (budget.bytes < 0)
+      throw new PatchError(`the patch repeats the same ${mergeKey} in a list too often; name each item once`, 'too large')
+    seen.add(key)
     // What is new is taken over as it stands, directives and all.
     if (at === undefined) places.set(key, merged.push(item) - 1)
-    else merged[at] = mergeObject(element, merged[at] as JsonObject, item)
+    else merged[at] = mergeObject(element, merged[at] as JsonObject, item, budget)
   }
   return mergeOrder(merged, given, kept, itemKey(mergeKey))
 }

@@ -1,5 +1,6 @@
 /** Field selectors: "spec.nodeName=cp-1,status.phase!=Running". Which fields a kind offers is its strategy's business. */
-import { badRequest } from '../status.js'
+import { badRequest, StatusError } from '../status.js'
+import { pathSegmentErrors } from '../validation/name-errors.js'
 
 export interface FieldRequirement {
   readonly field: string
@@ -14,27 +15,43 @@ export function parseFieldSelector(text: string): FieldRequirement[] {
     terms(text)
       .filter((term) => term !== '')
       .map((term) => {
-        const match = /^([^=!]*(?:!(?!=)[^=!]*)*)(!=|==|=)(.*)$/s.exec(term)
-        if (!match) throw badRequest(`invalid selector: '${text}'; can't understand '${term}'`)
-        return { field: match[1] as string, equal: match[2] !== '!=', value: unescape(match[3] as string) }
+        const sign = term.indexOf('=')
+        if (sign < 0) throw badRequest(`invalid selector: '${text}'; can't understand '${term}'`)
+        const equal = term[sign - 1] !== '!'
+        const value = term.slice(equal && term[sign + 1] === '=' ? sign + 2 : sign + 1)
+        return { field: term.slice(0, equal ? sign : sign - 1), equal, value: unescape(value) }
       })
       // What says nothing asks for nothing: "=".
       .filter(({ field, value }) => field !== '' || value !== '')
   )
 }
 
+/**
+ * Returns the one object name that a field selector restricts a list or watch to, for authorization. Returns '' if the selector is
+ * malformed, requires no name, or requires a name that no object can have.
+ */
+export function selectedName(text: string | null): string {
+  if (!text?.includes('metadata.name')) return ''
+  try {
+    const name = parseFieldSelector(text).find(({ field, equal }) => equal && field === 'metadata.name')?.value ?? ''
+    return pathSegmentErrors(name).length === 0 ? name : ''
+  } catch (error) {
+    if (error instanceof StatusError) return ''
+    throw error
+  }
+}
+
 function terms(text: string): string[] {
   const found: string[] = []
-  let term = ''
+  let start = 0
   for (let i = 0; i < text.length; i++) {
-    const char = text[i] as string
-    if (char === '\\') term += char + (text[++i] ?? '')
-    else if (char === ',') {
-      found.push(term)
-      term = ''
-    } else term += char
+    if (text[i] === '\\') i++
+    else if (text[i] === ',') {
+      found.push(text.slice(start, i))
+      start = i + 1
+    }
   }
-  found.push(term)
+  found.push(text.slice(start))
   return found
 }
 

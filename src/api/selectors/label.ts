@@ -4,7 +4,8 @@
  * selectors.
  */
 import type { LabelSelector } from '../types/meta-v1.js'
-import { integerOf, type Requirement, readRequirements } from './read-label.js'
+import { matcherOf } from './label-matcher.js'
+import { type Requirement, readRequirements } from './read-label.js'
 
 export type { Requirement } from './read-label.js'
 
@@ -27,16 +28,8 @@ export const nothing: Selector = { requirements: [], empty: false, text: '(none)
 export function selectorOf(requirements: readonly Requirement[]): Selector {
   if (requirements.length === 0) return everything
   const sorted = [...requirements].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0))
-  const tests = sorted.map(testOf)
-  return {
-    requirements: sorted,
-    empty: false,
-    text: sorted.map(textOf).join(','),
-    matches(labels = noLabels) {
-      for (const test of tests) if (!test(labels)) return false
-      return true
-    },
-  }
+  const matches = matcherOf(sorted)
+  return { requirements: sorted, empty: false, text: sorted.map(textOf).join(','), matches: (labels = noLabels) => matches(labels) }
 }
 
 /** A selector that asks for these labels with these values. */
@@ -67,37 +60,6 @@ export function labelSelectorOf(selector: LabelSelector | undefined): Selector {
     requirements.push({ key, operator: known, values: values ?? [] })
   }
   return selectorOf(requirements)
-}
-
-/** Own members only: a label named "constructor" is a label like any other. */
-function valueOf(labels: Labels, key: string): string | undefined {
-  return Object.hasOwn(labels, key) ? labels[key] : undefined
-}
-
-function testOf({ key, operator, values }: Requirement): (labels: Labels) => boolean {
-  const [first = ''] = values
-  const number = integerOf(first)
-  const several = new Set(values)
-  switch (operator) {
-    case 'in':
-      return values.length === 1 ? (labels) => valueOf(labels, key) === first : (labels) => several.has(valueOf(labels, key) ?? '\0')
-    case 'notin':
-      return (labels) => !several.has(valueOf(labels, key) ?? '\0')
-    case 'exists':
-      return (labels) => Object.hasOwn(labels, key)
-    case '!':
-      return (labels) => !Object.hasOwn(labels, key)
-    case 'gt':
-      return (labels) => compareIntegers(valueOf(labels, key), number, 1)
-    case 'lt':
-      return (labels) => compareIntegers(valueOf(labels, key), number, -1)
-  }
-}
-
-function compareIntegers(text: string | undefined, than: bigint | undefined, sign: 1 | -1): boolean {
-  const value = integerOf(text)
-  if (value === undefined || than === undefined) return false
-  return sign === 1 ? value > than : value < than
 }
 
 function textOf({ key, operator, values }: Requirement): string {

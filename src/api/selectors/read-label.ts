@@ -1,6 +1,8 @@
 /** The text of a label selector, read by the grammar and with the complaints of apimachinery's labels package. */
+import { limitedCauses } from '../error-limits.js'
 import { badRequest } from '../status.js'
 import { labelValueErrors, qualifiedErrors } from '../validation/name-errors.js'
+import { isLabelValue, isQualifiedName } from '../validation/names.js'
 
 export interface Requirement {
   readonly key: string
@@ -8,9 +10,11 @@ export interface Requirement {
   readonly values: readonly string[]
 }
 
-/** As Go reads integers of 64 bits, but for the last few beyond them. */
+/** Returns the value of a decimal 64-bit integer, or undefined if the text is not one. */
 export function integerOf(text: string | undefined): bigint | undefined {
-  return text !== undefined && /^[+-]?\d{1,19}$/.test(text) ? BigInt(text) : undefined
+  if (text === undefined || !/^[+-]?0*\d{1,19}$/.test(text)) return undefined
+  const value = BigInt(text)
+  return BigInt.asIntN(64, value) === value ? value : undefined
 }
 
 /** Throws StatusError BadRequest. */
@@ -72,8 +76,7 @@ class Reader {
     if (isAbsence) this.#at++
     const key = this.#take()
     if (!isWord(key)) throw refusal(`found '${key}', expected: identifier`)
-    const faults = qualifiedErrors(key)
-    if (faults.length > 0) throw refusal(`<nil>: Invalid value: ${JSON.stringify(key)}: ${faults.join('; ')}`)
+    if (!isQualifiedName(key)) throw refusal(`<nil>: Invalid value: ${JSON.stringify(key)}: ${qualifiedErrors(key).join('; ')}`)
     if (isAbsence) return { key, operator: '!', values: [] }
     if (this.#next() === '' || this.#next() === ',') return { key, operator: 'exists', values: [] }
     const sign = this.#take()
@@ -97,14 +100,14 @@ class Reader {
     const open = this.#take()
     if (open !== '(') throw refusal(`found '${open}' expected: '('`)
     const values = new Set<string>()
-    for (;;) {
+    for (let isFirst = true; ; isFirst = false) {
       const word = isWord(this.#next()) ? this.#take() : ''
       values.add(word)
       const after = this.#take()
       if (after === ')') return [...values].sort()
       if (after === ',') continue
       if (word !== '') throw refusal(`found '${after}', expected: ',' or ')'`)
-      throw refusal(`found '${after}', expected: ${values.size > 1 ? "',', or identifier" : "',', ')' or identifier"}`)
+      throw refusal(`found '${after}', expected: ${isFirst ? "',', ')' or identifier" : "',', or identifier"}`)
     }
   }
 }
@@ -114,15 +117,14 @@ const refusal = (why: string) => badRequest(`unable to parse requirement: ${why}
 
 function assertValues(key: string, operator: Requirement['operator'], values: readonly string[]): void {
   const isNumeric = operator === 'gt' || operator === 'lt'
-  const found = values.flatMap((value, index) => {
-    const invalid = (path: string, why: string) => `${path}: Invalid value: ${JSON.stringify(value)}: ${why}`
-    const faults = labelValueErrors(value)
-    return [
-      ...(isNumeric && integerOf(value) === undefined
-        ? [invalid(`values[${index}]`, "for 'Gt', 'Lt' operators, the value must be an integer")]
-        : []),
-      ...(faults.length > 0 ? [invalid(`values[${index}][${key}]`, faults.join('; '))] : []),
-    ]
-  })
+  if (!isNumeric && values.every(isLabelValue)) return
+  const invalid = (path: string, value: string, why: string) => `${path}: Invalid value: ${JSON.stringify(value)}: ${why}`
+  const errors: (() => string)[] = []
+  for (const [index, value] of values.entries()) {
+    if (isNumeric && integerOf(value) === undefined)
+      errors.push(() => invalid(`values[${index}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"))
+    if (!isLabelValue(value)) errors.push(() => invalid(`values[${index}][${key}]`, value, labelValueErrors(value).join('; ')))
+  }
+  const found = limitedCauses(errors, (describe) => ({ message: describe() })).map(({ message }) => message)
   if (found.length > 0) throw refusal(found.length === 1 ? (found[0] as string) : `[${found.join(', ')}]`)
 }

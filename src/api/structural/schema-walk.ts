@@ -1,4 +1,6 @@
 /** A walk over a value beside its schema, only where there is something to look at. */
+import { abbreviate, lengthMax } from '../error-limits.js'
+import { append } from '../lists.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import type { Fault } from '../status.js'
 import { additionalOf, itemsOf, propertiesOf } from './members.js'
@@ -37,7 +39,11 @@ function compile(schema: JSONSchemaProps, lookAt: (schema: JSONSchemaProps) => L
   const additional = additionalSchema && compile(additionalSchema, lookAt)
   if (!look && !item && members.size === 0 && !additional) return undefined
   return (value, steps, faults) => {
-    if (look) faults.push(...look(value, () => steps.join('').replace(/^\./, '')))
+    if (look)
+      append(
+        faults,
+        look(value, () => steps.join('').replace(/^\./, '')),
+      )
     const enter = (walk: Walk | undefined, inner: unknown, step: string) => {
       if (!walk || typeof inner !== 'object' || inner === null) return
       steps.push(step)
@@ -48,7 +54,7 @@ function compile(schema: JSONSchemaProps, lookAt: (schema: JSONSchemaProps) => L
     else
       for (const [name, inner] of Object.entries(value)) {
         const member = members.get(name)
-        enter(member ?? additional, inner, member ? `.${name}` : `[${name}]`)
+        enter(member ?? additional, inner, member ? `.${name}` : `[${abbreviate(name, lengthMax.name)}]`)
       }
   }
 }

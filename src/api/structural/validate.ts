@@ -3,6 +3,7 @@
  * a fault of the object as a whole, as upstream has it: its path is "<nil>". What was wrong before and has not been touched stays
  * unreported (KEP-4008, ratcheting).
  */
+import { append } from '../lists.js'
 import { stringifyJson } from '../codec/exact-json.js'
 import type { Fault } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
@@ -24,14 +25,17 @@ export function validateWith(validator: Validator, object: unknown, before?: Cor
   return toldOnce(context.faults)
 }
 
+/** Errors beyond this are only counted in a response, so they are not compared. */
+const comparedMax = 1000
+
 /** Schemas that say a thing twice (a member that is required three times, say) find it twice. */
 function toldOnce(faults: readonly Fault[]): Fault[] {
   const known = new Map<string, Fault>()
-  for (const fault of faults) {
+  for (const fault of faults.slice(0, comparedMax)) {
     const key = JSON.stringify([fault.path, fault.reason, fault.detail])
     if (!known.has(key)) known.set(key, fault)
   }
-  return [...known.values()]
+  return [...known.values(), ...faults.slice(comparedMax)]
 }
 
 /** Faults of what is as it was are forgiven. */
@@ -205,7 +209,7 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
   /** Says what is wrong with the whole, and takes over what is wrong with the alternative that was meant. */
   const fail = (context: Context, rule: string, meant?: Outcome) => {
     faultOfAll(context, `${JSON.stringify(pathText(context.path))} must ${rule}`)
-    context.faults.push(...(meant?.faults ?? []))
+    append(context.faults, meant?.faults)
     return meant?.fitting ?? 0
   }
   add(schema.anyOf, (outcomes, context) => {
@@ -220,7 +224,7 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
   })
   add(schema.allOf, (outcomes, context) => {
     if (!outcomes.every(isGood)) fail(context, `validate all the schemas (allOf)${outcomes.some(isGood) ? '' : '. None validated'}`)
-    for (const { faults } of outcomes) context.faults.push(...faults)
+    for (const { faults } of outcomes) append(context.faults, faults)
     return outcomes.reduce((sum, { fitting }) => sum + fitting, 0)
   })
   add(schema.not && [schema.not], ([outcome], context) => (outcome && isGood(outcome) ? fail(context, 'not validate the schema (not)') : 0))

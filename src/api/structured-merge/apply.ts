@@ -2,11 +2,12 @@
  * Server-side apply (KEP-555): the live object with a configuration put over it, less what the same manager applied before, gives
  * up now and nobody else owns. Pure. The objects given are not changed; the result shares with them.
  */
+import { groupBy } from '../lists.js'
 import { sameJson } from '../same-json.js'
 import type { ManagedFieldsEntry } from '../types/meta-v1.js'
 import { compareObjects, type Comparison, type Unowned } from './compare.js'
 import type { Members } from './elements.js'
-import { difference, type FieldTree, intersection, isSubset, leaf, pathTexts, union, withNamedFields } from './field-tree.js'
+import { difference, type FieldTree, intersection, isSubset, leaf, pathTexts, union, unionAll, withNamedFields } from './field-tree.js'
 import { inOrder } from './field-order.js'
 import { fieldsOfConfiguration, fieldsOfObject } from './field-set.js'
 import { entryOf, fieldsOf, managerId, remaining, sorted, type Writer } from './managed-fields.js'
@@ -140,10 +141,9 @@ function prune(
   if (isSameVersion && isSubset(last, wanted)) return merged
   const lastType = versions.typeOf(lastVersion)
   if (!lastType) return merged
-  const managed = new Map<string, FieldTree>()
-  const add = (version: string, fields: FieldTree) => managed.set(version, union(managed.get(version) ?? fields, fields))
-  for (const entry of others) add(entry.apiVersion ?? '', fieldsOf(entry))
-  add(writer.apiVersion, wanted)
+  const sets = [...others.map((entry) => [entry.apiVersion ?? '', fieldsOf(entry)] as const), [writer.apiVersion, wanted] as const]
+  const byVersion = [...groupBy(sets, ([version]) => version)]
+  const managed = new Map(byVersion.map(([version, group]) => [version, unionAll(group.map(([, fields]) => fields))]))
   const start = inVersion(versions, merged, writer.apiVersion, lastVersion)
   const named = withNamedFields(last, lastType)
   const pruned = withOwned(versions, start, removeFields(lastType, start, named), lastVersion, managed)

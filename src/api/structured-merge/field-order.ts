@@ -26,20 +26,28 @@ export function inOrder(tree: FieldTree): FieldTree {
   if (isSorted && !moved) return tree
   const elements = Object.keys(tree)
   const result: FieldTree = {}
-  for (const element of isSorted ? elements : elements.sort(compareElements))
+  for (const element of isSorted ? elements : sortedElements(elements))
     result[element] = moved?.get(element) ?? (tree[element] as FieldTree)
   return result
 }
 
 const kinds = '.fkvi'
 
-function compareElements(a: string, b: string): number {
+function sortedElements(elements: string[]): string[] {
+  // The default order is right for member names, and several times faster than a comparison function.
+  if (elements.every((element) => element === '.' || element.startsWith('f'))) return elements.sort()
+  const parsed = new Map(elements.map((element) => [element, elementValues(element)]))
+  const valuesOf = (element: string) => parsed.get(element)
+  return elements.sort((a, b) => compareElements(a, b, valuesOf))
+}
+
+function compareElements(a: string, b: string, valuesOf = elementValues): number {
   const kind = a.charAt(0)
   const other = b.charAt(0)
   if (kind !== other) return kinds.indexOf(kind) - kinds.indexOf(other)
   if (kind === 'f') return a < b ? -1 : 1
-  const values = elementValues(a) ?? []
-  const others = elementValues(b) ?? []
+  const values = valuesOf(a) ?? []
+  const others = valuesOf(b) ?? []
   for (let i = 0; i < values.length && i < others.length; i++) {
     const difference = compareValues(values[i], others[i])
     if (difference !== 0) return difference

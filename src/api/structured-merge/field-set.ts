@@ -1,4 +1,5 @@
 /** The fields that an object has, as a set: what an applied configuration speaks about. */
+import { limitedCauses } from '../error-limits.js'
 import { fieldElement, isEmptyMap, isFaulty, isMap, itemElement, type Members } from './elements.js'
 import { type FieldTree, leaf } from './field-tree.js'
 import type { ListType, MapType, MergeType } from './merge-type.js'
@@ -16,7 +17,11 @@ export function fieldsOfConfiguration(type: MergeType, object: Members): FieldTr
   } catch (error) {
     if (!(error instanceof Misfit)) throw error
     const found = misfitsOf(type, object)
-    throw new TypedError(found.length === 1 ? found[0] : ['errors:', ...found.map((misfit) => `  ${misfit}`)].join('\n'))
+    throw new TypedError(
+      found.length === 1
+        ? found[0]
+        : ['errors:', ...limitedCauses(found, (message) => ({ message })).map(({ message }) => `  ${message}`)].join('\n'),
+    )
   }
 }
 

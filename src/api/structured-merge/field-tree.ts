@@ -3,6 +3,7 @@
  * itself; a node with members is when it has the member ".". Sets are never changed: every function shares what it can with its
  * arguments.
  */
+import { abbreviate, lengthMax } from '../error-limits.js'
 import { elementText, elementValues } from './elements.js'
 import type { MergeType } from './merge-type.js'
 
@@ -14,9 +15,17 @@ const self = '.'
 /** The field itself and nothing below it. Shared by all. */
 export const leaf: FieldTree = Object.freeze({})
 
+/** V8 collects all keys before a `for in` starts, so nodes with many members are remembered instead of enumerated again. */
+const largeTrees = new WeakSet<FieldTree>()
+const largeSize = 128
+
 export function isLeaf(tree: FieldTree): boolean {
-  for (const _ in tree) return false
-  return true
+  if (tree === leaf) return true
+  if (self in tree || largeTrees.has(tree)) return false
+  let size = 0
+  for (const _ in tree) if (++size === largeSize) break
+  if (size === largeSize) largeTrees.add(tree)
+  return size === 0
 }
 
 export function isMember(tree: FieldTree): boolean {
@@ -52,6 +61,13 @@ export function union(a: FieldTree, b: FieldTree): FieldTree {
     if (both !== other) (result ??= { ...a })[element] = both
   }
   return result ?? a
+}
+
+/** Returns the union of one or more sets. Merging halves avoids copying the growing result once per set. */
+export function unionAll(trees: readonly FieldTree[]): FieldTree {
+  if (trees.length === 1) return trees[0] as FieldTree
+  const half = trees.length >> 1
+  return union(unionAll(trees.slice(0, half)), unionAll(trees.slice(half)))
 }
 
 /** What is in the first and not in the second; undefined when nothing is left. */
@@ -116,7 +132,8 @@ export function setOfPath(path: readonly string[]): FieldTree {
 /** The paths of all members as messages have them: of each node first what is a field itself, then what lies deeper. */
 export function pathTexts(tree: FieldTree, at = '', into: string[] = []): string[] {
   for (const element in tree) if (element !== self && isMember(tree[element] as FieldTree)) into.push(at + elementText(element))
-  for (const element in tree) if (element !== self) pathTexts(tree[element] as FieldTree, at + elementText(element), into)
+  for (const element in tree)
+    if (element !== self) pathTexts(tree[element] as FieldTree, abbreviate(at + elementText(element), lengthMax.name), into)
   return into
 }
 

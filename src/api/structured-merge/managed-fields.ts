@@ -1,7 +1,7 @@
 /** Who has set which field (metadata.managedFields): the entries, and what becomes of them after a write that is no apply (KEP-555). */
 import type { ManagedFieldsEntry } from '../types/meta-v1.js'
 import type { Comparison } from './compare.js'
-import { difference, type FieldTree, isFieldTree, isLeaf, leaf, union } from './field-tree.js'
+import { difference, type FieldTree, isFieldTree, isLeaf, leaf, union, unionAll } from './field-tree.js'
 
 export interface Writer {
   readonly manager: string
@@ -45,20 +45,12 @@ export function managerId({ manager, operation, apiVersion, subresource }: Manag
   })
 }
 
-const isSameManager = (a: ManagedFieldsEntry, b: ManagedFieldsEntry) =>
-  a.manager === b.manager &&
-  a.operation === b.operation &&
-  (a.subresource ?? '') === (b.subresource ?? '') &&
-  (a.operation === 'Apply' || a.apiVersion === b.apiVersion)
-
 /** Of several entries of one manager the last counts: writes of a Scale leave such, and clients may send them. */
 export function distinct(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
-  const isLast = (entry: ManagedFieldsEntry, index: number) => {
-    for (let later = index + 1; later < entries.length; later++)
-      if (isSameManager(entry, entries[later] as ManagedFieldsEntry)) return false
-    return true
-  }
-  return entries.every(isLast) ? entries : entries.filter(isLast)
+  if (entries.length < 2 || new Set(entries.map(({ manager }) => manager)).size === entries.length) return entries
+  const ids = entries.map(managerId)
+  const lastIndexes = new Map(ids.map((id, index) => [id, index]))
+  return lastIndexes.size === entries.length ? entries : entries.filter((_, index) => lastIndexes.get(ids[index] as string) === index)
 }
 
 /** The entries after a write. The same array when they stay as they are. */
@@ -126,7 +118,9 @@ function capped(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsE
   if (surplus <= 0) return entries
   const byId = new Map(entries.map((entry) => [managerId(entry), entry]))
   const firsts = new Map<string, ManagedFieldsEntry>()
-  for (const entry of updates.sort((a, b) => byTime(a, b) || (managerId(a) < managerId(b) ? -1 : 1))) {
+  const merged = new Map<string, FieldTree[]>()
+  const identified = updates.map((entry) => ({ entry, id: managerId(entry) }))
+  for (const { entry, id } of identified.sort((a, b) => byTime(a.entry, b.entry) || (a.id < b.id ? -1 : 1))) {
     if (surplus <= 0) break
     const version = entry.apiVersion ?? ''
     const first = firsts.get(version)
@@ -134,16 +128,20 @@ function capped(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsE
       firsts.set(version, entry)
       continue
     }
-    const bucketOf = (fields: FieldTree) =>
-      entryOf({ manager: ancient, apiVersion: version, subresource: '', time: entry.time }, 'Update', fields)
-    const id = managerId(bucketOf(leaf))
-    const before = byId.get(id) ?? first
+    const bucket = entryOf({ manager: ancient, apiVersion: version, subresource: '', time: entry.time }, 'Update', leaf)
+    const bucketId = managerId(bucket)
+    const sets = merged.get(bucketId) ?? [fieldsOf(byId.get(bucketId) ?? first)]
+    sets.push(fieldsOf(entry))
+    merged.set(bucketId, sets)
     byId.delete(managerId(first))
-    byId.delete(managerId(entry))
-    byId.set(id, bucketOf(union(fieldsOf(before), fieldsOf(entry))))
+    byId.delete(id)
+    byId.set(bucketId, bucket)
     surplus--
   }
-  return [...byId.values()]
+  return [...byId].map(([id, entry]) => {
+    const sets = merged.get(id)
+    return sets ? { ...entry, fieldsV1: unionAll(sets) } : entry
+  })
 }
 
 function byTime(a: ManagedFieldsEntry, b: ManagedFieldsEntry): number {

@@ -50,12 +50,13 @@ function mergeLists(type: ListType, live: readonly unknown[], wanted: readonly u
   const next = indexed(type, wanted)
   const itemType = type.item()
   const shared = next.elements.filter((element) => old.items.has(element))
+  let sharedAt = 0
   const merged = new Set<string>()
   const result: unknown[] = []
   const take = (element: string) => {
     merged.add(element)
     result.push(mergeValues(itemType, old.items.get(element), next.items.get(element)))
-    if (shared[0] === element) shared.shift()
+    if (shared[sharedAt] === element) sharedAt++
   }
   let [l, r] = [0, 0]
   while (l < old.elements.length || r < next.elements.length) {
@@ -69,7 +70,7 @@ function mergeLists(type: ListType, live: readonly unknown[], wanted: readonly u
         continue
       }
       // In both, but not the one whose turn it is.
-      if (next.items.has(mine) && shared[0] !== undefined && shared[0] !== mine) {
+      if (next.items.has(mine) && sharedAt < shared.length && shared[sharedAt] !== mine) {
         l++
         continue
       }

@@ -1,4 +1,5 @@
 /** Where and how an applied configuration does not fit its schema, in the words of upstream's structured merge. */
+import { append } from '../lists.js'
 import { elementText, isFaulty, isMap, itemElement, type Members } from './elements.js'
 import { goSyntax, goText, goType } from './go-values.js'
 import type { ListType, MapType, MergeType, ScalarType } from './merge-type.js'
@@ -40,7 +41,7 @@ function listMisfits(list: ListType, items: readonly unknown[], path: string, ma
     const text = elementText(element)
     if (!mayRepeat && seen.has(element)) found.push(`${path}: duplicate entries for key ${text}`)
     seen.add(element)
-    found.push(...valueMisfits(list.item(), item, path + text, mayRepeat))
+    append(found, valueMisfits(list.item(), item, path + text, mayRepeat))
   }
   return found
 }
@@ -51,7 +52,7 @@ function mapMisfits(map: MapType, members: Members, path: string, mayRepeat: boo
     const type = map.declared(name) ?? map.others()
     // One that nobody knows ends the look at its siblings.
     if (!type) return [...found, `${path}.${name}: field not declared in schema`]
-    found.push(...valueMisfits(type, members[name], `${path}.${name}`, mayRepeat))
+    append(found, valueMisfits(type, members[name], `${path}.${name}`, mayRepeat))
   }
   return found
 }

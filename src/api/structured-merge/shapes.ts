@@ -9,6 +9,8 @@ import { type FieldTree, leaf } from './field-tree.js'
 const rememberedBytesMax = 2 ** 20
 const shapeBytes = 256
 const memberBytes = 32
+/** Longer maps and lists rarely repeat, and remembering their shapes costs more than building their sets. */
+const rememberedLengthMax = 256
 
 export class Shape {
   static #empty = new Shape()
@@ -17,12 +19,14 @@ export class Shape {
   readonly #before: Shape | undefined
   /** An element, or the fields within the one before. */
   readonly #last: string | FieldTree | undefined
+  readonly #length: number
   #next: Map<string | FieldTree, Shape> | undefined
   #fields: FieldTree | undefined
 
   private constructor(before?: Shape, last?: string | FieldTree) {
     this.#before = before
     this.#last = last
+    this.#length = before ? before.#length + 1 : 0
   }
 
   /** Of a map or list that holds nothing. */
@@ -42,6 +46,7 @@ export class Shape {
   }
 
   #add(last: string | FieldTree): Shape {
+    if (this.#length >= rememberedLengthMax) return new Shape(this, last)
     Shape.#remember(shapeBytes + (typeof last === 'string' ? last.length : 0))
     const shape = new Shape(this, last)
     this.#next ??= new Map()

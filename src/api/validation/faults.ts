@@ -1,3 +1,4 @@
+import { append } from '../lists.js'
 import type { Fault } from '../status.js'
 
 /**
@@ -16,7 +17,12 @@ export class Faults {
   }
 
   add(...faults: readonly Fault[]): void {
-    if (faults.length > 0) (this.#list ??= []).push(...faults)
+    this.addAll(faults)
+  }
+
+  /** Adds a list of any length. Spreading a long one into `add` would overflow the stack. */
+  addAll(faults: readonly Fault[] | undefined): void {
+    if (faults?.length) append((this.#list ??= []), faults)
   }
 
   required(path: string, detail = ''): void {

@@ -1,4 +1,5 @@
 /** Metadata, the same for every kind (apimachinery object names, labels, owners, finalizers; API conventions). */
+import { lazily } from '../../base/lazily.js'
 import type { ObjectMeta, OwnerReference } from '../types/meta-v1.js'
 import { type UnknownObject, versionKind } from '../object.js'
 import { Faults, immutable } from './faults.js'
@@ -106,21 +107,21 @@ export function metadataFaults(faults: Faults, of: NamedKind, object: UnknownObj
     return
   }
   const lax: NamedKind = { ...of, typeId: 'custom' }
-  newMetadataFaults(faults, lax, metadata, mustBePathSegment)
+  newMetadataFaults(faults, lax, metadata, mustBePathSegment, update.old.metadata)
   changeFaults(faults, lax, metadata, update)
   for (const look of looksOf(of, update.subresource)) {
-    if (look === 'new') newMetadataFaults(faults, of, metadata, rule)
+    if (look === 'new') newMetadataFaults(faults, of, metadata, rule, update.old.metadata)
     else changeFaults(faults, of, metadata, update)
   }
 }
 
-function newMetadataFaults(faults: Faults, of: NamedKind, metadata: ObjectMeta, rule: NameRule): void {
+function newMetadataFaults(faults: Faults, of: NamedKind, metadata: ObjectMeta, rule: NameRule, old?: ObjectMeta): void {
   const { name, generateName, finalizers } = metadata
   if (generateName && !prefixUnjudged.has(`${of.group}/${of.resource}`)) generatedNameFaults(faults, rule, generateName)
   if (!name) faults.required('metadata.name', 'name or generateName is required')
   else rule(faults, 'metadata.name', name)
   faults.nonNegative('metadata.generation', metadata.generation)
-  commonFaults(faults, metadata)
+  commonFaults(faults, metadata, old)
   if (finalizers) finalizersFaults(faults, finalizers)
   domainsFaults(faults, of, finalizers)
 }
@@ -129,14 +130,14 @@ function changeFaults(faults: Faults, of: NamedKind, metadata: ObjectMeta, { old
   if (old.metadata.deletionTimestamp) noNewFinalizers(faults, metadata.finalizers, old.metadata.finalizers)
   if (otherUid !== undefined) faults.invalid('metadata.uid', otherUid, immutable)
   deletionFaults(faults, metadata, old.metadata)
-  commonFaults(faults, metadata)
+  commonFaults(faults, metadata, old.metadata)
   domainsFaults(faults, of, metadata.finalizers)
 }
 
-function commonFaults(faults: Faults, { labels, annotations, ownerReferences }: ObjectMeta): void {
+function commonFaults(faults: Faults, { labels, annotations, ownerReferences }: ObjectMeta, old: ObjectMeta | undefined): void {
   mustBeLabels(faults, 'metadata.labels', labels)
   mustBeAnnotations(faults, 'metadata.annotations', annotations)
-  if (ownerReferences) ownersFaults(faults, ownerReferences)
+  if (ownerReferences) ownersFaults(faults, ownerReferences, old?.ownerReferences)
 }
 
 /** A prefix may end as a name may not: a dash at the end is judged as a letter would be, with what is before it left out. */
@@ -151,11 +152,18 @@ function generatedNameFaults(faults: Faults, rule: NameRule, prefix: string): vo
   for (const { detail } of judged.list) faults.invalid(path, prefix, detail)
 }
 
-function ownersFaults(faults: Faults, owners: readonly OwnerReference[]): void {
+/** "version" or "group/version". */
+const apiVersionForm = /^(?:[^/]*\/)?[^/]+$/
+
+function ownersFaults(faults: Faults, owners: readonly OwnerReference[], oldOwners: readonly OwnerReference[] = []): void {
   const path = 'metadata.ownerReferences'
+  // A stored object may have a malformed reference. It must stay updatable, or its finalizers could never be removed.
+  const identity = ({ apiVersion, uid }: OwnerReference) => `${uid} ${apiVersion}`
+  const stored = lazily(() => new Set(oldOwners.map(identity)))
   for (const owner of owners) {
     const { apiVersion = '', kind = '', name = '', uid = '' } = owner
-    if (apiVersion === '') faults.invalid(`${path}.apiVersion`, '', 'version must not be empty')
+    if (!apiVersionForm.test(apiVersion) && !stored().has(identity(owner)))
+      faults.invalid(`${path}.apiVersion`, apiVersion, 'version must not be empty')
     if (kind === '') faults.invalid(`${path}.kind`, '', 'must not be empty')
     if (name === '') faults.invalid(`${path}.name`, '', 'must not be empty')
     if (uid === '') faults.invalid(`${path}.uid`, '', 'must not be empty')
@@ -211,7 +219,8 @@ function deletionFaults(faults: Faults, now: ObjectMeta, before: ObjectMeta): vo
 
 /** While an object is being deleted its finalizers may go, none may come. */
 function noNewFinalizers(faults: Faults, now: readonly string[] = [], before: readonly string[] = []): void {
-  const added = now.filter((finalizer) => !before.includes(finalizer))
+  const known = new Set(before)
+  const added = now.filter((finalizer) => !known.has(finalizer))
   if (added.length > 0)
     faults.forbidden(
       'metadata.finalizers',

@@ -142,6 +142,7 @@ function claimFaults(
   known: ReadonlySet<string>,
 ): void {
   const seen = new Set<string>()
+  const seenNames = new Set<string>()
   for (const [i, { name = '', request = '' }] of claims.entries()) {
     const at = `${path}[${i}]`
     if (name === '') faults.required(at)
@@ -149,10 +150,11 @@ function claimFaults(
       const key = request ? `${name}/${request}` : name
       // A claim as a whole and a request of it are the same devices twice.
       if (seen.has(key) || seen.has(name)) faults.duplicate(at, key)
-      else if (request === '' && [...seen].some((each) => each.startsWith(`${name}/`))) faults.duplicate(at, key)
+      else if (request === '' && seenNames.has(name)) faults.duplicate(at, key)
       if (request && !isLabel(request)) faults.invalid(`${at}.request`, request, 'must be a DNS label')
       if (!known.has(name)) faults.notFound(at, name)
       seen.add(key)
+      seenNames.add(name)
     }
   }
 }

@@ -1,4 +1,5 @@
 /** LabelSelectors, node selectors and their terms (core/v1, meta/v1). */
+import { repeatedIndexes } from '../lists.js'
 import type { LabelSelector } from '../types/meta-v1.js'
 import type { NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, TopologySelectorTerm } from '../types/core-v1.js'
 import type { Faults } from './faults.js'
@@ -116,7 +117,7 @@ export function topologyTermsFaults(faults: Faults, path: string, terms: readonl
       const values = given ?? []
       const at = `${path}[${i}].matchLabelExpressions[${j}]`
       if (values.length === 0) faults.required(`${at}.values`)
-      for (const [k, value] of values.entries()) if (values.indexOf(value) < k) faults.duplicate(`${at}.values[${k}]`, value)
+      for (const k of repeatedIndexes(values)) faults.duplicate(`${at}.values[${k}]`, values[k])
       mustBeQualified(faults, `${at}.key`, key)
       if (keys.has(key)) faults.duplicate(`${at}.key`, key)
       keys.add(key)

@@ -44,11 +44,10 @@ export function oldLabelWarnings(path: string, label: string): string[] {
 export function nodeTermWarnings(path: string, term: NodeSelectorTerm | undefined, isPreferred = false): string[] {
   return (term?.matchExpressions ?? []).flatMap(({ key, values = [] }, i) => {
     const at = `${path}.matchExpressions[${i}]`
-    const odd = isPreferred ? values.filter((value) => !isLabelValue(value)) : []
     return [
       ...oldLabelWarnings(`${at}.key`, key),
-      ...odd.flatMap((value) =>
-        labelValueErrors(value).map((error) => `${at}.values[${values.indexOf(value)}]: ${value} is invalid, ${error}`),
+      ...(isPreferred ? values : []).flatMap((value, k) =>
+        isLabelValue(value) ? [] : labelValueErrors(value).map((error) => `${at}.values[${k}]: ${value} is invalid, ${error}`),
       ),
     ]
   })

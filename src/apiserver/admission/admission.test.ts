@@ -64,7 +64,7 @@ function requestOf(ask: Ask, warnings: string[]): AdmissionRequest {
 
 async function run(chain: readonly AdmissionPlugin[], request: AdmissionRequest): Promise<UnknownObject> {
   const mine = chain.filter((plugin) => plugin.handles(request.operation, request.resource, request.subresource))
-  for (const plugin of mine) await plugin.mutate?.(request)
+  for (const plugin of mine) await plugin.mutate?.(request, { round: 0, isNeeded: false })
   for (const plugin of mine) await plugin.validate?.(request)
   return request.object as UnknownObject
 }

@@ -32,12 +32,22 @@ export interface AdmissionRequest {
   readonly annotate?: Annotate
 }
 
+/** The state that the mutating plugins share during one request. */
+export interface Reinvocation {
+  round: 0 | 1
+  /** Set when a policy or webhook changes the object. All mutating plugins then run a second round. */
+  isNeeded: boolean
+  /** The object as each policy or webhook with `reinvocationPolicy: IfNeeded` left it in the first round. */
+  outputs?: Map<string, UnknownObject | undefined>
+}
+
 /** A plugin of the admission chain: all `mutate` run first, then validation of the object, then all `validate`. Refusals are StatusErrors. */
 export interface AdmissionPlugin {
   /** Upstream's name, as in --enable-admission-plugins. */
   readonly name: string
   /** Asked once for each resource and operation and remembered. */
   handles(operation: Operation, resource: GroupVersionResource, subresource: string): boolean
-  mutate?(request: AdmissionRequest): void | Promise<void>
+  /** Runs a second time if a mutating policy or webhook changed the object, so it must be idempotent. */
+  mutate?(request: AdmissionRequest, reinvocation: Reinvocation): void | Promise<void>
   validate?(request: AdmissionRequest): void | Promise<void>
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '../../api/lists.js'
 import { type Fault, internalError, invalid } from '../../api/status.js'
 import type { Service, ServiceSpec } from '../../api/types/core-v1.js'
 import { isHeadless, mayHaveNodePorts, needsClusterIp, needsHealthCheckPort, wantsNodePorts } from '../registry/core/service-fields.js'
@@ -37,7 +38,7 @@ export function serviceAllocator(addresses: ClusterIpAllocator, ports: NodePortA
       }
       try {
         refuse(service, await allocateAddresses(service, old, { addresses, reserve, undos }))
-        refuse(service, await allocatePorts(spec, old?.spec, { ports, reserve, undos, taken: [] }))
+        refuse(service, await allocatePorts(spec, old?.spec, { ports, reserve, undos, taken: { ports: new Set(), highest: 0 } }))
       } catch (error) {
         await undo()
         throw error
@@ -134,12 +135,12 @@ interface PortDeps {
   readonly reserve: boolean
   readonly undos: (() => Promise<void>)[]
   /** What this write has taken. */
-  readonly taken: number[]
+  readonly taken: { readonly ports: Set<number>; highest: number }
 }
 
 /** What is only tried is given no port that a server has: no client must rely on it. */
 const triedPortFirst = 32769
-const triedPort = (taken: readonly number[]) => (taken.length > 0 ? Math.max(...taken) + 1 : triedPortFirst)
+const triedPort = ({ highest }: PortDeps['taken']) => (highest > 0 ? highest + 1 : triedPortFirst)
 
 async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, deps: PortDeps): Promise<Fault[]> {
   if (mayHaveNodePorts(spec)) {
@@ -158,6 +159,10 @@ async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, de
 async function firstPorts(spec: ServiceSpec, deps: PortDeps): Promise<Fault | undefined> {
   const ports = spec.ports ?? []
   const nodePorts = new Map<number, number>()
+  const requested = groupBy(
+    ports.filter(({ nodePort }) => nodePort),
+    ({ port }) => port,
+  )
   for (const [index, port] of ports.entries()) {
     if (!port.nodePort && !wantsNodePorts(spec)) continue
     const known = nodePorts.get(port.port)
@@ -165,7 +170,7 @@ async function firstPorts(spec: ServiceSpec, deps: PortDeps): Promise<Fault | un
       port.nodePort = known
       continue
     }
-    const asked = port.nodePort || ports.find((other) => other.port === port.port && other.nodePort)?.nodePort || 0
+    const asked = port.nodePort || requested.get(port.port)?.[0]?.nodePort || 0
     const taken = await takePort(asked, deps)
     if (typeof taken !== 'number') return portFault(`spec.ports[${index}].nodePort`, asked, taken)
     port.nodePort = taken
@@ -177,7 +182,7 @@ async function firstPorts(spec: ServiceSpec, deps: PortDeps): Promise<Fault | un
 async function changePorts(spec: ServiceSpec, held: ReadonlySet<number>, deps: PortDeps): Promise<Fault | undefined> {
   for (const [index, port] of (spec.ports ?? []).entries()) {
     const asked = port.nodePort ?? 0
-    if (asked === 0 ? !wantsNodePorts(spec) : held.has(asked) || deps.taken.includes(asked)) continue
+    if (asked === 0 ? !wantsNodePorts(spec) : held.has(asked) || deps.taken.ports.has(asked)) continue
     const taken = await takePort(asked, deps)
     if (typeof taken !== 'number') return portFault(`spec.ports[${index}].nodePort`, asked, taken)
     port.nodePort = taken
@@ -186,11 +191,12 @@ async function changePorts(spec: ServiceSpec, held: ReadonlySet<number>, deps: P
 }
 
 async function takePort(asked: number, { ports, reserve, undos, taken }: PortDeps): Promise<number | PortUnavailable> {
-  if (asked !== 0 && taken.includes(asked)) return new PortUnavailable('provided port is already allocated')
+  if (asked !== 0 && taken.ports.has(asked)) return new PortUnavailable('provided port is already allocated')
   try {
     const number = asked || (reserve ? await ports.next() : triedPort(taken))
     if (asked !== 0) await ports.take([asked], reserve)
-    taken.push(number)
+    taken.ports.add(number)
+    taken.highest = Math.max(taken.highest, number)
     if (reserve) undos.push(() => ports.release([number]))
     return number
   } catch (error) {

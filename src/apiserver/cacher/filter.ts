@@ -27,18 +27,42 @@ export function compileFilter(layout: Layout, scope: Scope): Filter {
   const { labels, fields = [] } = scope
   const tests: ((cell: Cell) => boolean)[] = []
   if (labels && !labels.empty) tests.push((cell) => labels.matches(cell.labels))
-  for (const requirement of fields) tests.push(fieldTest(layout, requirement))
-  const text = `${prefix}|${labels?.text ?? ''}|${fields.map(({ field, equal, value }) => `${field}${equal ? '=' : '!='}${value}`).join(',')}`
+  for (const [field, values] of valuesByField(fields)) tests.push(fieldTest(layout, field, values))
+  // As JSON, because a namespace or a field value may contain any separator.
+  const text = JSON.stringify([prefix, labels?.text ?? '', fields.map(({ field, equal, value }) => [field, equal, value])])
   if (tests.length === 0) return { prefix, text, matches: undefined }
   const [first, second] = tests
   if (first && !second) return { prefix, text, matches: first }
   return { prefix, text, matches: (cell) => tests.every((test) => test(cell)) }
 }
 
-function fieldTest(layout: Layout, { field, value, equal }: FieldRequirement): (cell: Cell) => boolean {
-  if (field === 'metadata.name') return ({ key }) => (nameOfKey(key).name === value) === equal
-  if (field === 'metadata.namespace') return ({ key }) => (nameOfKey(key).namespace === value) === equal
+interface FieldValues {
+  readonly required: Set<string>
+  readonly denied: Set<string>
+}
+
+/** Groups the requirements so that an object is tested once per field, however long the selector is. */
+function valuesByField(requirements: readonly FieldRequirement[]): Map<string, FieldValues> {
+  const byField = new Map<string, FieldValues>()
+  for (const { field, value, equal } of requirements) {
+    let values = byField.get(field)
+    if (!values) byField.set(field, (values = { required: new Set(), denied: new Set() }))
+    values[equal ? 'required' : 'denied'].add(value)
+  }
+  return byField
+}
+
+function fieldTest(layout: Layout, field: string, values: FieldValues): (cell: Cell) => boolean {
+  const test = valueTest(values)
+  if (field === 'metadata.name') return ({ key }) => test(nameOfKey(key).name)
+  if (field === 'metadata.namespace') return ({ key }) => test(nameOfKey(key).namespace)
   const index = layout.fieldNames.indexOf(field)
   if (index < 0) throw badRequest(`field label not supported: ${field}`)
-  return ({ fields }) => (fields[index] === value) === equal
+  return ({ fields }) => test(fields[index] as string)
+}
+
+function valueTest({ required, denied }: FieldValues): (value: string) => boolean {
+  const [only] = required
+  if (only === undefined) return (value) => !denied.has(value)
+  return required.size > 1 || denied.has(only) ? () => false : (value) => value === only
 }

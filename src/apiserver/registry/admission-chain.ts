@@ -1,6 +1,6 @@
 /** Runs the admission plugins that handle a request; which ones they are is found once for each resource and operation. */
 import type { GroupVersionResource } from '../../api/object.js'
-import type { AdmissionPlugin, AdmissionRequest, Operation } from '../admission/admission.js'
+import type { AdmissionPlugin, AdmissionRequest, Operation, Reinvocation } from '../admission/admission.js'
 
 /** Most plugins decide at once: only one that does not is waited for, since a wait costs more than its rule. */
 export class AdmissionChain {
@@ -12,9 +12,14 @@ export class AdmissionChain {
   }
 
   async mutate(request: AdmissionRequest): Promise<void> {
-    for (const plugin of this.#for(request)) {
-      const pending = plugin.mutate?.(request)
-      if (pending) await pending
+    const reinvocation: Reinvocation = { round: 0, isNeeded: false }
+    for (;;) {
+      for (const plugin of this.#for(request)) {
+        const pending = plugin.mutate?.(request, reinvocation)
+        if (pending) await pending
+      }
+      if (!reinvocation.isNeeded || reinvocation.round === 1) return
+      reinvocation.round = 1
     }
   }
 

@@ -1,10 +1,11 @@
 /** The server's part of an object's metadata, and what a client may not do to it (API conventions: metadata). */
-import type { ObjectMeta, OwnerReference } from '../../api/types/meta-v1.js'
+import { repeatedIndexes } from '../../api/lists.js'
+import type { ObjectMeta } from '../../api/types/meta-v1.js'
 import type { UnknownObject } from '../../api/object.js'
 import { badRequest, conflict, unexplained } from '../../api/status.js'
 import { timestamp } from '../../base/clock.js'
 import type { Random } from '../../base/random.js'
-import { sameJson } from '../../api/same-json.js'
+import { jsonKey, sameJson } from '../../api/same-json.js'
 import { wholeRevision } from './revision.js'
 import type { Strategy } from './strategy.js'
 
@@ -42,11 +43,10 @@ export function dropSystemMetadata(metadata: ObjectMeta): void {
 export function dropDuplicateOwners(metadata: ObjectMeta, warnings: string[]): void {
   const { ownerReferences: owners = [] } = metadata
   if (owners.length < 2) return
-  const isFirst = (owner: OwnerReference, index: number) => owners.findIndex((each) => sameJson(each, owner)) === index
-  const kept = owners.filter(isFirst)
-  if (kept.length === owners.length) return
-  metadata.ownerReferences = kept
-  const twice = owners.filter((owner, index) => !isFirst(owner, index)).map(({ uid }) => uid)
+  const repeated = repeatedIndexes(owners.map(jsonKey))
+  if (repeated.size === 0) return
+  metadata.ownerReferences = owners.filter((_, index) => !repeated.has(index))
+  const twice = [...repeated].map((index) => owners[index]?.uid)
   warnings.push(`.metadata.ownerReferences contains duplicate entries, which are dropped; duplicate UID(s) observed: ${twice.join(', ')}`)
 }
 

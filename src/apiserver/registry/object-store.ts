@@ -5,6 +5,8 @@
  * Guaranteed: a write is judged against the state it replaces (compare and commit; on a conflict the judgement is made anew),
  * so no rule is ever applied to a stale object.
  */
+import { keepNullGrpcServices } from '../../api/pods/grpc-probes.js'
+import { append } from '../../api/lists.js'
 import { invalid, conflict, alreadyExists, forbidden, generatedNameTaken, notFound, type Fault } from '../../api/status.js'
 import { cloneJson } from '../../api/clone-json.js'
 import { holdsEmptied } from '../../api/codec/emptied.js'
@@ -142,7 +144,7 @@ export class ObjectStore {
     const around = strategy.beforeWrite && (await strategy.beforeWrite(object, undefined, context))
     try {
       this.#refuse(request, object, this.#faultsOf(request, object, undefined))
-      request.warnings.push(...(strategy.warnings?.(object, undefined) ?? []))
+      append(request.warnings, strategy.warnings?.(object, undefined))
       await this.#deps.admission.validate(admission)
       defaultAgain(request.served, object)
       const kept = asStored(request.served, object)
@@ -252,6 +254,7 @@ export class ObjectStore {
     if (admission) await this.#deps.admission.mutate(admission)
     if (admission?.object) form?.into(object, admission.object)
     dropDuplicateOwners(object.metadata, request.warnings)
+    if (served.info.typeId !== 'custom') keepNullGrpcServices(served.info.kind, object, old)
     this.#prepareForUpdate(request, object, old, context)
     // What is written beside a status counts for nothing: a controller that notes something there must not wake itself.
     const generation = subresource === 'status' ? old.metadata.generation : nextGeneration(object, old, strategy)
@@ -260,8 +263,8 @@ export class ObjectStore {
     let outcome: Stored | 'overtaken'
     try {
       this.#refuse(request, object, this.#faultsOf(request, object, old, otherUid))
-      if (subresource === '' || subresource === 'scale') request.warnings.push(...(strategy.warnings?.(object, old) ?? []))
-      else if (subresource === 'status') request.warnings.push(...(strategy.rules?.statusWarnings?.(object) ?? []))
+      if (subresource === '' || subresource === 'scale') append(request.warnings, strategy.warnings?.(object, old))
+      else if (subresource === 'status') append(request.warnings, strategy.rules?.statusWarnings?.(object))
       object.metadata.resourceVersion ??= old.metadata.resourceVersion
       if (admission) await this.#deps.admission.validate(admission)
       defaultAgain(request.served, object)
@@ -323,14 +326,14 @@ export class ObjectStore {
     const faults = new Faults()
     metadataFaults(faults, served.info, object, old && { old, subresource, otherUid })
     this.#kindFaults(faults, request, object, old)
-    if (!strategy.rules) faults.add(...(served.codec.validateShape?.(object, old, { ...request, known: faults.list }) ?? []))
+    if (!strategy.rules) faults.addAll(served.codec.validateShape?.(object, old, { ...request, known: faults.list }))
     if (subresource === 'status') {
-      if (old) faults.add(...(strategy.validateStatus?.(object, old) ?? []))
+      if (old) faults.addAll(strategy.validateStatus?.(object, old))
     } else if (!strategy.actions?.[subresource] && subresource !== 'scale') {
       // An action changes what an update may not (binding sets spec.nodeName) and has judged it itself.
       const special = old && strategy.subresources?.[subresource]?.validate
       const context = this.#context(request)
-      faults.add(...((special ? special(object, old, context) : strategy.validate?.(object, old, context)) ?? []))
+      faults.addAll(special ? special(object, old, context) : strategy.validate?.(object, old, context))
     }
     return faults.list
   }

@@ -1,4 +1,5 @@
 /** A configuration applied to an object of a served resource: what becomes of it, and who owns what then (KEP-555). */
+import { abbreviate, lengthMax, limitedCauses } from '../../api/error-limits.js'
 import { apiVersionOf, type JsonObject, type UnknownObject, versionKind } from '../../api/object.js'
 import { StatusError, unexplained } from '../../api/status.js'
 import { apply, type Application, type Applied, ApplyConflict, type Conflict, conflictPaths } from '../../api/structured-merge/apply.js'
@@ -129,19 +130,21 @@ function conflictsOfOthers({ live, writer, versions }: Application, conflicts: r
 
 /** 409 with one cause a field. */
 function conflictStatus(conflicts: readonly Conflict[]): StatusError {
-  const causes = conflicts.flatMap((conflict) =>
-    conflictPaths(conflict).map((field) => ({
-      reason: 'FieldManagerConflict',
-      message: `conflict with ${managerText(conflict.entry)}`,
-      field,
-    })),
-  )
+  const fields = conflicts.flatMap((conflict) => {
+    const message = `conflict with ${managerText(conflict.entry)}`
+    return conflictPaths(conflict).map((field) => ({ message, field }))
+  })
+  const causes = limitedCauses(fields, ({ message, field }) => ({
+    reason: 'FieldManagerConflict',
+    message,
+    field: abbreviate(field, lengthMax.name),
+  }))
   return new StatusError({
     kind: 'Status',
     apiVersion: 'v1',
     metadata: {},
     status: 'Failure',
-    message: conflictMessage(conflicts, causes),
+    message: abbreviate(conflictMessage(conflicts, fields), lengthMax.message),
     reason: 'Conflict',
     details: { causes },
     code: 409,

@@ -1,4 +1,5 @@
 /** What a Deployment reads off its ReplicaSets: which one is new, how many pods they have, and its notes on them. */
+import { withDefaultGrpcServices } from '../../api/pods/grpc-probes.js'
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
 import type { PodTemplateSpec } from '../../api/types/core-v1.js'
 import { sameJson } from '../../api/same-json.js'
@@ -29,7 +30,7 @@ export function findNewReplicaSet(deployment: Deployment, sets: readonly Replica
 
 /** Templates are the same but for the hash label that the controller itself adds. */
 export function sameTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
-  return sameJson(withoutHash(a), withoutHash(b))
+  return sameJson(withDefaultGrpcServices(withoutHash(a)), withDefaultGrpcServices(withoutHash(b)))
 }
 
 export function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec | undefined {

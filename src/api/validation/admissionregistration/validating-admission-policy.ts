@@ -1,3 +1,4 @@
+import { repeatedIndexes } from '../../lists.js'
 import { parseJsonPath } from '../../json-path.js'
 import { compileExpression } from '../../cel/kubernetes/admission.js'
 import { boolType, nullType, stringType } from '../../cel/types.js'
@@ -93,9 +94,10 @@ function bindingRules(faults: Faults, { spec }: ValidatingAdmissionPolicyBinding
   const wanted = spec?.validationActions ?? []
   const path = 'spec.validationActions'
   if (wanted.length === 0) faults.required(path, 'at least one validation action is required')
+  const repeated = repeatedIndexes(wanted)
   for (const [i, action] of wanted.entries()) {
     if (!actions.has(action)) faults.notSupported(`${path}[${i}]`, action, actions)
-    if (wanted.indexOf(action) < i) faults.duplicate(`${path}[${i}]`, action)
+    if (repeated.has(i)) faults.duplicate(`${path}[${i}]`, action)
   }
   if (wanted.includes('Deny') && wanted.includes('Warn'))
     faults.invalid(

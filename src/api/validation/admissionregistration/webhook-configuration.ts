@@ -1,4 +1,5 @@
 /** ValidatingWebhookConfiguration and MutatingWebhookConfiguration. */
+import { repeatedIndexes } from '../../lists.js'
 import { admissionEnvironment } from '../../cel/kubernetes/admission.js'
 import { compatibleMinor } from '../../cel/kubernetes/environment.js'
 import { urlFault } from '../../request-uri.js'
@@ -77,8 +78,9 @@ function reviewFaults(faults: Faults, path: string, versions: readonly string[],
     faults.required(path, 'must specify one of v1, v1beta1')
     return
   }
+  const repeated = repeatedIndexes(versions)
   for (const [i, version] of versions.entries()) {
-    if (versions.indexOf(version) < i) faults.invalid(`${path}[${i}]`, version, 'duplicate version')
+    if (repeated.has(i)) faults.invalid(`${path}[${i}]`, version, 'duplicate version')
     if (!isLabel1035(version)) faults.invalid(`${path}[${i}]`, version, 'is no version')
   }
   if (!anyReviews && !versions.some((version) => knownReviews.has(version)))

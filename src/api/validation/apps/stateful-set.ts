@@ -40,9 +40,9 @@ function statefulSetFaults(faults: Faults, { spec }: StatefulSet, old?: Stateful
 function asItsPods(spec: StatefulSetSpec | undefined): Partial<StatefulSetSpec> {
   if (!spec?.template?.spec) return spec ?? {}
   const { subdomain: _, hostname: __, ...pod } = spec.template.spec
-  const claims = [...new Set((spec.volumeClaimTemplates ?? []).map(({ metadata: { name = '' } = {} }) => name))]
-  const volumes = claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } }))
-  const others = (pod.volumes ?? []).filter(({ name }) => !claims.includes(name))
+  const claims = new Set((spec.volumeClaimTemplates ?? []).map(({ metadata: { name = '' } = {} }) => name))
+  const volumes = [...claims].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }))
+  const others = (pod.volumes ?? []).filter(({ name }) => !claims.has(name))
   const all = [...others, ...volumes]
   return { ...spec, template: { ...spec.template, spec: { ...pod, ...(all.length > 0 ? { volumes: all } : {}) } } }
 }

@@ -1,4 +1,5 @@
 /** What a Job, or a template of one, asks for (batch/v1). */
+import { repeatedIndexes } from '../../lists.js'
 import type { JobSpec, PodFailurePolicy, PodFailurePolicyRule, SuccessPolicy } from '../../types/batch-v1.js'
 import { templateFaults } from '../core/pod-template.js'
 import { templateWarnings } from '../core/pod-warnings.js'
@@ -174,10 +175,11 @@ function exitCodesFaults(
   if (values.length === 0) faults.invalid(`${path}.values`, values, 'at least one value is required')
   else if (values.length > exitCodesMax) faults.tooMany(`${path}.values`, values.length, exitCodesMax)
   let ordered = true
+  const repeated = repeatedIndexes(values)
   for (const [i, value] of values.entries()) {
     const at = `${path}.values[${i}]`
     if (operator === 'In' && value === 0) faults.invalid(at, value, 'must not be 0 for the In operator')
-    if (values.indexOf(value) < i) faults.duplicate(at, value)
+    if (repeated.has(i)) faults.duplicate(at, value)
     if (i > 0 && (values[i - 1] ?? 0) > value) ordered = false
   }
   if (!ordered) faults.invalid(`${path}.values`, values, 'must be ordered')

@@ -20,10 +20,10 @@ function jobFaults(faults: Faults, job: Job, old?: Job): void {
   if (spec.manualSelector !== true && spec.selector) generatedSelectorFaults(faults, job, old)
   const ofSpec = new Faults()
   wholeSpecFaults(ofSpec, spec, old)
-  faults.add(...ofSpec.list)
+  faults.addAll(ofSpec.list)
   hostNameFaults(faults, job)
   // Upstream judges the spec of a Job that changes twice: as that of a new one, and with what may not change.
-  if (old) faults.add(...ofSpec.list)
+  if (old) faults.addAll(ofSpec.list)
 }
 
 function wholeSpecFaults(faults: Faults, spec: JobSpec, old: Job | undefined): void {

@@ -2,6 +2,7 @@
  * CertificateSigningRequests (certificates.k8s.io/v1). What is inside a request or a certificate is read by the server's
  * strategy: this floor knows no cryptography.
  */
+import { repeatedIndexes } from '../../lists.js'
 import type { CertificateSigningRequest } from '../../types/certificates-v1.js'
 import type { Faults } from '../faults.js'
 import type { KindRules } from '../kind-rules.js'
@@ -22,9 +23,10 @@ function createFaults(faults: Faults, { spec }: Request): void {
   const { signerName = '', expirationSeconds } = spec ?? {}
   const given = spec?.usages ?? []
   if (given.length === 0) faults.required('spec.usages')
+  const repeated = repeatedIndexes(given)
   for (const [i, usage] of given.entries()) {
     if (!usages.has(usage)) faults.notSupported(`spec.usages[${i}]`, usage, usages)
-    if (given.indexOf(usage) < i) faults.duplicate(`spec.usages[${i}]`, usage)
+    if (repeated.has(i)) faults.duplicate(`spec.usages[${i}]`, usage)
   }
   if (signerName === 'kubernetes.io/legacy-unknown')
     faults.invalid('spec.signerName', signerName, 'the legacy signerName is not allowed via this API version')

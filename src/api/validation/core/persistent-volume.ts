@@ -1,4 +1,5 @@
 /** PersistentVolumes (core/v1). */
+import { append } from '../../lists.js'
 import { cloneJson } from '../../clone-json.js'
 import type { PersistentVolume, PersistentVolumeSpec, SecretReference } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
@@ -211,7 +212,7 @@ export const persistentVolumeRules: KindRules<PersistentVolume> = {
     const found = new Faults()
     volumeSpecFaults(found, 'spec', spec, metadata.name ?? '', old)
     mountOptionsFaults(found, volume)
-    faults.add(...found.list, ...found.list)
+    faults.addAll([...found.list, ...found.list])
     if (!sameJson(sourceOf(spec, old), sourceOf(old, old)))
       faults.forbidden('spec.persistentvolumesource', 'spec.persistentvolumesource is immutable after creation')
     if (spec.volumeMode !== old.volumeMode) faults.invalid('volumeMode', spec.volumeMode ?? null, immutable)
@@ -234,7 +235,7 @@ export const persistentVolumeRules: KindRules<PersistentVolume> = {
         'spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.',
       )
     for (const [i, term] of (spec.nodeAffinity?.required?.nodeSelectorTerms ?? []).entries())
-      warnings.push(...nodeTermWarnings(`spec.nodeAffinity.required.nodeSelectorTerms[${i}]`, term))
+      append(warnings, nodeTermWarnings(`spec.nodeAffinity.required.nodeSelectorTerms[${i}]`, term))
     for (const kind of ['cephfs', 'photonPersistentDisk', 'scaleIO', 'storageos', 'glusterfs', 'rbd'] as const)
       if (spec[kind]) warnings.push(`spec.${kind === 'storageos' ? 'storageOS' : kind}: ${oldVolumes[kind]}`)
     return warnings

@@ -38,13 +38,16 @@ export function podAnnotationFaults(
   before?: Annotations,
 ): void {
   if (!annotations) return
+  let containers: ReadonlySet<string> | undefined
   for (const key in annotations) {
     const value = annotations[key] ?? ''
     if (key === mirror && !spec.nodeName) faults.invalid(`${path}[${key}]`, value, 'must set spec.nodeName if mirror pod annotation is set')
     else if (key === deletionCost) {
       if (isCost(before?.[key] ?? '0') && !isCost(value)) faults.invalid(`${path}[${key}]`, value, 'must be a 32bit integer')
-    } else if (key.startsWith(appArmorPrefix)) appArmorFaults(faults, `${path}[${key}]`, key.slice(appArmorPrefix.length), value, spec)
-    else if (key === seccompPod || key.startsWith(seccompPrefix)) seccompFaults(faults, `${path}.${key}`, value)
+    } else if (key.startsWith(appArmorPrefix)) {
+      containers ??= new Set(everyContainer('', spec).map(([{ name }]) => name))
+      appArmorFaults(faults, `${path}[${key}]`, key.slice(appArmorPrefix.length), value, containers)
+    } else if (key === seccompPod || key.startsWith(seccompPrefix)) seccompFaults(faults, `${path}.${key}`, value)
   }
 }
 
@@ -104,8 +107,8 @@ function isCost(value: string): boolean {
   return /^(?:0|-?[1-9]\d*)$/.test(value) && Number(value) <= int32Max && Number(value) >= -int32Max - 1
 }
 
-function appArmorFaults(faults: Faults, path: string, container: string, value: string, spec: PodSpec): void {
-  if (!everyContainer('', spec).some(([{ name }]) => name === container)) faults.invalid(path, container, 'container not found')
+function appArmorFaults(faults: Faults, path: string, container: string, value: string, containers: ReadonlySet<string>): void {
+  if (!containers.has(container)) faults.invalid(path, container, 'container not found')
   if (value !== '' && value !== 'runtime/default' && value !== 'unconfined' && !value.startsWith(local))
     faults.invalid(path, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`)
 }

@@ -1,4 +1,5 @@
 /** The specification of a pod, alone or in a template (core/v1). */
+import { groupBy, repeatedIndexes } from '../../lists.js'
 import { type AnyContainer, allContainers } from '../../pods/containers.js'
 import type { HostAlias, PodDNSConfig, PodResourceClaim, PodSpec } from '../../types/core-v1.js'
 import { addAmounts, amountOf, formatAmount, zero, type Amount } from '../../resource-usage/amount.js'
@@ -87,9 +88,10 @@ function hostnameFaults(faults: Faults, path: string, spec: PodSpec): void {
 
 function gatesFaults(faults: Faults, path: string, gates: PodSpec['schedulingGates']): void {
   if (!gates) return
+  const repeated = repeatedIndexes(gates.map(({ name = '' }) => name))
   for (const [i, { name = '' }] of gates.entries()) {
     mustBeQualified(faults, `${path}[${i}]`, name)
-    if (gates.findIndex((gate) => gate.name === name) < i) faults.duplicate(`${path}[${i}]`, name)
+    if (repeated.has(i)) faults.duplicate(`${path}[${i}]`, name)
   }
 }
 
@@ -225,13 +227,14 @@ function hostUsersFaults(faults: Faults, path: string, spec: PodSpec): void {
 /** Variables out of files (KEP-3721) come from what containers share, which is an emptyDir. */
 function fileVolumesFaults(faults: Faults, path: string, spec: PodSpec): void {
   if (!allContainers(spec).some(({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef))) return
+  const volumes = groupBy(spec.volumes, ({ name }) => name)
   for (const [{ env = [] }, at] of everyContainer(path, spec))
-    for (const variable of env) {
+    for (const [i, variable] of env.entries()) {
       const file = variable.valueFrom?.fileKeyRef
       if (!file) continue
       const name = file.volumeName ?? ''
-      const volume = spec.volumes?.find((each) => each.name === name)
-      const place = `${at}.env[${env.indexOf(variable)}].valueFrom.fileKeyRef.volumeName`
+      const volume = volumes.get(name)?.[0]
+      const place = `${at}.env[${i}].valueFrom.fileKeyRef.volumeName`
       if (!volume) faults.notFound(place, name)
       else if (!volume.emptyDir) faults.invalid(place, name, 'referenced volume must be of type emptyDir')
     }

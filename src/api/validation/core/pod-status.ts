@@ -1,4 +1,6 @@
 /** What a kubelet may report of a pod (core/v1). */
+import { lazily } from '../../../base/lazily.js'
+import { groupBy } from '../../lists.js'
 import type { Container, ContainerStatus, Pod } from '../../types/core-v1.js'
 import { isRestarted, mayRestartAll } from '../../pods/restart.js'
 import type { Faults } from '../faults.js'
@@ -21,11 +23,13 @@ export function podStatusFaults(faults: Faults, pod: Pod, old: Pod): void {
     for (const [kind, containers] of [
       ['containerStatuses', spec?.containers],
       ['initContainerStatuses', spec?.initContainers],
-    ] as const)
+    ] as const) {
+      const byName = lazily(() => groupBy(containers, ({ name }) => name))
       transitions(faults, `status.${kind}`, status[kind], before[kind], (name, exitCode) => {
-        const container = containers?.find((each) => each.name === name)
+        const container = byName().get(name)?.[0]
         return container !== undefined && isRestarted(spec, container, exitCode)
       })
+    }
   const [now, had] = [status.ephemeralContainerStatuses, before.ephemeralContainerStatuses]
   transitions(faults, 'status.ephemeralContainerStatuses', now, had, () => false)
   claimStatusFaults(faults, pod)
@@ -34,13 +38,16 @@ export function podStatusFaults(faults: Faults, pod: Pod, old: Pod): void {
     ['status.containerStatuses', status.containerStatuses, spec?.containers],
     ['status.initContainerStatuses', status.initContainerStatuses, spec?.initContainers],
     ['status.ephemeralContainerStatuses', status.ephemeralContainerStatuses, 'none'],
-  ] as const)
+  ] as const) {
+    const requested = lazily(() => requestedNames(containers === 'none' ? [] : containers))
     for (const [i, one] of (statuses ?? []).entries()) {
       userFaults(faults, `${path}[${i}].user.linux`, one, spec?.os?.name === 'windows')
       const at = `${path}[${i}].allocatedResourcesStatus`
-      if (containers !== 'none') deviceFaults(faults, at, one, containers)
-      else if (one.allocatedResourcesStatus?.length) faults.forbidden(at, 'must not be specified in container status')
+      if (!one.allocatedResourcesStatus?.length) continue
+      if (containers === 'none') faults.forbidden(at, 'must not be specified in container status')
+      else deviceFaults(faults, at, one, requested().get(one.name))
     }
+  }
   addressesFaults(faults, 'status.podIPs', status.podIPs)
   if (status.hostIPs?.length) {
     const [first] = status.hostIPs
@@ -75,18 +82,25 @@ function userFaults(faults: Faults, path: string, { user }: ContainerStatus, isW
 const messageBytesMax = 1024
 const healths = new Set(['Healthy', 'Unhealthy', 'Unknown'])
 
+/** Returns the names of the resources and claims that each container requests, by container name. */
+function requestedNames(containers: readonly Container[] = []): Map<string, ReadonlySet<string>> {
+  return new Map(
+    containers.map(({ name, resources }) => {
+      const claims = (resources?.claims ?? []).map((claim) => `claim:${claim.name}${claim.request ? `/${claim.request}` : ''}`)
+      return [name, new Set([...Object.keys(resources?.requests ?? {}), ...claims])]
+    }),
+  )
+}
+
 /** The health of devices that a container has (KEP-4680), by the resources that it asks for. */
 function deviceFaults(
   faults: Faults,
   path: string,
-  { name, allocatedResourcesStatus = [] }: ContainerStatus,
-  containers: readonly Container[] | undefined,
+  { allocatedResourcesStatus = [] }: ContainerStatus,
+  names: ReadonlySet<string> | undefined,
 ): void {
-  const asked = containers?.find((container) => container.name === name)?.resources
-  const claims = (asked?.claims ?? []).map((claim) => `claim:${claim.name}${claim.request ? `/${claim.request}` : ''}`)
-  const names = new Set([...Object.keys(asked?.requests ?? {}), ...claims])
   for (const [i, { name: resource, resources = [] }] of allocatedResourcesStatus.entries()) {
-    if (asked && !names.has(resource)) faults.invalid(`${path}[${i}].name`, resource, "must match one of the container's resource requests")
+    if (names && !names.has(resource)) faults.invalid(`${path}[${i}].name`, resource, "must match one of the container's resource requests")
     const seen = new Set<string>()
     for (const [j, { resourceID, health = '', message }] of resources.entries()) {
       const at = `${path}[${i}].resources[${j}]`
@@ -107,10 +121,10 @@ function transitions(
   before: readonly ContainerStatus[] | undefined,
   mayRestart: (name: string, exitCode: number) => boolean,
 ): void {
+  const unterminated = lazily(() => new Set(now?.filter(({ state }) => !state?.terminated).map(({ name }) => name)))
   for (const [i, { name, state }] of (before ?? []).entries()) {
     if (!state?.terminated || mayRestart(name, state.terminated.exitCode ?? 0)) continue
-    if (now?.some((status) => status.name === name && !status.state?.terminated))
-      faults.forbidden(`${path}[${i}].state`, 'may not be transitioned to non-terminated state')
+    if (unterminated().has(name)) faults.forbidden(`${path}[${i}].state`, 'may not be transitioned to non-terminated state')
   }
 }
 
@@ -135,11 +149,11 @@ function extendedClaimFaults(faults: Faults, path: string, { status, spec }: Pod
   // A list that may not be left out is null when it is empty.
   const requestMappings = claim.requestMappings ?? []
   if (requestMappings.length === 0) faults.required(`${path}.requestMappings`, 'at least one request mapping is required')
-  const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
+  const containers = groupBy([...(spec?.initContainers ?? []), ...(spec?.containers ?? [])], ({ name }) => name)
   const seen = new Set<string>()
   for (const [i, { containerName = '', resourceName = '', requestName = '' }] of requestMappings.entries()) {
     const at = `${path}.requestMappings[${i}]`
-    const container = containers.findLast(({ name }) => name === containerName)
+    const container = containers.get(containerName)?.at(-1)
     if (!container)
       faults.invalid(
         `${at}.containerName`,

@@ -48,8 +48,9 @@ function deadlineUpdate(faults: Faults, now: number | undefined, before: number 
 
 /** Tolerations may be added; of an old one only tolerationSeconds may change. */
 function tolerationsUpdate(faults: Faults, path: string, now: readonly Toleration[], before: readonly Toleration[]): void {
-  const without = ({ tolerationSeconds: _, ...rest }: Toleration) => rest
-  const kept = before.every((old) => now.some((toleration) => sameJson(without(old), without(toleration))))
+  const identity = ({ key, operator, value, effect }: Toleration) => JSON.stringify([key, operator, value, effect])
+  const present = new Set(now.map(identity))
+  const kept = before.every((old) => present.has(identity(old)))
   if (!kept) return faults.forbidden(path, 'existing toleration can not be modified except its tolerationSeconds')
   tolerationsFaults(faults, path, now)
 }

@@ -1,5 +1,7 @@
 /** What a client is warned of when it makes a pod or a template of one: it is accepted, and most likely not what was meant. */
-import type { Container, ContainerPort, Pod, PodSpec, PodTemplateSpec, Volume } from '../../types/core-v1.js'
+import { warningsMax } from '../../error-limits.js'
+import { append, repeatedIndexes } from '../../lists.js'
+import type { Container, ContainerPort, EnvVar, Pod, PodSpec, PodTemplateSpec, Volume } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
 import { labelErrors } from '../name-errors.js'
 import { isLabel } from '../names.js'
@@ -67,7 +69,7 @@ function specWarnings(path: string, annotations: Annotations | undefined, spec: 
   if (annotations) annotationWarnings(warnings, `${path}metadata.annotations`, annotations)
   spec.volumes?.forEach((volume, i) => volumeWarnings(warnings, `${at}.volumes[${i}]`, volume))
   spec.volumes?.forEach((volume) => overlapWarnings(warnings, volume))
-  if (spec.hostAliases || spec.imagePullSecrets) warnings.push(...referenceWarnings(at, spec))
+  if (spec.hostAliases || spec.imagePullSecrets) append(warnings, referenceWarnings(at, spec))
   if (spec.overhead) warnings.push(...fractionWarnings(`${at}.overhead`, spec.overhead, ...bytes))
   const hasProfiles = namesProfiles(annotations)
   if (hasProfiles) podProfileWarnings(warnings, `${path}metadata.annotations`, annotations, spec)
@@ -100,10 +102,10 @@ function nodeChoiceWarnings(warnings: string[], at: string, { nodeSelector, affi
   const nodes = affinity?.nodeAffinity
   const path = `${at}.affinity.nodeAffinity`
   nodes?.[required]?.nodeSelectorTerms?.forEach((term, i) =>
-    warnings.push(...nodeTermWarnings(`${path}.${required}.nodeSelectorTerms[${i}]`, term)),
+    append(warnings, nodeTermWarnings(`${path}.${required}.nodeSelectorTerms[${i}]`, term)),
   )
   nodes?.[preferred]?.forEach(({ preference }, i) =>
-    warnings.push(...nodeTermWarnings(`${path}.${preferred}[${i}].preference`, preference, true)),
+    append(warnings, nodeTermWarnings(`${path}.${preferred}[${i}].preference`, preference, true)),
   )
 }
 
@@ -149,11 +151,10 @@ function profileWarnings(
 }
 
 function referenceWarnings(at: string, { hostAliases = [], imagePullSecrets = [] }: PodSpec): string[] {
-  const isRepeated = (texts: readonly string[], i: number) => texts.indexOf(texts[i] ?? '') < i
   const [addresses, names] = [hostAliases.map(({ ip }) => ip), imagePullSecrets.map(({ name = '' }) => name)]
   return [
-    ...addresses.flatMap((ip, i) => (isRepeated(addresses, i) ? [`${at}.hostAliases[${i}].ip: duplicate ip "${ip}"`] : [])),
-    ...names.flatMap((name, i) => (isRepeated(names, i) ? [`${at}.imagePullSecrets[${i}].name: duplicate name "${name}"`] : [])),
+    ...[...repeatedIndexes(addresses)].map((i) => `${at}.hostAliases[${i}].ip: duplicate ip "${addresses[i]}"`),
+    ...[...repeatedIndexes(names)].map((i) => `${at}.imagePullSecrets[${i}].name: duplicate name "${names[i]}"`),
     ...names.flatMap((name, i) => (name === '' ? [`${at}.imagePullSecrets[${i}].name: invalid empty name ""`] : [])),
   ]
 }
@@ -173,18 +174,21 @@ function containerWarnings(warnings: string[], at: string, { env, resources }: C
   }
   if (!env) return
   const names = new Set<string>()
-  for (const variable of env) {
-    const { name, value = '', valueFrom } = variable
+  for (let i = 0; i < env.length; i++) {
+    const { name, value = '', valueFrom } = env[i] as EnvVar
     // A value may be built on the one before it: PATH="$(PATH):/more".
     if (names.has(name) && (valueFrom || value === `$(${name})` || !value.includes(`$(${name})`)))
-      warnings.push(`${at}.env[${env.indexOf(variable)}]: hides previous definition of "${name}", which may be dropped when using apply`)
+      warnings.push(`${at}.env[${i}]: hides previous definition of "${name}", which may be dropped when using apply`)
     names.add(name)
   }
 }
 
+/** A port is compared with at most this many earlier ports of the same number. */
+const comparedPortsMax = 100
+
 /** Ports of one pod share its address, whatever container they belong to. */
 function portWarnings(warnings: string[], containers: Containers): void {
-  const before: { readonly port: ContainerPort; readonly at: string }[] = []
+  const byNumber = new Map<number, { readonly port: ContainerPort; readonly at: string }[]>()
   for (const [{ ports = [] }, place] of containers)
     for (const [i, port] of ports.entries()) {
       const at = `${place}.ports[${i}]`
@@ -193,11 +197,14 @@ function portWarnings(warnings: string[], containers: Containers): void {
         warnings.push(
           `${at}: hostIP set without hostPort: {Name:${name} HostPort:0 ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`,
         )
+      if (warnings.length >= warningsMax) return
+      const before = byNumber.get(containerPort) ?? []
+      byNumber.set(containerPort, before)
       for (const other of before) {
         const clash = portClash(port, other.port)
         if (clash) warnings.push(`${at}: ${clash} port definition with ${other.at}`)
       }
-      before.push({ port, at })
+      if (before.length < comparedPortsMax) before.push({ port, at })
     }
 }
 

@@ -1,4 +1,5 @@
 /** ResourceQuotas (core/v1): scopes and the resources that they can count. */
+import { memoized } from '../../structured-merge/apply.js'
 import type { ResourceQuota, ResourceQuotaSpec } from '../../types/core-v1.js'
 import { amountOf, compareAmounts } from '../../resource-usage/amount.js'
 import { type Faults, immutable } from '../faults.js'
@@ -42,17 +43,19 @@ function amountsFaults(faults: Faults, path: string, amounts: Amounts): void {
 function specFaults(faults: Faults, spec: ResourceQuotaSpec): void {
   amountsFaults(faults, 'spec.hard', spec.hard)
   const names = Object.keys(spec.hard ?? {})
+  // An unknown scope behaves like any other unknown one, so each answer is computed once.
+  const hasUncounted = memoized((scope) => names.some((name) => !scopeCounts(scope, name)))
+  const isMisapplied = (scope: string) => hasUncounted(scopes.has(scope) ? scope : '')
   for (const scope of spec.scopes ?? []) {
     if (!scopes.has(scope)) faults.invalid('spec.scopes', spec.scopes, 'unsupported scope')
-    if (names.some((name) => !scopeCounts(scope, name))) faults.invalid('spec.scopes', spec.scopes, 'unsupported scope applied to resource')
+    if (isMisapplied(scope)) faults.invalid('spec.scopes', spec.scopes, 'unsupported scope applied to resource')
   }
   conflictFaults(faults, 'spec.scopes', spec.scopes ?? [])
   const path = 'spec.scopeSelector.matchExpressions'
   const expressions = spec.scopeSelector?.matchExpressions ?? []
   for (const { scopeName = '', operator, values = [] } of expressions) {
     if (!scopes.has(scopeName)) faults.invalid(`${path}.scopeName`, scopeName, 'unsupported scope')
-    if (names.some((name) => !scopeCounts(scopeName, name)))
-      faults.invalid(path, spec.scopeSelector, 'unsupported scope applied to resource')
+    if (isMisapplied(scopeName)) faults.invalid(path, spec.scopeSelector, 'unsupported scope applied to resource')
     if (byExistence.has(scopeName) && operator !== 'Exists')
       faults.invalid(`${path}.operator`, operator ?? '', `must be 'Exists' when scope is ${scopeName}`)
     if (operator === 'In' || operator === 'NotIn') {

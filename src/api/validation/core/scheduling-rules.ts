@@ -1,4 +1,5 @@
 /** Where a pod may run: affinity, tolerations, topology spread (core/v1). */
+import { repeatedIndexes } from '../../lists.js'
 import type { Affinity, PodAffinity, PodAffinityTerm, Taint, Toleration, TopologySpreadConstraint } from '../../types/core-v1.js'
 import type { LabelSelector } from '../../types/meta-v1.js'
 import type { Faults } from '../faults.js'
@@ -50,9 +51,9 @@ function affinityTermFaults(faults: Faults, path: string, term: PodAffinityTerm,
   for (const namespace of namespaces) mustBeLabel(faults, `${path}.namespace`, namespace)
   matchKeysFaults(faults, path, matchLabelKeys, labelSelector)
   labelKeysFaults(faults, `${path}.mismatchLabelKeys`, mismatchLabelKeys, labelSelector)
+  const mismatched = new Set(mismatchLabelKeys)
   for (const [i, key] of matchLabelKeys.entries())
-    if (mismatchLabelKeys.includes(key))
-      faults.invalid(`${path}.matchLabelKeys[${i}]`, key, 'exists in both matchLabelKeys and mismatchLabelKeys')
+    if (mismatched.has(key)) faults.invalid(`${path}.matchLabelKeys[${i}]`, key, 'exists in both matchLabelKeys and mismatchLabelKeys')
   if (topologyKey === '') faults.required(`${path}.topologyKey`, 'can not be empty')
   mustBeQualified(faults, `${path}.topologyKey`, topologyKey)
 }
@@ -60,8 +61,10 @@ function affinityTermFaults(faults: Faults, path: string, term: PodAffinityTerm,
 /** Of a key that the client's selector names too, upstream reports the place without the name of the list. */
 function matchKeysFaults(faults: Faults, path: string, keys: readonly string[], selector: LabelSelector | undefined): void {
   labelKeysFaults(faults, `${path}.matchLabelKeys`, keys, selector)
+  if (keys.length === 0) return
+  const selectedTwice = repeatedKeys(selector)
   for (const [i, key] of keys.entries())
-    if (isAlsoSelected(selector, key)) faults.invalid(`${path}[${i}]`, key, 'exists in both matchLabelKeys and labelSelector')
+    if (selectedTwice.has(key)) faults.invalid(`${path}[${i}]`, key, 'exists in both matchLabelKeys and labelSelector')
 }
 
 function labelKeysFaults(faults: Faults, path: string, keys: readonly string[], selector: LabelSelector | undefined): void {
@@ -115,13 +118,15 @@ export function spreadFaults(
   { anySelector = false }: { readonly anySelector?: boolean } = {},
 ): void {
   if (!constraints) return
+  const identities = constraints.map(({ topologyKey, whenUnsatisfiable }) => JSON.stringify([topologyKey, whenUnsatisfiable]))
+  const lastIndexes = new Map(identities.map((identity, i) => [identity, i]))
   for (const [i, constraint] of constraints.entries()) {
     const { maxSkew = 0, topologyKey, whenUnsatisfiable = '', minDomains, labelSelector, matchLabelKeys = [] } = constraint
     const at = `${path}[${i}]`
     if (maxSkew <= 0) faults.invalid(`${at}.maxSkew`, maxSkew, 'must be greater than zero')
     if (!topologyKey) faults.required(`${at}.topologyKey`, 'can not be empty')
     if (!scheduleActions.has(whenUnsatisfiable)) faults.notSupported(`${at}.whenUnsatisfiable`, whenUnsatisfiable, scheduleActions)
-    if (constraints.slice(i + 1).some((other) => other.topologyKey === topologyKey && other.whenUnsatisfiable === whenUnsatisfiable))
+    if (lastIndexes.get(identities[i] as string) !== i)
       faults.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${whenUnsatisfiable}}`)
     if (minDomains !== undefined) {
       if (minDomains <= 0) faults.invalid(`${at}.minDomains`, minDomains, 'must be greater than zero')
@@ -140,7 +145,7 @@ export function spreadFaults(
 }
 
 /** The server has added one expression for the key itself: another one is the client's. */
-function isAlsoSelected(selector: LabelSelector | undefined, key: string): boolean {
-  const named = (selector?.matchExpressions ?? []).filter((expression) => expression.key === key).length
-  return named + (Object.hasOwn(selector?.matchLabels ?? {}, key) ? 1 : 0) > 1
+function repeatedKeys(selector: LabelSelector | undefined): Set<string | undefined> {
+  const keys = [...Object.keys(selector?.matchLabels ?? {}), ...(selector?.matchExpressions ?? []).map(({ key }) => key)]
+  return new Set([...repeatedIndexes(keys)].map((i) => keys[i]))
 }

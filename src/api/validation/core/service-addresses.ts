@@ -1,4 +1,5 @@
 /** Cluster addresses and families of a Service (KEP-563): what is given fits together, and what is set stays. */
+import { repeatedIndexes } from '../../lists.js'
 import type { ServiceSpec } from '../../types/core-v1.js'
 import { parseIp } from '../../ip.js'
 import type { Faults } from '../faults.js'
@@ -16,9 +17,10 @@ export function clusterIpsFaults(faults: Faults, spec: ServiceSpec): void {
     if (clusterIPs.length === 0) faults.required(path)
     else if (clusterIPs[0] !== clusterIP) faults.invalid(path, clusterIPs, 'first value must match `clusterIP`')
   } else if (clusterIPs.length > 0) faults.invalid(path, clusterIPs, 'must be empty when `clusterIP` is not specified')
+  const repeated = repeatedIndexes(ipFamilies)
   for (const [i, family] of ipFamilies.entries()) {
     if (!families.has(family)) faults.notSupported(`spec.ipFamilies[${i}]`, family, families)
-    if (ipFamilies.indexOf(family) < i) faults.duplicate(`spec.ipFamilies[${i}]`, family)
+    if (repeated.has(i)) faults.duplicate(`spec.ipFamilies[${i}]`, family)
   }
   faults.optionalWord('spec.ipFamilyPolicy', spec.ipFamilyPolicy, policies)
   let odd = false

@@ -1,4 +1,5 @@
 /** Services (core/v1). Addresses and node ports are allocated after this: what is absent here may be filled in yet. */
+import { append } from '../../lists.js'
 import type { LoadBalancerIngress, Service, ServicePort, ServiceSpec } from '../../types/core-v1.js'
 import { parseIp } from '../../ip.js'
 import type { Faults } from '../faults.js'
@@ -199,13 +200,13 @@ export const serviceRules: KindRules<Service> = {
       warnings.push(`annotation ${topologyHints} is deprecated, please use ${topologyMode} instead`)
     const addresses = (name: 'clusterIPs' | 'externalIPs') =>
       (spec[name] ?? []).flatMap((address, i) => addressWarnings(`spec.${name}[${i}]`, address))
-    warnings.push(...addresses('clusterIPs'))
+    append(warnings, addresses('clusterIPs'))
     if (isHeadless(spec)) {
       if (spec.loadBalancerIP) warnings.push('spec.loadBalancerIP is ignored for headless services')
       if (spec.externalIPs?.length) warnings.push('spec.externalIPs is ignored for headless services')
       if (spec.sessionAffinity && spec.sessionAffinity !== 'None') warnings.push('spec.SessionAffinity is ignored for headless services')
     }
-    warnings.push(...addresses('externalIPs'))
+    append(warnings, addresses('externalIPs'))
     const isExternal = spec.type === 'ExternalName'
     if (spec.externalIPs?.length && !isHeadless(spec) && !isExternal)
       warnings.push('spec.externalIPs is deprecated and may no longer be implemented in some clusters')

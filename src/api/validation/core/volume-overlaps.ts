@@ -1,4 +1,6 @@
 /** Files of a volume that lie where others of it do: the last one written stays, and nobody chose which (core/v1). */
+import { warningsMax } from '../../error-limits.js'
+import { append } from '../../lists.js'
 import { isNothing } from '../../codec/emptied.js'
 import type { Volume, VolumeProjection } from '../../types/core-v1.js'
 
@@ -14,13 +16,13 @@ const textOf = ({ path, source }: Place) => (source ? `"${path}" (${source})` : 
 
 export function overlapWarnings(warnings: string[], { name, configMap, secret, downwardAPI, projected }: Volume): void {
   const look = (kind: string, places: readonly Place[]) => {
-    places.forEach((place, i) => {
-      for (let j = 0; j < i; j++) {
-        const other = places[j] as Place
-        if (isWithin(place.path, other.path) || isWithin(other.path, place.path))
-          warnings.push(`volume "${name}" (${kind}): overlapping paths: ${textOf(place)} with ${textOf(other)}`)
-      }
-    })
+    if (places.length < 2) return
+    const root: PathNode = { ending: [], passing: [] }
+    for (const [i, place] of places.entries()) {
+      if (warnings.length >= warningsMax) return
+      for (const j of insert(root, place.path, i))
+        warnings.push(`volume "${name}" (${kind}): overlapping paths: ${textOf(place)} with ${textOf(places[j] as Place)}`)
+    }
   }
   if (configMap) look(`ConfigMap "${configMap.name ?? ''}"`, addPlaces([], configMap.items))
   if (secret) look(`Secret "${secret.secretName ?? ''}"`, addPlaces([], secret.items))
@@ -51,4 +53,28 @@ function addPlaces(places: Place[], items: Items, source = ''): Place[] {
   return places
 }
 
-const isWithin = (path: string, other: string) => path === other || (path.startsWith(other) && path[other.length] === '/')
+/** A node in a tree of path segments, with the indexes of the paths that end at it and of those that continue below it. */
+interface PathNode {
+  readonly ending: number[]
+  readonly passing: number[]
+  children?: Map<string, PathNode>
+}
+
+/** No file system takes a longer path, so segments beyond this are not compared. */
+const segmentsMax = 2048
+
+/** Adds a path to the tree. Returns the indexes of the earlier paths that equal it, contain it or are inside it, in order. */
+function insert(root: PathNode, path: string, index: number): number[] {
+  const overlapping: number[] = []
+  let node = root
+  for (const segment of path.split('/', segmentsMax)) {
+    append(overlapping, node.ending)
+    node.passing.push(index)
+    const children = (node.children ??= new Map<string, PathNode>())
+    node = children.get(segment) ?? { ending: [], passing: [] }
+    children.set(segment, node)
+  }
+  const found = overlapping.concat(node.ending, node.passing).sort((a, b) => a - b)
+  node.ending.push(index)
+  return found
+}

@@ -1,4 +1,5 @@
 /** FlowSchemas and PriorityLevelConfigurations (flowcontrol.apiserver.k8s.io/v1, KEP-1040). */
+import { repeatedIndexes } from '../../lists.js'
 import type {
   FlowSchema,
   FlowSchemaSpec,
@@ -137,8 +138,9 @@ function subjectFaults(faults: Faults, path: string, { kind, user, group, servic
 
 function conditionsFaults(faults: Faults, { status }: FlowSchema | PriorityLevelConfiguration): void {
   const types = (status?.conditions ?? []).map(({ type = '' }) => type)
+  const repeated = repeatedIndexes(types)
   for (const [i, type] of types.entries()) {
-    if (types.indexOf(type) < i) faults.duplicate(`status.conditions[${i}].type`, type)
+    if (repeated.has(i)) faults.duplicate(`status.conditions[${i}].type`, type)
     if (type === '') faults.required(`status.conditions[${i}].type`)
   }
 }

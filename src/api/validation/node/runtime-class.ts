@@ -1,4 +1,5 @@
 /** RuntimeClasses (node.k8s.io/v1). */
+import { repeatedIndexes } from '../../lists.js'
 import type { RuntimeClass } from '../../types/node-v1.js'
 import { tolerationsFaults } from '../core/scheduling-rules.js'
 import { type Faults, immutable } from '../faults.js'
@@ -17,7 +18,7 @@ function classFaults(faults: Faults, { handler = '', overhead, scheduling }: Run
   tolerationsFaults(faults, 'scheduling.tolerations', tolerations)
   // How long one is tolerated does not make it another.
   const keys = tolerations.map(({ key = '', operator = '', value = '', effect = '' }) => JSON.stringify([key, operator, value, effect]))
-  for (const [i, one] of tolerations.entries()) if (keys.indexOf(keys[i] ?? '') < i) faults.duplicate(`scheduling.tolerations[${i}]`, one)
+  for (const i of repeatedIndexes(keys)) faults.duplicate(`scheduling.tolerations[${i}]`, tolerations[i])
 }
 
 export const runtimeClassRules: KindRules<RuntimeClass> = {

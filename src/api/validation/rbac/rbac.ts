@@ -35,7 +35,7 @@ export const clusterRoleRules: KindRules<ClusterRole> = sameRules((faults, { rul
   for (const [i, selector] of selectors.entries()) {
     const trial = new Faults()
     labelSelectorFaults(trial, `${path}[${i}]`, selector)
-    faults.add(...trial.list)
+    faults.addAll(trial.list)
     if (trial.count > 0) faults.invalid(`${path}[${i}]`, selector, 'invalid label selector')
   }
 })

@@ -1,4 +1,5 @@
 /** What claims, classes and slices of devices say alike (resource.k8s.io/v1). */
+import { repeatedIndexes } from '../../lists.js'
 import type { DeviceClaim, DeviceClassConfiguration, DeviceSelector, DeviceTaint, DeviceToleration } from '../../types/resource-v1.js'
 import { csiDriverNameFaults } from '../core/volume-sources.js'
 import type { Faults } from '../faults.js'
@@ -55,7 +56,7 @@ export function boundedList<T>(
 }
 
 export function uniqueFaults(faults: Faults, path: string, keys: readonly string[]): void {
-  for (const [i, key] of keys.entries()) if (keys.indexOf(key) < i) faults.duplicate(`${path}[${i}]`, key)
+  for (const i of repeatedIndexes(keys)) faults.duplicate(`${path}[${i}]`, keys[i])
 }
 
 export function selectorsFaults(faults: Faults, path: string, selectors: readonly DeviceSelector[] | undefined): void {
@@ -106,8 +107,9 @@ export function bindingFaults(
     boundedList(faults, `${path}.${name}`, list, conditionsMax, (at, condition) => mustBeQualified(faults, at, condition))
     uniqueFaults(faults, `${path}.${name}`, list)
   }
+  const required = new Set(good)
   for (const [i, condition] of bad.entries())
-    if (good.includes(condition))
+    if (required.has(condition))
       faults.invalid(
         `${path}.bindingFailureConditions[${i}]`,
         condition,

@@ -1,4 +1,5 @@
 /** CSIDrivers, CSINodes, CSIStorageCapacities and VolumeAttachments (storage.k8s.io/v1). */
+import { groupBy, repeatedIndexes } from '../../lists.js'
 import type { CSIDriver, CSINode, CSIStorageCapacity, TokenRequest, VolumeAttachment } from '../../types/storage-v1.js'
 import { csiDriverNameFaults } from '../core/volume-sources.js'
 import { inlineVolumeFaults } from '../core/persistent-volume.js'
@@ -77,9 +78,10 @@ function nodeDriverFaults(faults: Faults, path: string, driver: NodeDriver): voi
   if (nodeID === '') faults.required(`${path}.nodeID`)
   if (nodeID.length > nodeIdLengthMax) faults.invalid(`${path}.nodeID`, nodeID, `must be ${nodeIdLengthMax} characters or less`)
   faults.nonNegative(`${path}.allocatable.count`, allocatable?.count)
+  const repeated = repeatedIndexes(topologyKeys)
   for (const [i, key] of topologyKeys.entries()) {
     if (key === '') faults.required(path)
-    if (topologyKeys.indexOf(key) < i) faults.duplicate(path, key)
+    if (repeated.has(i)) faults.duplicate(path, key)
     mustBeQualified(faults, path, key)
   }
 }
@@ -99,8 +101,9 @@ export const csiNodeRules: KindRules<CSINode> = {
     csiNodeFaults(faults, node)
     // A driver may come and go; while it is there only how much it can hold changes.
     const fixed = ({ allocatable: _, ...rest }: NodeDriver) => rest
+    const oldDrivers = groupBy(old.spec?.drivers, ({ name }) => name)
     for (const driver of node.spec?.drivers ?? []) {
-      const before = old.spec?.drivers?.find(({ name }) => name === driver.name)
+      const before = oldDrivers.get(driver.name)?.[0]
       if (before && !sameJson(fixed(driver), fixed(before))) faults.invalid('spec.drivers', driver, immutable)
     }
   },

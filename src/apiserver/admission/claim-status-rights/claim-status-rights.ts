@@ -1,5 +1,5 @@
 import type { AllocatedDeviceStatus, ResourceClaim, ResourceClaimStatus } from '../../../api/types/resource-v1.js'
-import { sameJson } from '../../../api/same-json.js'
+import { jsonKey, sameJson } from '../../../api/same-json.js'
 import { invalid } from '../../../api/status.js'
 import { Faults } from '../../../api/validation/faults.js'
 import type { UserInfo } from '../../authn/authenticator.js'
@@ -49,8 +49,10 @@ export function claimStatusRights(authorizer: Authorizer): AdmissionPlugin {
 
 /** Drivers of whose devices something else is said than before. */
 function changedDrivers(now: readonly AllocatedDeviceStatus[] = [], before: readonly AllocatedDeviceStatus[] = []): Set<string> {
-  const without = (all: readonly AllocatedDeviceStatus[], others: readonly AllocatedDeviceStatus[]) =>
-    all.filter((device) => !others.some((other) => sameJson(device, other)))
+  const without = (all: readonly AllocatedDeviceStatus[], others: readonly AllocatedDeviceStatus[]) => {
+    const known = new Set(others.map(jsonKey))
+    return all.filter((device) => !known.has(jsonKey(device)))
+  }
   return new Set([...without(now, before), ...without(before, now)].map(({ driver }) => driver).sort())
 }
 

@@ -2,7 +2,6 @@
  * MutatingAdmissionPolicy (KEP-3962): policies change the object one after the other, in the order of their names; one that wants
  * to see what later ones did is asked once more. What a policy makes is decoded and defaulted as if it had been sent.
  */
-import { cloneJson } from '../../../api/clone-json.js'
 import type { Program } from '../../../api/cel/environment.js'
 import { admissionEnvironment, compileExpression, PolicyVariables } from '../../../api/cel/kubernetes/admission.js'
 import { runtimeCostBudget } from '../../../api/cel/kubernetes/environment.js'
@@ -22,6 +21,7 @@ import { trackingOf } from '../../registry/field-ownership.js'
 import type { ServedResource } from '../../registry/resource.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import type { AdmissionDeps } from '../plugin.js'
+import { runMutators } from '../reinvocation.js'
 import { AdmissionEvaluation } from './evaluation.js'
 import { isExempt } from './matching.js'
 import { type CompiledCondition, compileConditions, evaluateConditions } from './match-conditions.js'
@@ -64,10 +64,16 @@ export function mutatingAdmissionPolicy(deps: AdmissionDeps): AdmissionPlugin {
   return {
     name: 'MutatingAdmissionPolicy',
     handles: (operation, resource) => operation !== 'DELETE' && !isExempt(resource),
-    mutate(request) {
+    mutate(request, reinvocation) {
       if (!request.object) return undefined
       const candidates = source.candidates(request)
-      return candidates.length === 0 ? undefined : mutate(request, candidates, run, deps)
+      if (candidates.length === 0) return undefined
+      const mutators = candidates.map((candidate) => ({
+        id: `policy/${candidate.active.policy.metadata.name}`,
+        reinvocationPolicy: candidate.active.policy.spec?.reinvocationPolicy,
+        invoke: () => applyPolicy(request, candidate, run, deps),
+      }))
+      return runMutators(request, reinvocation, mutators)
     },
   }
 }
@@ -87,21 +93,6 @@ function compile({ spec = {} }: Policy): CompiledPolicy {
       return { mutation, program: 'program' in compiled ? compiled.program : compiled.fault }
     }),
   }
-}
-
-async function mutate(
-  request: AdmissionRequest,
-  candidates: readonly Candidate<Policy, Binding, CompiledPolicy>[],
-  run: PolicyRun,
-  deps: AdmissionDeps,
-): Promise<void> {
-  const after: { readonly candidate: Candidate<Policy, Binding, CompiledPolicy>; readonly object: UnknownObject }[] = []
-  for (const candidate of candidates) {
-    if (!(await applyPolicy(request, candidate, run, deps))) continue
-    if (candidate.active.policy.spec?.reinvocationPolicy === 'IfNeeded')
-      after.push({ candidate, object: cloneJson(request.object as UnknownObject) })
-  }
-  for (const { candidate, object } of after) if (!sameJson(object, request.object)) await applyPolicy(request, candidate, run, deps)
 }
 
 /** False: the request is not what the policy is about. */

@@ -1,9 +1,10 @@
+import { lengthMax } from '../../../api/error-limits.js'
 import type { UnknownObject } from '../../../api/object.js'
 import { badRequest, notFound } from '../../../api/status.js'
 import type { ClusterRole, PolicyRule, RoleBinding } from '../../../api/types/rbac-v1.js'
 import { pathSegmentErrors } from '../../../api/validation/name-errors.js'
 import type { Authorizer, Decision } from '../../authz/authorizer.js'
-import { describeRules, uncovered } from '../../authz/rbac/covers.js'
+import { describeRules, missingPermissions } from '../../authz/rbac/covers.js'
 import type { RbacAuthorizer } from '../../authz/rbac/rbac.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
@@ -42,7 +43,7 @@ export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): Ad
         requireRules(request, rbac, role.rules ?? [])
         // Whoever chooses what is aggregated could choose anything.
         const aggregates = [role, old].some((one) => one?.aggregationRule?.clusterRoleSelectors?.length)
-        if (aggregates && missingRules(request, rbac, everything).length > 0)
+        if (aggregates && missingRules(request, rbac, everything).missing.length > 0)
           throw refused(request, 'must have cluster-admin privileges to use the aggregationRule')
         return
       }
@@ -80,16 +81,38 @@ function withoutOwners({ kind: _, apiVersion: __, metadata, ...content }: Unknow
   return { ...content, metadata: rest }
 }
 
-const missingRules = (request: AdmissionRequest, rbac: RbacAuthorizer, rules: readonly PolicyRule[]) =>
-  uncovered(rbac.policyRules(request.user, request.namespace), rules)
+/** Limits of the escalation check: the values that it compares, and the missing permissions that it reports. */
+const comparisonsMax = 5_000_000
+const listedMax = 1000
+
+function missingRules(
+  request: AdmissionRequest,
+  rbac: RbacAuthorizer,
+  rules: readonly PolicyRule[],
+): { missing: PolicyRule[]; isComplete: boolean } {
+  let comparisons = 0
+  const charge = (count: number) => {
+    comparisons += count
+    if (comparisons <= comparisonsMax) return
+    const remedy = 'Split the role, or have a user with the "escalate" or "bind" verb make this change.'
+    throw refused(request, `the role grants too many permissions to check them for privilege escalation. ${remedy}`)
+  }
+  const missing: PolicyRule[] = []
+  let length = 0
+  for (const rule of missingPermissions(rbac.policyRules(request.user, request.namespace), rules, charge)) {
+    length += JSON.stringify(rule).length
+    if (missing.push(rule) === listedMax || length > 2 * lengthMax.message) return { missing, isComplete: false }
+  }
+  return { missing, isComplete: true }
+}
 
 function requireRules(request: AdmissionRequest, rbac: RbacAuthorizer, rules: readonly PolicyRule[]): void {
-  const missing = missingRules(request, rbac, rules)
+  const { missing, isComplete } = missingRules(request, rbac, rules)
   if (missing.length === 0) return
   const { name } = request.user
   const groups = request.user.groups.map((group) => JSON.stringify(group)).join(' ')
   throw refused(
     request,
-    `user ${JSON.stringify(name)} (groups=[${groups}]) is attempting to grant RBAC permissions not currently held:\n${describeRules(missing)}`,
+    `user ${JSON.stringify(name)} (groups=[${groups}]) is attempting to grant RBAC permissions not currently held:\n${describeRules(missing)}${isComplete ? '' : '\n(further permissions were not checked)'}`,
   )
 }

@@ -1,13 +1,18 @@
-import { sameJson } from '../../../api/same-json.js'
+import { repeatedIndexes } from '../../../api/lists.js'
+import { jsonKey } from '../../../api/same-json.js'
 import type { Toleration } from '../../../api/types/core-v1.js'
+
+/** Comparing all pairs is quadratic. A longer list keeps its redundant tolerations, which do not change what the pod tolerates. */
+const comparedMax = 1000
 
 /** Without those that another one covers; of equal ones the first stays. Pure. */
 export function mergeTolerations(all: readonly Toleration[]): Toleration[] {
+  const repeated = repeatedIndexes(all.map(jsonKey))
+  const unique = all.filter((_, i) => !repeated.has(i))
+  if (unique.length > comparedMax) return unique
   const merged: Toleration[] = []
-  for (const [i, toleration] of all.entries()) {
-    const isCovered =
-      merged.some((kept) => covers(kept, toleration)) ||
-      all.slice(i + 1).some((later) => !sameJson(later, toleration) && covers(later, toleration))
+  for (const [i, toleration] of unique.entries()) {
+    const isCovered = merged.some((kept) => covers(kept, toleration)) || unique.some((later, j) => j > i && covers(later, toleration))
     if (!isCovered) merged.push(toleration)
   }
   return merged
@@ -15,7 +20,6 @@ export function mergeTolerations(all: readonly Toleration[]): Toleration[] {
 
 /** Whether `wide` tolerates all that `narrow` does. No key (with Exists) means every key, no effect every effect. */
 function covers(wide: Toleration, narrow: Toleration): boolean {
-  if (sameJson(wide, narrow)) return true
   const exists = wide.operator === 'Exists'
   if ((wide.key ?? '') !== (narrow.key ?? '') && (wide.key || !exists)) return false
   if (wide.effect && wide.effect !== narrow.effect) return false

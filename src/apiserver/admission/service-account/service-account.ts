@@ -7,6 +7,7 @@ import { pathSegmentErrors } from '../../../api/validation/name-errors.js'
 import { podTokenSeconds } from '../../authn/service-account/issuer.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, on, refused } from '../plugin.js'
+import { waitForDefaultAccount } from './default-account.js'
 
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount'
 const volumePrefix = 'kube-api-access-'
@@ -14,8 +15,14 @@ const mirror = 'kubernetes.io/config.mirror'
 const enforceSecrets = 'kubernetes.io/enforce-mountable-secrets'
 
 /** Every pod runs as a ServiceAccount that exists, and its containers find that account's token mounted. */
-export function serviceAccountPlugin({ access, random }: AdmissionDeps): AdmissionPlugin {
+export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): AdmissionPlugin {
   const find = liveObject<ServiceAccount>(access, resources.serviceAccounts)
+  const accounts = access.lister<ServiceAccount>(resources.serviceAccounts)
+  const findOrWait = (namespace: string, name: string) => {
+    const account = find(namespace, name)
+    if (name !== 'default' || !(account instanceof Promise)) return account
+    return account.then((found) => found ?? waitForDefaultAccount(accounts, clock, namespace).then(() => find(namespace, name)))
+  }
   const apply = (request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined) => {
     const name = pod.spec?.serviceAccountName ?? ''
     if (!account)
@@ -40,7 +47,7 @@ export function serviceAccountPlugin({ access, random }: AdmissionDeps): Admissi
       spec.serviceAccount = spec.serviceAccountName
       // What can be no name is the name of none.
       const isName = pathSegmentErrors(spec.serviceAccountName).length === 0
-      const account = isName ? find(request.namespace, spec.serviceAccountName) : undefined
+      const account = isName ? findOrWait(request.namespace, spec.serviceAccountName) : undefined
       return account instanceof Promise ? account.then((found) => apply(request, pod, found)) : apply(request, pod, account)
     },
     validate(request) {

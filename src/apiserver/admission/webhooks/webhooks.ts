@@ -2,9 +2,8 @@
  * ValidatingAdmissionWebhook and MutatingAdmissionWebhook. Mutating webhooks are asked one after the other, and one that wants to
  * see what later ones did once more; validating ones all at once.
  */
-import { cloneJson } from '../../../api/clone-json.js'
 import { parseJson } from '../../../api/codec/exact-json.js'
-import type { JsonValue, UnknownObject } from '../../../api/object.js'
+import type { JsonValue } from '../../../api/object.js'
 import { jsonPatch } from '../../../api/patch/json-patch.js'
 import { sameJson } from '../../../api/same-json.js'
 import { internalError, StatusError } from '../../../api/status.js'
@@ -14,6 +13,7 @@ import type { AdmissionDeps } from '../plugin.js'
 import { isExempt } from '../policies/matching.js'
 import { PolicyRun, replaceMembers } from '../policies/policy-run.js'
 import { asStored, shownIn } from '../policies/request-views.js'
+import { type Mutator, runMutators } from '../reinvocation.js'
 import type { WebhookCaller } from './caller.js'
 import { ask, type Call, type DispatchDeps, isAsked } from './dispatch.js'
 import { type MatchedHook, WebhookSource } from './webhook-source.js'
@@ -46,23 +46,26 @@ export function mutatingAdmissionWebhook(admission: AdmissionDeps, call: Webhook
   return {
     name: 'MutatingAdmissionWebhook',
     handles: (_, resource) => !isExempt(resource),
-    mutate(request) {
+    mutate(request, reinvocation) {
       const matched = source.matching(request)
-      return matched.length === 0 ? undefined : mutate(matched, request, deps)
+      if (matched.length === 0) return undefined
+      const mutators = matched.map((each, index) => mutatorOf(each, request, deps, { phase: 'mutation', round: reinvocation.round, index }))
+      return runMutators(request, reinvocation, mutators)
     },
   }
 }
 
-async function mutate(matched: readonly MatchedHook[], request: AdmissionRequest, deps: DispatchDeps): Promise<void> {
-  const after: { readonly each: MatchedHook; readonly index: number; readonly object: UnknownObject | undefined }[] = []
-  for (const [index, each] of matched.entries()) {
-    if (!(await isAsked(each, request, deps))) continue
-    await change(each, request, deps, { phase: 'mutation', round: 0, index })
-    if (each.hook.webhook.reinvocationPolicy === 'IfNeeded') after.push({ each, index, object: cloneJson(request.object) })
+function mutatorOf(matched: MatchedHook, request: AdmissionRequest, deps: DispatchDeps, call: Call): Mutator {
+  const { configuration, webhook } = matched.hook
+  return {
+    id: `webhook/${configuration}/${webhook.name}`,
+    reinvocationPolicy: webhook.reinvocationPolicy,
+    async invoke() {
+      if (!(await isAsked(matched, request, deps))) return false
+      await change(matched, request, deps, call)
+      return true
+    },
   }
-  for (const { each, index, object } of after)
-    if (!sameJson(object, request.object) && (await isAsked(each, request, deps)))
-      await change(each, request, deps, { phase: 'mutation', round: 1, index })
 }
 
 async function change(matched: MatchedHook, request: AdmissionRequest, deps: DispatchDeps, call: Call): Promise<void> {

@@ -7,28 +7,41 @@ type Atom =
 
 /** The permissions among `wanted` that `owned` does not give, as rules: empty when all are covered. Pure. */
 export function uncovered(owned: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
-  return wanted
-    .flatMap(atomsOf)
-    .filter((atom) => !owned.some((rule) => gives(rule, atom)))
-    .map(ruleOf)
+  return [...missingPermissions(owned, wanted, () => undefined)]
 }
 
-function* atoms(rule: PolicyRule): Generator<Atom> {
-  // The rule has not been judged yet: it may lack them.
-  for (const verb of (rule.verbs as string[] | undefined) ?? []) {
-    for (const group of rule.apiGroups ?? [])
-      for (const resource of rule.resources ?? [])
-        for (const name of rule.resourceNames?.length ? rule.resourceNames : [undefined]) yield { verb, group, resource, name }
-    for (const path of rule.nonResourceURLs ?? []) yield { verb, path }
+/**
+ * Yields the same permissions one at a time. A rule stands for the product of its lists, which can be billions of permissions, so
+ * `charge` is called with the number of values about to be compared and may throw to end the search.
+ */
+export function* missingPermissions(
+  owned: readonly PolicyRule[],
+  wanted: readonly PolicyRule[],
+  charge: (comparisons: number) => void,
+): Generator<PolicyRule> {
+  const narrow = (rules: readonly PolicyRule[], field: keyof PolicyRule, gives: (values: readonly string[]) => boolean) => {
+    charge(rules.reduce((sum, rule) => sum + 1 + (rule[field]?.length ?? 0), 1))
+    return rules.filter((rule) => gives(rule[field] ?? []))
   }
-}
-const atomsOf = (rule: PolicyRule): Atom[] => [...atoms(rule)]
-
-function gives(rule: PolicyRule, atom: Atom): boolean {
-  if (!has(rule.verbs, atom.verb)) return false
-  if ('path' in atom) return (rule.nonResourceURLs ?? []).some((path) => pathCovers(path, atom.path))
-  if (!has(rule.apiGroups, atom.group) || !resourceCovered(rule.resources ?? [], atom.resource)) return false
-  return !rule.resourceNames?.length || (atom.name !== undefined && rule.resourceNames.includes(atom.name))
+  // The rule has not been validated yet, so it may lack verbs.
+  for (const { verbs, apiGroups = [], resources = [], resourceNames, nonResourceURLs = [] } of wanted)
+    for (const verb of (verbs as string[] | undefined) ?? []) {
+      const ofVerb = narrow(owned, 'verbs', (values) => has(values, verb))
+      for (const group of apiGroups) {
+        const ofGroup = narrow(ofVerb, 'apiGroups', (values) => has(values, group))
+        for (const resource of resources) {
+          const ofResource = narrow(ofGroup, 'resources', (values) => resourceCovered(values, resource))
+          if (ofResource.some((rule) => !rule.resourceNames?.length)) continue
+          if (!resourceNames?.length) yield ruleOf({ verb, group, resource, name: undefined })
+          for (const name of resourceNames ?? [])
+            if (narrow(ofResource, 'resourceNames', (values) => values.includes(name)).length === 0)
+              yield ruleOf({ verb, group, resource, name })
+        }
+      }
+      for (const path of nonResourceURLs)
+        if (narrow(ofVerb, 'nonResourceURLs', (values) => values.some((value) => pathCovers(value, path))).length === 0)
+          yield ruleOf({ verb, path })
+    }
 }
 
 function has(values: readonly string[] | undefined, value: string): boolean {

@@ -2,6 +2,7 @@
  * What is wrong with the x-kubernetes-validations of a definition (KEP-2876): rules that do not compile, that look at an old value
  * which cannot be found, or that could cost more than a request may.
  */
+import { append } from '../../../api/lists.js'
 import { estimatedCostLimit, estimatedTotalCostLimit, compatibleMinor } from '../../../api/cel/kubernetes/environment.js'
 import { requestBytesMax, type SchemaType, schemaType, sizeHint } from '../../../api/cel/kubernetes/schema-type.js'
 import { type CompiledRule, compileRule, ruleEnvironments } from '../../../api/structural/rules/compile-rule.js'
@@ -45,7 +46,7 @@ function check(schema: Schema, place: Place, isReadable: (path: string) => boole
   const own = schema['x-kubernetes-validations'] ?? []
   const type = place.type ?? (own.length > 0 ? schemaType(schema, 'selfType', place.root) : undefined)
   const faults = childrenOf(schema, { ...place, type }).flatMap(([child, at]) => check(child, at, isReadable))
-  if (own.length > 0 && isReadable(place.path)) faults.push(...expressionFaults(own, type, place))
+  if (own.length > 0 && isReadable(place.path)) append(faults, expressionFaults(own, type, place))
   return faults
 }
 

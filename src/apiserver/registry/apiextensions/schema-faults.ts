@@ -1,4 +1,5 @@
 /** What a schema may not say wherever it stands in a definition: words that are not served, list and map types that make no sense. */
+import { append, repeatedIndexes } from '../../../api/lists.js'
 import { checkedFormat } from '../../../api/structural/formats.js'
 import { additionalOf, innerSchemas, itemsOf, propertiesOf } from '../../../api/structural/members.js'
 import type { Fault } from '../../../api/status.js'
@@ -38,7 +39,7 @@ function faultsOf(schema: Schema, path: string, place: Place): Fault[] {
   const { additionalProperties, properties } = schema
   if (additionalProperties !== undefined && properties && Object.keys(properties).length > 0 && additionalProperties !== true)
     faults.push(forbidden(`${path}.additionalProperties`, 'additionalProperties and properties are mutual exclusive'))
-  for (const [child, at, below] of childrenOf(schema, path, place)) faults.push(...faultsOf(child, at, below))
+  for (const [child, at, below] of childrenOf(schema, path, place)) append(faults, faultsOf(child, at, below))
   if (schema['x-kubernetes-preserve-unknown-fields'] === false)
     faults.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, 'must be true or undefined'))
   const rules = (schema['x-kubernetes-validations'] ?? []).flatMap((rule, i) =>
@@ -178,6 +179,7 @@ function mapListFaults(schema: Schema, keys: readonly string[], path: string): F
   if (!items) return [...faults, invalid(`${path}.items`, schema.items, 'must only have a single schema if x-kubernetes-list-type is map')]
   if (items.type !== 'object')
     return [...faults, invalid(`${path}.items.type`, items.type ?? '', "must be object if parent array's x-kubernetes-list-type is map")]
+  const repeated = repeatedIndexes(keys)
   for (const [i, key] of keys.entries()) {
     const member = (items.properties as Record<string, Schema> | undefined)?.[key]
     if (!member) faults.push(invalid(keysPath, keys, 'entries must all be names of item properties'))
@@ -189,7 +191,7 @@ function mapListFaults(schema: Schema, keys: readonly string[], path: string): F
           "must be a scalar type if parent array's x-kubernetes-list-type is map",
         ),
       )
-    if (keys.indexOf(key) !== i) faults.push(invalid(keysPath, keys, 'must not contain duplicate entries'))
+    if (repeated.has(i)) faults.push(invalid(keysPath, keys, 'must not contain duplicate entries'))
   }
   return faults
 }
@@ -203,11 +205,12 @@ function listMemberFaults(schema: Schema, path: string): Fault[] {
     ? [forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`)]
     : []
   if (listType === 'set') return faults
+  const requiredKeys = new Set(items.required)
   for (const key of schema['x-kubernetes-list-map-keys'] ?? []) {
     const member = (items.properties as Record<string, Schema> | undefined)?.[key]
     const at = `${path}.items.properties[${key}]`
     const why = 'this property is in x-kubernetes-list-map-keys, so it'
-    if (member && !items.required?.includes(key) && member.default === undefined)
+    if (member && !requiredKeys.has(key) && member.default === undefined)
       faults.push(required(`${at}.default`, `${why} must have a default or be a required property`))
     if (member?.nullable) faults.push(forbidden(`${at}.nullable`, `${why} cannot be nullable`))
   }

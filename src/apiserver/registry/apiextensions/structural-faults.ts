@@ -2,6 +2,7 @@
  * What makes a schema not structural (KEP-1082): the shape of a value is told once, outside of allOf, anyOf, oneOf and not; inside
  * them only conditions stand.
  */
+import { append } from '../../../api/lists.js'
 import { patternOf } from '../../../api/cel/patterns.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { Fault } from '../../../api/status.js'
@@ -46,7 +47,7 @@ function shapeFaults(schema: Schema, level: Level, path: string): Fault[] {
     const detail = 'must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields'
     faults.push(required(`${path}.properties`, detail))
   }
-  faults.push(...typeFaults(schema, level, path), ...conditionsOf(schema, path, saysIntOrString(schema)))
+  append(faults, [...typeFaults(schema, level, path), ...conditionsOf(schema, path, saysIntOrString(schema))])
   if (isEmbedded && schema.additionalProperties !== undefined)
     faults.push(forbidden(`${path}.additionalProperties`, 'must not be used if x-kubernetes-embedded-resource is set'))
   return level === 'root' || isEmbedded ? [...faults, ...typeMemberFaults(schema, level, path)] : faults
@@ -114,7 +115,7 @@ function conditionsOf(schema: Schema, path: string, allowed?: 'anyOf' | 'allOf')
           conditionFaults(inner, `${path}.${word}[${i}]`, word === 'allOf' && i === 0 && allowed === 'allOf' ? 'anyOf' : undefined),
         ),
   )
-  if (schema.not) faults.push(...conditionFaults(schema.not, `${path}.not`))
+  if (schema.not) append(faults, conditionFaults(schema.not, `${path}.not`))
   const pattern = schema.pattern ? patternOf(schema.pattern) : undefined
   if (typeof pattern === 'string')
     faults.push(invalid(`${path}.pattern`, schema.pattern, `must be a valid regular expression, but isn't: ${pattern}`))
@@ -141,8 +142,8 @@ const shapeWords = {
 function conditionFaults(schema: Schema, path: string, allowed?: 'anyOf'): Fault[] {
   const faults = conditionsOf(schema, path, allowed)
   const items = itemsOf(schema)
-  if (items) faults.push(...conditionFaults(items, `${path}.items`))
-  for (const [name, member] of propertiesOf(schema)) faults.push(...conditionFaults(member, `${path}.properties[${name}]`))
+  if (items) append(faults, conditionFaults(items, `${path}.items`))
+  for (const [name, member] of propertiesOf(schema)) append(faults, conditionFaults(member, `${path}.properties[${name}]`))
   for (const [word, wanted] of Object.entries(shapeWords) as [keyof typeof shapeWords, string][]) {
     const value: unknown = schema[word]
     const isUnset = value === undefined || (wanted !== 'undefined' && (value === false || value === '' || sameJson(value, [])))

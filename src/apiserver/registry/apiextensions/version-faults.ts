@@ -32,7 +32,7 @@ export function versionPartsFaults(faults: Faults, parts: Versioned, place: Plac
   if (openApi) {
     const at = `${path}.${schemaName}.openAPIV3Schema`
     const found = wholeSchemaFaults(openApi, at, hasStatus)
-    faults.add(...(found.length > 0 ? withoutOldOnes(found, at, place) : found))
+    faults.addAll(found.length > 0 ? withoutOldOnes(found, at, place) : found)
   }
   scaleFaults(faults, `${path}.subresources`, subresources?.scale)
   for (const [i, column] of additionalPrinterColumns.entries()) columnFaults(faults, `${path}.additionalPrinterColumns[${i}]`, column)

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../api/lists.js'
 import { cloneJson } from '../../../api/clone-json.js'
 import { timestamp } from '../../../base/clock.js'
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '../../../api/types/certificates-v1.js'
@@ -90,8 +91,10 @@ function setConditions(request: Request, conditions: CertificateSigningRequestCo
     delete status.conditions
     return
   }
+  const identity = (condition: CertificateSigningRequestCondition) => JSON.stringify([condition.type, condition.status])
+  const oldConditions = groupBy(old.status?.conditions, identity)
   status.conditions = conditions.map((condition) => {
-    const before = old.status?.conditions?.find((candidate) => candidate.type === condition.type && candidate.status === condition.status)
+    const before = oldConditions.get(identity(condition))?.[0]
     return {
       ...condition,
       lastUpdateTime: condition.lastUpdateTime ?? now,

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../api/lists.js'
 import { cloneJson } from '../../../api/clone-json.js'
 import type { LabelSelector } from '../../../api/types/meta-v1.js'
 import type { Container, Pod, PodAffinityTerm, PodSpec, PodStatus } from '../../../api/types/core-v1.js'
@@ -119,10 +120,9 @@ function takeResources(into: readonly Container[] = [], from: readonly Container
 /** A kubelet that knows no observedGeneration does not take away what another has reported (KEP-5067). */
 function keepObservedGenerations(status: PodStatus, old: PodStatus = {}): void {
   if (!status.observedGeneration && old.observedGeneration) status.observedGeneration = old.observedGeneration
-  const before = [...(old.conditions ?? [])]
+  const before = groupBy(old.conditions?.toReversed(), ({ type }) => type)
   for (const condition of status.conditions ?? []) {
-    const place = before.findIndex(({ type }) => type === condition.type)
-    const [known] = place < 0 ? [] : before.splice(place, 1)
+    const known = before.get(condition.type)?.pop()
     if (!condition.observedGeneration && known?.observedGeneration) condition.observedGeneration = known.observedGeneration
   }
 }
