@@ -2,6 +2,8 @@
 import type { StatusCause } from './types/meta-v1.js'
 
 const causesMax = 100
+/** Validation of an object stops once it has found this many errors. */
+export const errorsMax = 10_000
 /** Characters in all listed causes together. The cause that crosses this limit is the last one listed. */
 const causesLengthMax = 48 * 1024
 
@@ -26,7 +28,8 @@ export function limitedCauses<T>(errors: readonly T[], describe: (error: T) => S
   for (const error of errors) {
     if (causes.length === causesMax || length > causesLengthMax) {
       const omitted = errors.length - causes.length
-      causes.push({ reason: 'FieldValueTooMany', message: `${omitted} more ${omitted === 1 ? 'error' : 'errors'} omitted` })
+      const count = errors.length >= errorsMax ? `at least ${omitted}` : omitted
+      causes.push({ reason: 'FieldValueTooMany', message: `${count} more ${omitted === 1 ? 'error' : 'errors'} omitted` })
       break
     }
     const cause = describe(error)

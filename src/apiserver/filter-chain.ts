@@ -48,7 +48,7 @@ export interface FilterChainDeps {
   knowsAllPaths(): boolean
   /** Only there when a policy says what is to be kept of requests. */
   readonly auditor?: Auditor
-  serve(request: RestRequest): Promise<void>
+  serve(request: Omit<RestRequest, 'pacer'>): Promise<void>
 }
 
 /** As whom the server's own parts use it. */

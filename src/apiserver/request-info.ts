@@ -2,6 +2,8 @@
  * What a request is about, from its method and path alone (the rules of kube-apiserver's RequestInfo). Made for every
  * request, so it splits the path once and looks at nothing twice.
  */
+import { selectedName } from '../api/selectors/field.js'
+
 export interface RequestInfo {
   readonly isResource: boolean
   readonly path: string
@@ -61,7 +63,7 @@ export function requestInfo(method: string, path: string, query: URLSearchParams
   if (verb === 'get' && name === '') verb = isTrue(query.get('watch')) ? 'watch' : 'list'
   if (verb === 'delete' && name === '') verb = 'deletecollection'
   // A list of one name is a get of it, as far as authorization goes; a deletion by a selector always concerns them all.
-  const selected = name === '' && (verb === 'list' || verb === 'watch') ? nameInSelector(query.get('fieldSelector')) : ''
+  const selected = name === '' && (verb === 'list' || verb === 'watch') ? selectedName(query.get('fieldSelector')) : ''
   return {
     isResource: true,
     path,
@@ -94,10 +96,4 @@ function nonResource(method: string, path: string): RequestInfo {
 /** Query booleans as Go's ParseBool reads them; anything else, even empty, counts as given for `watch`. */
 export function isTrue(value: string | null): boolean {
   return value !== null && value !== '0' && value !== 'false' && value !== 'False' && value !== 'FALSE' && value !== 'f' && value !== 'F'
-}
-
-function nameInSelector(selector: string | null): string {
-  if (!selector?.includes('metadata.name')) return ''
-  const match = /(?:^|,)metadata\.name==?([^,!=]+)(?:,|$)/.exec(selector)
-  return match?.[1] ?? ''
 }

@@ -54,6 +54,7 @@ import { type Caller, inProcessTransport } from './in-process-transport.js'
 import { NonResources } from './non-resources.js'
 import { AdmissionChain } from './registry/admission-chain.js'
 import { type Compression, OpenApi } from './openapi.js'
+import { Pacer } from './registry/pacer.js'
 import { ObjectStore } from './registry/object-store.js'
 import { type Connector, dispatch } from './rest/dispatch.js'
 import { respondStatus } from './rest/respond.js'
@@ -206,7 +207,7 @@ export class ApiServer {
       upgradesCreate: isEnabled('AuthorizePodWebsocketUpgradeCreatePermission'),
       knowsAllPaths: () => this.#pathHooks.every(({ name }) => this.#hooksDone.has(name)),
       ...(options.audit ? { auditor: new Auditor(options.audit, { clock, random, metrics: this.metrics }) } : {}),
-      serve: (request) => dispatch(request, dispatched),
+      serve: (request) => dispatch(Object.assign(request, { pacer: new Pacer(rest) }), dispatched),
       nonResources: new NonResources({
         resources: this.resources,
         health: this.health,

@@ -30,6 +30,8 @@ interface Context {
   readonly tracking: boolean
   /** What is decoded, for the words of a refusal. */
   readonly root?: StructSchema
+  /** How many more list items with required fields the object may have. */
+  readonly budget?: { items: number }
 }
 
 type Decode = (value: unknown, context: Context) => unknown
@@ -37,12 +39,18 @@ type Decode = (value: unknown, context: Context) => unknown
 /** Unknown members beyond this are told to nobody, as upstream does. */
 export const unknownMax = 100
 
+/**
+ * List items with required fields (containers, variables, ports ...) in one object. Each takes at least ten bytes, so an object with more
+ * would not fit in the store, while defaulting and validating the million that fit in a request would take seconds.
+ */
+const itemsMax = 200_000
+
 /** The decoded copy. Throws DecodeError at the first member of a wrong type; calls `unknown` with the paths of unknown ones. */
 export function decode(schema: StructSchema, value: JsonValue, unknown?: (path: string) => void): Record<string, unknown> {
   const run = structDecoder(schema)
   // Nearly every value is sound: paths are kept in a second walk, once there is something to tell.
   let hasUnknown = false
-  const context: Context = { path: [], tracking: false, unknown: unknown && notice }
+  const context: Context = { path: [], tracking: false, unknown: unknown && notice, budget: { items: itemsMax } }
   function notice() {
     hasUnknown = true
     delete context.unknown
@@ -53,7 +61,10 @@ export function decode(schema: StructSchema, value: JsonValue, unknown?: (path: 
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
   }
-  return run(value, unknown ? telling(schema, unknown) : { path: [], tracking: true, root: schema }) as Record<string, unknown>
+  return run(value, unknown ? telling(schema, unknown) : { path: [], tracking: true, root: schema, budget: { items: itemsMax } }) as Record<
+    string,
+    unknown
+  >
 }
 
 function telling(root: StructSchema, unknown: (path: string) => void): Context {
@@ -62,6 +73,7 @@ function telling(root: StructSchema, unknown: (path: string) => void): Context {
     path: [],
     tracking: true,
     root,
+    budget: { items: itemsMax },
     unknown(path) {
       unknown(path)
       if (--left === 0) delete context.unknown
@@ -203,10 +215,14 @@ function decoderOf(schema: Schema): Decode {
 
 function listDecoder(elementSchema: Schema): Decode {
   let element: Decode | undefined
+  let isCounted: boolean | undefined
   const zero = elementZero(elementSchema)
   return (value, context) => {
     if (!Array.isArray(value)) throw wrongType(context, value, `[]${goType(elementSchema)}`, 'slice')
     element ??= decoderOf(elementSchema)
+    isCounted ??= elementSchema.kind === 'struct' && elementSchema.fields.some(({ required }) => required)
+    if (isCounted && context.budget && (context.budget.items -= value.length) < 0)
+      throw new DecodeError(pathOf(context), `${pathOf(context)}: the object has more than ${itemsMax} list items, too many to store`)
     const result = new Array<unknown>(value.length)
     for (let i = 0; i < value.length; i++) {
       if (context.tracking) context.path.push(`[${i}]`)

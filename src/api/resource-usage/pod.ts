@@ -18,12 +18,15 @@ export function podUsage(pod: Pod, side: Side): Map<string, Amount> {
     if (isSidecar(container)) {
       addAll(running, own)
       addAll(sidecars, own)
-      raiseAll(starting, sidecars)
-    } else {
-      const moment = new Map(sidecars)
-      addAll(moment, own)
-      raiseAll(starting, moment)
     }
+    // Only this container's own resources can reach a new peak while it starts.
+    const moment = new Map<string, Amount>()
+    for (const name of own.keys()) {
+      const amount = sidecars.get(name)
+      if (amount) moment.set(name, amount)
+    }
+    if (!isSidecar(container)) addAll(moment, own)
+    raiseAll(starting, moment)
   }
   raiseAll(running, starting)
   for (const [name, amount] of amounts(spec?.resources, side)) running.set(name, amount)

@@ -1,25 +1,43 @@
 import { cloneJson } from '../clone-json.js'
+import { stringifyJson } from '../codec/exact-json.js'
 import type { JsonObject, JsonValue } from '../object.js'
+import { tooLarge } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { additionalOf, itemsOf, propertiesOf } from './members.js'
 
-type Defaulter = (value: JsonValue) => void
+/** How many more bytes of defaults may be added to the object. */
+interface Budget {
+  bytes: number
+}
+
+type Defaulter = (value: JsonValue, budget: Budget) => void
+
+/** Returns a function that makes a copy of the schema's default and charges its size, or undefined if there is no default. */
+function compileStandard(schema: JSONSchemaProps | undefined, name = ''): ((budget: Budget) => JsonValue) | undefined {
+  const standard = schema?.default as JsonValue | undefined
+  if (standard === undefined) return undefined
+  const bytes = name.length + stringifyJson(standard).length
+  return (budget) => {
+    if ((budget.bytes -= bytes) < 0) throw tooLarge('the defaults of its schema make the object too large to store')
+    return cloneJson(standard)
+  }
+}
 
 interface Member {
   readonly name: string
-  readonly standard: JsonValue | undefined
+  readonly standard: ((budget: Budget) => JsonValue) | undefined
   readonly nullable: boolean
   readonly inner: Defaulter | undefined
 }
 
 /** Of an item, or a member without a name of its own: it is there, but a null that may not be one is as good as missing. */
-function compileElement(schema: JSONSchemaProps | undefined): ((value: JsonValue) => JsonValue) | undefined {
+function compileElement(schema: JSONSchemaProps | undefined): ((value: JsonValue, budget: Budget) => JsonValue) | undefined {
   const inner = schema && compile(schema)
-  const standard = schema?.default as JsonValue | undefined
+  const standard = compileStandard(schema)
   if (!inner && standard === undefined) return undefined
-  return (value) => {
-    const filled = value === null && !schema?.nullable && standard !== undefined ? cloneJson(standard) : value
-    inner?.(filled)
+  return (value, budget) => {
+    const filled = value === null && !schema?.nullable && standard !== undefined ? standard(budget) : value
+    inner?.(filled, budget)
     return filled
   }
 }
@@ -28,30 +46,32 @@ function compileElement(schema: JSONSchemaProps | undefined): ((value: JsonValue
 function compile(schema: JSONSchemaProps): Defaulter | undefined {
   const members = propertiesOf(schema).flatMap(([name, member]): Member[] => {
     const inner = compile(member)
-    const standard = member.default as JsonValue | undefined
+    const standard = compileStandard(member, name)
     return inner || standard !== undefined ? [{ name, standard, nullable: member.nullable === true, inner }] : []
   })
   const known = new Set(propertiesOf(schema).map(([name]) => name))
   const inAdditional = compileElement(additionalOf(schema))
   const inItems = compileElement(itemsOf(schema))
   if (members.length === 0 && !inAdditional && !inItems) return undefined
-  return (value) => {
+  return (value, budget) => {
     if (Array.isArray(value)) {
-      if (inItems) for (const [i, item] of value.entries()) value[i] = inItems(item)
+      if (inItems) for (const [i, item] of value.entries()) value[i] = inItems(item, budget)
       return
     }
     if (typeof value !== 'object' || value === null) return
     const object: JsonObject = value
     for (const { name, standard, nullable, inner } of members) {
       const isMissing = object[name] === undefined || (object[name] === null && !nullable)
-      if (isMissing && standard !== undefined) object[name] = cloneJson(standard)
-      if (object[name] !== undefined) inner?.(object[name])
+      if (isMissing && standard !== undefined) object[name] = standard(budget)
+      if (object[name] !== undefined) inner?.(object[name], budget)
     }
     if (!inAdditional) return
-    for (const name of Object.keys(object)) if (!known.has(name)) object[name] = inAdditional(object[name] as JsonValue)
+    for (const name of Object.keys(object)) if (!known.has(name)) object[name] = inAdditional(object[name] as JsonValue, budget)
   }
 }
 
-export function compileDefaults(schema: JSONSchemaProps): Defaulter {
-  return compile(schema) ?? (() => undefined)
+/** The returned function throws a 413 error if it would add more than `bytesMax` bytes. */
+export function compileDefaults(schema: JSONSchemaProps): (value: JsonValue, bytesMax?: number) => void {
+  const fill = compile(schema)
+  return (value, bytesMax = Number.POSITIVE_INFINITY) => fill?.(value, { bytes: bytesMax })
 }

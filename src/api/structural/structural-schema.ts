@@ -24,7 +24,8 @@ export interface StructuralSchema {
   /** The same of what an apply has made: a null that the schema does not allow is no member that is left out, but a fault. */
   decodeApplied(value: JsonValue): UnknownObject
   /** Fills in what is missing, in place. */
-  applyDefaults(object: UnknownObject): void
+  /** Throws a 413 error if the defaults add up to more than `bytesMax` bytes. */
+  applyDefaults(object: UnknownObject, bytesMax?: number): void
   /** Faults that `old` had already where nothing has changed are left out. */
   validate(object: UnknownObject, old?: UnknownObject): Fault[]
   /** The same of a write of the status alone: nothing else is looked at but lists with doubles. */
@@ -62,6 +63,14 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
     const find = doubles()
     return !find || (old && find(old).length > 0) ? [] : find(object)
   }
+  /** A stored object keeps the malformed owner references of its embedded resources, so that it stays updatable. */
+  const embeddedOf = (object: UnknownObject, old: UnknownObject | undefined) => {
+    const faults = embedded()?.(object) ?? []
+    if (!old || faults.length === 0) return faults
+    const isOwnerVersion = ({ path }: Fault) => path.endsWith('.ownerReferences.apiVersion')
+    const stored = new Set((embedded()?.(old) ?? []).filter(isOwnerVersion).map(({ value }) => value))
+    return faults.filter((fault) => !(stored.has(fault.value) && isOwnerVersion(fault)))
+  }
   return {
     decode: (value, unknown) => decodeWith(prune(), value, unknown),
     decodeStored(object) {
@@ -69,10 +78,10 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
       return decodeWith(prune(), object as unknown as JsonValue)
     },
     decodeApplied: (value) => decodeWith(pruneUnknown(), value),
-    applyDefaults: (object) => applyDefaults()(object as unknown as JsonValue),
+    applyDefaults: (object, bytesMax) => applyDefaults()(object as unknown as JsonValue, bytesMax),
     validate(object, old) {
       const faults = validateWith(validator(), object, old && new Correlation(held(), object, old))
-      return [...faults, ...(embedded()?.(object) ?? []), ...doublesOf(object, old)]
+      return [...faults, ...embeddedOf(object, old), ...doublesOf(object, old)]
     },
     validateStatus(object, old) {
       const check = status()

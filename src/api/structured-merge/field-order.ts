@@ -4,11 +4,12 @@ import { type FieldTree, leaf } from './field-tree.js'
 
 const settledTrees = new WeakSet<FieldTree>()
 
-/** In order for good: nobody can change it, and `inOrder` need not look into it again. */
-export function settled(tree: FieldTree): FieldTree {
-  const ordered = Object.freeze(inOrder(tree))
-  settledTrees.add(ordered)
-  return ordered
+/** Returns a frozen set with these members in order, which `inOrder` skips. Each member must be a leaf or settled itself. */
+export function settled(members: ReadonlyMap<string, FieldTree>): FieldTree {
+  const tree: FieldTree = {}
+  for (const element of sortedElements([...members.keys()])) tree[element] = members.get(element) as FieldTree
+  settledTrees.add(tree)
+  return Object.freeze(tree)
 }
 
 /** The same tree where it is in order already, as nearly all are: they have been written before. */

@@ -54,12 +54,12 @@ export class Shape {
     return shape
   }
 
-  static #collect(whole: Shape): FieldTree {
-    const fields: FieldTree = { '.': leaf }
+  static #collect(whole: Shape): Map<string, FieldTree> {
+    const fields = new Map([['.', leaf]])
     let within = leaf
     for (let shape: Shape | undefined = whole; shape && shape.#last !== undefined; shape = shape.#before) {
       const last = shape.#last
-      if (typeof last === 'string') fields[last] = last in fields ? leaf : within
+      if (typeof last === 'string') fields.set(last, fields.has(last) ? leaf : within)
       within = typeof last === 'string' ? leaf : last
       Shape.#remember(memberBytes)
     }

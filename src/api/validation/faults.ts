@@ -1,5 +1,8 @@
+import { errorsMax } from '../error-limits.js'
 import { append } from '../lists.js'
 import type { Fault } from '../status.js'
+
+class EnoughErrors extends Error {}
 
 /**
  * Collects what is wrong with an object: every rule adds its faults here, and a request that breaks none allocates nothing.
@@ -7,6 +10,19 @@ import type { Fault } from '../status.js'
  */
 export class Faults {
   #list: Fault[] | undefined
+  #countMax = Number.POSITIVE_INFINITY
+
+  /** Runs `validate` and returns the errors that it found. Ends it early when it has found `errorsMax` of them. */
+  static collect(validate: (faults: Faults) => void): readonly Fault[] {
+    const faults = new Faults()
+    faults.#countMax = errorsMax
+    try {
+      validate(faults)
+    } catch (error) {
+      if (!(error instanceof EnoughErrors)) throw error
+    }
+    return faults.list
+  }
 
   get list(): readonly Fault[] {
     return this.#list ?? []
@@ -22,7 +38,9 @@ export class Faults {
 
   /** Adds a list of any length. Spreading a long one into `add` would overflow the stack. */
   addAll(faults: readonly Fault[] | undefined): void {
-    if (faults?.length) append((this.#list ??= []), faults)
+    if (!faults?.length) return
+    append((this.#list ??= []), faults)
+    if (this.#list.length >= this.#countMax) throw new EnoughErrors()
   }
 
   required(path: string, detail = ''): void {

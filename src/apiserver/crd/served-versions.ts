@@ -18,6 +18,9 @@ import { type SchemaSource, schemaSource } from './schema-source.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Strategy } from '../registry/strategy.js'
 
+/** Defaults that a request may get. A default of a list's items is copied for each item, so a small request could become gigabytes. */
+const defaultBytesMax = 3 * 2 ** 20
+
 type Definition = CustomResourceDefinition
 type Version = CustomResourceDefinitionVersion
 
@@ -141,7 +144,7 @@ function codecOf(schema: StructuralSchema, scale: ScalePaths | undefined, isStor
   return {
     decode: (value, unknown) => schema.decode(value, unknown),
     decodeApplied: (value) => schema.decodeApplied(value),
-    applyDefaults: (object) => schema.applyDefaults(object),
+    applyDefaults: (object) => schema.applyDefaults(object, defaultBytesMax),
     validateShape(sent, before, of) {
       const isForeign = !isStored && before !== undefined
       const [object, old] = isForeign ? [seen(sent), seen(before)] : [sent, before]

@@ -31,6 +31,7 @@ import {
   nextGeneration,
   prepareNewMetadata,
 } from './metadata.js'
+import type { Pacer } from './pacer.js'
 import { objectKey, type ServedResource } from './resource.js'
 import { sameJson } from '../../api/same-json.js'
 import { kindCodec } from '../../api/scheme.js'
@@ -53,6 +54,7 @@ export interface ObjectStoreDeps {
 /** One write request. */
 export interface WriteRequest {
   readonly served: ServedResource
+  readonly pacer: Pacer
   readonly namespace: string
   readonly name: string
   readonly subresource: string
@@ -119,7 +121,9 @@ export class ObjectStore {
   async create(request: WriteRequest, object: UnknownObject): Promise<Stored> {
     const { random, clock } = this.#deps
     const { metadata } = object
+    const { pacer } = request
     const { strategy } = request.served.stored
+    if (pacer.isDue()) await pacer.pause()
     const generateName = metadata.name ? undefined : metadata.generateName
     if (request.name && !metadata.name) metadata.name = request.name
     dropSystemMetadata(metadata)
@@ -143,10 +147,13 @@ export class ObjectStore {
     // Upstream allocates before it judges: an address that is taken is all that the client is told of.
     const around = strategy.beforeWrite && (await strategy.beforeWrite(object, undefined, context))
     try {
+      if (pacer.isDue()) await pacer.pause()
       this.#refuse(request, object, this.#faultsOf(request, object, undefined))
+      if (pacer.isDue()) await pacer.pause()
       append(request.warnings, strategy.warnings?.(object, undefined))
       await this.#deps.admission.validate(admission)
       defaultAgain(request.served, object)
+      if (pacer.isDue()) await pacer.pause()
       const kept = asStored(request.served, object)
       if (!request.dryRun) {
         dropNewVersion(kept.metadata)
@@ -155,6 +162,7 @@ export class ObjectStore {
       // Upstream looks whether the name is free even when nothing is written.
       if (await this.read({ ...request, name: metadata.name ?? '' })) throw nameTaken(request.served.info, metadata)
       await request.served.stored.store.rehearse?.(encodeForStore(kept))
+      if (pacer.isDue()) await pacer.pause()
       return { object: kept, revision: 0, written: false, created: true }
     } catch (error) {
       await around?.undo()
@@ -225,7 +233,8 @@ export class ObjectStore {
   }
 
   async #tryUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject): Promise<Stored | 'overtaken'> {
-    const { served, subresource, form } = request
+    const { served, subresource, form, pacer } = request
+    if (pacer.isDue()) await pacer.pause()
     const { strategy } = served.stored
     const context = this.#context(request)
     // "0" is no version: it asks for none.
@@ -262,13 +271,17 @@ export class ObjectStore {
     const around = subresource === '' ? await strategy.beforeWrite?.(object, old, context) : undefined
     let outcome: Stored | 'overtaken'
     try {
+      if (pacer.isDue()) await pacer.pause()
       this.#refuse(request, object, this.#faultsOf(request, object, old, otherUid))
+      if (pacer.isDue()) await pacer.pause()
       if (subresource === '' || subresource === 'scale') append(request.warnings, strategy.warnings?.(object, old))
       else if (subresource === 'status') append(request.warnings, strategy.rules?.statusWarnings?.(object))
       object.metadata.resourceVersion ??= old.metadata.resourceVersion
       if (admission) await this.#deps.admission.validate(admission)
       defaultAgain(request.served, object)
+      if (pacer.isDue()) await pacer.pause()
       outcome = await this.#commitUpdate(request, object, old)
+      if (pacer.isDue()) await pacer.pause()
     } catch (error) {
       await around?.undo()
       throw error
@@ -323,19 +336,19 @@ export class ObjectStore {
   #faultsOf(request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined, otherUid?: string): readonly Fault[] {
     const { served, subresource } = request
     const { strategy } = served.stored
-    const faults = new Faults()
-    metadataFaults(faults, served.info, object, old && { old, subresource, otherUid })
-    this.#kindFaults(faults, request, object, old)
-    if (!strategy.rules) faults.addAll(served.codec.validateShape?.(object, old, { ...request, known: faults.list }))
-    if (subresource === 'status') {
-      if (old) faults.addAll(strategy.validateStatus?.(object, old))
-    } else if (!strategy.actions?.[subresource] && subresource !== 'scale') {
-      // An action changes what an update may not (binding sets spec.nodeName) and has judged it itself.
-      const special = old && strategy.subresources?.[subresource]?.validate
-      const context = this.#context(request)
-      faults.addAll(special ? special(object, old, context) : strategy.validate?.(object, old, context))
-    }
-    return faults.list
+    return Faults.collect((faults) => {
+      metadataFaults(faults, served.info, object, old && { old, subresource, otherUid })
+      this.#kindFaults(faults, request, object, old)
+      if (!strategy.rules) faults.addAll(served.codec.validateShape?.(object, old, { ...request, known: faults.list }))
+      if (subresource === 'status') {
+        if (old) faults.addAll(strategy.validateStatus?.(object, old))
+      } else if (!strategy.actions?.[subresource] && subresource !== 'scale') {
+        // An action changes what an update may not (binding sets spec.nodeName) and has judged it itself.
+        const special = old && strategy.subresources?.[subresource]?.validate
+        const context = this.#context(request)
+        faults.addAll(special ? special(object, old, context) : strategy.validate?.(object, old, context))
+      }
+    })
   }
 
   #kindFaults(faults: Faults, request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined): void {

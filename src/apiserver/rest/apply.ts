@@ -25,6 +25,7 @@ export async function applyObject(rest: RestRequest, deps: RestDeps): Promise<vo
   const { served } = rest
   const answer = writeAnswer(rest, deps)
   const { configuration, force, writer, judge } = await applyRequest(rest, deps)
+  if (rest.pacer.isDue()) await rest.pacer.pause()
   assertKind(configuration, { apiVersion: apiVersionOf(served.info), kind: served.info.kind })
   const stored = await applyOrCreate(rest, deps, { served, configuration, writer, force, judge })
   answer(stored.created ? 201 : 200, stored)
@@ -66,16 +67,16 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
   const write = writeRequest(rest)
   for (let tries = 1; ; tries++) {
     try {
-      return await deps.objects.update(write, (old) => {
+      return await deps.objects.update(write, async (old) => {
         const before = shown(served, old)
-        const object = decoded(rest, application, before)
+        const object = await decoded(rest, application, before)
         return toStored(served, object)
       })
     } catch (error) {
       if (!hasReason(error, 'NotFound') || info.subresource !== '' || tries > triesMax) throw error
     }
     await authorizeCreate(rest, deps)
-    const object = decoded(rest, application, undefined)
+    const object = await decoded(rest, application, undefined)
     if (!write.dryRun) delete object.metadata.resourceVersion
     if (object.metadata.uid) {
       const why = `uid mismatch: the provided object specified uid ${object.metadata.uid}, and no existing object was found`
@@ -89,7 +90,7 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
   }
 }
 
-function decoded(rest: RestRequest, application: Application, old: UnknownObject | undefined): UnknownObject {
+async function decoded(rest: RestRequest, application: Application, old: UnknownObject | undefined): Promise<UnknownObject> {
   let applied: UnknownObject
   try {
     applied = applyConfiguration(application, old)
@@ -98,6 +99,7 @@ function decoded(rest: RestRequest, application: Application, old: UnknownObject
     if (error instanceof RangeError) throw badRequest('the configuration is nested too deeply')
     throw error
   }
+  if (rest.pacer.isDue()) await rest.pacer.pause()
   const { info, codec } = rest.served
   const { decodeApplied } = codec
   // In place, where the result of the merge shares with the present object.

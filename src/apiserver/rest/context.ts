@@ -5,6 +5,7 @@ import type { UserInfo } from '../authn/authenticator.js'
 import type { Authorizer } from '../authz/authorizer.js'
 import type { ApiRequest, Responder } from '../handler.js'
 import type { ObjectStore } from '../registry/object-store.js'
+import type { Pacer } from '../registry/pacer.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { RequestInfo } from '../request-info.js'
 
@@ -32,6 +33,7 @@ export interface RestRequest {
   readonly user: UserInfo
   /** Texts for Warning headers. */
   readonly warnings: string[]
+  readonly pacer: Pacer
   /** Adds a note to the request's audit event; absent when none is kept. */
   readonly annotate?: Annotate
 }

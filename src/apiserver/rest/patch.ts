@@ -61,7 +61,7 @@ export function noStrategicMerge(): StatusError {
 }
 
 export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<void> {
-  const { served, info, request, warnings } = rest
+  const { served, info, request, warnings, pacer } = rest
   const type = (request.credentials.header('content-type') ?? '').split(';')[0]?.trim() ?? ''
   if (type === applyType) return applyObject(rest, deps)
   const isCustom = !kindCodec(served.info)
@@ -74,16 +74,19 @@ export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<vo
   const bytes = await request.body()
   const read = lazily(() => readPatch(bytes, type))
   const writer = fieldWriter(rest, deps)
-  const stored = await deps.objects.update(write, (old) => {
+  const stored = await deps.objects.update(write, async (old) => {
     const target = shown(served, old) as unknown as JsonValue
     const { value: patch, twice } = read()
+    if (pacer.isDue()) await pacer.pause()
     const result = applyPatch(patcher, served.info, target, patch)
+    if (pacer.isDue()) await pacer.pause()
     // Custom objects are decoded in place, and the result shares with the present object.
     const patched = isCustom ? cloneJson(result) : result
     const warn = (message: string) => warnings.push(message)
     const readAs = isCustom || hasVersion(patched) ? served : { info: served.info, codec: ofNoVersion }
     const object = decodePatched({ type, patch, patched }, () => decodeSent(readAs, patched, validation, warn, twice))
     bindName(rest, object)
+    if (pacer.isDue()) await pacer.pause()
     trackFields(served, object, target as unknown as UnknownObject, writer)
     return toStored(served, object)
   })

@@ -13,9 +13,10 @@ import type { RestDeps, RestRequest } from './context.js'
 import { invalidQuery, optionsKind } from './queries.js'
 
 export function writeRequest(rest: RestRequest, name = rest.info.name): WriteRequest {
-  const { served, info, user, warnings, request, annotate } = rest
+  const { served, info, user, warnings, request, annotate, pacer } = rest
   return {
     served,
+    pacer,
     namespace: served.info.namespaced ? info.namespace : '',
     name,
     subresource: info.subresource,

@@ -24,14 +24,16 @@ import { bindName, decodeBodyAs, decodeSent, fieldWriter, toStored, writeRequest
 const parallelDeletions = 32
 
 export async function createObject(rest: RestRequest, deps: RestDeps): Promise<void> {
-  const { served, info, request, warnings } = rest
+  const { served, info, request, warnings, pacer } = rest
   const answer = writeAnswer(rest, deps)
   const validation = fieldValidationOf(request.query, info.verb)
   const write = writeRequest(rest)
   const writer = fieldWriter(rest, deps)
   const twice: string[] = []
   const value = parseBody(await request.body(), request.credentials.header('content-type'), { twice, kind: served.info.kind })
+  if (pacer.isDue()) await pacer.pause()
   const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
+  if (pacer.isDue()) await pacer.pause()
   bindNamespace(object.metadata, served.info.namespaced, info.namespace)
   dropSystemMetadata(object.metadata)
   dropDuplicateOwners(object.metadata, warnings)
@@ -41,14 +43,16 @@ export async function createObject(rest: RestRequest, deps: RestDeps): Promise<v
 }
 
 export async function updateObject(rest: RestRequest, deps: RestDeps): Promise<void> {
-  const { served, info, request, warnings } = rest
+  const { served, info, request, warnings, pacer } = rest
   const answer = writeAnswer(rest, deps)
   const validation = fieldValidationOf(request.query, info.verb)
   const write = writeRequest(rest)
   const writer = fieldWriter(rest, deps)
   const twice: string[] = []
   const value = parseBody(await request.body(), request.credentials.header('content-type'), { twice, kind: served.info.kind })
+  if (pacer.isDue()) await pacer.pause()
   const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
+  if (pacer.isDue()) await pacer.pause()
   bindName(rest, object)
   // Before it is seen who owns what: nobody changes anything by saying it twice.
   dropDuplicateOwners(object.metadata, warnings)
@@ -68,6 +72,7 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
   const { strategy } = served.stored
   const mayCreate = strategy.allowCreateOnUpdate === true && write.subresource === ''
   const pristine = stringifyJson(object)
+  if (write.pacer.isDue()) await write.pacer.pause()
   let tries = 0
   try {
     return await deps.objects.update(write, (old) => {
@@ -117,10 +122,12 @@ export async function deleteCollection(rest: RestRequest, deps: RestDeps): Promi
   const { options, dryRun } = await givenOptions(rest)
   const page = await pageOf(rest)
   const found = page.cells
+  const write = { ...writeRequest(rest), dryRun, ofCollection: true } as const
   const deleted: Cell[] = []
   for (let at = 0; at < found.length; at += parallelDeletions) {
+    if (write.pacer.isDue()) await write.pacer.pause()
     const batch = found.slice(at, at + parallelDeletions)
-    const results = await Promise.all(batch.map((cell) => deleteOne(rest, deps, objectOf<UnknownObject>(cell), options, dryRun)))
+    const results = await Promise.all(batch.map((cell) => deleteOne(write, deps, objectOf<UnknownObject>(cell), options)))
     deleted.push(...batch.filter((_, i) => results[i]))
   }
   // Shown as they were found, whatever became of them.
@@ -128,17 +135,10 @@ export async function deleteCollection(rest: RestRequest, deps: RestDeps): Promi
 }
 
 /** False when somebody else was faster. */
-async function deleteOne(
-  rest: RestRequest,
-  deps: RestDeps,
-  object: UnknownObject,
-  options: DeletionOptions,
-  dryRun: boolean,
-): Promise<boolean> {
+async function deleteOne(write: WriteRequest, deps: RestDeps, object: UnknownObject, options: DeletionOptions): Promise<boolean> {
   const { name = '', namespace = '' } = object.metadata
-  const write = { ...writeRequest(rest, name), namespace, dryRun, ofCollection: true } as const
   try {
-    await deps.objects.delete(write, options)
+    await deps.objects.delete({ ...write, name, namespace }, options)
     return true
   } catch (error) {
     if (error instanceof StatusError && error.reason === 'NotFound') return false

@@ -215,6 +215,11 @@ function mountsFaults(faults: Faults, path: string, container: Common, volumes: 
   const mounts = container.volumeMounts
   if (!mounts) return
   const points = new Set<string>()
+  const { volumeDevices } = container
+  const devices = volumeDevices && {
+    names: new Set(volumeDevices.map(({ name }) => name)),
+    paths: new Set(volumeDevices.map(({ devicePath }) => devicePath)),
+  }
   for (let i = 0; i < mounts.length; i++) {
     const mount = mounts[i] as VolumeMount
     const { name = '', mountPath = '', subPath, subPathExpr } = mount
@@ -224,10 +229,8 @@ function mountsFaults(faults: Faults, path: string, container: Common, volumes: 
     if (mountPath === '') faults.required(`${at}.mountPath`)
     if (points.has(mountPath)) faults.invalid(`${at}.mountPath`, mountPath, 'must be unique')
     points.add(mountPath)
-    for (const device of container.volumeDevices ?? []) {
-      if (device.name === name) faults.invalid(`${at}.name`, name, 'must not already exist in volumeDevices')
-      if (device.devicePath === mountPath) faults.invalid(`${at}.mountPath`, mountPath, 'must not already exist as a path in volumeDevices')
-    }
+    if (devices?.names.has(name)) faults.invalid(`${at}.name`, name, 'must not already exist in volumeDevices')
+    if (devices?.paths.has(mountPath)) faults.invalid(`${at}.mountPath`, mountPath, 'must not already exist as a path in volumeDevices')
     // Upstream reports these without the index of the mount.
     if (subPath) mustBeRelativePath(faults, `${path}.subPath`, subPath)
     if (subPathExpr) {
@@ -256,6 +259,8 @@ function propagationFaults(faults: Faults, path: string, mount: VolumeMount, con
 function devicesFaults(faults: Faults, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
   const devices = container.volumeDevices
   if (!devices) return
+  const mountNames = new Set(container.volumeMounts?.map(({ name }) => name))
+  const mountPaths = new Set(container.volumeMounts?.map(({ mountPath }) => mountPath))
   const paths = new Set<string>()
   const names = new Set<string>()
   for (let i = 0; i < devices.length; i++) {
@@ -271,10 +276,8 @@ function devicesFaults(faults: Faults, path: string, container: Common, volumes:
     if (paths.has(devicePath)) faults.invalid(`${at}.devicePath`, devicePath, 'must be unique')
     if (stepsBack(devicePath)) faults.invalid(`${at}.devicePath`, devicePath, "can not contain backsteps ('..')")
     else paths.add(devicePath)
-    for (const mount of container.volumeMounts ?? []) {
-      if (mount.name === name) faults.invalid(`${at}.name`, name, 'must not already exist in volumeMounts')
-      if (mount.mountPath === devicePath) faults.invalid(`${at}.devicePath`, devicePath, 'must not already exist as a path in volumeMounts')
-    }
+    if (mountNames.has(name)) faults.invalid(`${at}.name`, name, 'must not already exist in volumeMounts')
+    if (mountPaths.has(devicePath)) faults.invalid(`${at}.devicePath`, devicePath, 'must not already exist as a path in volumeMounts')
     if (name) names.add(name)
   }
 }
