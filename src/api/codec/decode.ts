@@ -40,10 +40,10 @@ type Decode = (value: unknown, context: Context) => unknown
 export const unknownMax = 100
 
 /**
- * List items with required fields (containers, variables, ports ...) in one object. Each takes at least ten bytes, so an object with more
- * would not fit in the store, while defaulting and validating the million that fit in a request would take seconds.
+ * List items with required fields (containers, variables, ports ...) in one object. A valid one takes at least ten bytes, so no valid
+ * request has more. Defaulting and validating the million empty ones that fit in a request would take seconds.
  */
-const itemsMax = 200_000
+const itemsMax = 320_000
 
 /** The decoded copy. Throws DecodeError at the first member of a wrong type; calls `unknown` with the paths of unknown ones. */
 export function decode(schema: StructSchema, value: JsonValue, unknown?: (path: string) => void): Record<string, unknown> {
@@ -222,7 +222,7 @@ function listDecoder(elementSchema: Schema): Decode {
     element ??= decoderOf(elementSchema)
     isCounted ??= elementSchema.kind === 'struct' && elementSchema.fields.some(({ required }) => required)
     if (isCounted && context.budget && (context.budget.items -= value.length) < 0)
-      throw new DecodeError(pathOf(context), `${pathOf(context)}: the object has more than ${itemsMax} list items, too many to store`)
+      throw new DecodeError(pathOf(context), `${pathOf(context)}: the object has more than ${itemsMax} list items`)
     const result = new Array<unknown>(value.length)
     for (let i = 0; i < value.length; i++) {
       if (context.tracking) context.path.push(`[${i}]`)

@@ -31,6 +31,7 @@ import {
   nextGeneration,
   prepareNewMetadata,
 } from './metadata.js'
+import { encodeWithinLimit } from './object-size.js'
 import type { Pacer } from './pacer.js'
 import { objectKey, type ServedResource } from './resource.js'
 import { sameJson } from '../../api/same-json.js'
@@ -161,7 +162,8 @@ export class ObjectStore {
       }
       // Upstream looks whether the name is free even when nothing is written.
       if (await this.read({ ...request, name: metadata.name ?? '' })) throw nameTaken(request.served.info, metadata)
-      await request.served.stored.store.rehearse?.(encodeForStore(kept))
+      const value = encodeWithinLimit(kept)
+      await request.served.stored.store.rehearse?.(value)
       if (pacer.isDue()) await pacer.pause()
       return { object: kept, revision: 0, written: false, created: true }
     } catch (error) {
@@ -192,7 +194,7 @@ export class ObjectStore {
     for (let tries = 1; ; tries++) {
       const name = object.metadata.name ?? ''
       const key = stored.prefix + objectKey(info, object.metadata.namespace ?? '', name)
-      const value = encodeForStore(object)
+      const value = encodeWithinLimit(object)
       const result = await stored.store.commit({ key, expect: 'absent', value, lease })
       if (result.ok) return written(request, { object, value, created: true }, result.revision)
       if (!generateName || tries >= nameTriesMax) throw nameTaken(info, object.metadata)
@@ -304,11 +306,12 @@ export class ObjectStore {
     if ((isAnew ? sameJson(kept, old) : isSame(kept, old)) && !(await stored.store.isStale?.(key)))
       return { object: old, revision: expect, written: false }
     if (request.dryRun) {
-      await stored.store.rehearse?.(encodeForStore(kept))
+      const value = encodeWithinLimit(kept, old)
+      await stored.store.rehearse?.(value)
       return { object: kept, revision: expect, written: false }
     }
     const gone = this.#isGone(request, object)
-    const value = gone ? undefined : encodeForStore(kept)
+    const value = gone ? undefined : encodeWithinLimit(kept, old)
     const result = await stored.store.commit(value ? { key, expect, value } : { key, expect })
     if (!result.ok) return 'overtaken'
     if (gone) await stored.strategy.afterDelete?.(object, this.#context(request))

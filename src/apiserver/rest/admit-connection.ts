@@ -45,7 +45,12 @@ export async function admitConnection(rest: RestRequest, { objects }: RestDeps, 
   if (!read) return
   const options = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...read(rest) } as unknown as UnknownObject
   const write = {
-    ...{ served, user, warnings, options: {}, dryRun: false },
+    served,
+    user,
+    warnings,
+    pacer: rest.pacer,
+    options: {},
+    dryRun: false,
     ...{ namespace: info.namespace, name: info.name, subresource: info.subresource },
     ...(annotate ? { annotate } : {}),
   }

@@ -125,10 +125,26 @@ describe('costly requests', { timeout: 60_000 }, () => {
     expect(String(headers.warning).length).toBeLessThan(8192)
   })
 
-  it('rejects more list items than could be stored', async () => {
-    const { code, body } = await send('POST', pods, pod('p', { env: list(200_000, () => ({})) }))
+  it('rejects more list items than a valid request can have', async () => {
+    const { code, body } = await send('POST', pods, pod('p', { env: list(320_000, () => ({})) }))
     expect(code).toBe(400)
-    expect(body.message).toContain('spec.containers[0].env: the object has more than 200000 list items')
+    expect(body.message).toContain('spec.containers[0].env: the object has more than 320000 list items')
+  })
+
+  it('does not let patches grow an object without limit', async () => {
+    await send('POST', widgets, widget({ metadata: { name: 'growing' } }))
+    const grow = (name: string) =>
+      send('PATCH', `${widgets}/growing`, { free: { [name]: 'x'.repeat(3e6) } }, 'application/merge-patch+json')
+    expect([(await grow('a')).code, (await grow('b')).code, (await grow('c')).code]).toEqual([200, 200, 413])
+  })
+
+  it('keeps a stored object over the size limit updatable', async () => {
+    const object = { ...widget({ free: { a: 'x'.repeat(9e6) } }), metadata: { name: 'huge', uid: '1', finalizers: ['a.b/c'] } }
+    const { store, prefix } = api.server.resources.get('example.com', 'v1', 'widgets')!.stored
+    await store.commit({ key: `${prefix}huge`, expect: 'absent', value: Buffer.from(JSON.stringify(object)) })
+    const patch = { metadata: { labels: { a: 'b' }, finalizers: null } }
+    const { code, body } = await send('PATCH', `${widgets}/huge`, patch, 'application/merge-patch+json')
+    expect([code, body.metadata.labels, body.metadata.finalizers]).toEqual([200, { a: 'b' }, undefined])
   })
 
   it('rejects a custom resource that its defaults would inflate', async () => {
