@@ -1,33 +1,30 @@
-import type { Clock } from '../../base/clock.js'
-
-/** A write that has run for this long lets other requests run before its next step. */
-const turnMs = 25
+/** A write is large if its body or the object that it changes has this many bytes. */
+const largeBytes = 256 * 1024
 /** A waiting request needs a few turns of the event loop to be read, admitted and answered. */
 const pauseTurns = 4
 
 /**
- * Splits a long write into turns. Each step of a write (parse, decode, field tracking, admission, validation, encoding) is synchronous
- * and linear in the size of the object. For the largest objects the steps together take seconds.
+ * Lets other requests run between the steps of a large write. Each step (parse, decode, field tracking, admission, validation, encoding)
+ * is synchronous and linear in the size of the object. For the largest objects the steps together take seconds.
  *
- * Use it as `if (pacer.isDue()) await pacer.pause()`, so that an ordinary write does not pay for a promise.
+ * Size decides, not elapsed time, so the order of ordinary writes does not depend on the load of the machine. Use it as
+ * `if (pacer.isLarge) await pacer.pause()`, so that an ordinary write does not pay for a promise.
  */
 export class Pacer {
-  readonly #clock: Clock
   readonly #defer: (fn: () => void) => void
-  #sinceMs: number
+  isLarge = false
 
-  constructor({ clock, defer }: { readonly clock: Clock; readonly defer: (fn: () => void) => void }) {
-    this.#clock = clock
+  constructor(defer: (fn: () => void) => void) {
     this.#defer = defer
-    this.#sinceMs = clock.monotonic()
   }
 
-  isDue(): boolean {
-    return this.#clock.monotonic() - this.#sinceMs >= turnMs
+  /** Takes note of data that the write works on, and returns it. */
+  measure(bytes: Uint8Array): Uint8Array {
+    this.isLarge ||= bytes.length >= largeBytes
+    return bytes
   }
 
   async pause(): Promise<void> {
     for (let turn = 0; turn < pauseTurns; turn++) await new Promise<void>(this.#defer)
-    this.#sinceMs = this.#clock.monotonic()
   }
 }

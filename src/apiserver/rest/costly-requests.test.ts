@@ -181,21 +181,14 @@ describe('costly requests', { timeout: 60_000 }, () => {
     expect((await grant('create', 1500)).body.message).toContain('too many permissions to check')
   })
 
-  it('serves other callers between the steps of a long write', async () => {
-    // Every step seems to take a second.
-    let ms = 0
-    const slow = await testApiServer({ ...realClock(), monotonic: () => (ms += 1000), timer: () => () => undefined })
-    try {
-      const order: string[] = []
-      const labels = { '!': '' }
-      const write = send('POST', configMaps, configMap('a', { labels }), undefined, slow.transport).then(() => order.push('write'))
-      await new Promise(setImmediate)
-      await slow.transport.request({ method: 'GET', path: '/livez/ping' })
-      order.push('ping')
-      await write
-      expect(order).toEqual(['ping', 'write'])
-    } finally {
-      await slow.stop()
-    }
+  it('serves other callers between the steps of a large write', async () => {
+    const order: string[] = []
+    const large = configMap('a', { labels: { '!': '' } }, { a: 'x'.repeat(300_000) })
+    const write = send('POST', configMaps, large).then(() => order.push('write'))
+    for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate)
+    await api.transport.request({ method: 'GET', path: '/livez/ping' })
+    order.push('ping')
+    await write
+    expect(order).toEqual(['ping', 'write'])
   })
 })

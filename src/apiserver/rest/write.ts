@@ -30,10 +30,13 @@ export async function createObject(rest: RestRequest, deps: RestDeps): Promise<v
   const write = writeRequest(rest)
   const writer = fieldWriter(rest, deps)
   const twice: string[] = []
-  const value = parseBody(await request.body(), request.credentials.header('content-type'), { twice, kind: served.info.kind })
-  if (pacer.isDue()) await pacer.pause()
+  const value = parseBody(pacer.measure(await request.body()), request.credentials.header('content-type'), {
+    twice,
+    kind: served.info.kind,
+  })
+  if (pacer.isLarge) await pacer.pause()
   const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
-  if (pacer.isDue()) await pacer.pause()
+  if (pacer.isLarge) await pacer.pause()
   bindNamespace(object.metadata, served.info.namespaced, info.namespace)
   dropSystemMetadata(object.metadata)
   dropDuplicateOwners(object.metadata, warnings)
@@ -49,10 +52,13 @@ export async function updateObject(rest: RestRequest, deps: RestDeps): Promise<v
   const write = writeRequest(rest)
   const writer = fieldWriter(rest, deps)
   const twice: string[] = []
-  const value = parseBody(await request.body(), request.credentials.header('content-type'), { twice, kind: served.info.kind })
-  if (pacer.isDue()) await pacer.pause()
+  const value = parseBody(pacer.measure(await request.body()), request.credentials.header('content-type'), {
+    twice,
+    kind: served.info.kind,
+  })
+  if (pacer.isLarge) await pacer.pause()
   const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
-  if (pacer.isDue()) await pacer.pause()
+  if (pacer.isLarge) await pacer.pause()
   bindName(rest, object)
   // Before it is seen who owns what: nobody changes anything by saying it twice.
   dropDuplicateOwners(object.metadata, warnings)
@@ -72,7 +78,7 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
   const { strategy } = served.stored
   const mayCreate = strategy.allowCreateOnUpdate === true && write.subresource === ''
   const pristine = stringifyJson(object)
-  if (write.pacer.isDue()) await write.pacer.pause()
+  if (write.pacer.isLarge) await write.pacer.pause()
   let tries = 0
   try {
     return await deps.objects.update(write, (old) => {
@@ -125,7 +131,6 @@ export async function deleteCollection(rest: RestRequest, deps: RestDeps): Promi
   const write = { ...writeRequest(rest), dryRun, ofCollection: true } as const
   const deleted: Cell[] = []
   for (let at = 0; at < found.length; at += parallelDeletions) {
-    if (write.pacer.isDue()) await write.pacer.pause()
     const batch = found.slice(at, at + parallelDeletions)
     const results = await Promise.all(batch.map((cell) => deleteOne(write, deps, objectOf<UnknownObject>(cell), options)))
     deleted.push(...batch.filter((_, i) => results[i]))
