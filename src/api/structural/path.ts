@@ -1,3 +1,5 @@
+import { abbreviate, lengthMax } from '../error-limits.js'
+
 /** Where a walk is: member names and indexes from the root. */
 export type Path = (string | number)[]
 
@@ -6,7 +8,7 @@ export function pathText(path: readonly (string | number)[], last?: string | num
   let text = ''
   const add = (part: string | number) => {
     if (typeof part === 'number') text += `[${part}]`
-    else text += text === '' ? part : `.${part}`
+    else text += `${text === '' ? '' : '.'}${abbreviate(part, lengthMax.name)}`
   }
   for (const part of path) add(part)
   if (last !== undefined) add(last)

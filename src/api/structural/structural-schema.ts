@@ -2,6 +2,7 @@
  * The schema of a custom resource (structural schemas, KEP-95) as what is done with it: dropping what it does not know,
  * filling in defaults, judging values. Compiled once to closures; a value is walked, never the schema.
  */
+import { errorsMax } from '../error-limits.js'
 import { decode, DecodeError } from '../codec/decode.js'
 import type { JsonObject, JsonValue, UnknownObject } from '../object.js'
 import { typeSchema } from '../schema/schema.js'
@@ -104,7 +105,7 @@ function decodeWith(prune: Pruner, value: JsonValue, unknown?: (path: string) =>
   const coerced = decode(objectMeta(), metadata ?? {}, unknown && ((path) => unknown(`metadata.${path}`)))
   const object: JsonObject = { ...rest, metadata: coerced as JsonObject }
   const dropped: string[] = []
-  prune(object, [], unknown && ((path) => dropped.push(path)))
+  prune(object, [], unknown && ((path) => dropped.length < errorsMax && dropped.push(path)))
   if (unknown) for (const path of dropped.sort()) unknown(path)
   return object as unknown as UnknownObject
 }

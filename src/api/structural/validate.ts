@@ -3,6 +3,7 @@
  * a fault of the object as a whole, as upstream has it: its path is "<nil>". What was wrong before and has not been touched stays
  * unreported (KEP-4008, ratcheting).
  */
+import { errorsMax } from '../error-limits.js'
 import { append } from '../lists.js'
 import { stringifyJson } from '../codec/exact-json.js'
 import type { Fault } from '../status.js'
@@ -135,7 +136,7 @@ function itemChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validat
   return (value, before, context) => {
     const list = value as readonly unknown[]
     let fitting = 0
-    for (let i = 0; item && i < list.length; i++) {
+    for (let i = 0; item && i < list.length && context.faults.length < errorsMax; i++) {
       context.path.push(i)
       fitting += ratcheted(item, list[i], before?.item(i), context)
       context.path.pop()
@@ -165,6 +166,7 @@ function memberChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Valid
       fault(context, 'FieldValueTooMany', names.length, atMost(maxProperties))
     let fitting = 0
     for (const name of names) {
+      if (faults.length >= errorsMax) break
       const check = members.get(name) ?? additional
       if (!check && isClosed) fault(context, 'FieldValueInvalid', name, `${pathText(path, name)} in body is a forbidden property`)
       if (!check) continue

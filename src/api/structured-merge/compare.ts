@@ -5,9 +5,10 @@
 import { holdsEmptied } from '../codec/emptied.js'
 import { ownMember, sameJson } from '../same-json.js'
 import { fieldElement, isEmptyMap, isFaulty, itemElement, type Members } from './elements.js'
+import { markSettled } from './field-order.js'
 import { type FieldTree, leaf } from './field-tree.js'
 import type { ListType, MapType, MergeType } from './merge-type.js'
-import { Shape } from './shapes.js'
+import { Shape, shapeLengthMax } from './shapes.js'
 
 export interface Comparison {
   /** Fields that are new or have another value. */
@@ -173,13 +174,25 @@ function wholeFields(type: MergeType, value: unknown): FieldTree {
 
 function wholeMap(type: MapType | undefined, members: Members): FieldTree | undefined {
   if (!type || type.isAtomic) return undefined
+  const names = Object.keys(members)
+  if (names.length > shapeLengthMax) return wholeLargeMap(type, members, names)
   let shape = Shape.empty()
-  for (const name in members) {
+  for (const name of names) {
     const value = members[name]
     if (value !== undefined)
       shape = shape.and(fieldElement(name), typeof value === 'object' ? wholeFields(memberType(type, name), value) : leaf)
   }
   return shape.fields()
+}
+
+/** Builds the set directly in its final order, which takes a third of the time that going through shapes would. */
+function wholeLargeMap(type: MapType, members: Members, names: string[]): FieldTree {
+  const fields: FieldTree = { '.': leaf }
+  for (const name of names.sort()) {
+    const value = members[name]
+    if (value !== undefined) fields[`f:${name}`] = typeof value === 'object' ? wholeFields(memberType(type, name), value) : leaf
+  }
+  return markSettled(fields)
 }
 
 function wholeList(type: ListType | undefined, items: readonly unknown[]): FieldTree | undefined {

@@ -8,8 +8,13 @@ const settledTrees = new WeakSet<FieldTree>()
 export function settled(members: ReadonlyMap<string, FieldTree>): FieldTree {
   const tree: FieldTree = {}
   for (const element of sortedElements([...members.keys()])) tree[element] = members.get(element) as FieldTree
+  return markSettled(Object.freeze(tree))
+}
+
+/** Records that a set is in order at every level and will not change. */
+export function markSettled(tree: FieldTree): FieldTree {
   settledTrees.add(tree)
-  return Object.freeze(tree)
+  return tree
 }
 
 /** The same tree where it is in order already, as nearly all are: they have been written before. */

@@ -1,4 +1,5 @@
 /** Where and how an applied configuration does not fit its schema, in the words of upstream's structured merge. */
+import { errorsMax } from '../error-limits.js'
 import { append } from '../lists.js'
 import { elementText, isFaulty, isMap, itemElement, type Members } from './elements.js'
 import { goSyntax, goText, goType } from './go-values.js'
@@ -35,6 +36,7 @@ function listMisfits(list: ListType, items: readonly unknown[], path: string, ma
   const found: string[] = []
   const seen = new Set<string>()
   for (const [index, item] of items.entries()) {
+    if (found.length >= errorsMax) break
     const element = list.relation === 'atomic' ? `i:${index}` : itemElement(list, item)
     // Without a name nothing can be said of an item, nor of those after it.
     if (isFaulty(element)) return [...found, `${path}: element ${index}: ${element.slice(1)}`]
@@ -49,6 +51,7 @@ function listMisfits(list: ListType, items: readonly unknown[], path: string, ma
 function mapMisfits(map: MapType, members: Members, path: string, mayRepeat: boolean): string[] {
   const found: string[] = []
   for (const name in members) {
+    if (found.length >= errorsMax) break
     const type = map.declared(name) ?? map.others()
     // One that nobody knows ends the look at its siblings.
     if (!type) return [...found, `${path}.${name}: field not declared in schema`]

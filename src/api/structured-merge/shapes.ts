@@ -10,7 +10,7 @@ const rememberedBytesMax = 2 ** 20
 const shapeBytes = 256
 const memberBytes = 32
 /** Longer maps and lists rarely repeat, and remembering their shapes costs more than building their sets. */
-const rememberedLengthMax = 256
+export const shapeLengthMax = 256
 
 export class Shape {
   static #empty = new Shape()
@@ -46,7 +46,7 @@ export class Shape {
   }
 
   #add(last: string | FieldTree): Shape {
-    if (this.#length >= rememberedLengthMax) return new Shape(this, last)
+    if (this.#length >= shapeLengthMax) return new Shape(this, last)
     Shape.#remember(shapeBytes + (typeof last === 'string' ? last.length : 0))
     const shape = new Shape(this, last)
     this.#next ??= new Map()
