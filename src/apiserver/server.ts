@@ -207,7 +207,7 @@ export class ApiServer {
       upgradesCreate: isEnabled('AuthorizePodWebsocketUpgradeCreatePermission'),
       knowsAllPaths: () => this.#pathHooks.every(({ name }) => this.#hooksDone.has(name)),
       ...(options.audit ? { auditor: new Auditor(options.audit, { clock, random, metrics: this.metrics }) } : {}),
-      serve: (request) => dispatch(Object.assign(request, { pacer: new Pacer(defer) }), dispatched),
+      serve: (request) => dispatch(Object.assign(request, { pacer: new Pacer(rest) }), dispatched),
       nonResources: new NonResources({
         resources: this.resources,
         health: this.health,

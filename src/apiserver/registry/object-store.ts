@@ -128,7 +128,7 @@ export class ObjectStore {
     const { metadata } = object
     const { pacer } = request
     const { strategy } = request.served.stored
-    if (pacer.isLarge) await pacer.pause()
+    if (pacer.isDue()) await pacer.pause()
     const generateName = metadata.name ? undefined : metadata.generateName
     if (request.name && !metadata.name) metadata.name = request.name
     dropSystemMetadata(metadata)
@@ -152,13 +152,13 @@ export class ObjectStore {
     // Upstream allocates before it judges: an address that is taken is all that the client is told of.
     const around = strategy.beforeWrite && (await strategy.beforeWrite(object, undefined, context))
     try {
-      if (pacer.isLarge) await pacer.pause()
+      if (pacer.isDue()) await pacer.pause()
       this.#refuse(request, object, this.#faultsOf(request, object, undefined))
-      if (pacer.isLarge) await pacer.pause()
+      if (pacer.isDue()) await pacer.pause()
       append(request.warnings, strategy.warnings?.(object, undefined))
       await this.#deps.admission.validate(admission)
       defaultAgain(request.served, object)
-      if (pacer.isLarge) await pacer.pause()
+      if (pacer.isDue()) await pacer.pause()
       const kept = asStored(request.served, object)
       if (!request.dryRun) {
         dropNewVersion(kept.metadata)
@@ -168,7 +168,7 @@ export class ObjectStore {
       if (await this.read({ ...request, name: metadata.name ?? '' })) throw nameTaken(request.served.info, metadata)
       const value = encodeWithinLimit(kept)
       await request.served.stored.store.rehearse?.(value)
-      if (pacer.isLarge) await pacer.pause()
+      if (pacer.isDue()) await pacer.pause()
       return { object: kept, revision: 0, written: false, created: true }
     } catch (error) {
       await around?.undo()
@@ -240,7 +240,7 @@ export class ObjectStore {
 
   async #tryUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject): Promise<Stored | 'overtaken'> {
     const { served, subresource, form, pacer } = request
-    if (pacer.isLarge) await pacer.pause()
+    if (pacer.isDue()) await pacer.pause()
     const { strategy } = served.stored
     const context = this.#context(request)
     // "0" is no version: it asks for none.
@@ -277,17 +277,17 @@ export class ObjectStore {
     const around = subresource === '' ? await strategy.beforeWrite?.(object, old, context) : undefined
     let outcome: Stored | 'overtaken'
     try {
-      if (pacer.isLarge) await pacer.pause()
+      if (pacer.isDue()) await pacer.pause()
       this.#refuse(request, object, this.#faultsOf(request, object, old, otherUid))
-      if (pacer.isLarge) await pacer.pause()
+      if (pacer.isDue()) await pacer.pause()
       if (subresource === '' || subresource === 'scale') append(request.warnings, strategy.warnings?.(object, old))
       else if (subresource === 'status') append(request.warnings, strategy.rules?.statusWarnings?.(object))
       object.metadata.resourceVersion ??= old.metadata.resourceVersion
       if (admission) await this.#deps.admission.validate(admission)
       defaultAgain(request.served, object)
-      if (pacer.isLarge) await pacer.pause()
+      if (pacer.isDue()) await pacer.pause()
       outcome = await this.#commitUpdate(request, object, old)
-      if (pacer.isLarge) await pacer.pause()
+      if (pacer.isDue()) await pacer.pause()
     } catch (error) {
       await around?.undo()
       throw error

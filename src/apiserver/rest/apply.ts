@@ -25,7 +25,7 @@ export async function applyObject(rest: RestRequest, deps: RestDeps): Promise<vo
   const { served } = rest
   const answer = writeAnswer(rest, deps)
   const { configuration, force, writer, judge } = await applyRequest(rest, deps)
-  if (rest.pacer.isLarge) await rest.pacer.pause()
+  if (rest.pacer.isDue()) await rest.pacer.pause()
   assertKind(configuration, { apiVersion: apiVersionOf(served.info), kind: served.info.kind })
   const stored = await applyOrCreate(rest, deps, { served, configuration, writer, force, judge })
   answer(stored.created ? 201 : 200, stored)
@@ -99,7 +99,7 @@ async function decoded(rest: RestRequest, application: Application, old: Unknown
     if (error instanceof RangeError) throw badRequest('the configuration is nested too deeply')
     throw error
   }
-  if (rest.pacer.isLarge) await rest.pacer.pause()
+  if (rest.pacer.isDue()) await rest.pacer.pause()
   const { info, codec } = rest.served
   const { decodeApplied } = codec
   // In place, where the result of the merge shares with the present object.

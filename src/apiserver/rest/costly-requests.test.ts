@@ -182,13 +182,20 @@ describe('costly requests', { timeout: 60_000 }, () => {
   })
 
   it('serves other callers between the steps of a large write', async () => {
-    const order: string[] = []
-    const large = configMap('a', { labels: { '!': '' } }, { a: 'x'.repeat(300_000) })
-    const write = send('POST', configMaps, large).then(() => order.push('write'))
-    for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate)
-    await api.transport.request({ method: 'GET', path: '/livez/ping' })
-    order.push('ping')
-    await write
-    expect(order).toEqual(['ping', 'write'])
+    // On this clock every step seems to take a second, and no timeout fires.
+    let ms = 0
+    const slow = await testApiServer({ ...realClock(), monotonic: () => (ms += 1000), timer: () => () => undefined })
+    try {
+      const order: string[] = []
+      const large = configMap('a', { labels: { '!': '' } }, { a: 'x'.repeat(300_000) })
+      const write = send('POST', configMaps, large, undefined, slow.transport).then(() => order.push('write'))
+      for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate)
+      await slow.transport.request({ method: 'GET', path: '/livez/ping' })
+      order.push('ping')
+      await write
+      expect(order).toEqual(['ping', 'write'])
+    } finally {
+      await slow.stop()
+    }
   })
 })

@@ -77,16 +77,16 @@ export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<vo
   const stored = await deps.objects.update(write, async (old) => {
     const target = shown(served, old) as unknown as JsonValue
     const { value: patch, twice } = read()
-    if (pacer.isLarge) await pacer.pause()
+    if (pacer.isDue()) await pacer.pause()
     const result = applyPatch(patcher, served.info, target, patch)
-    if (pacer.isLarge) await pacer.pause()
+    if (pacer.isDue()) await pacer.pause()
     // Custom objects are decoded in place, and the result shares with the present object.
     const patched = isCustom ? cloneJson(result) : result
     const warn = (message: string) => warnings.push(message)
     const readAs = isCustom || hasVersion(patched) ? served : { info: served.info, codec: ofNoVersion }
     const object = decodePatched({ type, patch, patched }, () => decodeSent(readAs, patched, validation, warn, twice))
     bindName(rest, object)
-    if (pacer.isLarge) await pacer.pause()
+    if (pacer.isDue()) await pacer.pause()
     trackFields(served, object, target as unknown as UnknownObject, writer)
     return toStored(served, object)
   })

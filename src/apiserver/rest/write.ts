@@ -34,9 +34,9 @@ export async function createObject(rest: RestRequest, deps: RestDeps): Promise<v
     twice,
     kind: served.info.kind,
   })
-  if (pacer.isLarge) await pacer.pause()
+  if (pacer.isDue()) await pacer.pause()
   const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
-  if (pacer.isLarge) await pacer.pause()
+  if (pacer.isDue()) await pacer.pause()
   bindNamespace(object.metadata, served.info.namespaced, info.namespace)
   dropSystemMetadata(object.metadata)
   dropDuplicateOwners(object.metadata, warnings)
@@ -56,9 +56,9 @@ export async function updateObject(rest: RestRequest, deps: RestDeps): Promise<v
     twice,
     kind: served.info.kind,
   })
-  if (pacer.isLarge) await pacer.pause()
+  if (pacer.isDue()) await pacer.pause()
   const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
-  if (pacer.isLarge) await pacer.pause()
+  if (pacer.isDue()) await pacer.pause()
   bindName(rest, object)
   // Before it is seen who owns what: nobody changes anything by saying it twice.
   dropDuplicateOwners(object.metadata, warnings)
@@ -78,7 +78,7 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
   const { strategy } = served.stored
   const mayCreate = strategy.allowCreateOnUpdate === true && write.subresource === ''
   const pristine = stringifyJson(object)
-  if (write.pacer.isLarge) await write.pacer.pause()
+  if (write.pacer.isDue()) await write.pacer.pause()
   let tries = 0
   try {
     return await deps.objects.update(write, (old) => {
