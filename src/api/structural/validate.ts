@@ -3,6 +3,8 @@
  * a fault of the object as a whole, as upstream has it: its path is "<nil>". What was wrong before and has not been touched stays
  * unreported (KEP-4008, ratcheting).
  */
+import { errorsMax } from '../error-limits.js'
+import { append } from '../lists.js'
 import { stringifyJson } from '../codec/exact-json.js'
 import type { Fault } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
@@ -24,14 +26,17 @@ export function validateWith(validator: Validator, object: unknown, before?: Cor
   return toldOnce(context.faults)
 }
 
+/** Errors beyond this are only counted in a response, so they are not compared. */
+const comparedMax = 1000
+
 /** Schemas that say a thing twice (a member that is required three times, say) find it twice. */
 function toldOnce(faults: readonly Fault[]): Fault[] {
   const known = new Map<string, Fault>()
-  for (const fault of faults) {
+  for (const fault of faults.slice(0, comparedMax)) {
     const key = JSON.stringify([fault.path, fault.reason, fault.detail])
     if (!known.has(key)) known.set(key, fault)
   }
-  return [...known.values()]
+  return [...known.values(), ...faults.slice(comparedMax)]
 }
 
 /** Faults of what is as it was are forgiven. */
@@ -131,7 +136,7 @@ function itemChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validat
   return (value, before, context) => {
     const list = value as readonly unknown[]
     let fitting = 0
-    for (let i = 0; item && i < list.length; i++) {
+    for (let i = 0; item && i < list.length && context.faults.length < errorsMax; i++) {
       context.path.push(i)
       fitting += ratcheted(item, list[i], before?.item(i), context)
       context.path.pop()
@@ -161,6 +166,7 @@ function memberChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Valid
       fault(context, 'FieldValueTooMany', names.length, atMost(maxProperties))
     let fitting = 0
     for (const name of names) {
+      if (faults.length >= errorsMax) break
       const check = members.get(name) ?? additional
       if (!check && isClosed) fault(context, 'FieldValueInvalid', name, `${pathText(path, name)} in body is a forbidden property`)
       if (!check) continue
@@ -205,7 +211,7 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
   /** Says what is wrong with the whole, and takes over what is wrong with the alternative that was meant. */
   const fail = (context: Context, rule: string, meant?: Outcome) => {
     faultOfAll(context, `${JSON.stringify(pathText(context.path))} must ${rule}`)
-    context.faults.push(...(meant?.faults ?? []))
+    append(context.faults, meant?.faults)
     return meant?.fitting ?? 0
   }
   add(schema.anyOf, (outcomes, context) => {
@@ -220,7 +226,7 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
   })
   add(schema.allOf, (outcomes, context) => {
     if (!outcomes.every(isGood)) fail(context, `validate all the schemas (allOf)${outcomes.some(isGood) ? '' : '. None validated'}`)
-    for (const { faults } of outcomes) context.faults.push(...faults)
+    for (const { faults } of outcomes) append(context.faults, faults)
     return outcomes.reduce((sum, { fitting }) => sum + fitting, 0)
   })
   add(schema.not && [schema.not], ([outcome], context) => (outcome && isGood(outcome) ? fail(context, 'not validate the schema (not)') : 0))

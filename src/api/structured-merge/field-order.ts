@@ -4,11 +4,17 @@ import { type FieldTree, leaf } from './field-tree.js'
 
 const settledTrees = new WeakSet<FieldTree>()
 
-/** In order for good: nobody can change it, and `inOrder` need not look into it again. */
-export function settled(tree: FieldTree): FieldTree {
-  const ordered = Object.freeze(inOrder(tree))
-  settledTrees.add(ordered)
-  return ordered
+/** Returns a frozen set with these members in order, which `inOrder` skips. Each member must be a leaf or settled itself. */
+export function settled(members: ReadonlyMap<string, FieldTree>): FieldTree {
+  const tree: FieldTree = {}
+  for (const element of sortedElements([...members.keys()])) tree[element] = members.get(element) as FieldTree
+  return markSettled(Object.freeze(tree))
+}
+
+/** Records that a set is in order at every level and will not change. */
+export function markSettled(tree: FieldTree): FieldTree {
+  settledTrees.add(tree)
+  return tree
 }
 
 /** The same tree where it is in order already, as nearly all are: they have been written before. */
@@ -26,20 +32,28 @@ export function inOrder(tree: FieldTree): FieldTree {
   if (isSorted && !moved) return tree
   const elements = Object.keys(tree)
   const result: FieldTree = {}
-  for (const element of isSorted ? elements : elements.sort(compareElements))
+  for (const element of isSorted ? elements : sortedElements(elements))
     result[element] = moved?.get(element) ?? (tree[element] as FieldTree)
   return result
 }
 
 const kinds = '.fkvi'
 
-function compareElements(a: string, b: string): number {
+function sortedElements(elements: string[]): string[] {
+  // The default order is right for member names, and several times faster than a comparison function.
+  if (elements.every((element) => element === '.' || element.startsWith('f'))) return elements.sort()
+  const parsed = new Map(elements.map((element) => [element, elementValues(element)]))
+  const valuesOf = (element: string) => parsed.get(element)
+  return elements.sort((a, b) => compareElements(a, b, valuesOf))
+}
+
+function compareElements(a: string, b: string, valuesOf = elementValues): number {
   const kind = a.charAt(0)
   const other = b.charAt(0)
   if (kind !== other) return kinds.indexOf(kind) - kinds.indexOf(other)
   if (kind === 'f') return a < b ? -1 : 1
-  const values = elementValues(a) ?? []
-  const others = elementValues(b) ?? []
+  const values = valuesOf(a) ?? []
+  const others = valuesOf(b) ?? []
   for (let i = 0; i < values.length && i < others.length; i++) {
     const difference = compareValues(values[i], others[i])
     if (difference !== 0) return difference

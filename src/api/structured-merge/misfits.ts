@@ -1,4 +1,6 @@
 /** Where and how an applied configuration does not fit its schema, in the words of upstream's structured merge. */
+import { errorsMax } from '../error-limits.js'
+import { append } from '../lists.js'
 import { elementText, isFaulty, isMap, itemElement, type Members } from './elements.js'
 import { goSyntax, goText, goType } from './go-values.js'
 import type { ListType, MapType, MergeType, ScalarType } from './merge-type.js'
@@ -34,13 +36,14 @@ function listMisfits(list: ListType, items: readonly unknown[], path: string, ma
   const found: string[] = []
   const seen = new Set<string>()
   for (const [index, item] of items.entries()) {
+    if (found.length >= errorsMax) break
     const element = list.relation === 'atomic' ? `i:${index}` : itemElement(list, item)
     // Without a name nothing can be said of an item, nor of those after it.
     if (isFaulty(element)) return [...found, `${path}: element ${index}: ${element.slice(1)}`]
     const text = elementText(element)
     if (!mayRepeat && seen.has(element)) found.push(`${path}: duplicate entries for key ${text}`)
     seen.add(element)
-    found.push(...valueMisfits(list.item(), item, path + text, mayRepeat))
+    append(found, valueMisfits(list.item(), item, path + text, mayRepeat))
   }
   return found
 }
@@ -48,10 +51,11 @@ function listMisfits(list: ListType, items: readonly unknown[], path: string, ma
 function mapMisfits(map: MapType, members: Members, path: string, mayRepeat: boolean): string[] {
   const found: string[] = []
   for (const name in members) {
+    if (found.length >= errorsMax) break
     const type = map.declared(name) ?? map.others()
     // One that nobody knows ends the look at its siblings.
     if (!type) return [...found, `${path}.${name}: field not declared in schema`]
-    found.push(...valueMisfits(type, members[name], `${path}.${name}`, mayRepeat))
+    append(found, valueMisfits(type, members[name], `${path}.${name}`, mayRepeat))
   }
   return found
 }

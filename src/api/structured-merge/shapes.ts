@@ -9,6 +9,8 @@ import { type FieldTree, leaf } from './field-tree.js'
 const rememberedBytesMax = 2 ** 20
 const shapeBytes = 256
 const memberBytes = 32
+/** Longer maps and lists rarely repeat, and remembering their shapes costs more than building their sets. */
+export const shapeLengthMax = 256
 
 export class Shape {
   static #empty = new Shape()
@@ -17,12 +19,14 @@ export class Shape {
   readonly #before: Shape | undefined
   /** An element, or the fields within the one before. */
   readonly #last: string | FieldTree | undefined
+  readonly #length: number
   #next: Map<string | FieldTree, Shape> | undefined
   #fields: FieldTree | undefined
 
   private constructor(before?: Shape, last?: string | FieldTree) {
     this.#before = before
     this.#last = last
+    this.#length = before ? before.#length + 1 : 0
   }
 
   /** Of a map or list that holds nothing. */
@@ -42,6 +46,7 @@ export class Shape {
   }
 
   #add(last: string | FieldTree): Shape {
+    if (this.#length >= shapeLengthMax) return new Shape(this, last)
     Shape.#remember(shapeBytes + (typeof last === 'string' ? last.length : 0))
     const shape = new Shape(this, last)
     this.#next ??= new Map()
@@ -49,12 +54,12 @@ export class Shape {
     return shape
   }
 
-  static #collect(whole: Shape): FieldTree {
-    const fields: FieldTree = { '.': leaf }
+  static #collect(whole: Shape): Map<string, FieldTree> {
+    const fields = new Map([['.', leaf]])
     let within = leaf
     for (let shape: Shape | undefined = whole; shape && shape.#last !== undefined; shape = shape.#before) {
       const last = shape.#last
-      if (typeof last === 'string') fields[last] = last in fields ? leaf : within
+      if (typeof last === 'string') fields.set(last, fields.has(last) ? leaf : within)
       within = typeof last === 'string' ? leaf : last
       Shape.#remember(memberBytes)
     }

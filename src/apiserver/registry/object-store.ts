@@ -5,6 +5,8 @@
  * Guaranteed: a write is judged against the state it replaces (compare and commit; on a conflict the judgement is made anew),
  * so no rule is ever applied to a stale object. A request is never retried once it may have changed the store.
  */
+import { keepNullGrpcServices } from '../../api/pods/grpc-probes.js'
+import { append } from '../../api/lists.js'
 import { invalid, conflict, alreadyExists, forbidden, generatedNameTaken, internalError, notFound, type Fault } from '../../api/status.js'
 import { cloneJson } from '../../api/clone-json.js'
 import { holdsEmptied } from '../../api/codec/emptied.js'
@@ -30,6 +32,8 @@ import {
   nextGeneration,
   prepareNewMetadata,
 } from './metadata.js'
+import { encodeWithinLimit } from './object-size.js'
+import type { Pacer } from './pacer.js'
 import { objectKey, type ServedResource } from './resource.js'
 import { sameJson } from '../../api/same-json.js'
 import { kindCodec } from '../../api/scheme.js'
@@ -52,6 +56,7 @@ export interface ObjectStoreDeps {
 /** One write request. */
 export interface WriteRequest {
   readonly served: ServedResource
+  readonly pacer: Pacer
   readonly namespace: string
   readonly name: string
   readonly subresource: string
@@ -108,16 +113,20 @@ export class ObjectStore {
 
   /** The object as it is now: from the copy when it is there (a conflict shows a stale one), else from the store. */
   async read(
-    { served, namespace, name }: Pick<WriteRequest, 'served' | 'namespace' | 'name'>,
+    { served, namespace, name, pacer }: Pick<WriteRequest, 'served' | 'namespace' | 'name'> & { readonly pacer?: Pacer },
     live = false,
   ): Promise<UnknownObject | undefined> {
     const key = objectKey(served.info, namespace, name)
     if (!live) {
       const cell = served.stored.cacher.get(key)
-      if (cell) return glanceAt(cell)
+      if (cell) {
+        pacer?.measure(cell.bytes)
+        return glanceAt(cell)
+      }
     }
     const entry = await served.stored.store.get(served.stored.prefix + key)
     if (!entry) return undefined
+    pacer?.measure(entry.value)
     const object = decodeStored(entry.value, entry.revision)
     return served.stored.normalize?.(object, entry.value) ?? object
   }
@@ -126,7 +135,9 @@ export class ObjectStore {
   async create(request: WriteRequest, object: UnknownObject): Promise<Stored> {
     const { random, clock } = this.#deps
     const { metadata } = object
+    const { pacer } = request
     const { strategy } = request.served.stored
+    if (pacer.isDue()) await pacer.pause()
     const generateName = metadata.name ? undefined : metadata.generateName
     if (request.name && !metadata.name) metadata.name = request.name
     dropSystemMetadata(metadata)
@@ -150,10 +161,13 @@ export class ObjectStore {
     // Upstream allocates before it judges: an address that is taken is all that the client is told of.
     const around = strategy.beforeWrite && (await strategy.beforeWrite(object, undefined, context))
     try {
+      if (pacer.isDue()) await pacer.pause()
       this.#refuse(request, object, this.#faultsOf(request, object, undefined))
-      request.warnings.push(...(strategy.warnings?.(object, undefined) ?? []))
+      if (pacer.isDue()) await pacer.pause()
+      append(request.warnings, strategy.warnings?.(object, undefined))
       await this.#deps.admission.validate(admission)
       defaultAgain(request.served, object)
+      if (pacer.isDue()) await pacer.pause()
       const kept = asStored(request.served, object)
       if (!request.dryRun) {
         dropNewVersion(kept.metadata)
@@ -161,7 +175,9 @@ export class ObjectStore {
       }
       // Upstream looks whether the name is free even when nothing is written.
       if (await this.read({ ...request, name: metadata.name ?? '' })) throw nameTaken(request.served.info, metadata)
-      await request.served.stored.store.rehearse?.(encodeForStore(kept))
+      const value = encodeWithinLimit(kept)
+      await request.served.stored.store.rehearse?.(value)
+      if (pacer.isDue()) await pacer.pause()
       return { object: kept, revision: 0, written: false, created: true }
     } catch (error) {
       if (!hasUnknownOutcome(error)) await around?.undo()
@@ -191,7 +207,7 @@ export class ObjectStore {
     for (let tries = 1; ; tries++) {
       const name = object.metadata.name ?? ''
       const key = stored.prefix + objectKey(info, object.metadata.namespace ?? '', name)
-      const value = encodeForStore(object)
+      const value = encodeWithinLimit(object)
       const result = await stored.store.commit({ key, expect: 'absent', value, lease })
       if (result.ok) return written(request, { object, value, created: true }, result.revision)
       if (!generateName || tries >= nameTriesMax) throw nameTaken(info, object.metadata)
@@ -234,7 +250,8 @@ export class ObjectStore {
   }
 
   async #tryUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject, progress: Progress): Promise<Stored | 'overtaken'> {
-    const { served, subresource, form } = request
+    const { served, subresource, form, pacer } = request
+    if (pacer.isDue()) await pacer.pause()
     const { strategy } = served.stored
     const context = this.#context(request)
     // "0" is no version: it asks for none.
@@ -263,6 +280,7 @@ export class ObjectStore {
     if (admission) await this.#deps.admission.mutate(admission)
     if (admission?.object) form?.into(object, admission.object)
     dropDuplicateOwners(object.metadata, request.warnings)
+    if (served.info.typeId !== 'custom') keepNullGrpcServices(served.info.kind, object, old)
     this.#prepareForUpdate(request, object, old, context)
     // What is written beside a status counts for nothing: a controller that notes something there must not wake itself.
     const generation = subresource === 'status' ? old.metadata.generation : nextGeneration(object, old, strategy)
@@ -270,13 +288,17 @@ export class ObjectStore {
     const around = subresource === '' ? await strategy.beforeWrite?.(object, old, context) : undefined
     let outcome: Stored | 'overtaken'
     try {
+      if (pacer.isDue()) await pacer.pause()
       this.#refuse(request, object, this.#faultsOf(request, object, old, otherUid))
-      if (subresource === '' || subresource === 'scale') request.warnings.push(...(strategy.warnings?.(object, old) ?? []))
-      else if (subresource === 'status') request.warnings.push(...(strategy.rules?.statusWarnings?.(object) ?? []))
+      if (pacer.isDue()) await pacer.pause()
+      if (subresource === '' || subresource === 'scale') append(request.warnings, strategy.warnings?.(object, old))
+      else if (subresource === 'status') append(request.warnings, strategy.rules?.statusWarnings?.(object))
       object.metadata.resourceVersion ??= old.metadata.resourceVersion
       if (admission) await this.#deps.admission.validate(admission)
       defaultAgain(request.served, object)
+      if (pacer.isDue()) await pacer.pause()
       outcome = await this.#commitUpdate(request, object, old, progress)
+      if (pacer.isDue()) await pacer.pause()
     } catch (error) {
       if (!hasUnknownOutcome(error)) await around?.undo()
       throw error
@@ -299,11 +321,12 @@ export class ObjectStore {
     if ((isAnew ? sameJson(kept, old) : isSame(kept, old)) && !(await stored.store.isStale?.(key)))
       return { object: old, revision: expect, written: false }
     if (request.dryRun) {
-      await stored.store.rehearse?.(encodeForStore(kept))
+      const value = encodeWithinLimit(kept, old)
+      await stored.store.rehearse?.(value)
       return { object: kept, revision: expect, written: false }
     }
     const gone = this.#isGone(request, object)
-    const value = gone ? undefined : encodeForStore(kept)
+    const value = gone ? undefined : encodeWithinLimit(kept, old)
     const result = await commit(request, value ? { key, expect, value } : { key, expect }, progress)
     if (!result.ok) return 'overtaken'
     if (gone) await stored.strategy.afterDelete?.(object, this.#context(request)).catch(failCleanup)
@@ -331,19 +354,19 @@ export class ObjectStore {
   #faultsOf(request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined, otherUid?: string): readonly Fault[] {
     const { served, subresource } = request
     const { strategy } = served.stored
-    const faults = new Faults()
-    metadataFaults(faults, served.info, object, old && { old, subresource, otherUid })
-    this.#kindFaults(faults, request, object, old)
-    if (!strategy.rules) faults.add(...(served.codec.validateShape?.(object, old, { ...request, known: faults.list }) ?? []))
-    if (subresource === 'status') {
-      if (old) faults.add(...(strategy.validateStatus?.(object, old) ?? []))
-    } else if (!strategy.actions?.[subresource] && subresource !== 'scale') {
-      // An action changes what an update may not (binding sets spec.nodeName) and has judged it itself.
-      const special = old && strategy.subresources?.[subresource]?.validate
-      const context = this.#context(request)
-      faults.add(...((special ? special(object, old, context) : strategy.validate?.(object, old, context)) ?? []))
-    }
-    return faults.list
+    return Faults.collect((faults) => {
+      metadataFaults(faults, served.info, object, old && { old, subresource, otherUid })
+      this.#kindFaults(faults, request, object, old)
+      if (!strategy.rules) faults.addAll(served.codec.validateShape?.(object, old, { ...request, known: faults.list }))
+      if (subresource === 'status') {
+        if (old) faults.addAll(strategy.validateStatus?.(object, old))
+      } else if (!strategy.actions?.[subresource] && subresource !== 'scale') {
+        // An action changes what an update may not (binding sets spec.nodeName) and has judged it itself.
+        const special = old && strategy.subresources?.[subresource]?.validate
+        const context = this.#context(request)
+        faults.addAll(special ? special(object, old, context) : strategy.validate?.(object, old, context))
+      }
+    })
   }
 
   #kindFaults(faults: Faults, request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined): void {
