@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test conformance package bench lint format clean packages
+.PHONY: help setup build up down test conformance package bench fuzz lint format clean packages
 
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -40,6 +40,13 @@ package: setup ## Pack what npm publishes: quorate-VERSION.tgz
 
 bench: build ## Run the benchmarks and print their figures
 	@node scripts/bench.mjs
+
+fuzz: setup test/fuzz/fuzzer/node_modules/.installed ## Fuzz the parsers (FUZZ_TARGET=names, default all; FUZZ_SECONDS=time for each, default 60)
+	@node test/fuzz/run.mjs $(or $(FUZZ_SECONDS),60) $(FUZZ_TARGET)
+
+test/fuzz/fuzzer/node_modules/.installed: test/fuzz/fuzzer/package-lock.json
+	cd test/fuzz/fuzzer && npm ci --no-update-notifier --loglevel=error
+	@touch $@
 
 lint: setup ## Types, lint rules, format, layers
 	@node scripts/lint.mjs

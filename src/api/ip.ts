@@ -69,7 +69,8 @@ function parseV4(text: string): bigint | undefined {
 
 function parseV6(text: string): bigint | undefined {
   const halves = text.split('::')
-  if (halves.length > 2) return undefined
+  // An embedded IPv4 address comes last, so it cannot precede "::".
+  if (halves.length > 2 || (halves.length === 2 && halves[0]?.includes('.'))) return undefined
   const [head, tail] = halves.map((half) => (half === '' ? [] : groupsOf(half)))
   if (!head || (halves.length === 2 && !tail)) return undefined
   const missing = 8 - head.length - (tail?.length ?? 0)

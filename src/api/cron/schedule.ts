@@ -78,11 +78,14 @@ function toDay(fields: Fields, from: number): Step {
   if (dayMatches(fields, wall.day, wall.weekday)) return { at: from, again: false }
   let at = zone.instant([wall.year, wall.month, wall.day, 0, 0, 0])
   for (;;) {
+    const previous = at
     wall = zone.wall(at)
     at = zone.instant([wall.year, wall.month, wall.day + 1, wall.hour, wall.minute, wall.second])
     wall = zone.wall(at)
     // Where midnight does not exist, the day begins an hour off: back to the hour that is nearest to it.
     if (wall.hour !== 0) at += (wall.hour > 12 ? 24 - wall.hour : -wall.hour) * hourMs
+    // A zone can skip a whole day (Pacific/Apia, 30 December 2011). That day's midnight resolves to the day before it.
+    if (at <= previous) at = previous + 24 * hourMs
     wall = zone.wall(at)
     if (wall.day === 1) return { at, again: true }
     if (dayMatches(fields, wall.day, wall.weekday)) return { at, again: false }
