@@ -5,7 +5,9 @@
 import { connect, constants, type ClientHttp2Session, type IncomingHttpHeaders } from 'node:http2'
 import { connect as connectSocket } from 'node:net'
 import type { Clock } from '../clock.js'
+import { messageOf } from '../errors.js'
 import { dialText } from './dial-text.js'
+import { frameMessage, MessageError, MessageReader } from './grpc-framing.js'
 
 export interface GrpcClientOptions {
   /** A Unix socket, or an address. */
@@ -84,11 +86,13 @@ export class GrpcClient {
         cancel()
         const error = failure ?? verdict(status)
         if (error) return reject(error)
-        const bytes = Buffer.concat(chunks)
-        if (bytes.length < headBytes || bytes[0] !== 0) return reject(new GrpcError(grpcCode.internal, 'the answer has no plain message'))
-        resolve(bytes.subarray(headBytes, headBytes + bytes.readUInt32BE(1)))
+        try {
+          resolve(onlyMessage(Buffer.concat(chunks)))
+        } catch (cause) {
+          reject(new GrpcError(grpcCode.internal, messageOf(cause)))
+        }
       })
-      stream.end(framed(request))
+      stream.end(frameMessage(request))
     })
   }
 
@@ -105,28 +109,19 @@ export class GrpcClient {
     stream.on('trailers', (headers) => {
       status = headers
     })
-    stream.end(framed(request))
-    let held: Buffer = Buffer.alloc(0)
+    stream.end(frameMessage(request))
+    const reader = new MessageReader(answerBytesMax)
     try {
-      for await (const chunk of stream as AsyncIterable<Buffer>) {
-        held = held.length > 0 ? Buffer.concat([held, chunk]) : chunk
-        while (held.length >= headBytes) {
-          const end = headBytes + held.readUInt32BE(1)
-          if (held[0] !== 0 || end > answerBytesMax)
-            throw new GrpcError(grpcCode.internal, 'the answer has no plain message of bearable size')
-          if (held.length < end) break
-          yield held.subarray(headBytes, end)
-          held = held.subarray(end)
-        }
-      }
+      for await (const chunk of stream as AsyncIterable<Buffer>) yield* reader.push(chunk)
     } catch (error) {
-      if (error instanceof GrpcError) throw error
+      if (error instanceof MessageError) throw new GrpcError(grpcCode.internal, error.message)
       throw this.#unreached(error as Error)
     } finally {
       stream.close(constants.NGHTTP2_CANCEL)
     }
     const error = verdict(status)
     if (error) throw error
+    if (reader.hasPartialMessage) throw new GrpcError(grpcCode.internal, 'the stream ended inside a message')
   }
 
   /** Connects where there is no connection. Resolves with when it ends; rejects when there can be none. */
@@ -186,10 +181,12 @@ function timeoutHeader(timeoutMs: number): string {
   return `${Math.min(Math.max(Math.ceil(timeoutMs), 1), 99_999_999)}m`
 }
 
-function framed(message: Uint8Array): Buffer {
-  const head = Buffer.alloc(headBytes)
-  head.writeUInt32BE(message.length, 1)
-  return Buffer.concat([head, message])
+/** Returns the message of a unary response. Throws MessageError unless there is exactly one. */
+function onlyMessage(bytes: Buffer): Buffer {
+  const reader = new MessageReader()
+  const [message, extra] = reader.push(bytes)
+  if (!message || extra || reader.hasPartialMessage) throw new MessageError('the response is not exactly one complete message')
+  return message
 }
 
 function verdict(status: IncomingHttpHeaders): GrpcError | undefined {

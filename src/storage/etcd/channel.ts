@@ -8,7 +8,7 @@ import { messageOf } from '../../base/errors.js'
 import { connectHttp2 } from '../../base/node/http2-connect.js'
 import { keepAlive } from '../../base/node/http2-keep-alive.js'
 import { trustingEach } from '../../base/node/trust.js'
-import { frameMessage, MessageReader } from './framing.js'
+import { frameMessage, MessageReader } from '../../base/node/grpc-framing.js'
 import { code } from './rpc.js'
 
 export interface ChannelTls {

@@ -20,6 +20,11 @@ export class MessageReader {
     this.#bytesMax = bytesMax
   }
 
+  /** Whether the last chunk ended inside a message. */
+  get hasPartialMessage(): boolean {
+    return this.#heldBytes > 0
+  }
+
   /** The messages that this chunk completes. Throws for a compressed or too large one. */
   push(chunk: Buffer): Buffer[] {
     this.#held.push(chunk)
