@@ -36,6 +36,14 @@ export function protoMessages<Name extends string>(tables: Readonly<Record<Name,
   }
 }
 
+const wireTypeOf = (type: string): number => (type === 'int' || type === 'bool' ? wire.varint : wire.bytes)
+
+/** Whether a field may have this wire type. Map entries and packed lists of numbers are length-delimited. */
+function fits({ type, many }: Field, wireType: number): boolean {
+  if (many === 'map') return wireType === wire.bytes
+  return wireType === wireTypeOf(type) || (many === 'list' && type === 'int' && wireType === wire.bytes)
+}
+
 class Codec {
   readonly #tables: Readonly<Record<string, string>>
   readonly #compiled = new Map<string, Table>()
@@ -101,7 +109,8 @@ class Codec {
     while (!reader.done) {
       const { field: number, type } = reader.tag()
       const field = byNumber.get(number)
-      if (!field) reader.skip(type)
+      // Like protobuf-go, treat a field with the wrong wire type as an unknown field.
+      if (!field || !fits(field, type)) reader.skip(type)
       else if (field.many === 'map') this.#readEntry(reader.nested(), field.type, (message[field.name] ??= {}) as Record<string, unknown>)
       else if (!field.many) message[field.name] = this.#readValue(reader, field.type)
       else {
@@ -122,11 +131,12 @@ class Codec {
     let value: unknown = type === 'string' ? '' : {}
     while (!reader.done) {
       const { field, type: kind } = reader.tag()
-      if (field === 1) key = reader.string()
-      else if (field === 2) value = this.#readValue(reader, type)
+      if (field === 1 && kind === wire.bytes) key = reader.string()
+      else if (field === 2 && kind === wireTypeOf(type)) value = this.#readValue(reader, type)
       else reader.skip(kind)
     }
-    into[key] = value
+    // An assignment to "__proto__" would replace the map's prototype.
+    Object.defineProperty(into, key, { value, enumerable: true, writable: true, configurable: true })
   }
 
   #readValue(reader: ProtoReader, type: string): unknown {

@@ -157,6 +157,7 @@ export function assertWireType(field: number, type: number, wanted: number): voi
 
 /** Messages in messages beyond this are an attack: they are read by functions that call each other. */
 const depthMax = 1_000
+const fieldNumberMax = 2 ** 29 - 1
 
 export class ProtoReader {
   readonly #bytes: Uint8Array
@@ -177,7 +178,7 @@ export class ProtoReader {
   tag(): { field: number; type: number } {
     const value = this.varint()
     const field = Math.floor(value / 8)
-    if (field === 0) throw new ProtoError('proto: illegal tag 0')
+    if (field <= 0 || field > fieldNumberMax) throw new ProtoError(`proto: illegal tag ${field}`)
     return { field, type: value % 8 }
   }
 

@@ -33,7 +33,11 @@ const boolean: ScalarCodec = {
 }
 const double: ScalarCodec = {
   wireType: wire.fixed64,
-  read: (reader) => reader.double(),
+  read(reader) {
+    const value = reader.double()
+    if (!Number.isFinite(value)) throw new ProtoError(`the number ${value} has no JSON form`)
+    return value
+  },
 }
 
 /** JSON text in a message of one bytes field (RawExtension, JSON, FieldsV1). */

@@ -36,6 +36,7 @@ export function decodeProtobuf(bytes: Uint8Array): JsonValue {
   const type = { apiVersion: '', kind: '' }
   while (!reader.done) {
     const { field, type: wireType } = reader.tag()
+    if (field <= 2) assertWireType(field, wireType, wire.bytes)
     if (field === 1) readTypeMeta(reader.nested(), type)
     else if (field === 2) raw = reader.nested()
     else reader.skip(wireType)
@@ -51,6 +52,7 @@ export function decodeProtobuf(bytes: Uint8Array): JsonValue {
 function readTypeMeta(reader: ProtoReader, type: { apiVersion: string; kind: string }): void {
   while (!reader.done) {
     const { field, type: wireType } = reader.tag()
+    if (field <= 2) assertWireType(field, wireType, wire.bytes)
     if (field === 1) type.apiVersion = reader.string()
     else if (field === 2) type.kind = reader.string()
     else reader.skip(wireType)
@@ -178,6 +180,7 @@ const inlinedPart = (codec: MessageCodec): Part => ({
 function partOf({ name, schema, omitEmpty }: Field): Part {
   if (schema.kind === 'list') return listPart(name, elementCodec(schema.element))
   if (schema.kind === 'map') return mapPart(name, elementCodec(schema.element))
+  if (schema.kind === 'struct') return structPart(name, messageCodec(schema))
   const codec = elementCodec(schema)
   return {
     wireType: codec.wireType,
@@ -189,6 +192,12 @@ function partOf({ name, schema, omitEmpty }: Field): Part {
   }
 }
 
+/** Protobuf merges the occurrences of a message field. */
+const structPart = (name: string, codec: MessageCodec): Part => ({
+  wireType: wire.bytes,
+  read: (reader, into) => codec.read(reader.nested(), (into[name] ??= {}) as Record<string, unknown>),
+})
+
 const listPart = (name: string, codec: ScalarCodec): Part => ({
   wireType: codec.wireType,
   read(reader, into) {
@@ -196,6 +205,9 @@ const listPart = (name: string, codec: ScalarCodec): Part => ({
     list.push(codec.read(reader))
   },
 })
+
+/** Reads as the zero value of any wire type. */
+const zeroValue = new Uint8Array(8)
 
 /** A map is a list of entries { key: 1, value: 2 }. */
 const mapPart = (name: string, codec: ScalarCodec): Part => ({
@@ -212,6 +224,8 @@ const mapPart = (name: string, codec: ScalarCodec): Part => ({
       else if (field === 2) value = codec.read(entry)
       else entry.skip(type)
     }
+    // Some encoders omit a zero value.
+    if (value === undefined) value = codec.read(new ProtoReader(zeroValue))
     Object.defineProperty(map, key, { value, enumerable: true, writable: true, configurable: true })
   },
 })

@@ -2,15 +2,17 @@
  * Protobuf messages as data: a message is its fields (number, type), compiled once to a pair of encode and decode closures. proto3
  * rules: a field at its default is not written, an unknown one is skipped, a missing one reads as its default.
  */
-import { type ProtoReader, ProtoReader as Reader, ProtoWriter, wire } from '../../base/protowire.js'
+import { assertWireType, type ProtoReader, ProtoReader as Reader, ProtoWriter, wire } from '../../base/protowire.js'
 
 export interface Field<Out, In = Out> {
   readonly number: number
+  /** The wire type that the field must have. A packed list has none: it accepts two, and `read` checks them. */
+  readonly wireType?: number
   /** A new default; fields without one read as undefined. */
   initial(): Out
   write(writer: ProtoWriter, value: In): void
   /** `before` is what was read so far: repeated fields append to it. */
-  read(reader: ProtoReader, before: Out): Out
+  read(reader: ProtoReader, before: Out, wireType: number): Out
 }
 
 type AnyFields<F> = { readonly [K in keyof F]: Field<unknown, never> }
@@ -47,8 +49,10 @@ export function message<F extends AnyFields<F>>(fields: F): Message<F> {
     while (!reader.done) {
       const { field: number, type } = reader.tag()
       const entry = byNumber[number]
-      if (entry) value[entry[0]] = entry[1].read(reader, value[entry[0]])
-      else reader.skip(type)
+      if (entry) {
+        assertWireType(number, type, entry[1].wireType ?? type)
+        value[entry[0]] = entry[1].read(reader, value[entry[0]], type)
+      } else reader.skip(type)
     }
     return value
   }
@@ -64,6 +68,7 @@ export function message<F extends AnyFields<F>>(fields: F): Message<F> {
 export function int(number: number): Field<number> {
   return {
     number,
+    wireType: wire.varint,
     initial: () => 0,
     write(writer, value) {
       if (value === 0) return
@@ -77,6 +82,7 @@ export function int(number: number): Field<number> {
 export function bool(number: number): Field<boolean> {
   return {
     number,
+    wireType: wire.varint,
     initial: () => false,
     write(writer, value) {
       if (!value) return
@@ -91,6 +97,7 @@ export function bool(number: number): Field<boolean> {
 export function id64(number: number, signedness: 'int64' | 'uint64' = 'int64'): Field<string> {
   return {
     number,
+    wireType: wire.varint,
     initial: () => '0',
     write(writer, value) {
       if (value === '0' || value === '') return
@@ -107,6 +114,7 @@ const noBytes = new Uint8Array(0)
 export function bytes(number: number): Field<Uint8Array> {
   return {
     number,
+    wireType: wire.bytes,
     initial: () => noBytes,
     write(writer, value) {
       if (value.length === 0) return
@@ -120,6 +128,7 @@ export function bytes(number: number): Field<Uint8Array> {
 export function string(number: number): Field<string> {
   return {
     number,
+    wireType: wire.bytes,
     initial: () => '',
     write(writer, value) {
       if (value === '') return
@@ -133,6 +142,7 @@ export function string(number: number): Field<string> {
 export function nested<F>(number: number, of: Message<F>): Field<DecodedFields<F> | undefined, EncodableFields<F> | undefined> {
   return {
     number,
+    wireType: wire.bytes,
     initial: () => undefined,
     write(writer, value) {
       if (value === undefined) return
@@ -146,6 +156,7 @@ export function nested<F>(number: number, of: Message<F>): Field<DecodedFields<F
 export function repeated<F>(number: number, of: Message<F>): Field<DecodedFields<F>[], readonly EncodableFields<F>[]> {
   return {
     number,
+    wireType: wire.bytes,
     initial: () => [],
     write(writer, values) {
       for (const value of values) {
@@ -164,6 +175,7 @@ export function repeated<F>(number: number, of: Message<F>): Field<DecodedFields
 export function lazily(number: number): Field<Uint8Array | undefined> {
   return {
     number,
+    wireType: wire.bytes,
     initial: () => undefined,
     write(writer, value) {
       if (value === undefined) return
@@ -186,7 +198,13 @@ export function packedInts(number: number): Field<number[], readonly number[]> {
         for (const value of values) writer.varint(value)
       })
     },
-    read(reader, before) {
+    read(reader, before, wireType) {
+      // A sender may also write the numbers one by one.
+      if (wireType === wire.varint) {
+        before.push(reader.varint())
+        return before
+      }
+      assertWireType(number, wireType, wire.bytes)
       const inner = reader.nested()
       while (!inner.done) before.push(inner.varint())
       return before
@@ -197,6 +215,7 @@ export function packedInts(number: number): Field<number[], readonly number[]> {
 export function repeatedBytes(number: number): Field<Uint8Array[], readonly Uint8Array[]> {
   return {
     number,
+    wireType: wire.bytes,
     initial: () => [],
     write(writer, values) {
       for (const value of values) {

@@ -46,3 +46,12 @@ describe('messages of the etcd API', () => {
     expect(rpc.compactionRequest.decode(encoded)).toMatchObject({ revision: 3 })
   })
 })
+
+it('reads watch filters that are not packed', () => {
+  expect(rpc.watchCreateRequest.decode(Uint8Array.of(0x28, 0, 0x28, 1)).filters).toEqual([0, 1])
+})
+
+it('rejects a field of the wrong wire type', () => {
+  // The key as the number 1, followed by a byte that would pass for its content.
+  expect(() => rpc.putRequest.decode(Uint8Array.of(0x08, 1, 0x61))).toThrow('wrong wireType = 0 for field 1')
+})
