@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { KubeObject, UnknownObject } from '../../api/object.js'
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from '../../api/types/apiextensions-v1.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
@@ -157,6 +157,16 @@ describe('custom resources', () => {
     const scaled = await resource.patch('default', 'a', { type: 'merge', body: { spec: { replicas: 3 } } }, { subresource: 'scale' })
     expect(scaled).toMatchObject({ kind: 'Scale', spec: { replicas: 3 }, status: { replicas: 1, selector: 'app=a' } })
     expect(await resource.get('default', 'a')).toMatchObject({ spec: { replicas: 3 }, metadata: { generation: 2 } })
+  })
+
+  it.each(['__proto__', 'constructor.prototype'])('do not reach Object.prototype through %s in a scale path', async (inherited) => {
+    onTestFinished(() => void Reflect.deleteProperty(Object.prototype, 'polluted'))
+    const scale = { specReplicasPath: `.spec.${inherited}.polluted`, statusReplicasPath: '.status.replicas' }
+    await define(definition([version('v1', {}, { subresources: { scale } })]))
+    const resource = client.resource<Widget>(widgets)
+    await resource.create(widget('a', {}))
+    await resource.patch('default', 'a', { type: 'merge', body: { spec: { replicas: 3 } } }, { subresource: 'scale' })
+    expect('polluted' in {}).toBe(false)
   })
 
   it('are one object in every version that is served', async () => {

@@ -1,7 +1,8 @@
 /** The scale subresource: an autoscaling/v1 Scale in place of the whole object (API conventions: scale). */
 import { cloneJson } from '../../api/clone-json.js'
 import { type JsonPath, parseJsonPath } from '../../api/json-path.js'
-import { apiVersionOf, type JsonValue, type UnknownObject } from '../../api/object.js'
+import { apiVersionOf, type JsonObject, type JsonValue, type UnknownObject } from '../../api/object.js'
+import { setMember } from '../../api/patch/json.js'
 import { kindCodec } from '../../api/scheme.js'
 import { labelSelectorOf, selectorOfLabels } from '../../api/selectors/label.js'
 import { badRequest, internalError, invalid, methodNotSupported, notFound } from '../../api/status.js'
@@ -224,9 +225,13 @@ function viewOf({ scale }: ServedResource): ScaleView {
       const names = [...(replicas.names ?? [])]
       const last = names.pop()
       if (last === undefined) return
-      let at = object as Record<string, unknown>
-      for (const name of names) at = (at[name] ??= {}) as Record<string, unknown>
-      at[last] = value
+      // The CRD chooses the names. Following inherited ones, such as "__proto__", would write into Object.prototype.
+      let at = object as unknown as JsonObject
+      for (const name of names) {
+        if (!Object.hasOwn(at, name) || at[name] === null) setMember(at, name, {})
+        at = at[name] as JsonObject
+      }
+      setMember(at, last, value)
     },
     statusReplicas: (object) => numberAt(status, object),
     selector: (object) => {
