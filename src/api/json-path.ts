@@ -17,6 +17,14 @@ export interface JsonPath {
 
 /** Throws JsonPathError. Curly brackets around the path may be left out. */
 export function parseJsonPath(text: string): JsonPath {
+  return parsePath(text, 0)
+}
+
+/** Filters and quoted names hold paths of their own, which are parsed and evaluated recursively. */
+const depthMax = 8
+
+function parsePath(text: string, depth: number): JsonPath {
+  if (depth > depthMax) throw new JsonPathError(`the path nests filters more than ${depthMax} levels deep`)
   const inner = /^\{(.*)\}$/s.exec(text)?.[1] ?? text
   const steps: Step[] = []
   const names: string[] = []
@@ -45,11 +53,13 @@ export function parseJsonPath(text: string): JsonPath {
       steps.push(everyStep)
       rest = rest.slice(name[0].length)
     } else {
-      steps.push(bracketStep(bracket as string, text))
+      steps.push(bracketStep(bracket as string, text, depth))
       rest = rest.slice((rest.startsWith('.[') ? 1 : 0) + (bracket as string).length + 2)
     }
   }
-  return { names: plain ? names : undefined, find: (root) => steps.reduce<unknown[]>((values, step) => step(values), [root]) }
+  // Descents and unions reach a value several times. Passing the repeats on would multiply them at every step.
+  const find = (root: unknown) => steps.reduce<unknown[]>((values, step) => step(values.length > 1 ? [...new Set(values)] : values), [root])
+  return { names: plain ? names : undefined, find }
 }
 
 /** What stands between the brackets that the text begins with: up to the next one, but in a filter, whose quotes may hold some. */
@@ -69,25 +79,25 @@ function bracketOf(text: string): string | undefined {
   return undefined
 }
 
-function bracketStep(inside: string, text: string): Step {
+function bracketStep(inside: string, text: string, depth: number): Step {
   if (inside === '*') return everyStep
   // Without an index it is the first one (kubectl's dialect).
   if (inside === '') return indexStep(0)
   // A path of its own (kubectl's dialect): its dots part names unless a backslash stands before them.
   const quoted = /^'([^']*)'$/.exec(inside)
   if (quoted) {
-    const inner = parseJsonPath(`.${quoted[1]}`)
+    const inner = parsePath(`.${quoted[1]}`, depth + 1)
     return (values) => values.flatMap((value) => inner.find(value))
   }
   if (/^-?\d+$/.test(inside)) return indexStep(Number(inside))
   const slice = /^(-?\d*):(-?\d*)(?::(\d*))?$/.exec(inside)
   if (slice) return sliceStep(...(slice.slice(1).map((bound) => (bound ? Number(bound) : undefined)) as [number?, number?, number?]))
   if (inside.includes(',') && !inside.startsWith('?')) {
-    const parts = inside.split(',').map((part) => bracketStep(part.trim(), text))
+    const parts = inside.split(',').map((part) => bracketStep(part.trim(), text, depth))
     return (values) => parts.flatMap((part) => part(values))
   }
   const filter = /^\?\((.*)\)$/s.exec(inside)
-  if (filter) return filterStep(filter[1] as string, text)
+  if (filter) return filterStep(filter[1] as string, text, depth)
   throw new JsonPathError(`unexpected [${inside}] in the path ${JSON.stringify(text)}`)
 }
 
@@ -140,12 +150,14 @@ const comparisons: Readonly<Record<string, Compare>> = {
   '<': (left, right) => (left as number) < (right as number),
 }
 
-function filterStep(condition: string, text: string): Step {
-  const match = /^\s*@(.*?)\s*(?:(==|!=|>=|<=|>|<)\s*(.+?))?\s*$/s.exec(condition)
-  if (!match) throw new JsonPathError(`unexpected filter ${JSON.stringify(condition)} in the path ${JSON.stringify(text)}`)
-  const left = parseJsonPath(match[1] as string)
-  const compare = match[2] ? comparisons[match[2]] : undefined
-  const literal = match[3] === undefined ? undefined : literalOf(match[3])
+function filterStep(condition: string, text: string, depth: number): Step {
+  const trimmed = condition.trim()
+  if (!trimmed.startsWith('@'))
+    throw new JsonPathError(`unexpected filter ${JSON.stringify(condition)} in the path ${JSON.stringify(text)}`)
+  const operator = /(?:==|!=|>=|<=|>|<)(?=.)/s.exec(trimmed)
+  const left = parsePath(trimmed.slice(1, operator?.index).trimEnd(), depth + 1)
+  const compare = operator ? comparisons[operator[0]] : undefined
+  const literal = operator ? literalOf(trimmed.slice(operator.index + operator[0].length).trimStart()) : undefined
   const holds = (item: unknown) => {
     const found = left.find(item)
     return compare ? found.length > 0 && compare(found[0], literal) : found.length > 0

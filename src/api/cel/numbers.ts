@@ -29,7 +29,7 @@ export function parseDouble(text: string): number | undefined {
   const special = /^([+-]?)(inf(?:inity)?|nan)$/i.exec(text)
   if (special)
     return /nan/i.test(special[2] as string) ? Number.NaN : special[1] === '-' ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY
-  if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/.test(text)) return undefined
+  if (!/^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/.test(text)) return undefined
   const value = Number(text)
   return Number.isFinite(value) ? value : undefined
 }

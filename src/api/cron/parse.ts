@@ -117,13 +117,18 @@ function parseNumber(text: string): number {
 
 const unitMs: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, µs: 1e-3, μs: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
 
+/** Go holds a duration as an int64 of nanoseconds: about 292 years. */
+const durationMsMax = 2 ** 63 / 1e6
+
 /** A Go duration ("1h30m", "-1.5s", "0") in ms. */
 function parseDuration(text: string): number {
   const bad = () => new CronError(`failed to parse duration @every ${text}: invalid duration "${text}"`)
-  const match = /^([+-]?)(0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/.exec(text)
+  // Each number must match in only one way: otherwise a mismatch backtracks exponentially in the number of parts.
+  const match = /^([+-]?)(0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/.exec(text)
   if (!match) throw bad()
   let total = 0
-  for (const [, amount = '', unit = ''] of (match[2] ?? '').matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g))
+  for (const [, amount = '', unit = ''] of (match[2] ?? '').matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g))
     total += Number(amount) * (unitMs[unit] ?? 0)
+  if (total > durationMsMax) throw bad()
   return match[1] === '-' ? -total : total
 }

@@ -32,6 +32,10 @@ export interface CorefileOptions {
 /** A snippet or file that imports itself would go on for ever. */
 const importsMax = 500
 const rowsPerImport = 1_000_000
+/** Each import can add as many tokens as the file has. */
+const tokensMax = 1_000_000
+/** Blocks are parsed recursively. No plugin nests more than a few. */
+const depthMax = 100
 
 export function parseCorefile(options: CorefileOptions): ServerBlock[] {
   const tokens = tokensOf(options.text, options.file, options.environment)
@@ -44,6 +48,7 @@ class Parser {
   readonly #options: CorefileOptions
   readonly #snippets = new Map<string, Token[]>()
   #imported = 0
+  #importedTokens = 0
 
   constructor(tokens: Token[], options: CorefileOptions) {
     this.#tokens = tokens
@@ -88,7 +93,7 @@ class Parser {
       return undefined
     }
     if (braced) this.#at++
-    const directives = this.#directives(braced, first)
+    const directives = this.#directives(braced, first, 0)
     return { file: first.file, line: first.line, keys: this.#keys(names), directives }
   }
 
@@ -117,7 +122,8 @@ class Parser {
     throw new CorefileError(open, "Unexpected EOF: '{' has no '}'")
   }
 
-  #directives(braced: boolean, open: Place): Directive[] {
+  #directives(braced: boolean, open: Place, depth: number): Directive[] {
+    if (depth > depthMax) throw new CorefileError(open, `blocks are nested more than ${depthMax} levels deep`)
     const directives: Directive[] = []
     while (this.#at < this.#tokens.length) {
       const token = this.#tokens[this.#at] as Token
@@ -131,20 +137,20 @@ class Parser {
         this.#import()
         continue
       }
-      directives.push(this.#directive(token))
+      directives.push(this.#directive(token, depth))
     }
     if (braced) throw new CorefileError(open, "Unexpected EOF: '{' has no '}'")
     return directives
   }
 
-  #directive(name: Token): Directive {
+  #directive(name: Token, depth: number): Directive {
     const args: string[] = []
     this.#at++
     while (this.#at < this.#tokens.length) {
       const token = this.#tokens[this.#at] as Token
       if (token.row !== name.row || isClose(token)) break
       this.#at++
-      if (isOpen(token)) return { name: name.text, file: name.file, line: name.line, args, block: this.#directives(true, token) }
+      if (isOpen(token)) return { name: name.text, file: name.file, line: name.line, args, block: this.#directives(true, token, depth + 1) }
       args.push(token.text)
     }
     return { name: name.text, file: name.file, line: name.line, args, block: undefined }
@@ -162,7 +168,13 @@ class Parser {
     const [name] = line
     if (!name || line.length > 1) throw new CorefileError(word, "Wrong argument count or unexpected line ending after 'import'")
     if (this.#imported >= importsMax) throw new CorefileError(word, `too many imports; does ${name.text} import itself?`)
-    this.#tokens.splice(this.#at, 2, ...this.#tokensOfImport(name))
+    const imported = this.#tokensOfImport(name)
+    this.#importedTokens += imported.length
+    if (this.#importedTokens > tokensMax)
+      throw new CorefileError(word, `imports add more than ${tokensMax} words; does ${name.text} import itself?`)
+    // An import of nothing does not count toward the limits, so it must not copy the tokens.
+    if (imported.length === 0) this.#at += 2
+    else [this.#tokens, this.#at] = [imported.concat(this.#tokens.slice(this.#at + 2)), 0]
   }
 
   #tokensOfImport(name: Token): Token[] {

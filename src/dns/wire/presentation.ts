@@ -5,6 +5,8 @@ import { addressData, characterString, type Rr, shorts, soa } from './record.js'
 
 const defaultTtl = 3600
 
+const isUint32 = (value: number): boolean => value >>> 0 === value
+
 export function parseRecord(text: string): Rr {
   const words = wordsOf(text)
   const [name, ...rest] = words
@@ -19,6 +21,7 @@ export function parseRecord(text: string): Rr {
     else break
     rest.shift()
   }
+  if (!isUint32(ttl)) throw new Error(`the TTL does not fit in 32 bits: ${JSON.stringify(text)}`)
   const typeWord = rest.shift()?.text ?? ''
   const type = typeOf(typeWord)
   if (type === undefined) throw new Error(`unknown type ${JSON.stringify(typeWord)} in ${JSON.stringify(text)}`)
@@ -75,7 +78,7 @@ function dataOf(type: number, words: readonly string[], text: string): (Uint8Arr
     case types.SOA: {
       exactly(7)
       const [serial, refresh, retry, expire, minimum] = words.slice(2).map(Number) as [number, number, number, number, number]
-      if (![serial, refresh, retry, expire, minimum].every(Number.isInteger)) throw wrong()
+      if (![serial, refresh, retry, expire, minimum].every(isUint32)) throw wrong()
       return [...soa('.', 0, { mname: name(0), rname: name(1), serial, refresh, retry, expire, minimum }).data]
     }
     case types.CAA: {

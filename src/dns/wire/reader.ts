@@ -27,6 +27,9 @@ export interface Message {
   readonly edns: Edns | undefined
 }
 
+/** A name has at most 127 labels, and needs no more pointers than labels. Longer chains only cost time. */
+const pointersMax = 127
+
 const truncated = () => new WireError('the message ends early')
 
 class WireReader {
@@ -71,6 +74,7 @@ class WireReader {
     let at = this.at
     let next = -1
     let total = 1
+    let pointers = 0
     // A pointer must lead before everything read of this name so far, so that there is no way round in a circle.
     let floor = this.at
     for (;;) {
@@ -84,6 +88,7 @@ class WireReader {
         if (at + 1 >= bytes.length) throw truncated()
         const target = ((length & 0x3f) << 8) | (bytes[at + 1] as number)
         if (target >= floor || target < headerBytes) throw new WireError('a compression pointer does not lead back')
+        if (++pointers > pointersMax) throw new WireError('a name has too many compression pointers')
         if (next < 0) next = at + 2
         floor = target
         at = target

@@ -6,7 +6,7 @@ import { authoritative, Body } from '../answer.js'
 import { types } from './constants.js'
 import { absolute, isName, isWithin, labelsOf, WireError } from './name.js'
 import { type Client, Query, readMessage, readQuery } from './reader.js'
-import { address, addressData, cname, mx, type Rr, soa, srv, txt } from './record.js'
+import { address, addressData, cname, mx, type Rr, shorts, soa, srv, txt } from './record.js'
 import { MessageWriter } from './writer.js'
 
 const udp: Client = { transport: 'udp', address: '10.0.0.9', port: 4000 }
@@ -239,4 +239,13 @@ describe('whatever comes in', () => {
     expect(changed(5, 2)).toEqual({ refuse: 'FORMERR' })
     expect(changed(5, 0)).toEqual({ refuse: 'FORMERR' })
   })
+})
+
+it('rejects a name behind a long chain of compression pointers', () => {
+  // The first record's data is the root name and 200 pointers, each to the one before. The second record's name is the last pointer.
+  const dataAt = 23
+  const pointers = Array.from({ length: 201 }, (_, index) => 0xc000 + dataAt + Math.max(0, 2 * index - 1))
+  const header = shorts(1, 0x8000, 0, 2, 0, 0)
+  const bytes = Buffer.concat([header, Buffer.of(0), shorts(999, 1, 0, 0, 401), Buffer.of(0), shorts(...pointers), shorts(999, 1, 0, 0, 0)])
+  expect(() => readMessage(bytes)).toThrow('too many compression pointers')
 })
