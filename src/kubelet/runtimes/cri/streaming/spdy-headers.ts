@@ -61,6 +61,7 @@ function headersOf(plain: Buffer): Map<string, string> {
   let at = 4
   const next = () => {
     const end = at + 4 + plain.readUInt32BE(at)
+    if (end > plain.length) throw new Error('a SPDY header is longer than its block')
     const value = plain.toString('utf8', at + 4, end)
     at = end
     return value

@@ -11,6 +11,8 @@ import { headerBlock, HeaderReader } from './spdy-headers.js'
 
 const kind = { synStream: 1, synReply: 2, rstStream: 3, settings: 4, ping: 6, goaway: 7, headers: 8 } as const
 const fin = 1
+/** The status of an RST_STREAM that answers a frame which the protocol forbids. */
+const protocolError = 1
 const headBytes = 8
 /** What a SYN_STREAM has before its headers: its number, the one it belongs to, a priority. */
 const synStreamBytes = 10
@@ -39,7 +41,10 @@ export class SpdyConnection {
   readonly #deflate: Deflate = createDeflate({ flush: constants.Z_SYNC_FLUSH })
   readonly #streams = new Map<number, SpdyHandlers>()
   readonly #closed: Promise<void>
-  #pending: Buffer = Buffer.alloc(0)
+  /** The chunks of an incomplete frame. They are joined once, when `#wantedBytes` have arrived. */
+  #pending: Buffer[] = []
+  #pendingBytes = 0
+  #wantedBytes = headBytes
   #nextId = 1
   /** Header blocks are compressed one after the other; frames keep their order behind them. */
   #order: Promise<void> = Promise.resolve()
@@ -77,9 +82,18 @@ export class SpdyConnection {
       this.#socket.destroy()
       return
     }
+    if (this.#streams.has(id)) return this.#reset(id)
     // Before whatever the one who takes it writes.
     this.#sendHeaders(kind.synReply, id, {})
     this.#streams.set(id, this.#accept(headers, this.#writer(id)))
+  }
+
+  #reset(id: number): void {
+    const body = Buffer.alloc(8)
+    body.writeUInt32BE(id, 0)
+    body.writeUInt32BE(protocolError, 4)
+    this.#later(() => this.#control(kind.rstStream, 0, body))
+    this.#end(id)
   }
 
   #sendHeaders(type: number, id: number, headers: Readonly<Record<string, string>>): void {
@@ -158,14 +172,22 @@ export class SpdyConnection {
   }
 
   #receive(chunk: Buffer): void {
-    let bytes = this.#pending.length > 0 ? Buffer.concat([this.#pending, chunk]) : chunk
-    while (bytes.length >= headBytes) {
+    this.#pending.push(chunk)
+    this.#pendingBytes += chunk.length
+    if (this.#pendingBytes < this.#wantedBytes) return
+    let bytes = this.#pending.length === 1 ? chunk : Buffer.concat(this.#pending)
+    this.#wantedBytes = headBytes
+    while (bytes.length >= headBytes && !this.#socket.destroyed) {
       const end = headBytes + (bytes.readUInt32BE(4) & 0xffffff)
-      if (bytes.length < end) break
+      if (bytes.length < end) {
+        this.#wantedBytes = end
+        break
+      }
       this.#frame(bytes.readUInt32BE(0), bytes[4] as number, bytes.subarray(headBytes, end))
       bytes = bytes.subarray(end)
     }
-    this.#pending = Buffer.from(bytes)
+    this.#pending = bytes.length > 0 ? [Buffer.from(bytes)] : []
+    this.#pendingBytes = bytes.length
   }
 
   #frame(first: number, flags: number, body: Buffer): void {
