@@ -14,7 +14,8 @@ const require = createRequire(import.meta.url)
 const fc = require('fast-check')
 /** jsfuzz instruments every module that loads after it starts. Preloading the libraries keeps them fast and out of the coverage. */
 const libraries = ['dns-packet', 'fast-check', 'protobufjs', 're2js', 'yaml']
-const inputTimeoutSeconds = 10
+/** jsfuzz counts the time it takes to instrument a target toward the first input. */
+const inputTimeoutSeconds = 60
 const memoryLimitMiB = 1024
 const seedCount = 200
 
@@ -98,7 +99,8 @@ async function fuzz(name, seconds) {
     renameSync(join(folder, 'crash'), saved)
     return { passed: false, summary: `FAILED, the input is in ${relative(root, saved)}` }
   }
-  if (code !== 0 || !existsSync(join(folder, '.nyc_output'))) return { passed: false, summary: 'FAILED, the fuzzer stopped early (see above)' }
+  if (code !== 0 || !existsSync(join(folder, '.nyc_output')))
+    return { passed: false, summary: 'FAILED, the fuzzer stopped early (see above)' }
   return { passed: true, summary: `passed, ${executions} executions, ${statementCoverage(folder)}` }
 }
 

@@ -31,13 +31,21 @@ export function check(target: Target, input: Input): void {
 
 export const rejected = Symbol('rejected')
 
-/** Returns the result of `parse`, or `rejected` if it throws `documented`. Any other error is a bug and propagates. */
-export function attempt<T>(documented: new (...args: never[]) => Error, parse: () => T): T | typeof rejected {
+/** A parser's error: its class, or a pattern for its name and message. */
+type Documented = (new (...args: never[]) => Error) | RegExp
+
+function isDocumented(error: unknown, documented: Documented): boolean {
+  if (documented instanceof RegExp) return documented.test(String(error))
+  // TypeError and RangeError extend Error, so a parser that documents a plain Error must throw exactly that.
+  return documented === Error ? (error as Error).constructor === Error : error instanceof documented
+}
+
+/** Returns the result of `parse`, or `rejected` if it throws its documented error. Any other error is a bug and propagates. */
+export function attempt<T>(documented: Documented, parse: () => T): T | typeof rejected {
   try {
     return parse()
   } catch (error) {
-    // TypeError and RangeError extend Error, so a parser that documents a plain Error must throw exactly that.
-    if (documented === Error ? (error as Error).constructor === Error : error instanceof documented) return rejected
+    if (isDocumented(error, documented)) return rejected
     throw error
   }
 }

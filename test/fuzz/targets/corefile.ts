@@ -32,4 +32,8 @@ export const target: Target = {
     for (const { zone, port } of blocks.flatMap((block) => block.keys)) assert.ok(isName(zone) && port >= 0 && port < 65_536)
   },
   valid: sequence('(common) {\n', line, '\n}\n', joined(sequence(keys, ' {\n', joined(directive, '\n', 3), '\n}'), '\n', 2)),
+  findings: {
+    'deeply nested blocks': `. {\n${'a { '.repeat(20_000)}`,
+    'the import of a long snippet': `(long) {\nhosts ${'a '.repeat(150_000)}\r\n}\n. {\nimport long\n}`,
+  },
 }

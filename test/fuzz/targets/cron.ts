@@ -15,7 +15,17 @@ function field(min: number, max: number, names = '*') {
   return joined(sequence(part, oneOf('   /2 /15')), ',', 2)
 }
 
-const fields = sequence(field(0, 59), ' ', field(0, 23), ' ', field(1, 31), ' ', field(1, 12, 'jan FEB-oct'), ' ', field(0, 6, 'sun mon-fri'))
+const fields = sequence(
+  field(0, 59),
+  ' ',
+  field(0, 23),
+  ' ',
+  field(1, 31),
+  ' ',
+  field(1, 12, 'jan FEB-oct'),
+  ' ',
+  field(0, 6, 'sun mon-fri'),
+)
 const every = sequence('@every ', joined(sequence(fc.nat(99), oneOf(' .5'), oneOf('ns us ms s m h')), '', 3))
 const zone = sequence(oneOf('TZ= CRON_TZ='), oneOf('UTC America/New_York America/Santiago Australia/Lord_Howe Pacific/Apia'), ' ')
 
@@ -31,4 +41,9 @@ export const target: Target = {
     if (!text.includes('@every') && !text.includes('TZ')) assert.equal(schedule.next(Math.floor((now + next) / 2) - 1), next)
   },
   valid: sequence(fc.oneof(fc.constant(''), zone), fc.oneof(fields, fields, every, oneOf('@yearly @monthly @weekly @daily @hourly'))),
+  findings: {
+    'a day that the time zone skips': 'TZ=Pacific/Apia @weekly',
+    'a malformed duration of many parts': `@every ${'111s'.repeat(40)}x`,
+    'a duration that overflows': `@every ${'9'.repeat(20)}h`,
+  },
 }

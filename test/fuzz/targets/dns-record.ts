@@ -32,4 +32,7 @@ export const target: Target = {
     assert.ok(copy.ttl === record.ttl || (record.ttl >= 2 ** 31 && record.ttl < 2 ** 32), `the TTL ${record.ttl} became ${copy.ttl}`)
   },
   valid: sequence(name, ' ', fc.constantFrom('', '60 ', 'IN ', '3600 IN ', 'CH 5 '), data),
+  findings: {
+    'a TTL beyond 32 bits': 'a. 4294967297 A 10.0.0.1',
+  },
 }

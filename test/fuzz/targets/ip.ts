@@ -18,4 +18,7 @@ export const target: Target = {
     if (cidr) assert.ok(ip && contains(cidr, ip))
   },
   valid: sequence(fc.oneof(fc.ipV4(), fc.ipV6()), fc.oneof(fc.constant(''), sequence('/', fc.nat(32)))),
+  findings: {
+    'an IPv4 part before "::"': '1.2.3.4::1',
+  },
 }

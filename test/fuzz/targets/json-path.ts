@@ -6,7 +6,10 @@ import { joined, key, oneOf, sequence } from '../arbitraries.js'
 import { attempt, rejected, type Target } from '../target.js'
 
 const document = { a: [{ name: 'x', b: 1 }, { name: 'y', b: [2, null, { a: true }] }, 3], b: { 'c.d': 'e', a: { b: 4 } }, name: 'z' }
-const valuesIn = (value: unknown): unknown[] => [value, ...(value && typeof value === 'object' ? Object.values(value).flatMap(valuesIn) : [])]
+const valuesIn = (value: unknown): unknown[] => [
+  value,
+  ...(value && typeof value === 'object' ? Object.values(value).flatMap(valuesIn) : []),
+]
 const values = new Set(valuesIn(document))
 
 const member = sequence('.', key.filter(Boolean))
@@ -31,4 +34,9 @@ export const target: Target = {
       assert.deepEqual(found, [path.names.reduce<unknown>((value, name) => (value as Record<string, unknown>)[name], document)])
   },
   valid: fc.oneof(joined(step, '', 4), sequence('{', oneOf(' $'), joined(step, '', 4), '}')),
+  findings: {
+    'deeply nested filters': `${'[?(@'.repeat(5000)}${')]'.repeat(5000)}`,
+    'a filter with a long run of spaces': `[?(@.a${' '.repeat(500_000)}x)]`,
+    'unions that multiply their results': `.a[${'1,'.repeat(2000)}1][${"'b',".repeat(2000)}'b'][${'0,'.repeat(2000)}0]`,
+  },
 }

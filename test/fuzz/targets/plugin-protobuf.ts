@@ -52,4 +52,8 @@ export const target: Target = {
     assert.equal((ours.items as unknown[] | undefined)?.length, theirs.items?.length)
   },
   valid: outer.map((value) => encode('Outer', value)),
+  findings: {
+    'the map key __proto__': Buffer.from('42100a095f5f70726f746f5f5f12030a0161', 'hex'),
+    'a message field with the wire type of a number': Buffer.from('3800', 'hex'),
+  },
 }

@@ -52,4 +52,8 @@ export const target: Target = {
     for (const { ends } of streams) assert.equal(ends, 1)
   },
   valid: concatenated(later, 5).map((frames) => Buffer.concat([synStream(1, 'error'), frames])),
+  findings: {
+    'a stream that is opened twice': Buffer.concat([synStream(1, 'error'), synStream(3, 'data'), synStream(3, 'data')]),
+    'a stream that follows an unreadable header block': Buffer.concat([synStream(3, 'data'), synStream(5, 'data')]),
+  },
 }

@@ -6,7 +6,8 @@ import { attempt, chunksOf, rejected, type Target } from '../target.js'
 
 function read(chunks: readonly Buffer[]) {
   const reader = new FrameReader()
-  return attempt(Error, () => chunks.flatMap((chunk) => reader.push(chunk)))
+  // A header that is not JSON gives a SyntaxError. Both ends close the connection on any error.
+  return attempt(/^(Error: a frame|SyntaxError)/, () => chunks.flatMap((chunk) => reader.push(chunk)))
 }
 
 function write(frames: readonly Frame[]): Buffer {
