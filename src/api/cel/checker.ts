@@ -25,7 +25,7 @@ import {
   typeText,
   uintType,
 } from './types.js'
-import { Substitution } from './unify.js'
+import { Substitution, TypesTooLarge } from './unify.js'
 import { CelDouble, CelUint, type CelValue } from './values.js'
 
 /** What the checker knows besides the expression. */
@@ -58,8 +58,14 @@ export interface Checked {
 
 export function check(expr: Expr, declarations: Declarations): Checked {
   const checker = new Checker(declarations)
-  checker.check(expr)
-  return checker.outcome(expr)
+  try {
+    checker.check(expr)
+    return checker.outcome(expr)
+  } catch (error) {
+    if (!(error instanceof TypesTooLarge)) throw error
+    const issues = [{ at: expr.at, message: 'the types of the expression are too large to check' }]
+    return { expr, type: errorType, issues, typeOf: () => dynType, referenceOf: () => undefined }
+  }
 }
 
 class Checker {
@@ -87,6 +93,8 @@ class Checker {
 
   check(expr: Expr): Type {
     const type = this.#typed(expr)
+    // Resolving counts the size of the type, before any other code walks it.
+    this.#substitution.resolve(type)
     this.#types.set(expr, type)
     return type
   }

@@ -13,6 +13,7 @@ import type { FunctionDeclaration, Library, Overload, StructDeclaration } from '
 import type { Issue } from './issue.js'
 import type { Macro } from './macros.js'
 import { parse } from './parser.js'
+import { resetTraversal } from './traversal.js'
 import { type Type, typeOf } from './types.js'
 import { CelError, CelTypeValue, type CelValue, TooLarge } from './values.js'
 
@@ -152,6 +153,7 @@ function evaluate(
     slots[i] = value === undefined ? new CelError(`no such attribute(s): ${name}`) : value
   }
   const frame = new Frame(slots, costLimit)
+  resetTraversal()
   try {
     const value = code(frame)
     frame.charge(0)

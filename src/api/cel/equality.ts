@@ -13,6 +13,7 @@ import {
   CelUint,
   type CelValue,
 } from './values.js'
+import { countTraversal } from './traversal.js'
 import { typeName } from './types.js'
 
 type Numeric = number | bigint | CelUint | CelDouble
@@ -46,13 +47,16 @@ function sameLists(a: CelList, b: CelList): boolean {
   const own = a.equalsOwn(b)
   if (own !== undefined) return own
   if (a.size !== b.size) return false
+  countTraversal(a.size)
   for (let i = 0; i < a.size; i++) if (!equals(a.at(i), b.at(i))) return false
   return true
 }
 
 function sameMaps(a: CelMap, b: CelMap): boolean {
   if (a.size !== b.size) return false
-  return a.keys().every((key) => {
+  const keys = a.keys()
+  countTraversal(keys.length)
+  return keys.every((key) => {
     const other = b.get(key)
     return other !== undefined && equals(a.get(key) as CelValue, other)
   })

@@ -3,8 +3,9 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { kubernetesEnvironment, perCallCostLimit } from './kubernetes/environment.js'
 import { dynamicValue } from './kubernetes/json-values.js'
+import { jsonOf } from './kubernetes/mutation.js'
 import { dynType } from './types.js'
-import { CelError } from './values.js'
+import { CelError, type CelValue } from './values.js'
 
 const environment = kubernetesEnvironment().extend({ variables: { x: dynType } })
 const list = Array.from({ length: 20_000 }, (_, i) => i)
@@ -70,4 +71,9 @@ describe('hostile expressions', () => {
       { numRuns: 300 },
     )
   })
+})
+
+it('a result that expands exponentially is not converted to JSON', () => {
+  const doubled = run(`dyn([1])${'.map(a, dyn([a, a]))'.repeat(22)}`) as CelValue
+  expect(() => jsonOf(doubled)).toThrow('the result has more than 2000000 values')
 })

@@ -22,4 +22,11 @@ export function issueText(source: string, { message, at }: Issue): string {
   return `ERROR: <input>:${line}:${column + 1}: ${message}\n | ${text}\n | ${'.'.repeat(column)}^`
 }
 
-export const issuesText = (source: string, issues: readonly Issue[]) => issues.map((issue) => issueText(source, issue)).join('\n')
+/** Each issue quotes its line of the source, which may be all of it. */
+const issuesMax = 100
+
+export function issuesText(source: string, issues: readonly Issue[]): string {
+  const texts = issues.slice(0, issuesMax).map((issue) => issueText(source, issue))
+  if (issues.length > issuesMax) texts.push(`${issues.length - issuesMax} more errors were truncated`)
+  return texts.join('\n')
+}

@@ -13,11 +13,18 @@ import {
   type TypeType,
 } from './types.js'
 
+/** Each `.map(a, {a: a})` doubles the size of a type, so a short expression can have types too large to walk. */
+const stepsMax = 1_000_000
+
+/** Ends the check of an expression whose types are too large. */
+export class TypesTooLarge extends Error {}
+
 export class Substitution {
   readonly #bound = new Map<string, Type>()
   /** What was bound before, of what has been bound since the last attempt began. */
   readonly #undo: [name: string, before: Type | undefined][] = []
   #count = 0
+  #steps = 0
 
   fresh(): TypeParameter {
     return typeParameter(`_var${this.#count++}`)
@@ -60,6 +67,7 @@ export class Substitution {
 
   /** With every parameter replaced by what it is known to be; `unknown`: the others become dyn. */
   resolve(type: Type, unknown: 'dyn' | 'keep' = 'keep'): Type {
+    this.#step()
     if (type.kind !== 'parameter') return mapType(type, (inner) => this.resolve(inner, unknown))
     const found = this.#bound.get(type.name)
     if (found) return this.resolve(found, unknown)
@@ -113,7 +121,12 @@ export class Substitution {
     return { valid: true, known: true }
   }
 
+  #step(): void {
+    if (++this.#steps > stepsMax) throw new TypesTooLarge()
+  }
+
   #mentions(type: Type, name: string): boolean {
+    this.#step()
     switch (type.kind) {
       case 'parameter': {
         if (type.name === name) return true

@@ -97,8 +97,8 @@ export const sizeMax = 10_000_000
 
 /** Ends an evaluation that makes something of more elements or characters than any request can hold. */
 export class TooLarge extends Error {
-  constructor() {
-    super(`a value has more than ${sizeMax} elements or characters`)
+  constructor(message = `a value has more than ${sizeMax} elements or characters`) {
+    super(message)
   }
 }
 

@@ -55,6 +55,9 @@ const { expression } = fc.letrec<{ expression: string }>((tie) => {
   }
 })
 
+/** A list that holds the same list twice, forty levels deep. */
+const doubled = `dyn([1])${'.map(a, dyn([a, a]))'.repeat(40)}`
+
 export const target: Target = {
   run(bytes) {
     const source = bytes.toString()
@@ -67,4 +70,13 @@ export const target: Target = {
     assert.ok(cost >= 0 && (cost <= costLimit || value instanceof CelError), `the cost is ${cost}`)
   },
   valid: expression,
+  findings: {
+    'a type that doubles in size forty times': `[1]${'.map(a, {a: a})'.repeat(40)}`,
+    'the comparison of a doubled list': `${doubled} == ${doubled}`,
+    'the comparison of a list that is joined to itself': `[[1]]${'.map(a, a + a)'.repeat(40)}.all(a, a == a)`,
+    'a search in a doubled list': `${doubled}.indexOf(1)`,
+    'flattening a doubled list': `${doubled}.flatten(50)`,
+    'formatting a doubled list': `'%s'.format(${doubled})`,
+    'thousands of errors on one line': `${'y || '.repeat(10_000)}y`,
+  },
 }

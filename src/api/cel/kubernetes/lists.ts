@@ -16,6 +16,7 @@ import { fn, type FunctionDeclaration, global, type Library, member } from '../f
 import { indexCost } from '../library/list-costs.js'
 import { bindingOf, mapMacro } from '../macros.js'
 import { durationOf } from '../time.js'
+import { countTraversal } from '../traversal.js'
 import {
   boolType,
   bytesType,
@@ -41,7 +42,9 @@ import {
   type CelValue,
   intOrError,
   isInt,
+  sizeMax,
   sizeOf,
+  TooLarge,
   uintOrError,
 } from '../values.js'
 
@@ -192,6 +195,8 @@ function flatten(list: CelList, depth: CelInt = 1): CelValue {
   if (depth < 0) return new CelError('level must be non-negative')
   const items: CelValue[] = []
   const walk = (inner: CelList, left: number) => {
+    countTraversal(inner.size)
+    if (items.length + inner.size > sizeMax) throw new TooLarge()
     for (const each of inner.values()) {
       if (each instanceof CelList && left > 0) walk(each, left - 1)
       else items.push(each)

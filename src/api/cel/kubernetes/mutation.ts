@@ -8,6 +8,7 @@ import { equals } from '../equality.js'
 import { fn, global, type Library, type StructDeclaration } from '../functions.js'
 import { dynType, type FieldType, type ObjectType, objectType, stringType } from '../types.js'
 import { durationText, timestampText } from '../time.js'
+import { countTraversal } from '../traversal.js'
 import {
   CelDouble,
   CelDuration,
@@ -40,6 +41,7 @@ class MadeObject extends CelObject {
   }
   equals(other: CelValue): boolean {
     if (!(other instanceof MadeObject) || other.members.size !== this.members.size) return false
+    countTraversal(this.members.size)
     return [...this.members].every(([name, value]) => {
       const found = other.members.get(name)
       return found !== undefined && equals(value, found)
@@ -94,6 +96,7 @@ function misplaced(value: CelValue, place: string): string | undefined {
 }
 
 function firstOf(values: readonly CelValue[], place: string): string | undefined {
+  countTraversal(values.length)
   for (const value of values) {
     const found = misplaced(value, place)
     if (found !== undefined) return found
@@ -124,8 +127,12 @@ export const jsonPatchLibrary: Library = {
   ],
 }
 
+/** More values than the largest request body can hold. A CEL value can repeat its parts, so it may expand exponentially. */
+const jsonValuesMax = 2_000_000
+
 /** Throws an Error when the value is none that JSON has. */
-export function jsonOf(value: CelValue): JsonValue {
+export function jsonOf(value: CelValue, budget: { left: number } = { left: jsonValuesMax }): JsonValue {
+  if (--budget.left < 0) throw new Error(`the result has more than ${jsonValuesMax} values`)
   if (value === null || typeof value === 'boolean' || typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint')
     return value
   if (value instanceof CelDouble) return value.value
@@ -133,19 +140,23 @@ export function jsonOf(value: CelValue): JsonValue {
   if (value instanceof CelTimestamp) return timestampText(value)
   if (value instanceof CelDuration) return durationText(value)
   if (value instanceof Uint8Array) return btoa(String.fromCharCode(...value))
-  if (value instanceof CelList) return value.values().map(jsonOf)
-  if (value instanceof CelMap) return membersOf(value.keys().map((key) => [String(key), value.get(key) as CelValue]))
+  if (value instanceof CelList) return value.values().map((item) => jsonOf(item, budget))
+  if (value instanceof CelMap)
+    return membersOf(
+      value.keys().map((key) => [String(key), value.get(key) as CelValue]),
+      budget,
+    )
   if (value instanceof JsonObject) return cloneJson(value.raw) as JsonValue
-  if (value instanceof MadeObject) return membersOf([...value.members])
+  if (value instanceof MadeObject) return membersOf([...value.members], budget)
   throw new Error(value instanceof CelError ? value.message : 'the value cannot be written as JSON')
 }
 
-function membersOf(entries: readonly (readonly [string, CelValue])[]): JsonValue {
+function membersOf(entries: readonly (readonly [string, CelValue])[], budget: { left: number }): JsonValue {
   const made = {}
   for (const [name, value] of entries) {
     // What an optional does not have is not there.
     const plain = value instanceof CelOptional ? value.value : value
-    if (plain !== undefined) setMember(made, name, jsonOf(plain))
+    if (plain !== undefined) setMember(made, name, jsonOf(plain, budget))
   }
   return made
 }

@@ -1,9 +1,11 @@
 import { type CallCost, plus, scaled, times, traversalFactor, unknownSize } from '../cost.js'
+import { countTraversal } from '../traversal.js'
 import { CelList, CelMap, type CelValue } from '../values.js'
 
 /** Everything in a value gone through once. */
 export function wholeTraversal(value: CelValue): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return Math.floor(value.length * traversalFactor)
+  if (value instanceof CelList || value instanceof CelMap) countTraversal(value.size)
   if (value instanceof CelList) return value.values().reduce((sum: number, each) => sum + wholeTraversal(each), 0)
   if (value instanceof CelMap)
     return value.keys().reduce((sum: number, key) => sum + wholeTraversal(key) + wholeTraversal(value.get(key) as CelValue), 0)

@@ -2,6 +2,7 @@
 import { isNumeric } from '../equality.js'
 import { plainDecimal } from '../numbers.js'
 import { durationText, timestampText } from '../time.js'
+import { countTraversal } from '../traversal.js'
 import { typeName } from '../types.js'
 import { runtimeType } from '../runtime-type.js'
 import { CelDouble, CelDuration, CelError, CelList, CelMap, CelTimestamp, CelTypeValue, CelUint, type CelValue, isInt } from '../values.js'
@@ -83,15 +84,18 @@ function shown(value: CelValue): string {
   if (value instanceof CelTimestamp) return timestampText(value)
   if (value instanceof CelDuration) return durationText(value)
   if (value instanceof CelTypeValue) return typeName(value.type)
-  if (value instanceof CelList) return `[${value.values().map(shown).join(', ')}]`
+  if (value instanceof CelList) return counted(`[${value.values().map(shown).join(', ')}]`)
   if (value instanceof CelMap) {
     const entries = value.keys().map((key) => [shown(key), shown(value.get(key) as CelValue)] as const)
-    return `{${entries
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([key, of]) => `${key}: ${of}`)
-      .join(', ')}}`
+    const members = entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, of]) => `${key}: ${of}`)
+    return counted(`{${members.join(', ')}}`)
   }
   return refuse('s', value)
+}
+
+function counted(text: string): string {
+  countTraversal(text.length)
+  return text
 }
 
 const special = (value: number) => (Number.isNaN(value) ? 'NaN' : value > 0 ? 'Infinity' : '-Infinity')
