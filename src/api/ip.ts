@@ -16,14 +16,19 @@ export interface Cidr {
   readonly prefix: number
 }
 
+/** An address has at most 45 characters. The rest is room for leading zeros, whose removal takes quadratic time. */
+const textLengthMax = 255
+
 /** undefined when the text is not an address. */
 export function parseIp(text: string): Ip | undefined {
+  if (text.length > textLengthMax) return undefined
   const value = text.includes(':') ? parseV6(text) : parseV4(text)
   return value === undefined ? undefined : { family: text.includes(':') ? 'IPv6' : 'IPv4', value }
 }
 
 /** As software read it that took zeros before the numbers of IPv4 for nothing, where others take them for octal (KEP-4858). */
 export function parseOldIp(text: string): Ip | undefined {
+  if (text.length > textLengthMax) return undefined
   return parseIp(text.replace(/(?<=\.)0+(?=\d)|(?<=^|:)0+(?=\d+\.)/g, ''))
 }
 

@@ -45,3 +45,9 @@ it('gives whole numbers and thousandths, rounded up', () => {
   expect(quantityMilliValue('1u')).toBe(1)
   expect(quantityValue(undefined)).toBe(0)
 })
+
+it('rejects thousands of digits, and reads back the canonical form of the largest quantity', () => {
+  expect(isQuantity('7'.repeat(2001))).toBe(false)
+  expect(isQuantity(`0.${'7'.repeat(5000)}`)).toBe(false)
+  expect(isQuantity(canonicalQuantity(`${'7'.repeat(1001)}e999`))).toBe(true)
+})

@@ -43,7 +43,8 @@ export class ProtoWriter {
       this.#bytes[this.#at++] = rest
       return
     }
-    let rest = BigInt.asUintN(64, BigInt(value))
+    // The largest int64 values round up to 2^63 as a number, which would wrap around to a negative one.
+    let rest = value === 2 ** 63 ? 2n ** 63n - 1n : BigInt.asUintN(64, BigInt(value))
     while (rest > 0x7fn) {
       this.#bytes[this.#at++] = Number(rest & 0x7fn) | 0x80
       rest >>= 7n

@@ -18,6 +18,10 @@ const known = new Map<string, Amount>()
 const knownMax = 1024
 const charactersMax = 32
 
+/** Millions of digits take seconds to convert. The value has the lower limit, so that every canonical form can be parsed again. */
+const textLengthMax = 4096
+const nanosLimit = 10n ** 2009n
+
 /** undefined when the text is not a quantity. Finer than a billionth is rounded up, as upstream does. */
 export function parseAmount(text = ''): Amount | undefined {
   if (text.length > charactersMax) return readAmount(text)
@@ -30,7 +34,7 @@ export function parseAmount(text = ''): Amount | undefined {
 }
 
 function readAmount(text: string): Amount | undefined {
-  const match = pattern.exec(text)
+  const match = text.length > textLengthMax ? null : pattern.exec(text)
   if (!match) return undefined
   const [, sign, whole = '', fraction = '', suffix = ''] = match
   if (whole === '' && fraction === '') return undefined
@@ -40,6 +44,7 @@ function readAmount(text: string): Amount | undefined {
   const scale = 9 - fraction.length + (power >= 0 ? 0 : powerOfTen(suffix))
   const unit = power >= 0 ? 1n << BigInt(10 * (power + 1)) : 1n
   const positive = scale >= 0 ? digits * unit * 10n ** BigInt(scale) : divideUp(digits * unit, 10n ** BigInt(-scale))
+  if (positive >= nanosLimit) return undefined
   return { nanos: sign === '-' ? -positive : positive, format: power >= 0 ? 'binary' : isExponent ? 'exponent' : 'decimal' }
 }
 

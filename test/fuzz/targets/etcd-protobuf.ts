@@ -55,4 +55,7 @@ export const target: Target = {
     txn.map((value) => Txn.encode(Txn.fromObject(value)).finish()),
     watch.map((value) => watchRequest.encode(value)),
   ),
+  findings: {
+    'the largest int64': Buffer.from('0a0a30ffffffffffffffff7f', 'hex'),
+  },
 }
