@@ -32,6 +32,7 @@ async function bundleTarget(name, outfile) {
     absWorkingDir: root,
     outfile,
     format: 'cjs',
+    define: { ...bundling.define, 'import.meta.dirname': JSON.stringify(here) },
     external: [...bundling.external, ...libraries],
     // The instrumenter of jsfuzz predates private class members.
     target: 'es2020',

@@ -16,6 +16,8 @@ export interface Target {
   readonly findings?: Readonly<Record<string, Input>>
 }
 
+export const repository = join(import.meta.dirname, '../..')
+
 export function targetNames(): string[] {
   return readdirSync(join(import.meta.dirname, 'targets')).map((file) => file.replace(/\.ts$/, ''))
 }
