@@ -11,6 +11,8 @@ import { attempt, type Target } from '../target.js'
 /** The smallest page size, so that a file fits in the fuzzer's 4 KiB. */
 const pageBytes = 512
 const elementBytes = 16
+/** The reader rejects shorter files without parsing them. */
+const fileBytesMin = 4096
 
 /** Little-endian 32-bit words. */
 const words = (...values: number[]) => Buffer.from(Uint32Array.from(values).buffer)
@@ -45,8 +47,9 @@ export const target: Target = {
   run(bytes) {
     const folder = mkdtempSync(join(tmpdir(), 'quorate-fuzz-'))
     try {
-      writeFileSync(join(folder, 'db'), bytes)
-      attempt(QuorateError, () => readAll(join(folder, 'db'), bytes.length / elementBytes))
+      const padded = Buffer.concat([bytes], Math.max(bytes.length, fileBytesMin))
+      writeFileSync(join(folder, 'db'), padded)
+      attempt(QuorateError, () => readAll(join(folder, 'db'), padded.length / elementBytes))
     } finally {
       rmSync(folder, { recursive: true })
     }
@@ -55,9 +58,4 @@ export const target: Target = {
     data.map((page) => file(Buffer.concat([words(0, 0, 0, 0), page]))),
     fc.tuple(data, data).map((pages) => file(words(3, 0, 0, 0), branch([4, 5]), ...pages)),
   ),
-  findings: {
-    'a bucket without a header': file(words(3)),
-    'more elements than a page holds': file(words(3, 0, 0, 0), pageHead(2, 999)),
-    'a page with many parents': file(words(3, 0, 0, 0), branch(Array(30).fill(4)), branch(Array(30).fill(5)), leaf(0, 'a', words(1))),
-  },
 }

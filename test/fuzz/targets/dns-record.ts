@@ -25,7 +25,8 @@ const data = fc.oneof(
 export const target: Target = {
   run(bytes) {
     const record = attempt(Error, () => parseRecord(bytes.toString()))
-    if (record === rejected) return
+    // Data in the generic form (\#) is sent as written, even where it does not fit the type.
+    if (record === rejected || bytes.includes('\\#')) return
     const [copy] = readMessage(writer.answer(ownQuery('.', record.type), authoritative('fuzz', new Body([record])))).answers
     assert.equal(copy?.type, record.type)
     // RFC 2181: a reader takes a TTL with the highest bit set for zero.

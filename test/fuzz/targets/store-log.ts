@@ -37,7 +37,7 @@ export const target: Target = {
       const replayed = planReplay([contents], 0, 0).entries
       assert.deepEqual(
         replayed,
-        replayed.map((_, index) => ({ sequence: index + 1, body: bodyOf(index + 1) })),
+        replayed.map((_, index) => ({ file: 0, sequence: index + 1, body: bodyOf(index + 1) })),
       )
     }
   },
