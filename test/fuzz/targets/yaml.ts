@@ -43,9 +43,11 @@ export const target: Target = {
     const body = attempt(SyntaxError, () => readYaml(bytes.toString(), []))
     if (body === rejected) return
     assertPlainData(body)
-    const written = writeYaml(body)
-    assert.deepEqual(rounded(readYaml(written, [])), rounded(body))
-    assert.deepEqual(rounded(parse(written)), rounded(body))
+    // Quorate writes only objects and lists as documents.
+    const collection = typeof body === 'object' ? body : { body }
+    const written = writeYaml(collection)
+    assert.deepEqual(rounded(readYaml(written, [])), rounded(collection))
+    assert.deepEqual(rounded(parse(written)), rounded(collection))
   },
   valid: fc.oneof(
     joined(document, '---\n', 2),
