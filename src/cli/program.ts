@@ -18,6 +18,7 @@ import { addDesign } from './design/design.js'
 import { addDoctor } from './doctor/doctor.js'
 import { addDrill } from './drill/drill.js'
 import { addMachine } from './machine-command.js'
+import { writeUsageError } from './safe-output.js'
 import { addSupervise } from './supervise-command.js'
 import { addDelete, addDown } from './local/down.js'
 import { addEnvtest } from './local/envtest.js'
@@ -54,6 +55,7 @@ export function createProgram(): Command {
     // Else a command would take the flags of the commands below it, where they have the same names, for its own.
     .enablePositionalOptions()
     .showSuggestionAfterError()
+    .configureOutput({ outputError: writeUsageError })
     .exitOverride()
   program.commandsGroup('A cluster on this machine:')
   for (const add of local) add(program)

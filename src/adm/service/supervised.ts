@@ -3,8 +3,10 @@ import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { rotatedLogPath } from '../../base/node/process-log.js'
 import { processStart } from '../../base/node/process-start.js'
 import { realClock } from '../../base/real-clock.js'
+import { sh } from '../../base/shell-word.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { initScriptPath, initScriptText, installInitScript, removeInitScript } from './init-script.js'
 import type { Launcher, MachineService, ServiceSpec } from './machine-service.js'
@@ -34,7 +36,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
     await gone(pid)
   }
   return {
-    logs: `tail -n 50 ${logPath}`,
+    logs: sh`tail -n 50 ${logPath}`,
     restart: `${initScriptPath(spec)} restart`,
     async start() {
       await stop()
@@ -53,7 +55,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
       removeInitScript(spec, files)
       files.remove(pidPath)
       if (files.list(runDirectory).length === 0) files.remove(runDirectory)
-      files.remove(logPath)
+      for (const path of [logPath, rotatedLogPath(logPath)]) files.remove(path)
     },
     isActive: async () => running() !== undefined,
     async launched() {

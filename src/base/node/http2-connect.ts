@@ -9,8 +9,6 @@ import { socketPath } from '../local-socket.js'
 
 export interface Connecting {
   readonly session: ClientHttp2Session
-  /** Calls once the machine has answered, before the two have agreed on anything. */
-  onAnswer(call: () => void): void
   /** Ends it, connected or not: the session closes, with this cause as its error when it was not connected yet. */
   giveUp(cause: string): void
 }
@@ -28,7 +26,6 @@ export function connectHttp2(target: string, options: SecureClientSessionOptions
       : connectTcp(path ? { path } : address)
   return {
     session: connect(url, { ...options, createConnection: () => socket }),
-    onAnswer: (call) => void socket.once('connect', call),
     giveUp: (cause) => void socket.destroy(new Error(cause)),
   }
 }

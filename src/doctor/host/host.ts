@@ -30,12 +30,18 @@ export interface HostComponent {
 export interface SharedPart extends HostComponent {
   readonly name: 'store' | 'load balancer'
   readonly startCommand: string
+  /** The log of its process, if it is a single process. */
+  readonly logFile?: string
 }
 
 export interface Hosts {
   readonly nowMs: number
   readonly hosts: readonly Host[]
   readonly shared: readonly SharedPart[]
+  /** The name of the `quorate up` cluster; absent on a real control plane node. */
+  readonly cluster?: string
+  /** Absent if the store is down or runs elsewhere. Throws QuorateError EtcdUnreachable if no member responds. */
+  readonly storeAlarms?: () => Promise<readonly { readonly member: string; readonly alarm: string }[]>
 }
 
 const linesRead = 50

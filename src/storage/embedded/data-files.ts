@@ -2,6 +2,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { sh } from '../../base/shell-word.js'
 import type { ByteSource } from './format/lmdb-file.js'
 import { check, FormatError, formatVersion, NewerFormatError } from './format/version.js'
 
@@ -15,7 +16,7 @@ export const lmdbLockSuffix = '-lock'
 export const creationPermitName = 'create'
 
 const restoreCommand = 'quorate etcd snapshot restore'
-const target = (dir: string) => `-c CLUSTER (for a standalone store: --data-dir ${dir})`
+const target = (dir: string) => sh`-c CLUSTER (for a standalone store: --data-dir ${dir})`
 
 /** The next step when data.mdb is lost. */
 export function restoreAdvice(dir: string): string {
@@ -26,7 +27,7 @@ export function restoreAdvice(dir: string): string {
 export function logAdvice(dir: string): string {
   return (
     `Restore a backup: ${restoreCommand} FILE ${target(dir)}.\n` +
-    `Without a backup, pass ${join(dir, dataName)} as FILE and add --skip-hash-check. This discards the writes that are only in the log.`
+    sh`Without a backup, pass ${join(dir, dataName)} as FILE and add --skip-hash-check. This discards the writes that are only in the log.`
   )
 }
 
@@ -55,16 +56,27 @@ export function naming<T>(file: string, remedy: string, read: () => T, code = 'S
   }
 }
 
+const readAheadBytesMax = 128 * 1024
+
 /** Gives `use` read access to a file. */
 export function withSource<T>(file: string, use: (source: ByteSource) => T): T {
   const descriptor = openSync(file, 'r')
   try {
+    const { size } = fstatSync(descriptor)
+    let window = { offset: 0, bytes: Buffer.alloc(0) }
     const read = (offset: number, length: number) => {
-      const bytes = Buffer.allocUnsafe(length)
-      check(readSync(descriptor, bytes, 0, length, offset) === length, 'it became shorter while it was read')
-      return bytes
+      const end = window.offset + window.bytes.length
+      if (offset < window.offset || offset + length > end) {
+        // Reads ahead while the caller moves forward through the file, which saves a system call and a buffer for each page.
+        const isSequential = offset >= window.offset && offset <= end + window.bytes.length
+        const ahead = isSequential ? Math.min(4 * window.bytes.length, readAheadBytesMax, size - offset) : 0
+        const bytes = Buffer.allocUnsafe(Math.max(length, ahead))
+        check(readSync(descriptor, bytes, 0, bytes.length, offset) === bytes.length, 'it became shorter while it was read')
+        window = { offset, bytes }
+      }
+      return window.bytes.subarray(offset - window.offset, offset - window.offset + length)
     }
-    return use({ size: fstatSync(descriptor).size, read })
+    return use({ size, read })
   } finally {
     closeSync(descriptor)
   }
