@@ -16,14 +16,19 @@ export interface Cidr {
   readonly prefix: number
 }
 
+/** An address has at most 45 characters. The rest is room for leading zeros, whose removal takes quadratic time. */
+const textLengthMax = 255
+
 /** undefined when the text is not an address. */
 export function parseIp(text: string): Ip | undefined {
+  if (text.length > textLengthMax) return undefined
   const value = text.includes(':') ? parseV6(text) : parseV4(text)
   return value === undefined ? undefined : { family: text.includes(':') ? 'IPv6' : 'IPv4', value }
 }
 
 /** As software read it that took zeros before the numbers of IPv4 for nothing, where others take them for octal (KEP-4858). */
 export function parseOldIp(text: string): Ip | undefined {
+  if (text.length > textLengthMax) return undefined
   return parseIp(text.replace(/(?<=\.)0+(?=\d)|(?<=^|:)0+(?=\d+\.)/g, ''))
 }
 
@@ -69,7 +74,8 @@ function parseV4(text: string): bigint | undefined {
 
 function parseV6(text: string): bigint | undefined {
   const halves = text.split('::')
-  if (halves.length > 2) return undefined
+  // An embedded IPv4 address comes last, so it cannot precede "::".
+  if (halves.length > 2 || (halves.length === 2 && halves[0]?.includes('.'))) return undefined
   const [head, tail] = halves.map((half) => (half === '' ? [] : groupsOf(half)))
   if (!head || (halves.length === 2 && !tail)) return undefined
   const missing = 8 - head.length - (tail?.length ?? 0)

@@ -43,7 +43,8 @@ export class ProtoWriter {
       this.#bytes[this.#at++] = rest
       return
     }
-    let rest = BigInt.asUintN(64, BigInt(value))
+    // The largest int64 values round up to 2^63 as a number, which would wrap around to a negative one.
+    let rest = value === 2 ** 63 ? 2n ** 63n - 1n : BigInt.asUintN(64, BigInt(value))
     while (rest > 0x7fn) {
       this.#bytes[this.#at++] = Number(rest & 0x7fn) | 0x80
       rest >>= 7n
@@ -157,6 +158,7 @@ export function assertWireType(field: number, type: number, wanted: number): voi
 
 /** Messages in messages beyond this are an attack: they are read by functions that call each other. */
 const depthMax = 1_000
+const fieldNumberMax = 2 ** 29 - 1
 
 export class ProtoReader {
   readonly #bytes: Uint8Array
@@ -177,7 +179,7 @@ export class ProtoReader {
   tag(): { field: number; type: number } {
     const value = this.varint()
     const field = Math.floor(value / 8)
-    if (field === 0) throw new ProtoError('proto: illegal tag 0')
+    if (field <= 0 || field > fieldNumberMax) throw new ProtoError(`proto: illegal tag ${field}`)
     return { field, type: value % 8 }
   }
 
