@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import { clusterStateOf, type EtcdClusterState, type MemberState, quorumText } from '../../adm/etcd/cluster-state.js'
 import { defragment, disarm, moveLeader } from '../../adm/etcd/operations.js'
-import { findMembers, memberClient, surveyMembers } from '../../adm/etcd/survey.js'
+import { findMembers, memberClient, surveyMembers, type SurveyOptions } from '../../adm/etcd/survey.js'
 import { memberFault } from '../../storage/etcd/member-client.js'
 import { runComponent } from '../component-command.js'
 import { outputOption, table } from '../local/output.js'
