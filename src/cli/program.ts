@@ -1,6 +1,6 @@
 /** The tree of commands: what there is, in the order and groups of --help. */
 import { Command, Option } from 'commander'
-import { stringify } from 'yaml'
+import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { gitVersion, packageVersion, platformName } from '../node/version.js'
 import { componentPurposes } from '../node/components/mains.js'
 import { addCerts } from './adm/certs.js'
@@ -18,6 +18,7 @@ import { addDesign } from './design/design.js'
 import { addDoctor } from './doctor/doctor.js'
 import { addDrill } from './drill/drill.js'
 import { addMachine } from './machine-command.js'
+import { writeUsageError } from './safe-output.js'
 import { addSupervise } from './supervise-command.js'
 import { addDelete, addDown } from './local/down.js'
 import { addEnvtest } from './local/envtest.js'
@@ -54,6 +55,7 @@ export function createProgram(): Command {
     // Else a command would take the flags of the commands below it, where they have the same names, for its own.
     .enablePositionalOptions()
     .showSuggestionAfterError()
+    .configureOutput({ outputError: writeUsageError })
     .exitOverride()
   program.commandsGroup('A cluster on this machine:')
   for (const add of local) add(program)
@@ -106,7 +108,7 @@ function versionText(output: 'short' | 'json' | 'yaml' | undefined): string {
   if (output === 'short') return gitVersion
   const [, major, minor] = /^v(\d+)\.(\d+)/.exec(gitVersion) ?? []
   const all = { version: packageVersion, gitVersion, clientVersion: { major, minor, gitVersion, platform: platformName } }
-  return output === 'json' ? JSON.stringify(all) : stringify(all).trimEnd()
+  return output === 'json' ? JSON.stringify(all) : writeYaml(all).trimEnd()
 }
 
 function addComponents(program: Command): void {

@@ -3,12 +3,13 @@ import type { Command } from 'commander'
 import { clusterStateOf, type EtcdClusterState, type MemberState, quorumText } from '../../adm/etcd/cluster-state.js'
 import { defragment, disarm, moveLeader } from '../../adm/etcd/operations.js'
 import { findMembers, memberClient, surveyMembers } from '../../adm/etcd/survey.js'
+import { escapeLine } from '../../base/terminal-text.js'
 import { memberFault } from '../../storage/etcd/member-client.js'
 import { runComponent } from '../component-command.js'
 import { outputOption, table } from '../local/output.js'
 import { addExternal } from './etcd-external.js'
 import { addMembers } from './etcd-members.js'
-import { type AccessFlags, bytesText, surveyOf, withAccess } from './etcd-options.js'
+import { type AccessFlags, bytesText, embeddedCluster, surveyOf, withAccess } from './etcd-options.js'
 import { addRejoin } from './etcd-recovery.js'
 import { addSnapshot } from './etcd-snapshot.js'
 import { examples } from './options.js'
@@ -68,7 +69,7 @@ async function showStatus(flags: OutputFlags): Promise<void> {
   const state = clusterStateOf(await surveyMembers(survey))
   console.log(flags.output === 'json' ? JSON.stringify(state) : statusText(state))
   const own = survey.ownFault?.()
-  if (own !== undefined) console.error(own)
+  if (own !== undefined && !embeddedCluster(flags)) console.error(own)
   if (state.quorum.margin < 0) process.exitCode = 1
 }
 
@@ -81,8 +82,8 @@ function statusText(state: EtcdClusterState): string {
   return [
     table([['MEMBER', 'ID', 'ROLE', 'HEALTHY', 'VERSION', 'SIZE', 'TERM', 'INDEX', 'LAG'], ...rows]),
     '',
-    ...faults,
-    ...state.alarms.map(({ member, alarm }) => `ALARM ${alarm} of ${member}: ${alarmAdvice[alarm] ?? 'see docs/etcd.md'}`),
+    ...faults.map(escapeLine),
+    ...state.alarms.map(({ member, alarm }) => `ALARM ${alarm} of ${escapeLine(member)}: ${alarmAdvice[alarm] ?? 'see docs/etcd.md'}`),
     quorumText(state),
   ].join('\n')
 }
@@ -119,15 +120,29 @@ async function showHealth(flags: OutputFlags): Promise<void> {
   if (flags.output === 'json') console.log(JSON.stringify(results))
   else
     for (const { member, endpoint, health, tookMs, error } of results)
-      console.log(`${member} (${endpoint}) is ${health ? `healthy: a read took ${tookMs} ms` : `unhealthy: ${error}`}`)
+      console.log(escapeLine(`${member} (${endpoint}) is ${health ? `healthy: a read took ${tookMs} ms` : `unhealthy: ${error}`}`))
   if (results.some(({ health }) => !health)) process.exitCode = 1
 }
 
 async function runDefragment(flags: AccessFlags): Promise<void> {
-  const failures = await defragment(surveyOf(flags), (member, outcome) =>
+  const survey = surveyOf(flags)
+  if (embeddedCluster(flags)) await compactHistory(survey)
+  const failures = await defragment(survey, (member, outcome) =>
     'fault' in outcome
       ? console.error(`${member}: failed: ${outcome.fault}`)
       : console.log(`${member}: ${bytesText(outcome.beforeBytes)} before, ${bytesText(outcome.afterBytes)} now`),
   )
   if (failures > 0) process.exitCode = 1
+}
+
+/** The embedded store keeps deleted objects as history for some minutes, and their space cannot be returned until it is compacted. */
+async function compactHistory(survey: SurveyOptions): Promise<void> {
+  for (const { member, status } of await surveyMembers(survey)) {
+    const client = memberClient(member.clientUrls[0] ?? '', survey)
+    try {
+      if (status) await client.compact(status.revision)
+    } finally {
+      client.close()
+    }
+  }
 }

@@ -4,7 +4,7 @@
  * is kept.
  */
 import { existsSync } from 'node:fs'
-import { stringify } from 'yaml'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
 import type { KeyPair } from '../../pki/certificates.js'
@@ -82,15 +82,21 @@ function writeCredentials(
   { clock, resolvePath }: HostedDeps,
 ): void {
   storePair(resolvePath(certDir), 'kubelet-client', pair, clock.now())
-  const { server, ca } = readKubeconfig(resolvePath(bootstrapKubeconfig), resolvePath)
+  const { server, ca, proxy, serverName, insecureSkipVerify } = readKubeconfig(resolvePath(bootstrapKubeconfig), resolvePath)
   const path = currentFile(certDir, 'kubelet-client')
-  const text = stringify({
+  const text = writeYaml({
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [
       {
         name: 'default-cluster',
-        cluster: { server: chosen ?? server, ...(ca ? { 'certificate-authority-data': Buffer.from(ca).toString('base64') } : {}) },
+        cluster: {
+          server: chosen ?? server,
+          'certificate-authority-data': ca && Buffer.from(ca).toString('base64'),
+          'proxy-url': proxy?.href,
+          'tls-server-name': serverName,
+          'insecure-skip-tls-verify': insecureSkipVerify || undefined,
+        },
       },
     ],
     users: [{ name: 'default-auth', user: { 'client-certificate': path, 'client-key': path } }],

@@ -78,10 +78,10 @@ function logSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
   const print = deps.output ?? printToStdout
   let dropped = 0
   const append = (events: readonly AuditEvent[]): void => {
-    const text = events.map(lineOf).join('\n')
+    const lines = events.map(lineOf)
     try {
-      if (file) file.append(`${text}\n`)
-      else if (!print(text)) throw new Error('the output of the API server cannot be written')
+      if (file) file.append(`${lines.join('\n')}\n`)
+      else if (!lines.every((line) => print(line))) throw new Error('the output of the API server cannot be written')
     } catch (error) {
       dropped += events.length
       throw error

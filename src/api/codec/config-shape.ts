@@ -1,6 +1,6 @@
 /** What a configuration document may look like. Wrong types and unknown fields are told with their paths. */
 import { isRecord } from '../../base/record.js'
-import type { Fault } from '../../api/status.js'
+import type { Fault } from '../status.js'
 import { parseDurationMs } from '../../base/duration.js'
 
 export type Shape =
@@ -32,6 +32,17 @@ export function shapeFaults(shape: Shape, value: unknown): Fault[] {
   return [...faults, ...unknown]
 }
 
+/** Returns whether the shape expects a string at the end of a path of keys and list indexes. */
+export function isStringInShape(root: Shape | undefined, path: readonly (string | number)[]): boolean {
+  let shape = root
+  for (const key of path) {
+    if (typeof shape !== 'object') return false
+    if ('fields' in shape) shape = Object.hasOwn(shape.fields, key) ? shape.fields[key] : undefined
+    else shape = 'list' in shape ? shape.list : shape.map
+  }
+  return shape === 'string'
+}
+
 interface Found {
   readonly faults: Fault[]
   readonly unknown: Fault[]
@@ -40,7 +51,7 @@ interface Found {
 function known(shape: Shape, value: unknown, path: string, found: Found): unknown {
   if (shape === 'any' || value === null || value === undefined) return value
   const isOther = (wanted: string) => {
-    found.faults.push({ path, reason: 'FieldValueTypeInvalid', value, detail: `must be a ${wanted}` })
+    found.faults.push({ path, reason: 'FieldValueTypeInvalid', value, detail: `must be ${/^[io]/.test(wanted) ? 'an' : 'a'} ${wanted}` })
     return value
   }
   if (typeof shape === 'string') return isScalar(shape, value) ? value : isOther(shape)
