@@ -4,7 +4,7 @@ import { messageOf, QuorateError } from '../base/errors.js'
 import type { EtcdVersion } from '../node/static-pods/etcd.js'
 import { readIfPresent, writeFileWhole } from '../base/node/files.js'
 import { type ClusterPaths, clusterPaths, clustersDirectory } from './paths.js'
-import { readTextIfPresent } from './text-file.js'
+import { readTextFileIfPresent } from '../base/node/text-file.js'
 
 export const storeKinds = ['embedded', 'stacked', 'external'] as const
 export type StoreKind = (typeof storeKinds)[number]
@@ -106,7 +106,7 @@ export function readState(paths: ClusterPaths): ClusterState | undefined {
 /** Returns the file's JSON without validating it. */
 function parseState(paths: ClusterPaths): ClusterState | null | undefined {
   try {
-    const text = readTextIfPresent(paths.state)
+    const text = readTextFileIfPresent(paths.state)
     return text === undefined ? undefined : (JSON.parse(text) as ClusterState | null)
   } catch (error) {
     if (error instanceof QuorateError && error.code === 'FileUnreadable') throw error

@@ -3,7 +3,7 @@ import { messageOf } from '../base/errors.js'
 import type { LocalCluster, LocalContext } from './context.js'
 import { contextName } from './credentials.js'
 import { selectContext } from './kubeconfig-merge.js'
-import { readTextIfPresent } from './text-file.js'
+import { readTextFileIfPresent } from '../base/node/text-file.js'
 import { writeContext } from './user-kubeconfig.js'
 
 export interface RefreshedContexts {
@@ -26,7 +26,7 @@ export async function refreshMergedContexts(
   const hasContext = new RegExp(`name"?: *["']?${contextName(name)}(?![\\w-])`)
   for (const file of mergedInto) {
     try {
-      const text = readTextIfPresent(file) ?? ''
+      const text = readTextFileIfPresent(file) ?? ''
       if (!hasContext.test(text) || !isStale(text)) continue
       const { before } = await writeContext(context, cluster, file)
       await selectContext(file, before, context.clock)

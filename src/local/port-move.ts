@@ -10,7 +10,7 @@ import { becomesFree, canMovePorts, portsOf } from './launch.js'
 import { refreshMergedContexts } from './merged-contexts.js'
 import { type BlockClaim, blockSize, claimBlock, claimFreeBlock, isPortFree, loadBalancerPort } from './port-allotment.js'
 import { processNames } from './process-specs.js'
-import { readTextIfPresent } from './text-file.js'
+import { readTextFileIfPresent } from '../base/node/text-file.js'
 
 export interface SecuredPorts {
   readonly cluster: LocalCluster
@@ -87,7 +87,7 @@ export async function finishMove(context: LocalContext, cluster: LocalCluster): 
       return isInBlock && ports.has(port) && Number(old) !== state.apiPort ? String(port) : old
     })
   for (const file of filesWithPorts(cluster)) {
-    const text = readTextIfPresent(file)
+    const text = readTextFileIfPresent(file)
     if (text !== undefined && withNewPorts(text) !== text) writeFileWhole(file, withNewPorts(text), { durable: true })
   }
   // A cluster of the same name in another home may have replaced the context: only this cluster's has this CA.

@@ -12,7 +12,7 @@ import { commandOn, type LocalCluster, type LocalContext } from './context.js'
 import { stopProcesses } from './down.js'
 import { refreshMergedContexts } from './merged-contexts.js'
 import { reissue } from './reissue.js'
-import { readTextIfPresent } from './text-file.js'
+import { readTextFileIfPresent } from '../base/node/text-file.js'
 
 const dayMs = 24 * 3600_000
 const renewWithinDays = 30
@@ -138,7 +138,7 @@ function readCas({ paths }: ClusterFiles): Ca[] {
 /** The component that needs an unreadable file reports it. */
 function readOrEmpty(path: string): string {
   try {
-    return readTextIfPresent(path) ?? ''
+    return readTextFileIfPresent(path) ?? ''
   } catch {
     return ''
   }

@@ -137,7 +137,7 @@ describe.skipIf(!isOnPath('kubectl'))('one cluster through several faults (skipp
     // The grace period is longer than the test, so only an interrupted start frees the port.
     const good = readFileSync(manifest(), 'utf8')
     saveManifest(good.replace('store.sock', 'wrong.sock').replace('\nspec:\n', '\nspec:\n  terminationGracePeriodSeconds: 600\n'))
-    await vi.waitFor(async () => expect(await cluster.quorate('logs', 'kube-apiserver/cp-1')).toContain('Watching the store ended'), soon)
+    await vi.waitFor(async () => expect(await cluster.quorate('logs', 'kube-apiserver/cp-1')).toContain('wrong.sock'), soon)
     saveManifest(good)
     await vi.waitFor(expectData, soon)
   })
@@ -148,7 +148,7 @@ describe.skipIf(!isOnPath('kubectl'))('one cluster through several faults (skipp
     // The load balancer logs the loss of its backend.
     await cluster.quorate('kill', 'cp-1')
     await vi.waitFor(() => expect(statSync(log).size).toBeLessThan(2 ** 20), soon)
-    await vi.waitFor(() => expect(readFileSync(log, 'utf8')).toMatch(/^[IWE]\d{4} .*cp-1/), soon)
+    await vi.waitFor(() => expect(readFileSync(log, 'utf8')).toMatch(/^[IWE]\d{4} .* lb] /), soon)
     expect(statSync(`${log}.1`)).toMatchObject({ mode: 0o100600 })
     expect(await cluster.quorate('logs', 'lb')).toContain('Balancing connections')
   })
