@@ -58,4 +58,9 @@ export const target: Target = {
     data.map((page) => file(Buffer.concat([words(0, 0, 0, 0), page]))),
     fc.tuple(data, data).map((pages) => file(words(3, 0, 0, 0), branch([4, 5]), ...pages)),
   ),
+  findings: {
+    'a bucket without a header': file(words(3)),
+    'more elements than a page holds': file(words(3, 0, 0, 0), pageHead(2, 999)),
+    'a page with many parents': file(words(3, 0, 0, 0), branch(Array(30).fill(4)), branch(Array(30).fill(5)), leaf(0, 'a', words(1))),
+  },
 }

@@ -2,7 +2,7 @@
  * Reads a bbolt database (the file that etcd keeps its data in; format version 2) page by page, so that its size does not matter. It reads
  * and nothing else: a file that is being written to must be copied first, which is what etcd's snapshots are.
  */
-import { closeSync, openSync, readSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { QuorateError } from '../../../base/errors.js'
 
 export interface BoltEntry {
@@ -53,6 +53,7 @@ export class BoltFile {
   *entries(bucket: string): Generator<BoltEntry> {
     for (const { key, value, flags } of this.#walk(this.#page(this.#root), 0)) {
       if (!(flags & isBucket) || key.toString() !== bucket) continue
+      if (value.length < bucketHeaderBytes) throw this.#fault('a bucket has no header')
       const root = Number(value.readBigUInt64LE(0))
       // A small bucket lies in its own entry.
       const page = root === 0 ? value.subarray(bucketHeaderBytes) : this.#page(root)
@@ -74,14 +75,19 @@ export class BoltFile {
     closeSync(this.#file)
   }
 
-  *#walk(page: Buffer, depth: number): Generator<BoltEntry & { flags: number }> {
+  *#walk(page: Buffer, depth: number, visited: Set<number> = new Set()): Generator<BoltEntry & { flags: number }> {
     if (depth > depthMax) throw this.#fault('its tree has no end')
+    if (page.length < pageHeaderBytes) throw this.#fault('a page has no header')
     const [kind, count] = [page.readUInt16LE(8), page.readUInt16LE(10)]
     if (kind !== branchPage && kind !== leafPage) throw this.#fault(`a page of kind ${kind} stands where data should be`)
+    if (pageHeaderBytes + count * elementBytes > page.length) throw this.#fault('a page has more entries than it can hold')
     for (let index = 0; index < count; index++) {
       const at = pageHeaderBytes + index * elementBytes
       if (kind === branchPage) {
-        yield* this.#walk(this.#page(Number(page.readBigUInt64LE(at + 8))), depth + 1)
+        const child = Number(page.readBigUInt64LE(at + 8))
+        if (visited.has(child)) throw this.#fault(`page ${child} is used twice`)
+        visited.add(child)
+        yield* this.#walk(this.#page(child), depth + 1, visited)
         continue
       }
       const keyAt = at + page.readUInt32LE(at + 4)
@@ -108,9 +114,10 @@ export class BoltFile {
   }
 
   #read(at: number, length: number): Buffer {
+    // The length comes from the file, so check it before allocating.
+    if (at + length > fstatSync(this.#file).size) throw this.#fault('it ends too early')
     const bytes = Buffer.alloc(length)
-    const read = Number.isSafeInteger(at) ? readSync(this.#file, bytes, 0, length, at) : 0
-    if (read < length) throw this.#fault('it ends too early')
+    if (readSync(this.#file, bytes, 0, length, at) < length) throw this.#fault('it ends too early')
     return bytes
   }
 
