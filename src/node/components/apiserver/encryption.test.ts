@@ -90,7 +90,7 @@ describe('encryption at rest', () => {
     expect(refusal).not.toContain(bad.secret)
     host.write('encryption.yaml', `resources:\n- secret: ${bad.secret}\n  - [`)
     const unreadable = await start().catch((error: Error) => error.message)
-    expect(unreadable).toMatch(/^--encryption-provider-config \/encryption\.yaml: yaml: line 3: /)
+    expect(unreadable).toMatch(/^--encryption-provider-config \/encryption\.yaml: line 3: /)
     expect(unreadable).not.toContain(bad.secret)
   })
 })
