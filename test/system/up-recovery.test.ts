@@ -137,9 +137,7 @@ describe.skipIf(!isOnPath('kubectl'))('one cluster through several faults (skipp
     // The grace period is longer than the test, so only an interrupted start frees the port.
     const good = readFileSync(manifest(), 'utf8')
     saveManifest(good.replace('store.sock', 'wrong.sock').replace('\nspec:\n', '\nspec:\n  terminationGracePeriodSeconds: 600\n'))
-    // The healthy server before it may use its whole grace period of 30 seconds.
-    const replaced = { ...soon, timeout: 60_000 }
-    await vi.waitFor(async () => expect(await cluster.quorate('logs', 'kube-apiserver/cp-1')).toContain('wrong.sock'), replaced)
+    await vi.waitFor(async () => expect(await cluster.quorate('logs', 'kube-apiserver/cp-1')).toContain('wrong.sock'), soon)
     saveManifest(good)
     await vi.waitFor(expectData, soon)
   })

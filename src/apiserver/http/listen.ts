@@ -105,6 +105,12 @@ export function listen(given: ListenOptions): Promise<Listening> {
     socket.setKeepAlive(true, keepAliveMs)
     socket.on('error', () => socket.destroy())
   })
+  // `connections` learns of a socket only after its TLS handshake. One that outlived `close` would keep it from finishing.
+  const accepted = new Set<Duplex>()
+  server.on('connection', (socket: Duplex) => {
+    accepted.add(socket)
+    socket.once('close', () => accepted.delete(socket))
+  })
   server.on('tlsClientError', ignore)
   server.on('request', (request, response) => {
     onRequest(options, connections, request as unknown as IncomingMessage, response as unknown as ServerResponse)
@@ -132,6 +138,7 @@ export function listen(given: ListenOptions): Promise<Listening> {
           const ended = endListening()
           if (graceMs > 0) await connections.end(ended, graceMs)
           connections.cut()
+          for (const socket of accepted) socket.destroy()
           await ended
           // What node's HTTP/1.1 side keeps besides the connections.
           server.close(() => undefined)

@@ -1,6 +1,7 @@
 /** Components that wait for a store or an API server that never answers. */
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { createServer } from 'node:net'
+import { once } from 'node:events'
+import { connect, createServer } from 'node:net'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { freePort, freePorts } from '../../base/testdata/free-ports.js'
@@ -62,6 +63,18 @@ it('frees the port of an API server that is killed during its graceful shutdown'
   await server.stop({ crash: true })
   expect(await isFree(port)).toBe(true)
   await graceful
+})
+
+it('stops an API server although a client has not finished its TLS handshake', async () => {
+  const { server, port } = await apiServer('missing.sock')
+  const socket = connect(port, '127.0.0.1').on('error', () => undefined)
+  await once(socket, 'connect')
+  // Connections are accepted in order, so the server has the first one once it has answered on a second.
+  await ask(port, '/version')
+  const closed = new Promise((resolve) => socket.once('close', resolve))
+  await server.stop()
+  await closed
+  await expect(server.done).resolves.toBeUndefined()
 })
 
 it('frees the port of a fleet without an API server', async () => {
