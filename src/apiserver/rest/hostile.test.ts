@@ -74,11 +74,9 @@ describe('hostile bodies', () => {
   it.each<[string, string, string | Uint8Array, RegExp]>([
     ['lists in lists', json, nested('[', ']', 100_000), /max depth/],
     ['objects in objects', json, `${'{"a":'.repeat(100_000)}1${'}'.repeat(100_000)}`, /max depth/],
-    ['a number without end', json, `{"data":{"a":${'9'.repeat(100_000)}}}`, /cannot unmarshal number/],
     ['lists in lists of YAML', yaml, nested('[', ']', 100_000), /max depth/],
     ['lists in lists of YAML, by dashes', yaml, '- '.repeat(100_000), /max depth/],
     ['keys in keys of YAML', yaml, '? '.repeat(100_000), /max depth/],
-    ['a number without end in YAML', yaml, `data:\n  a: ${'9'.repeat(10_000)}`, /unsupported value/],
     ['infinity in YAML', yaml, 'data: {a: .inf}', /unsupported value/],
     ['an alias of itself', yaml, 'data: &a [*a]', /contains itself/],
     ['aliases that multiply', yaml, many(20, (i) => `a${i}: &a${i} [${`*a${i - 1},`.repeat(i && 9)}x]`).join('\n'), /excessive aliasing/],
@@ -97,6 +95,14 @@ describe('hostile bodies', () => {
       const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body
       expect(() => parseConfiguration(bytes)).toThrow(StatusError)
     }
+  })
+
+  it('a number that overflows is rejected in JSON and is a string in YAML, as in Kubernetes', () => {
+    const digits = '9'.repeat(100_000)
+    const body = `{"data":{"a":${digits}}}`
+    expect(read(body, json, 'ConfigMap').refusal).toMatch(/cannot unmarshal number/)
+    expect(read(`data:\n  a: ${digits}`, yaml, 'ConfigMap').object).toMatchObject({ data: { a: digits } })
+    expect(parseConfiguration(new TextEncoder().encode(body)).configuration).toEqual({ data: { a: digits } })
   })
 
   it('what is nested as deeply as it may be passes', () => {
