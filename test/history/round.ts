@@ -38,7 +38,10 @@ export async function runRound(cluster: Cluster, resource: Resource, name: strin
   }
   const recover = async (after: string) => {
     const targets = acknowledged.map((count) => count + recoveryWrites)
-    await waitUntil(`every API server takes writes after "${after}"`, () => targets.every((target, i) => (acknowledged[i] ?? 0) >= target))
+    const hasExited = () => servers.some((server) => !server.process.isRunning)
+    const hasRecovered = () => targets.every((target, i) => (acknowledged[i] ?? 0) >= target)
+    await waitUntil(`every API server takes writes after "${after}"`, () => hasRecovered() || hasExited())
+    if (hasExited()) throw new Error(`an API server has exited after "${after}"`)
     if (members.some((member) => !member.process.isRunning)) throw new Error(`a store member has exited after "${after}"`)
   }
   try {
