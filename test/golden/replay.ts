@@ -7,6 +7,8 @@ import type { Answer, Request, Target } from './target.js'
 
 /** As long as a client waits for events that may not come. */
 const watchTimeoutMs = 3_000
+/** For events that must come. Other cases share the event loop, and on a busy machine they hold it for seconds. */
+const expectedEventsTimeoutMs = 20_000
 const rawCharactersMax = 4_000
 
 /** `run` keeps the namespaces of several runs against one server apart. */
@@ -47,7 +49,10 @@ async function runStep(target: Target, given: Step, variables: Map<string, strin
   const { expect: _, ...asked } = given
   const step = substituted(asked, variables) as Omit<Step, 'expect'>
   const request = requestOf(step)
-  if (step.watch) return watchStep(target, request, step.watch)
+  if (step.watch) {
+    const endsByEvents = (given.expect.events?.length ?? 0) >= step.watch.events
+    return watchStep(target, request, endsByEvents ? { ...step.watch, timeoutMs: expectedEventsTimeoutMs } : step.watch)
+  }
   const answer = await target.request(request)
   const { code, headers } = answer
   const contentType = headers['content-type'] ?? ''
