@@ -62,7 +62,9 @@ async function create(): Promise<void> {
   const definition: CustomResourceDefinition = {
     metadata: { name: 'apps.bench.example.com' },
     spec: {
-      ...{ group: 'bench.example.com', scope: 'Namespaced', names: { plural: 'apps', kind: 'App' } },
+      group: 'bench.example.com',
+      scope: 'Namespaced',
+      names: { plural: 'apps', kind: 'App' },
       versions: [
         { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object', properties: { spec } } as never } },
       ],

@@ -7,13 +7,18 @@ export function definition(i: number): string {
   const plural = `things${i}`
   const names = { plural, singular: `thing${i}`, kind: `Thing${i}`, listKind: `Thing${i}List` }
   const whole: CustomResourceDefinition = {
-    ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
     metadata: { name: `${plural}.${group}` },
     spec: {
-      ...{ group, scope: 'Namespaced', names },
+      group,
+      scope: 'Namespaced',
+      names,
       versions: [
         {
-          ...{ name: 'v1', served: true, storage: true },
+          name: 'v1',
+          served: true,
+          storage: true,
           schema: { openAPIV3Schema: { type: 'object', properties: { spec: specSchema(i), status: conditions } } },
           subresources: { status: {} },
         },
@@ -27,7 +32,8 @@ export function definition(i: number): string {
 export function thing(kind: number, i: number): string {
   const listeners = Array.from({ length: 4 }, (_, k) => ({ name: `l${k}`, port: 8000 + k }))
   return JSON.stringify({
-    ...{ apiVersion: `${group}/v1`, kind: `Thing${kind}` },
+    apiVersion: `${group}/v1`,
+    kind: `Thing${kind}`,
     metadata: { name: `thing-${i}` },
     spec: { replicas: 2, maxReplicas: 5, hostname: `thing-${i}.example.com`, listeners, part0: { mode: 'Fast', interval: '30s' } },
   })
@@ -61,7 +67,10 @@ function specSchema(i: number): JSONSchemaProps {
       maxReplicas: { type: 'integer' },
       hostname: { type: 'string', maxLength: 253 },
       listeners: {
-        ...{ type: 'array', maxItems: 16, 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['name'] },
+        type: 'array',
+        maxItems: 16,
+        'x-kubernetes-list-type': 'map',
+        'x-kubernetes-list-map-keys': ['name'],
         items: {
           type: 'object',
           required: ['name'],

@@ -91,7 +91,10 @@ export async function serve(): Promise<void> {
     isChanging = true
   })
   const instance = new DnsInstance({
-    ...{ clock, random: realRandom(), logger: silentLogger, registry },
+    clock,
+    random: realRandom(),
+    logger: silentLogger,
+    registry,
     log: dnsLog((line) => line.startsWith('[ERROR]') && console.error(line)),
     metrics: dnsMetrics(registry, 'bench'),
     network: machineNetwork(),

@@ -63,8 +63,13 @@ async function realEtcd(): Promise<void> {
   const etcd = spawn(
     'etcd',
     [
-      ...[`--data-dir=${dir}`, `--listen-client-urls=${client}`, `--advertise-client-urls=${client}`, `--listen-peer-urls=${peer}`],
-      ...[`--initial-advertise-peer-urls=${peer}`, `--initial-cluster=default=${peer}`, '--log-level=error'],
+      `--data-dir=${dir}`,
+      `--listen-client-urls=${client}`,
+      `--advertise-client-urls=${client}`,
+      `--listen-peer-urls=${peer}`,
+      `--initial-advertise-peer-urls=${peer}`,
+      `--initial-cluster=default=${peer}`,
+      '--log-level=error',
     ],
     { stdio: 'ignore' },
   )

@@ -30,10 +30,15 @@ const name = (i: number) => `service-${i}`
 
 function service(i: number): Service {
   return {
-    ...{ apiVersion: 'v1', kind: 'Service' },
+    apiVersion: 'v1',
+    kind: 'Service',
     metadata: { name: name(i), namespace: 'bench', uid: `s-${i}`, resourceVersion: '1', labels: { app: name(i) } },
     spec: {
-      ...{ type: 'ClusterIP', clusterIP: serviceIp(i), clusterIPs: [serviceIp(i)], ipFamilies: ['IPv4'], selector: { app: name(i) } },
+      type: 'ClusterIP',
+      clusterIP: serviceIp(i),
+      clusterIPs: [serviceIp(i)],
+      ipFamilies: ['IPv4'],
+      selector: { app: name(i) },
       ports: [{ name: 'http', port: 80, protocol: 'TCP', targetPort: 8080 }],
     },
   }
@@ -42,11 +47,15 @@ function service(i: number): Service {
 function slice(i: number, addresses: readonly string[], resourceVersion = '1'): EndpointSlice {
   const labels = { 'kubernetes.io/service-name': name(i), 'endpointslice.kubernetes.io/managed-by': 'endpointslice-controller.k8s.io' }
   return {
-    ...{ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', addressType: 'IPv4' },
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    addressType: 'IPv4',
     metadata: { name: `${name(i)}-x`, namespace: 'bench', uid: `e-${i}`, resourceVersion, labels },
     ports: [{ name: 'http', port: 8080, protocol: 'TCP' }],
     endpoints: addresses.map((address, at) => ({
-      ...{ addresses: [address], nodeName: `node-${at}`, targetRef: { kind: 'Pod', namespace: 'bench', name: `pod-${i}-${at}` } },
+      addresses: [address],
+      nodeName: `node-${at}`,
+      targetRef: { kind: 'Pod', namespace: 'bench', name: `pod-${i}-${at}` },
       conditions: { ready: true, serving: true, terminating: false },
     })),
   }
@@ -107,23 +116,32 @@ class ByteTransport implements Transport {
 function proxierOf(transport: ByteTransport, network: TestNetwork): Proxier {
   const health = new ProxyHealth(clock, 60_000)
   const serviceHealth = new ServiceHealth({
-    ...{ nodeName: 'here', logger: silentLogger, addresses: () => ['127.0.0.1'], isProxyHealthy: () => health.isHealthy, failed() {} },
+    nodeName: 'here',
+    logger: silentLogger,
+    addresses: () => ['127.0.0.1'],
+    isProxyHealthy: () => health.isHealthy,
+    failed() {},
   })
   return new Proxier({
-    ...{ client: restClient(transport), clock, random: realRandom(), logger: silentLogger, nodeName: 'here', families: ['IPv4'] },
+    client: restClient(transport),
+    clock,
+    random: realRandom(),
+    logger: silentLogger,
+    nodeName: 'here',
+    families: ['IPv4'],
     rules: {
-      ...{ masqueradeBit: 14, masqueradeAll: false, nodePortAddresses: 'primary' },
+      masqueradeBit: 14,
+      masqueradeAll: false,
+      nodePortAddresses: 'primary',
       bindAddress: '',
       detectLocal: { mode: 'ClusterCIDR', ranges: ['10.244.0.0/16'] },
     },
-    ...{
-      minSyncMs: 1_000,
-      syncMs: 30_000,
-      start: network.startOnNode,
-      health,
-      serviceHealth,
-      metrics: proxyMetrics(new Metrics(), ['IPv4']),
-    },
+    minSyncMs: 1_000,
+    syncMs: 30_000,
+    start: network.startOnNode,
+    health,
+    serviceHealth,
+    metrics: proxyMetrics(new Metrics(), ['IPv4']),
   })
 }
 

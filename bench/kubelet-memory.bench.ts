@@ -10,7 +10,9 @@ const count = 30
 const settleMs = 15_000
 
 const podOf = (name: string) => ({
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name },
   spec: { automountServiceAccountToken: false, containers: [{ name: 'main', image: pauseName }] },
 })
 

@@ -17,8 +17,12 @@ const rounds = 10
 function pod(i: number): PolicyPod {
   const text = `10.${64 + (i >> 16)}.${(i >> 8) & 255}.${i & 255}`
   return {
-    ...{ key: `n${i % namespaces}/pod-${i}`, namespace: `n${i % namespaces}`, labels: { app: `app-${i % 20}`, tier: `tier-${i % 3}` } },
-    ...{ addresses: [{ family: 'IPv4', text }], ports: [{ name: 'http', protocol: 'TCP', port: 8080 }], local: i < localPods },
+    key: `n${i % namespaces}/pod-${i}`,
+    namespace: `n${i % namespaces}`,
+    labels: { app: `app-${i % 20}`, tier: `tier-${i % 3}` },
+    addresses: [{ family: 'IPv4', text }],
+    ports: [{ name: 'http', protocol: 'TCP', port: 8080 }],
+    local: i < localPods,
   }
 }
 

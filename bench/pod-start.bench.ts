@@ -13,7 +13,9 @@ const count = 60
 const pods = '/api/v1/namespaces/default/pods'
 
 const podOf = (name: string) => ({
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name },
   spec: { terminationGracePeriodSeconds: 1, containers: [{ name: 'main', image: pauseName }] },
 })
 

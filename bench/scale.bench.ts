@@ -10,7 +10,8 @@ const deployments = '/apis/apps/v1/namespaces/default/deployments'
 function node(i: number): unknown {
   const capacity = { cpu: '8', memory: '16Gi', pods: '110' }
   return {
-    ...{ apiVersion: 'v1', kind: 'Node' },
+    apiVersion: 'v1',
+    kind: 'Node',
     metadata: { name: `fake-${i}`, annotations: { 'kwok.x-k8s.io/node': 'fake' }, labels: { 'kubernetes.io/hostname': `fake-${i}` } },
     status: { capacity, allocatable: capacity },
   }
@@ -20,7 +21,9 @@ function deployment(): unknown {
   const labels = { app: 'big' }
   const container = { name: 'main', image: 'example.com/main:1', resources: { requests: { cpu: '100m', memory: '64Mi' } } }
   return {
-    ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'big' } },
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'big' },
     spec: {
       replicas: pods,
       selector: { matchLabels: labels },

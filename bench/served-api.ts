@@ -39,7 +39,9 @@ export async function withServedApi(work: (api: ServedApi) => Promise<void>, { n
   const store = assets
     ? startProgram(join(assets, 'etcd'), [
         ...storeFlags,
-        ...[`--advertise-client-urls=${storeUrl}`, `--listen-peer-urls=http://127.0.0.1:${await freePort()}`, '--log-level=error'],
+        `--advertise-client-urls=${storeUrl}`,
+        `--listen-peer-urls=http://127.0.0.1:${await freePort()}`,
+        '--log-level=error',
       ])
     : start(['etcd', ...storeFlags])
   let stop = () => Promise.resolve()
@@ -48,10 +50,16 @@ export async function withServedApi(work: (api: ServedApi) => Promise<void>, { n
     const port = await freePort()
     const url = `https://127.0.0.1:${port}`
     const flags = [
-      ...[`--etcd-servers=${storeUrl}`, `--secure-port=${port}`, '--bind-address=127.0.0.1', `--cert-dir=${dir}`],
-      ...[`--token-auth-file=${join(dir, 'tokens.csv')}`, '--authorization-mode=Node,RBAC', '--service-cluster-ip-range=10.96.0.0/12'],
-      ...['--service-account-issuer=https://kubernetes.default.svc.cluster.local', `--service-account-key-file=${join(dir, 'sa.pub')}`],
-      ...[`--service-account-signing-key-file=${join(dir, 'sa.key')}`],
+      `--etcd-servers=${storeUrl}`,
+      `--secure-port=${port}`,
+      '--bind-address=127.0.0.1',
+      `--cert-dir=${dir}`,
+      `--token-auth-file=${join(dir, 'tokens.csv')}`,
+      '--authorization-mode=Node,RBAC',
+      '--service-cluster-ip-range=10.96.0.0/12',
+      '--service-account-issuer=https://kubernetes.default.svc.cluster.local',
+      `--service-account-key-file=${join(dir, 'sa.pub')}`,
+      `--service-account-signing-key-file=${join(dir, 'sa.key')}`,
     ]
     const server = assets ? startProgram(join(assets, 'kube-apiserver'), flags) : start(['kube-apiserver', ...flags], nodeFlags)
     stop = () => end(server)
@@ -91,7 +99,8 @@ function readyAfterMs(url: string): Promise<number> {
 export function pod(i: number, tick?: string, settings = 12): string {
   const env = Array.from({ length: settings }, (_, k) => ({ name: `SETTING_${k}`, value: `value-of-setting-${k}-for-pod-${i}` }))
   return JSON.stringify({
-    ...{ apiVersion: 'v1', kind: 'Pod' },
+    apiVersion: 'v1',
+    kind: 'Pod',
     metadata: {
       name: `pod-${i}`,
       labels: { app: 'bench', shard: `s${i % 20}` },
@@ -101,7 +110,9 @@ export function pod(i: number, tick?: string, settings = 12): string {
       nodeName: `node-${i % 100}`,
       containers: [
         {
-          ...{ name: 'main', image: 'registry.example.com/team/app:v1.2.3', env },
+          name: 'main',
+          image: 'registry.example.com/team/app:v1.2.3',
+          env,
           ports: [{ containerPort: 8080, name: 'http' }],
           resources: { requests: { cpu: '100m', memory: '128Mi' }, limits: { memory: '256Mi' } },
           readinessProbe: { httpGet: { path: '/readyz', port: 'http' } },

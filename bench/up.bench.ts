@@ -14,7 +14,9 @@ interface Deployment {
 function deployment(name: string): unknown {
   const labels = { app: name }
   return {
-    ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name } },
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name },
     spec: {
       replicas: 1,
       selector: { matchLabels: labels },

@@ -1,20 +1,10 @@
-// Runs every check of the code: types, lint rules (type-aware), format, layers. Says each one's outcome; fails when any did.
-import { spawnSync } from 'node:child_process'
-import { fileURLToPath } from 'node:url'
+// Runs the checks in lint-checks.mjs, or the ones named as arguments. Prints the result of each and fails if any failed.
+import { checkNames, runCheck } from './lint-checks.mjs'
 
-const root = fileURLToPath(new URL('..', import.meta.url))
-const checks = [
-  ['types', 'tsc', ['--project', 'tsconfig.source.json']],
-  ['lint', 'oxlint', ['--type-aware', '--deny-warnings', 'src', 'test', 'bench', 'scripts', 'bin']],
-  ['format', 'biome', ['format', '.']],
-]
-const only = process.argv.slice(2)
-let failed = 0
-for (const [name, command, args] of [...checks, ['layers', process.execPath, ['scripts/layers.mjs']]]) {
-  if (only.length && !only.includes(name)) continue
-  const file = command === process.execPath ? command : `${root}node_modules/.bin/${command}`
-  const { status } = spawnSync(file, args, { cwd: root, stdio: 'inherit' })
-  console.log(`${name}: ${status === 0 ? 'ok' : 'failed'}`)
-  if (status !== 0) failed++
+const names = process.argv.length > 2 ? process.argv.slice(2) : checkNames
+const unknown = names.find((name) => !checkNames.includes(name))
+if (unknown) {
+  console.error(`There is no check named ${unknown}. The checks are: ${checkNames.join(', ')}.`)
+  process.exit(2)
 }
-process.exit(failed ? 1 : 0)
+process.exitCode = names.map(runCheck).every(Boolean) ? 0 : 1

@@ -9,18 +9,14 @@ const wanted = [
   { program: 'etcd', package: 'etcd-server', for: 'clusters with real etcd (--etcd stacked, external)' },
   { program: 'etcdctl', package: 'etcd-client', for: 'etcdctl on real and embedded stores' },
   ...[
-    ...[
-      ['containerd', 'containerd'],
-      ['runc', 'runc'],
-      ['host-local', 'containernetworking-plugins'],
-      ['nft', 'nftables'],
-      ['ip', 'iproute2'],
-    ],
-    ...[
-      ['busybox', 'busybox-static'],
-      ['conntrack', 'conntrack'],
-      ['dig', 'dnsutils'],
-    ],
+    ['containerd', 'containerd'],
+    ['runc', 'runc'],
+    ['host-local', 'containernetworking-plugins'],
+    ['nft', 'nftables'],
+    ['ip', 'iproute2'],
+    ['busybox', 'busybox-static'],
+    ['conntrack', 'conntrack'],
+    ['dig', 'dnsutils'],
   ].map(([program, name]) => ({ program, package: name, for: 'real nodes (containers, pod network, Services)' })),
   ...['haproxy', 'keepalived'].map((name) => ({ program: name, package: name, for: 'generated load balancer configuration' })),
   ...[

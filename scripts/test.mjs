@@ -1,19 +1,19 @@
 // Runs the code checks and the test suite, then prints the closing line that CI reads: "N passed, N failed, N skipped".
-// Each check (types, lint, format, layers) counts as one test.
+// Each static check counts as one test.
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { checkNames, runCheck } from './lint-checks.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 let passed = 0
 let failed = 0
 let skipped = 0
 
-for (const check of ['types', 'lint', 'format', 'layers']) {
-  const { status } = spawnSync(process.execPath, [join(root, 'scripts/lint.mjs'), check], { cwd: root, stdio: 'inherit' })
-  if (status === 0) passed++
+for (const check of checkNames) {
+  if (runCheck(check)) passed++
   else failed++
 }
 

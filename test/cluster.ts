@@ -40,7 +40,9 @@ export async function upClusterAs({ prefix, owner }: TestUser, name: string, ...
   const [program, ...start] = [...prefix, process.execPath, command]
   const quorate = (args: readonly string[]) => run(program, [...start, ...args], { env, timeoutMs: 120_000 })
   const cluster: TestCluster = {
-    ...{ name, home, kubeconfig },
+    name,
+    home,
+    kubeconfig,
     quorate: (...args) => must(program, [...start, ...args], { env, timeoutMs: 120_000 }),
     tryQuorate: (...args) => quorate(args),
     kubectl: (...args) => must('kubectl', args, { env, timeoutMs: 120_000 }),

@@ -48,7 +48,9 @@ describe('around requests', () => {
         const chunks: Uint8Array[] = []
         const sink = {
           write: (chunk: Uint8Array) => chunks.push(chunk) > 0,
-          ...{ drained: () => Promise.resolve(), onClose: () => undefined, end: () => resolve({ headers, body: Buffer.concat(chunks) }) },
+          drained: () => Promise.resolve(),
+          onClose: () => undefined,
+          end: () => resolve({ headers, body: Buffer.concat(chunks) }),
         }
         let headers: Headers = {}
         const responder = {

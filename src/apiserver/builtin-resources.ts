@@ -30,7 +30,9 @@ export function addBuiltinResources(resources: Resources, strategies: ReadonlyMa
     const deprecationWarning = deprecations[`${info.group}/${info.version}/${info.resource}`]
     const rules = info.group === storedInfo.group ? undefined : (kindRules[`${info.group}/${info.resource}`] as KindRules<UnknownObject>)
     const served = {
-      ...{ info, stored: entry, codec },
+      info,
+      stored: entry,
+      codec,
       ...(conversion ? { conversion } : {}),
       ...(rules ? { rules } : {}),
       ...(deprecationWarning ? { deprecationWarning } : {}),

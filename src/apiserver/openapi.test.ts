@@ -93,8 +93,13 @@ describe('/openapi', () => {
     const [path = '', query = ''] = target.split('?')
     let answer: { status: number; headers: Headers; text: string; bytes: Uint8Array } | undefined
     const request = {
-      ...{ method: 'GET', path, query: new URLSearchParams(query), credentials: { header: (name: string) => headers[name] } },
-      ...{ headerValues: () => [], body: () => Promise.resolve(new Uint8Array(0)), signal: new AbortController().signal },
+      method: 'GET',
+      path,
+      query: new URLSearchParams(query),
+      credentials: { header: (name: string) => headers[name] },
+      headerValues: () => [],
+      body: () => Promise.resolve(new Uint8Array(0)),
+      signal: new AbortController().signal,
     }
     const respond = (status: number, sent: Headers, chunks: readonly Uint8Array[]) => {
       const bytes = Buffer.concat(chunks)
@@ -150,7 +155,9 @@ describe('/openapi', () => {
     await api.client.resource(definitions).create({
       metadata: { name: 'widgets.example.com' },
       spec: {
-        ...{ group: 'example.com', scope: 'Cluster', names: { plural: 'widgets', kind: 'Widget' } },
+        group: 'example.com',
+        scope: 'Cluster',
+        names: { plural: 'widgets', kind: 'Widget' },
         versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object', properties } } }],
       },
     } as never)

@@ -149,7 +149,10 @@ describe('API server', () => {
     const { continue: next } = (refusal as StatusError).status.metadata as { continue: string }
     const rest = await maps().list({ namespace: 'default', continue: next })
     expect([...first.items, ...rest.items].map((object) => object.metadata.name).filter((name) => name?.startsWith('m'))).toEqual([
-      ...['m0', 'm1', 'm2', 'm4'],
+      'm0',
+      'm1',
+      'm2',
+      'm4',
     ])
   })
 

@@ -238,7 +238,12 @@ export class ApiServer {
       ...this.#pathHooks,
       ...flow.hooks,
       ...postStartHooks({
-        ...{ access: this.access, store, clock, logger, serviceCidrs: options.allocation.serviceCidrs, self: options.self },
+        access: this.access,
+        store,
+        clock,
+        logger,
+        serviceCidrs: options.allocation.serviceCidrs,
+        self: options.self,
         ...allocators,
         authenticationInfo: options.authenticationInfo ?? {},
         ...(options.reconcileEndpoints === undefined ? {} : { reconcileEndpoints: options.reconcileEndpoints }),

@@ -89,7 +89,10 @@ export const defaultControllerOptions: ControllerOptions = {
   mirroringUpdatesBatchPeriodMs: 0,
   mirroringMaxEndpointsPerSubset: 1000,
   horizontalPodAutoscaler: {
-    ...{ syncPeriodMs: 15_000, downscaleStabilizationMs: 5 * minuteMs, tolerance: 0.1 },
-    ...{ cpuInitializationMs: 5 * minuteMs, initialReadinessDelayMs: 30_000 },
+    syncPeriodMs: 15_000,
+    downscaleStabilizationMs: 5 * minuteMs,
+    tolerance: 0.1,
+    cpuInitializationMs: 5 * minuteMs,
+    initialReadinessDelayMs: 30_000,
   },
 }

@@ -51,7 +51,10 @@ export function runControllers(options: RunControllersOptions): RunningControlle
   const runs = controllers.map(
     (controller, i) =>
       new ControllerRun(controller, {
-        ...{ clock, random, logger: logger.child({ controller: controller.name }), informers },
+        clock,
+        random,
+        logger: logger.child({ controller: controller.name }),
+        informers,
         // Each has a signal of its own: a signal with dozens of listeners is taken for a leak.
         signal: (endings[i] as AbortController).signal,
         client: options.clientOf?.(controller) ?? client,

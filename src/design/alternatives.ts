@@ -30,7 +30,9 @@ export function alternativesTo(chosen: Topology, { survive, zones }: Pick<Requir
   const isChosen = (topology: Topology) => topologyText(topology) === topologyText(chosen)
   if (!all.some(isChosen)) all.push(chosen)
   return all.map((topology) => ({
-    ...{ topology: topologyText(topology), machines: machineCount(topology), survives: survivalText(topology, zones) },
+    topology: topologyText(topology),
+    machines: machineCount(topology),
+    survives: survivalText(topology, zones),
     remark: isChosen(topology) ? 'this one' : remarkOn(topology, chosen, { survive, zones }),
     isChosen: isChosen(topology),
   }))

@@ -43,7 +43,11 @@ export function capacityOf({ workers, pods: given, zones, survive }: Requirement
       `Give --workers ${workersFor(pods, { survive, zones })} or more: then ${upstreamLimits.podsPerNode} a node are enough.`,
     )
   return {
-    ...{ pods, hosts, lost, podsPerHostAfterLoss, podsPerHost: Math.ceil(pods / hosts) },
+    pods,
+    hosts,
+    lost,
+    podsPerHostAfterLoss,
+    podsPerHost: Math.ceil(pods / hosts),
     usablePercent: Math.floor((100 * left) / hosts),
   }
 }

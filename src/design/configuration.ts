@@ -20,14 +20,18 @@ export function configurationOf({ topology, endpoint, networks, zones }: Plan): 
   return [
     ...(zones > 1 ? [firstNode()] : []),
     {
-      ...{ apiVersion: kubeadmApiVersion, kind: 'ClusterConfiguration', controlPlaneEndpoint: endpoint.address },
+      apiVersion: kubeadmApiVersion,
+      kind: 'ClusterConfiguration',
+      controlPlaneEndpoint: endpoint.address,
       networking: { podSubnet: networks.podCidr, serviceSubnet: networks.serviceCidr },
       ...(etcd.kind === 'external' ? { etcd: { external: externalEtcd(etcd.members) } } : {}),
     },
     ...(controlPlanes > 1
       ? [
           {
-            ...{ apiVersion: 'quorate.dev/v1alpha1', kind: 'EndpointConfiguration', nodeLoadBalancer: true },
+            apiVersion: 'quorate.dev/v1alpha1',
+            kind: 'EndpointConfiguration',
+            nodeLoadBalancer: true,
             ...(endpoint.kind === 'virtual-ip' ? { virtualIP: endpoint.host } : {}),
           },
         ]
@@ -45,6 +49,8 @@ function externalEtcd(members: number): Readonly<Record<string, unknown>> {
   const client = `${pkiDirectory}/apiserver-etcd-client`
   return {
     endpoints: etcdAddresses(members).map((address) => `https://${address}:2379`),
-    ...{ caFile: `${pkiDirectory}/etcd/ca.crt`, certFile: `${client}.crt`, keyFile: `${client}.key` },
+    caFile: `${pkiDirectory}/etcd/ca.crt`,
+    certFile: `${client}.crt`,
+    keyFile: `${client}.key`,
   }
 }

@@ -10,8 +10,12 @@ test('machines are dealt evenly: no zone has two more than another, and none is 
   expect(spread(5, 3)).toEqual([2, 2, 1])
   const { machines } = design({ workers: 10, zones: 3, survive: 'two-machines' })
   expect(machines.map(({ names, zone }) => `${names}: ${zone}`)).toEqual([
-    ...['cp-1 and cp-2: zone-a', 'cp-3 and cp-4: zone-b', 'cp-5: zone-c'],
-    ...['worker-1 to worker-4: zone-a', 'worker-5 to worker-7: zone-b', 'worker-8 to worker-10: zone-c'],
+    'cp-1 and cp-2: zone-a',
+    'cp-3 and cp-4: zone-b',
+    'cp-5: zone-c',
+    'worker-1 to worker-4: zone-a',
+    'worker-5 to worker-7: zone-b',
+    'worker-8 to worker-10: zone-c',
   ])
 })
 
@@ -64,7 +68,11 @@ test('what is lost with the quorum is told with the command that helps', () => {
   expect(lost({ survive: 'none' })).toEqual(['cp-1', 'a worker', 'everything'])
   expect(lost({ zones: 2 })).toEqual(['a control plane', 'a worker', 'zone-a', '2 members of etcd', 'everything'])
   expect(lost({ etcd: 'external', workers: 0, zones: 3, survive: 'two-machines' })).toEqual([
-    ...['a control plane', 'a member of etcd', 'a zone', '3 members of etcd', 'everything'],
+    'a control plane',
+    'a member of etcd',
+    'a zone',
+    '3 members of etcd',
+    'everything',
   ])
   expect(design().losses.find((loss) => loss.lost === '2 members of etcd')?.remedy).toContain('quorate etcd snapshot restore')
 })

@@ -48,7 +48,11 @@ export function designCluster(requirements: Requirements): Design {
   const endpoint = endpointOf(requirements.endpoint, { ...topology, zones })
   const networks = planNetworks(requirements, workers + topology.controlPlanes, parseIp(endpoint.host) ? endpoint.host : undefined)
   return {
-    ...{ requirements, topology, capacity, endpoint, networks },
+    requirements,
+    topology,
+    capacity,
+    endpoint,
+    networks,
     survives: { machines: survivedMachines(topology), anyZone: survivesAnyZone(topology, zones) },
     machines: placeMachines(topology, requirements),
     warnings: [...zoneWarnings(topology, zones), ...limitWarnings(requirements, capacity)],

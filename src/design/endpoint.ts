@@ -26,7 +26,10 @@ export function endpointOf(given: string | undefined, { controlPlanes, zones }: 
   // The control planes can move an IPv4 address within one network, and answer there on their own port.
   const isMovable = zones === 1 && port === apiPort && parseIp(host)?.family === 'IPv4'
   return {
-    ...{ host, port, address: `${host.includes(':') ? `[${host}]` : host}:${port}`, isPlaceholder: given === undefined },
+    host,
+    port,
+    address: `${host.includes(':') ? `[${host}]` : host}:${port}`,
+    isPlaceholder: given === undefined,
     kind: controlPlanes === 1 ? 'machine' : isMovable ? 'virtual-ip' : 'load-balancer',
   }
 }

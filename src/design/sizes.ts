@@ -50,7 +50,8 @@ export function sizesOf({ etcd }: Topology, { pods, podsPerHostAfterLoss }: Capa
   const disk = ssdGb === undefined ? {} : { ssdGb }
   return [
     {
-      ...{ role: 'control plane', ...stepFor(controlPlaneSteps, nodes) },
+      role: 'control plane',
+      ...stepFor(controlPlaneSteps, nodes),
       ...(etcd.kind === 'stacked' ? disk : {}),
       ...(workers === 0 ? { pods: podsPerHostAfterLoss } : {}),
     },

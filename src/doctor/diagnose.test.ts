@@ -9,7 +9,11 @@ const node: Subject = { kind: 'Node', namespace: '', name: 'a' }
 const deployment: Subject = { kind: 'Deployment', namespace: 'shop', name: 'web' }
 
 const finding = (cause: string, about: Subject[], because: Subject[] = [], more: Partial<Finding> = {}): Finding => ({
-  ...{ cause, about, because, evidence: [], remedy: '' },
+  cause,
+  about,
+  because,
+  evidence: [],
+  remedy: '',
   ...more,
 })
 const check = (id: string, ...findings: Finding[]): Check<undefined> => ({ id, area: 'node', title: id, run: async () => findings })

@@ -40,7 +40,11 @@ test('times and the frame of structured logs are left out; a log that complains 
 test('of a long log the telling line and what follows it are shown, else its end', () => {
   const trace = Array.from({ length: 20 }, (_, index) => `\tframe ${index}`)
   expect(shownLines(['begin', 'panic: nil map', ...trace])).toEqual([
-    ...['log: panic: nil map', 'log: frame 0', 'log: frame 1', 'log: frame 2', 'log: frame 3'],
+    'log: panic: nil map',
+    'log: frame 0',
+    'log: frame 1',
+    'log: frame 2',
+    'log: frame 3',
   ])
   expect(shownLines(['1', '2', '3', '4', '5', '6'])).toEqual(['log: 2', 'log: 3', 'log: 4', 'log: 5', 'log: 6'])
 })

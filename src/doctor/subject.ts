@@ -22,7 +22,9 @@ export const machineSubject = (node: string): Subject => ({ kind: 'Machine', nam
 
 /** What runs as a static pod on it, whether or not the API can show its mirror. */
 export const componentSubject = (component: string, node: string): Subject => ({
-  ...{ kind: 'Component', namespace: '', name: `${component}/${node}` },
+  kind: 'Component',
+  namespace: '',
+  name: `${component}/${node}`,
 })
 
 /** What the control planes of `quorate up` have in common: its store, its load balancer. */
@@ -36,7 +38,9 @@ export const controllerManagerSubjects = [
 
 /** What a pod asks the cluster's DNS: something between the two may be in the way. */
 export const lookupsSubject = ({ metadata }: KubeObject): Subject => ({
-  ...{ kind: 'Lookups', namespace: metadata.namespace ?? '', name: metadata.name ?? '' },
+  kind: 'Lookups',
+  namespace: metadata.namespace ?? '',
+  name: metadata.name ?? '',
 })
 
 const foundations: ReadonlySet<string> = new Set(['Node', 'Machine', 'Component', 'Process', 'APIServer'])

@@ -43,7 +43,8 @@ export async function containersSeen(cluster: ClusterView): Promise<readonly Con
     const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {}
     const statuses = [...initContainerStatuses, ...containerStatuses]
     return [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].map((container) => ({
-      ...{ pod, container },
+      pod,
+      container,
       status: statuses.find(({ name }) => name === container.name),
     }))
   })

@@ -21,7 +21,24 @@ import { wishlist } from './workloads/wishlist.js'
 
 /** Every drill there is, in the order of `quorate drill list`. */
 export const drills: readonly Drill[] = [
-  ...[payments, shopfront, recommendations, newsletter, wishlist, vouchers, checkout, pictures, stock, returns],
-  ...[cart, search, invoices, prices],
-  ...[nightshift, release, warehouse, standstill, audit, campaign],
+  payments,
+  shopfront,
+  recommendations,
+  newsletter,
+  wishlist,
+  vouchers,
+  checkout,
+  pictures,
+  stock,
+  returns,
+  cart,
+  search,
+  invoices,
+  prices,
+  nightshift,
+  release,
+  warehouse,
+  standstill,
+  audit,
+  campaign,
 ]

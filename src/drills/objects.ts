@@ -20,9 +20,12 @@ export function app({ name, replicas = 2, container = {}, pod = {}, log }: App):
   const labels = { app: name }
   const main = { name, image: `registry.example.com/shop/${name}:1.8.2`, ...container }
   return {
-    ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name, labels } },
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name, labels },
     spec: {
-      ...{ replicas, selector: { matchLabels: labels } },
+      replicas,
+      selector: { matchLabels: labels },
       template: {
         metadata: { labels, ...(log ? { annotations: { 'sim.quorate.dev/logs': log } } : {}) },
         spec: { containers: [main], ...pod },

@@ -51,7 +51,11 @@ beforeEach(async () => {
   dir = mkdtempSync(join(tmpdir(), 'kubelet-'))
   daemons = []
   runtime = new NativeRuntime({
-    ...{ clock, random: seededRandom(1), logger: silentLogger, version: '0.0.0', logsDir: dir },
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+    version: '0.0.0',
+    logsDir: dir,
     program: (name) =>
       name === 'daemon'
         ? Promise.resolve(
@@ -67,14 +71,26 @@ beforeEach(async () => {
         : undefined,
   })
   kubelet = startKubelet({
-    ...{ clock, random: seededRandom(3), logger: silentLogger, runtime, client: restClient(wire) },
+    clock,
+    random: seededRandom(3),
+    logger: silentLogger,
+    runtime,
+    client: restClient(wire),
     node: {
       name: 'cp-1',
       ips: ['172.18.0.2'],
       capacity: { cpu: '4', memory: '8Gi', pods: '110' },
       info: {
-        ...{ architecture: 'amd64', bootID: '', containerRuntimeVersion: 'native://0', kernelVersion: '', kubeProxyVersion: '' },
-        ...{ kubeletVersion: 'v1.36.0', machineID: '', operatingSystem: 'linux', osImage: '', systemUUID: '' },
+        architecture: 'amd64',
+        bootID: '',
+        containerRuntimeVersion: 'native://0',
+        kernelVersion: '',
+        kubeProxyVersion: '',
+        kubeletVersion: 'v1.36.0',
+        machineID: '',
+        operatingSystem: 'linux',
+        osImage: '',
+        systemUUID: '',
       },
     },
   })

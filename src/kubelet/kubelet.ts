@@ -64,20 +64,20 @@ export function startKubelet(options: KubeletOptions): Kubelet {
   const leaseWrites = new WriteQueue({ clock, logger, inFlightMax: 1 })
   const informers = informerFactory({ client, clock, logger, random, signal })
   const node = new NodeRecord(options.node, {
-    ...{
-      registers: options.registerNode ?? true,
-      tellsEvents: true,
-      checksReferences: false,
-      rebooted: true,
-      networkDueMs: 0,
-      now: () => clock.now(),
-    },
+    registers: options.registerNode ?? true,
+    tellsEvents: true,
+    checksReferences: false,
+    rebooted: true,
+    networkDueMs: 0,
+    now: () => clock.now(),
   })
   const pods = client.resource<Pod>(resources.pods)
   const prober =
     probe &&
     new Prober({
-      ...{ clock, random, probe },
+      clock,
+      random,
+      probe,
       onChange: (uid) => workers.wake(uid),
       tell: (uid, container, reason, message) => workers.tell(uid, container, reason, message),
       answered(target, result, seconds) {
@@ -87,7 +87,13 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     })
   const recorder = eventRecorder({ client, clock, logger, random, signal, component: 'kubelet', host: name })
   const workers: PodWorkers = new PodWorkers({
-    ...{ clock, logger, runtime, writes, pods, finalStatus: 'always' as const, references: new References(client, clock) },
+    clock,
+    logger,
+    runtime,
+    writes,
+    pods,
+    finalStatus: 'always' as const,
+    references: new References(client, clock),
     recorder,
     ...(prober ? { probes: prober } : {}),
     ...(options.refuses ? { refuses: options.refuses } : {}),
@@ -102,7 +108,13 @@ export function startKubelet(options: KubeletOptions): Kubelet {
   })
   const statics = new StaticPods({ host: node, workers, pods, writes, logger })
   const keeper = new NodeKeeper({
-    ...{ clock, random, logger, client, recorder, writes, leaseWrites },
+    clock,
+    random,
+    logger,
+    client,
+    recorder,
+    writes,
+    leaseWrites,
     onRegistered: () => statics.syncMirrors(),
   })
 
@@ -133,7 +145,10 @@ export function startKubelet(options: KubeletOptions): Kubelet {
   metrics?.node.registers()
   keeper.add(node, undefined)
   return {
-    ...{ workers, keeper, node, recorder },
+    workers,
+    keeper,
+    node,
+    recorder,
     get synced() {
       return podInformer.synced
     },

@@ -42,7 +42,11 @@ interface Troubles {
 async function balance(backends: readonly Backend[], troubles: Troubles = {}): Promise<Balancer> {
   const { sick = new Set(), leaving = new Set(), dark = new Set() } = troubles
   const balancer = await startBalancer({
-    ...{ host: '127.0.0.1', port: 0, backends, clock: realClock(), logger: silentLogger },
+    host: '127.0.0.1',
+    port: 0,
+    backends,
+    clock: realClock(),
+    logger: silentLogger,
     healthOf: async ({ name }, signal) => {
       if (dark.has(name)) await once(signal, 'abort')
       signal.throwIfAborted()

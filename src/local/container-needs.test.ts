@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest'
 import { type ContainerMachine, checkContainerNeeds, missingNeeds } from './container-needs.js'
 
 const whole: ContainerMachine = {
-  ...{ os: 'linux', isRoot: false, user: { name: 'me', id: 1000 }, hasCniPlugins: true },
+  os: 'linux',
+  isRoot: false,
+  user: { name: 'me', id: 1000 },
+  hasCniPlugins: true,
   hasProgram: () => true,
   read: (path) => (path.startsWith('/etc/sub') ? 'me:100000:65536\n' : undefined),
   canMakeNamespaces: () => true,
@@ -15,7 +18,9 @@ describe('what a machine needs for containers', () => {
 
   it('is said at once, each with the command that mends it', () => {
     const bare: ContainerMachine = {
-      ...{ ...whole, hasCniPlugins: false, hasProgram: (name) => !['runc', 'newuidmap', 'newgidmap'].includes(name) },
+      ...whole,
+      hasCniPlugins: false,
+      hasProgram: (name) => !['runc', 'newuidmap', 'newgidmap'].includes(name),
       read: (path) => (path === '/proc/sys/kernel/apparmor_restrict_unprivileged_userns' ? '1\n' : undefined),
       canMakeNamespaces: () => false,
     }

@@ -29,8 +29,14 @@ export interface Need {
 
 /** program → the Debian package that has it. */
 const programs = {
-  ...{ containerd: 'containerd', ctr: 'containerd', runc: 'runc' },
-  ...{ ip: 'iproute2', nft: 'nftables', conntrack: 'conntrack', unshare: 'util-linux', nsenter: 'util-linux' },
+  containerd: 'containerd',
+  ctr: 'containerd',
+  runc: 'runc',
+  ip: 'iproute2',
+  nft: 'nftables',
+  conntrack: 'conntrack',
+  unshare: 'util-linux',
+  nsenter: 'util-linux',
 }
 const rootlessPrograms = { newuidmap: 'uidmap', newgidmap: 'uidmap' }
 
@@ -94,9 +100,9 @@ export function checkContainerNeeds(machine: ContainerMachine): void {
 
 /** Programs of the system are not on the PATH of every user. */
 export function programPath(path = ''): string {
-  return [
-    ...new Set([...path.split(':').filter((dir) => dir !== ''), ...['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin']]),
-  ].join(':')
+  return [...new Set([...path.split(':').filter((dir) => dir !== ''), '/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'])].join(
+    ':',
+  )
 }
 
 const cniDirectories = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni']
@@ -109,7 +115,11 @@ export function thisContainerMachine({ os }: Platform): ContainerMachine {
   const { username: name, uid: id } = userInfo()
   const env = { ...process.env, PATH: programPath(process.env.PATH) }
   return {
-    ...{ os, isRoot: id === 0, user: { name, id }, hasCniPlugins: cniDirectory() !== undefined, read: readIfPresent },
+    os,
+    isRoot: id === 0,
+    user: { name, id },
+    hasCniPlugins: cniDirectory() !== undefined,
+    read: readIfPresent,
     hasProgram: (program) => env.PATH.split(':').some((dir) => existsSync(join(dir, program))),
     canMakeNamespaces: () => spawnSync('unshare', ['--user', '--map-root-user', '--net', 'true'], { env, stdio: 'ignore' }).status === 0,
   }

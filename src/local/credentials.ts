@@ -128,8 +128,11 @@ export async function writeFleetCredentials({ state, paths, pki, nowMs }: Creden
 /** What the kubelet of a node without a control plane needs. */
 export async function writeRealNodeCredentials({ state, paths, pki, nowMs }: Credentials, { name }: RealNode): Promise<void> {
   const config = await createKubeconfig({
-    ...{ ca: pki.ca, server: apiUrl(state), nowMs },
-    ...{ user: `system:node:${name}`, groups: ['system:nodes'] },
+    ca: pki.ca,
+    server: apiUrl(state),
+    nowMs,
+    user: `system:node:${name}`,
+    groups: ['system:nodes'],
   })
   writeFiles(join(paths.node(name), 'etc/kubernetes'), { 'pki/ca.crt': pki.ca.cert, 'kubelet.conf': kubeconfigText(config) })
 }

@@ -34,7 +34,8 @@ export async function memberHealth({ name, clientPort, pki }: MemberAccess, time
     const answer = await post(clientPort, tlsOf(pki), '/v3/maintenance/status', timeoutMs)
     const { header, leader = '0', version, dbSize } = JSON.parse(answer) as StatusAnswer
     return {
-      ...{ name, endpoint },
+      name,
+      endpoint,
       healthy: leader !== '0',
       leader: leader !== '0' && leader === header?.member_id,
       ...(version ? { version } : {}),

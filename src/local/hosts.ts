@@ -10,22 +10,24 @@ export async function hostsOf(context: LocalContext, name: string) {
   return {
     cluster: name,
     hosts: nodes.map(({ name: node, machine, role }) => ({
-      ...{ node, isOn: machine === 'on', startCommand: commandOn(name, `start ${node}`) },
+      node,
+      isOn: machine === 'on',
+      startCommand: commandOn(name, `start ${node}`),
       ...(role === 'control-plane' ? { root: paths.node(node) } : {}),
       components: components.filter((each) => each.node === node).map(componentOf),
     })),
     shared: [
       {
-        ...{
-          name: 'store' as const,
-          isServing: healthy >= store.quorum,
-          startCommand: store.kind === 'embedded' ? commandOn(name, 'start store') : `quorate up ${name}`,
-        },
+        name: 'store' as const,
+        isServing: healthy >= store.quorum,
+        startCommand: store.kind === 'embedded' ? commandOn(name, 'start store') : `quorate up ${name}`,
         logFile: store.kind === 'embedded' ? paths.log('store') : undefined,
         message: `${healthy} of ${store.members.length} members ${healthy === 1 ? 'is' : 'are'} healthy, ${store.quorum} needed`,
       },
       {
-        ...{ name: 'load balancer' as const, isServing: balancer?.pid !== undefined, startCommand: commandOn(name, 'start lb') },
+        name: 'load balancer' as const,
+        isServing: balancer?.pid !== undefined,
+        startCommand: commandOn(name, 'start lb'),
         message: 'its process does not run',
       },
     ],

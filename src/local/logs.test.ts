@@ -31,7 +31,10 @@ const line = (text: string) => `2026-11-25T00:00:00.000000000Z stderr F ${text}\
 async function read(options: { target: string; tail?: number }): Promise<string> {
   let text = ''
   await showLogs(cluster, new VirtualClock(), {
-    ...{ follow: false, tail: undefined, signal: new AbortController().signal, write: (more: string) => void (text += more) },
+    follow: false,
+    tail: undefined,
+    signal: new AbortController().signal,
+    write: (more: string) => void (text += more),
     ...options,
   })
   return text

@@ -25,13 +25,21 @@ export function controlPlaneManifests({ controlPlane: { address, ports }, etcdSe
   const secure = etcdServers.some((server) => server.startsWith('https:'))
   const etcdClient = `${pki}/apiserver-etcd-client`
   const options: ControlPlaneOptions = {
-    ...{ advertiseAddress: address, bindAddress: '127.0.0.1', apiServerPort: ports.apiServer },
-    ...{ controllerManagerPort: ports.controllerManager, schedulerPort: ports.scheduler },
+    advertiseAddress: address,
+    bindAddress: '127.0.0.1',
+    apiServerPort: ports.apiServer,
+    controllerManagerPort: ports.controllerManager,
+    schedulerPort: ports.scheduler,
     etcd: {
       servers: etcdServers,
       ...(secure ? { tls: { caFile: `${pki}/etcd/ca.crt`, certFile: `${etcdClient}.crt`, keyFile: `${etcdClient}.key` } } : {}),
     },
-    ...{ serviceSubnet, podSubnet, certificatesDir: pki, clusterName: 'kubernetes', dnsDomain: 'cluster.local', image: nativeImage },
+    serviceSubnet,
+    podSubnet,
+    certificatesDir: pki,
+    clusterName: 'kubernetes',
+    dnsDomain: 'cluster.local',
+    image: nativeImage,
     extras: { 'kube-controller-manager': { args: [{ name: 'enable-hostpath-provisioner', value: 'true' }] } },
   }
   return Object.fromEntries(controlPlaneComponents.map((name) => [`${name}.yaml`, manifestText(controlPlanePod(name, options))]))

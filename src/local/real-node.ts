@@ -65,8 +65,12 @@ function processMachine({ platform }: LocalContext, cluster: LocalCluster, node:
   const { paths } = cluster
   writeKubeletConfig(cluster, node, { endpoint: 'process:', address: '127.0.0.1', cgroupRoot: undefined })
   return {
-    ...{ name: node.name, root: paths.node(node.name), shared: {}, simulatedNetworks },
-    ...{ controlSocket: platform.socketAddress(paths.socket(node.name)), kubeletFlags: kubeletFlags(node) },
+    name: node.name,
+    root: paths.node(node.name),
+    shared: {},
+    simulatedNetworks,
+    controlSocket: platform.socketAddress(paths.socket(node.name)),
+    kubeletFlags: kubeletFlags(node),
   }
 }
 
@@ -80,7 +84,12 @@ function containerHost({ launcher }: LocalContext, cluster: LocalCluster, node: 
   }))
   writeKubeletConfig(cluster, node, { endpoint: `unix://${meetingPlace}/${socketNames.containerd}`, address: '0.0.0.0', cgroupRoot })
   return {
-    ...{ kind: 'containers', name: node.name, root, address: node.address, kubeletPort: node.kubeletPort, cgroupRoot },
+    kind: 'containers',
+    name: node.name,
+    root,
+    address: node.address,
+    kubeletPort: node.kubeletPort,
+    cgroupRoot,
     // Clients of the node use the load balancer; the Service "kubernetes" names the API servers themselves.
     apiServers: [{ host: '127.0.0.1', port: state.apiPort }, ...controlPlanes],
     command: [realpathSync(launcher.node), realpathSync(launcher.entry)],

@@ -178,15 +178,24 @@ function nodeStatuses(
   }
   return [
     ...controlPlanes.map(({ name, address }) => ({
-      ...{ name, role: 'control-plane' as const, address, machine: isOn(name) ? ('on' as const) : ('off' as const) },
+      name,
+      role: 'control-plane' as const,
+      address,
+      machine: isOn(name) ? ('on' as const) : ('off' as const),
       ...ready(name),
     })),
     ...(realNode ? [realNode] : []).map(({ name, address }) => ({
-      ...{ name, role: 'worker' as const, address, machine: isOn(name) ? ('on' as const) : ('off' as const) },
+      name,
+      role: 'worker' as const,
+      address,
+      machine: isOn(name) ? ('on' as const) : ('off' as const),
       ...ready(name),
     })),
     ...workers.map(({ name, address, stopped }) => ({
-      ...{ name, role: 'worker' as const, address, machine: stopped || !isOn(fleetProcess) ? ('off' as const) : ('on' as const) },
+      name,
+      role: 'worker' as const,
+      address,
+      machine: stopped || !isOn(fleetProcess) ? ('off' as const) : ('on' as const),
       ...ready(name),
     })),
   ]

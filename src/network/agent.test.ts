@@ -36,10 +36,24 @@ afterEach(async () => {
 
 function start(): void {
   agent = runNetwork({
-    ...{ client: api.client, clock, random: seededRandom(1), logger: silentLogger, metrics: metrics(), host, signal: ending.signal },
+    client: api.client,
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+    metrics: metrics(),
+    host,
+    signal: ending.signal,
     network: {
-      ...{ nodeName: 'one', cniConfDir: join(dir, 'net.d'), leases: '/run/leases', bridge: 'cni0', backend: 'auto', mtu: 0 },
-      ...{ vxlan: { id: 1, port: 8472 }, masquerade: true, policies: true, syncPeriodMs: 60_000 },
+      nodeName: 'one',
+      cniConfDir: join(dir, 'net.d'),
+      leases: '/run/leases',
+      bridge: 'cni0',
+      backend: 'auto',
+      mtu: 0,
+      vxlan: { id: 1, port: 8472 },
+      masquerade: true,
+      policies: true,
+      syncPeriodMs: 60_000,
     },
   })
 }
@@ -99,9 +113,9 @@ describe('the agent', () => {
     const pods = api.client.resource(resources.pods)
     const pod = { metadata: { name: 'a', namespace: 'default' }, spec: { nodeName: 'one', containers: [{ name: 'c', image: 'i' }] } }
     const made = await pods.create(pod)
-    await pods.updateStatus({ ...made, ...{ status: { phase: 'Running', podIP: '10.244.0.5', podIPs: [{ ip: '10.244.0.5' }] } } })
+    await pods.updateStatus({ ...made, status: { phase: 'Running', podIP: '10.244.0.5', podIPs: [{ ip: '10.244.0.5' }] } })
     await vi.waitFor(() => expect(host.changes.slice(before).join('')).toContain('add element inet quorate-network known-4 { 10.244.0.5 }'))
-    await api.client.resource(resources.networkPolicies).create({ ...{ metadata: { name: 'deny', namespace: 'default' } }, ...{ spec } })
+    await api.client.resource(resources.networkPolicies).create({ metadata: { name: 'deny', namespace: 'default' }, spec })
     await vi.waitFor(() =>
       expect(host.changes.at(-1)).toBe(
         'nft -f -\n' +

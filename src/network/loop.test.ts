@@ -8,7 +8,12 @@ function loopOf(run: () => Promise<void> = async () => undefined) {
   const ending = new AbortController()
   const runs: [number, string][] = []
   const loop = new Loop({
-    ...{ name: 'test', clock, logger: silentLogger, signal: ending.signal, everyMs: 30_000, delayMs: 10 },
+    name: 'test',
+    clock,
+    logger: silentLogger,
+    signal: ending.signal,
+    everyMs: 30_000,
+    delayMs: 10,
     run(why) {
       runs.push([clock.monotonic(), why])
       return run()

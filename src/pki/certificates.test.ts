@@ -80,7 +80,11 @@ describe('a request for a certificate', () => {
     'of %s is signed by its own key and says for whom and which names',
     async (algorithm) => {
       const { request, key } = await createRequest({
-        ...{ commonName: 'system:node:a', organizations: ['system:nodes'], dnsNames: ['a'], ipAddresses: ['10.0.0.1'], keys: algorithm },
+        commonName: 'system:node:a',
+        organizations: ['system:nodes'],
+        dnsNames: ['a'],
+        ipAddresses: ['10.0.0.1'],
+        keys: algorithm,
       })
       expect(readRequest(request)).toMatchObject({
         commonName: 'system:node:a',

@@ -37,7 +37,10 @@ export async function createKubeconfig(options: KubeconfigOptions): Promise<Kube
   const userName = options.userName ?? user
   const context = options.contextName ?? `${userName}@${cluster}`
   const leaf = await createLeaf(ca, {
-    ...{ commonName: user, organizations: groups, usages: ['client'], nowMs },
+    commonName: user,
+    organizations: groups,
+    usages: ['client'],
+    nowMs,
     ...(keys ? { keys } : {}),
     ...(days ? { days } : {}),
   })

@@ -31,16 +31,22 @@ export function kubeProxyManifests(options: KubeProxyManifestOptions): KubeProxy
   return [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: head },
     {
-      ...{ apiVersion: `${rbac}/v1`, kind: 'ClusterRoleBinding', metadata: { name: 'kubeadm:node-proxier' } },
+      apiVersion: `${rbac}/v1`,
+      kind: 'ClusterRoleBinding',
+      metadata: { name: 'kubeadm:node-proxier' },
       roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'system:node-proxier' },
       subjects: [{ kind: 'ServiceAccount', name, namespace }],
     },
     {
-      ...{ apiVersion: `${rbac}/v1`, kind: 'Role', metadata: head },
+      apiVersion: `${rbac}/v1`,
+      kind: 'Role',
+      metadata: head,
       rules: [{ apiGroups: [''], resources: ['configmaps'], resourceNames: [name], verbs: ['get'] }],
     },
     {
-      ...{ apiVersion: `${rbac}/v1`, kind: 'RoleBinding', metadata: head },
+      apiVersion: `${rbac}/v1`,
+      kind: 'RoleBinding',
+      metadata: head,
       roleRef: { apiGroup: rbac, kind: 'Role', name },
       subjects: [{ apiGroup: rbac, kind: 'Group', name: bootstrappers }],
     },
@@ -55,9 +61,12 @@ function configMap({ server, clusterCidr, config }: KubeProxyManifestOptions): C
     'kubeconfig.conf': yaml(accountKubeconfig(server)),
   }
   return {
-    ...{ apiVersion: 'v1', kind: 'ConfigMap' },
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
     metadata: {
-      ...{ name, namespace, labels: { app: name } },
+      name,
+      namespace,
+      labels: { app: name },
       // By which kubeadm tells a configuration that it made from one that somebody wrote: over the values in the order of their keys.
       annotations: { 'kubeadm.kubernetes.io/component-config.hash': `sha256:${sha256(Object.values(data).join(''))}` },
     },
@@ -79,8 +88,13 @@ export function kubeProxyConfiguration(clusterCIDR: string): Readonly<Record<str
     clusterCIDR,
     configSyncPeriod: '0s',
     conntrack: {
-      ...{ maxPerCore: null, min: null, tcpBeLiberal: false, tcpCloseWaitTimeout: null, tcpEstablishedTimeout: null },
-      ...{ udpStreamTimeout: '0s', udpTimeout: '0s' },
+      maxPerCore: null,
+      min: null,
+      tcpBeLiberal: false,
+      tcpCloseWaitTimeout: null,
+      tcpEstablishedTimeout: null,
+      udpStreamTimeout: '0s',
+      udpTimeout: '0s',
     },
     detectLocal: { bridgeInterface: '', interfaceNamePrefix: '' },
     detectLocalMode: '',
@@ -89,8 +103,14 @@ export function kubeProxyConfiguration(clusterCIDR: string): Readonly<Record<str
     hostnameOverride: '',
     iptables: { localhostNodePorts: null, masqueradeAll: false, masqueradeBit: null, minSyncPeriod: '0s', syncPeriod: '0s' },
     ipvs: {
-      ...{ excludeCIDRs: null, minSyncPeriod: '0s', scheduler: '', strictARP: false, syncPeriod: '0s' },
-      ...{ tcpFinTimeout: '0s', tcpTimeout: '0s', udpTimeout: '0s' },
+      excludeCIDRs: null,
+      minSyncPeriod: '0s',
+      scheduler: '',
+      strictARP: false,
+      syncPeriod: '0s',
+      tcpFinTimeout: '0s',
+      tcpTimeout: '0s',
+      udpTimeout: '0s',
     },
     kind: 'KubeProxyConfiguration',
     logging: { flushFrequency: 0, options: { json: { infoBufferSize: '0' }, text: { infoBufferSize: '0' } }, verbosity: 0 },
@@ -124,7 +144,10 @@ function daemonSet(image: string): DaemonSet {
           tolerations: [{ operator: 'Exists' }],
           containers: [
             {
-              ...{ name, image, imagePullPolicy: 'IfNotPresent', resources: {} },
+              name,
+              image,
+              imagePullPolicy: 'IfNotPresent',
+              resources: {},
               command: ['/usr/local/bin/kube-proxy', `--config=${configDir}/config.conf`, '--hostname-override=$(NODE_NAME)'],
               env: [{ name: 'NODE_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
               securityContext: { privileged: true },

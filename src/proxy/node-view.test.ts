@@ -3,7 +3,10 @@ import type { Node } from '../api/types/core-v1.js'
 import { healthCheckAddresses, type RuleConfig, rulesetOptions, topologyOf } from './node-view.js'
 
 const config: RuleConfig = {
-  ...{ masqueradeBit: 14, masqueradeAll: false, nodePortAddresses: 'primary', bindAddress: '0.0.0.0' },
+  masqueradeBit: 14,
+  masqueradeAll: false,
+  nodePortAddresses: 'primary',
+  bindAddress: '0.0.0.0',
   detectLocal: { mode: 'ClusterCIDR', ranges: ['10.244.0.0/16', 'fd00::/48'] },
 }
 const node: Node = {

@@ -32,7 +32,10 @@ export function topologyOf(name: string, node: Node | undefined): NodeTopology {
 export function rulesetOptions(family: IpFamily, config: RuleConfig, node: Node | undefined): RulesetOptions {
   const { masqueradeBit, masqueradeAll, nodePortAddresses } = config
   return {
-    ...{ family, masqueradeBit, masqueradeAll, nodeIps: primaryIps(config, node, family) },
+    family,
+    masqueradeBit,
+    masqueradeAll,
+    nodeIps: primaryIps(config, node, family),
     localTraffic: localTraffic(family, config.detectLocal, node),
     nodePortAddresses: nodePortAddresses === 'primary' ? 'primary' : portRanges(family, nodePortAddresses),
   }

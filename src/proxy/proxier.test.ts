@@ -38,24 +38,32 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     metrics = new Metrics()
     const health = new ProxyHealth(clock, 60_000)
     serviceHealth = new ServiceHealth({
-      ...{ nodeName: 'here', logger: silentLogger, addresses: () => ['127.0.0.1'], isProxyHealthy: () => health.isHealthy },
+      nodeName: 'here',
+      logger: silentLogger,
+      addresses: () => ['127.0.0.1'],
+      isProxyHealthy: () => health.isHealthy,
       failed: (key, message) => void failures.push(`${key} ${message}`),
     })
     proxier = new Proxier({
-      ...{ client: api.client, clock, random: seededRandom(1), logger: silentLogger, nodeName: 'here', families: ['IPv4', 'IPv6'] },
+      client: api.client,
+      clock,
+      random: seededRandom(1),
+      logger: silentLogger,
+      nodeName: 'here',
+      families: ['IPv4', 'IPv6'],
       rules: {
-        ...{ masqueradeBit: 14, masqueradeAll: false, nodePortAddresses: 'primary' as const },
+        masqueradeBit: 14,
+        masqueradeAll: false,
+        nodePortAddresses: 'primary' as const,
         bindAddress: '',
         detectLocal: { mode: 'ClusterCIDR', ranges: ['10.244.0.0/16', 'fd00::/16'] },
       },
-      ...{
-        minSyncMs: 20,
-        syncMs: 300,
-        start: network.startOnNode,
-        health,
-        serviceHealth,
-        metrics: proxyMetrics(metrics, ['IPv4', 'IPv6']),
-      },
+      minSyncMs: 20,
+      syncMs: 300,
+      start: network.startOnNode,
+      health,
+      serviceHealth,
+      metrics: proxyMetrics(metrics, ['IPv4', 'IPv6']),
     })
     await proxier.ready
   }

@@ -9,7 +9,10 @@ describe('the sync runner', () => {
     const ran: string[] = []
     const log = (what: string) => void ran.push(`${what} ${clock.monotonic()}`)
     const runner = new SyncRunner({
-      ...{ clock, logger: silentLogger, minPeriodMs: 1_000, maxPeriodMs: 30_000 },
+      clock,
+      logger: silentLogger,
+      minPeriodMs: 1_000,
+      maxPeriodMs: 30_000,
       ...over,
       async sync() {
         log('sync')

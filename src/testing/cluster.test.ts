@@ -15,7 +15,9 @@ afterEach(async () => {
 function deployment(replicas: number): Deployment {
   const labels = { app: 'web' }
   return {
-    ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web', namespace: 'default' } },
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'web', namespace: 'default' },
     spec: {
       replicas,
       selector: { matchLabels: labels },

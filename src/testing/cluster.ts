@@ -96,19 +96,25 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     { ...deps, informers, client: as('system:kube-controller-manager'), signal: ending.signal },
     options,
     {
-      ...{ rootCa: ca.cert, serviceAccountPrivateKey: signing.key },
+      rootCa: ca.cert,
+      serviceAccountPrivateKey: signing.key,
     },
   )
   if (options.scheduler !== false) startScheduler({ ...deps, informers, client: as('system:kube-scheduler'), signal: ending.signal })
   const fleet = startFleet({
-    ...{ ...deps, client: as('system:nodes'), version: packageVersion, nodes: nodesOf(options.nodes) },
+    ...deps,
+    client: as('system:nodes'),
+    version: packageVersion,
+    nodes: nodesOf(options.nodes),
     identity: { kubeletVersion: gitVersion, architecture: platformName.split('/')[1] ?? '' },
   })
   const served = options.serve ? await serve(server, ca, options.serve === true ? 0 : options.serve, clock) : undefined
   await Promise.all([controllers.synced, fleet.ready])
   let stopping: Promise<void> | undefined
   return {
-    ...{ clock, served, client: as('admin') },
+    clock,
+    served,
+    client: as('admin'),
     clientAs: (user) => clientAs(user, 'test'),
     setNodes: (nodes) => fleet.setNodes(nodes),
     stop: () => (stopping ??= stop({ fleet, ending, controllers, served, server, store })),
@@ -128,7 +134,13 @@ function makeServer(
   verifierClock: Clock | undefined,
 ): ApiServer {
   const server = new ApiServer({
-    ...{ store, clock, logger, random, limits, gitVersion, platform: platformName },
+    store,
+    clock,
+    logger,
+    random,
+    limits,
+    gitVersion,
+    platform: platformName,
     defer: (fn) => setImmediate(fn),
     authentication: {
       clientCertificates: true,
@@ -155,7 +167,11 @@ interface Connected extends Parts {
 function startControllers(parts: Connected, options: ClusterOptions, keys: { rootCa: string; serviceAccountPrivateKey: string }) {
   const { enabled } = selectControllers(options.controllers ?? ['*'])
   const controllers = makeControllers(enabled, {
-    ...{ ...defaultControllerOptions, ...keys, clusterCidrs, allocateNodeCidrs: true, serviceClusterIpRanges: serviceCidrs },
+    ...defaultControllerOptions,
+    ...keys,
+    clusterCidrs,
+    allocateNodeCidrs: true,
+    serviceClusterIpRanges: serviceCidrs,
     enableHostPathProvisioner: true,
   })
   return runControllers({ ...parts, controllers })

@@ -21,7 +21,10 @@ export async function serve(server: ApiServer, ca: KeyPair, port: number, clock:
   const names = { dnsNames: ['localhost', 'kubernetes.default.svc'], ipAddresses: [host] }
   const leaf = await createLeaf(ca, { commonName: 'kube-apiserver', usages: ['server'], ...names, ...validAtAnyTime })
   const listening = await listen({
-    ...{ host, port, maxRequestBytes, ...leaf },
+    host,
+    port,
+    maxRequestBytes,
+    ...leaf,
     clientCertificates: new ClientCertificates({ clock, users: ca.cert }),
     handle: (request, responder) => server.handle(request, responder),
   })

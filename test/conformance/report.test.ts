@@ -2,7 +2,10 @@ import { expect, it } from 'vitest'
 import { resultsOf, summary } from './report.js'
 
 const spec = (group: string, name: string, State: string, Message?: string) => ({
-  ...{ ContainerHierarchyTexts: [`[${group}] Pods`], LeafNodeText: name, LeafNodeType: 'It', State },
+  ContainerHierarchyTexts: [`[${group}] Pods`],
+  LeafNodeText: name,
+  LeafNodeType: 'It',
+  State,
   ...(Message === undefined ? {} : { Failure: { Message } }),
 })
 

@@ -62,24 +62,38 @@ export async function startConvergeCluster(logger: Logger): Promise<ConvergeClus
   await start('etcd', `--data-dir=${join(folder, 'store')}`, `--listen-client-urls=${store}`)
   await start(
     'kube-apiserver',
-    ...[`--etcd-servers=${store}`, `--secure-port=${apiPort}`, '--bind-address=127.0.0.1', `--client-ca-file=${pem('ca.crt')}`],
-    ...[
-      `--tls-cert-file=${pem('serving.crt')}`,
-      `--tls-private-key-file=${pem('serving.key')}`,
-      `--token-auth-file=${join(folder, 'tokens.csv')}`,
-    ],
-    ...['--authorization-mode=Node,RBAC', '--service-cluster-ip-range=10.96.0.0/12', '--allow-privileged=true'],
-    ...['--enable-admission-plugins=NodeRestriction', '--enable-bootstrap-token-auth=true'],
+    `--etcd-servers=${store}`,
+    `--secure-port=${apiPort}`,
+    '--bind-address=127.0.0.1',
+    `--client-ca-file=${pem('ca.crt')}`,
+    `--tls-cert-file=${pem('serving.crt')}`,
+    `--tls-private-key-file=${pem('serving.key')}`,
+    `--token-auth-file=${join(folder, 'tokens.csv')}`,
+    '--authorization-mode=Node,RBAC',
+    '--service-cluster-ip-range=10.96.0.0/12',
+    '--allow-privileged=true',
+    '--enable-admission-plugins=NodeRestriction',
+    '--enable-bootstrap-token-auth=true',
     '--service-account-issuer=https://kubernetes.default.svc.cluster.local',
-    ...[`--service-account-key-file=${pem('sa.pub')}`, `--service-account-signing-key-file=${pem('sa.key')}`],
+    `--service-account-key-file=${pem('sa.pub')}`,
+    `--service-account-signing-key-file=${pem('sa.key')}`,
   )
   const manager = await kubeconfig('system:kube-controller-manager')
   await start(
     'kube-controller-manager',
-    ...[`--kubeconfig=${manager}`, `--secure-port=${managerPort}`, '--bind-address=127.0.0.1', '--use-service-account-credentials=true'],
-    ...['--controllers=*,bootstrapsigner,tokencleaner', '--allocate-node-cidrs=true', '--cluster-cidr=10.244.0.0/16'],
-    ...[`--cluster-signing-cert-file=${pem('ca.crt')}`, `--cluster-signing-key-file=${pem('ca.key')}`, `--root-ca-file=${pem('ca.crt')}`],
-    ...[`--service-account-private-key-file=${pem('sa.key')}`, '--service-cluster-ip-range=10.96.0.0/12', '--leader-elect=false'],
+    `--kubeconfig=${manager}`,
+    `--secure-port=${managerPort}`,
+    '--bind-address=127.0.0.1',
+    '--use-service-account-credentials=true',
+    '--controllers=*,bootstrapsigner,tokencleaner',
+    '--allocate-node-cidrs=true',
+    '--cluster-cidr=10.244.0.0/16',
+    `--cluster-signing-cert-file=${pem('ca.crt')}`,
+    `--cluster-signing-key-file=${pem('ca.key')}`,
+    `--root-ca-file=${pem('ca.crt')}`,
+    `--service-account-private-key-file=${pem('sa.key')}`,
+    '--service-cluster-ip-range=10.96.0.0/12',
+    '--leader-elect=false',
   )
   const scheduler = await kubeconfig('system:kube-scheduler')
   await start(

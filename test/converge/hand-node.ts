@@ -41,10 +41,17 @@ export function playedStatus({ spec, status }: Pod, what: Exclude<Play['status']
   const condition = (type: string) => ({ type, status: isReady ? 'True' : 'False', lastTransitionTime: now })
   return {
     phase: phases[what],
-    ...{ startTime: status?.startTime ?? now, podIP, podIPs: [{ ip: podIP }] },
+    startTime: status?.startTime ?? now,
+    podIP,
+    podIPs: [{ ip: podIP }],
     conditions: [{ type: 'PodScheduled', status: 'True', lastTransitionTime: now }, condition('Ready'), condition('ContainersReady')],
     containerStatuses: (spec?.containers ?? []).map(({ name, image = '' }) => ({
-      ...{ name, image, imageID: '', restartCount: 0, ready: isReady, state },
+      name,
+      image,
+      imageID: '',
+      restartCount: 0,
+      ready: isReady,
+      state,
     })),
   }
 }

@@ -49,7 +49,11 @@ export async function goldenServer(): Promise<ApiServer> {
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   const clock = realClock()
   const server = new ApiServer({
-    ...{ store: openMemoryStore({ clock }), clock, random: seededRandom(1), logger: silentLogger, defer: (fn) => setImmediate(fn) },
+    store: openMemoryStore({ clock }),
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+    defer: (fn) => setImmediate(fn),
     authentication: {
       clientCertificates: false,
       tokenFile: `${token},admin,admin-uid,"system:masters"\n`,
@@ -66,7 +70,8 @@ export async function goldenServer(): Promise<ApiServer> {
     allocation: { serviceCidrs: ['10.96.0.0/12'] },
     limits: { maxRequestsInFlight: 400, maxMutatingRequestsInFlight: 200, maxRequestBytes, requestTimeoutMs: 60_000 },
     self: { ip: '192.0.2.1', port: 6443 },
-    ...{ gitVersion: 'v1.36.0', platform: 'linux/amd64' },
+    gitVersion: 'v1.36.0',
+    platform: 'linux/amd64',
     connect: (access) => kubeletConnector(access, { random: seededRandom(1), preferredAddressTypes: ['InternalIP'] }),
     webhooks: webhookCaller(),
   })

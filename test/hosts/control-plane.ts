@@ -61,7 +61,8 @@ export async function startControlPlane(host: Host, { nodes, controllerManager =
   const tryKubectl = (args: readonly string[], options: RunOptions = {}) =>
     host.exec(['kubectl', `--kubeconfig=${adminConfig}`, ...args], options)
   return {
-    ...{ host, tryKubectl },
+    host,
+    tryKubectl,
     async kubectl(args, stdin) {
       const { code, stdout, stderr } = await tryKubectl(args, stdin === undefined ? {} : { stdin })
       if (code !== 0) throw new Error(`kubectl ${args.join(' ')}: ${stderr}`)
@@ -74,8 +75,12 @@ export async function startControlPlane(host: Host, { nodes, controllerManager =
 export async function startKubelet(cluster: ControlPlane, host: Host, more: readonly string[] = []): Promise<Service> {
   host.write('/etc/kubernetes/kubelet.conf', kubeconfig(cluster.host.ip, `node-${host.name}`))
   const flags = [
-    ...['--kubeconfig=/etc/kubernetes/kubelet.conf', '--container-runtime-endpoint=unix:///run/containerd/containerd.sock'],
-    ...['--anonymous-auth=true', '--authorization-mode=AlwaysAllow', '--pod-manifest-path=/etc/kubernetes/manifests', ...more],
+    '--kubeconfig=/etc/kubernetes/kubelet.conf',
+    '--container-runtime-endpoint=unix:///run/containerd/containerd.sock',
+    '--anonymous-auth=true',
+    '--authorization-mode=AlwaysAllow',
+    '--pod-manifest-path=/etc/kubernetes/manifests',
+    ...more,
   ]
   // In the environment that its unit gives it.
   const kubelet = host.service({ name: 'kubelet', argv: quorate('kubelet', ...flags), env: smallEnvironment })

@@ -93,8 +93,14 @@ export class Lab {
     const ending = new AbortController()
     const metrics = new Metrics()
     const agent = runNetwork({
-      ...{ client: this.api.client, clock, random: seededRandom(1), logger, metrics },
-      ...{ host: machineOf(host), network: optionsOf(host, more), signal: ending.signal },
+      client: this.api.client,
+      clock,
+      random: seededRandom(1),
+      logger,
+      metrics,
+      host: machineOf(host),
+      network: optionsOf(host, more),
+      signal: ending.signal,
     })
     this.#agents.set(host.name, { agent, ending, metrics })
     const cancel = new AbortController()
@@ -232,8 +238,16 @@ function machineOf(host: Host): NetworkHost {
 
 function optionsOf(host: Host, more: Partial<NetworkOptions>): NetworkOptions {
   return {
-    ...{ nodeName: host.name, cniConfDir: host.path('/etc/cni/net.d'), leases: '/run/quorate-network/leases', bridge: 'cni0' },
-    ...{ backend: 'auto' as const, vxlan: { id: 1, port: 8472 }, mtu: 0, masquerade: true, policies: true, syncPeriodMs: 30_000 },
+    nodeName: host.name,
+    cniConfDir: host.path('/etc/cni/net.d'),
+    leases: '/run/quorate-network/leases',
+    bridge: 'cni0',
+    backend: 'auto' as const,
+    vxlan: { id: 1, port: 8472 },
+    mtu: 0,
+    masquerade: true,
+    policies: true,
+    syncPeriodMs: 30_000,
     ...more,
   }
 }

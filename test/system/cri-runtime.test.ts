@@ -51,7 +51,10 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
 
   function podOf(name: string, script: string, more: Partial<NonNullable<Pod['spec']>['containers'][number]> = {}): Pod {
     const main = {
-      ...{ name: 'main', image, command: ['sh', '-c', script], terminationMessagePath: '/dev/termination-log' },
+      name: 'main',
+      image,
+      command: ['sh', '-c', script],
+      terminationMessagePath: '/dev/termination-log',
       imagePullPolicy: 'IfNotPresent' as const,
     }
     const metadata = { name, namespace: 'default', uid: `${name}-${serial++}` }
@@ -62,15 +65,23 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
   async function open() {
     const client = new CriClient({ clock, runtimeSocket: host.path(containerdSocket) })
     const runtime = new CriRuntime({
-      ...{ clock, logger: silentLogger, client, name: 'containerd', version: '1', resources: plainResources },
+      clock,
+      logger: silentLogger,
+      client,
+      name: 'containerd',
+      version: '1',
+      resources: plainResources,
       sandbox: {
-        ...{ logsDir: join(dir, 'pods'), cgroupParent: ({ metadata }: Pod) => `/kubepods/pod${metadata.uid}` },
+        logsDir: join(dir, 'pods'),
+        cgroupParent: ({ metadata }: Pod) => `/kubepods/pod${metadata.uid}`,
         dns: { servers: [], domain: 'cluster.local', host: { servers: ['10.89.0.1'], searches: [], options: [] } },
       },
       node: { memoryBytes: 2 ** 33, cgroupVersion: 1 },
       security: { seccompDefault: false, seccompDir: '' },
       userNamespaces: new UserNamespaces({ podsDir: join(dir, 'kubelet/pods'), ids: { first: 0, count: 0 }, idsPerPod: 65_536 }),
-      ...{ rootDir: join(dir, 'kubelet'), logLinksDir: join(dir, 'links'), rotation: { sizeMax: 1e7, filesMax: 5 } },
+      rootDir: join(dir, 'kubelet'),
+      logLinksDir: join(dir, 'links'),
+      rotation: { sizeMax: 1e7, filesMax: 5 },
       hostIps: () => [host.ip],
     })
     await runtime.open()

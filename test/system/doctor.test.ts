@@ -13,7 +13,8 @@ interface Diagnosis {
 const soon = { timeout: 20_000, interval: 500 }
 /** A simulated container that ends with an error each time. */
 const failing = {
-  ...{ apiVersion: 'v1', kind: 'Pod' },
+  apiVersion: 'v1',
+  kind: 'Pod',
   metadata: { name: 'shop', annotations: { 'sim.quorate.dev/exit-code': '3' } },
   spec: { containers: [{ name: 'main', image: 'shop:1' }] },
 }

@@ -69,7 +69,10 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
 
   it('go on without one of them, and take it in again', { timeout: 600_000 }, async () => {
     const tolerations = ['not-ready', 'unreachable'].map((key) => ({
-      ...{ key: `node.kubernetes.io/${key}`, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 1 },
+      key: `node.kubernetes.io/${key}`,
+      operator: 'Exists',
+      effect: 'NoExecute',
+      tolerationSeconds: 1,
     }))
     const spec = { template: { spec: { tolerations, terminationGracePeriodSeconds: 1 } } }
     await cluster.kubectl('create', 'deployment', 'app', '--image=busybox:1.36', '--replicas=2', '--', 'sleep', '100000')

@@ -17,7 +17,9 @@ const mebibyte = 2 ** 20
 function pod(name: string, script: string, container: object = {}, spec: object = {}): string {
   const main = { name: 'main', image, command: ['sh', '-c', `${script}; trap "exit 0" TERM; while :; do sleep 0.2; done`], ...container }
   return JSON.stringify({
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { tier: 'front' } } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, labels: { tier: 'front' } },
     spec: { automountServiceAccountToken: false, terminationGracePeriodSeconds: 2, containers: [main], ...spec },
   })
 }
@@ -57,11 +59,9 @@ describe.skipIf(why !== undefined)(`volumes of a real node (skipped: ${why ?? 'n
       { name: 'self', downwardAPI: { items: [{ path: 'labels', fieldRef: { fieldPath: 'metadata.labels' } }] } },
     ]
     const volumeMounts = [
-      ...[
-        { name: 'settings', mountPath: '/settings' },
-        { name: 'password', mountPath: '/password' },
-        { name: 'memory', mountPath: '/memory' },
-      ],
+      { name: 'settings', mountPath: '/settings' },
+      { name: 'password', mountPath: '/password' },
+      { name: 'memory', mountPath: '/memory' },
       { name: 'self', mountPath: '/self' },
       { name: 'shared', mountPath: '/logs', subPathExpr: 'logs/$(POD)' },
       { name: 'settings', mountPath: '/etc/app.conf', subPath: 'app.conf' },
@@ -125,14 +125,20 @@ describe.skipIf(why !== undefined)(`volumes of a real node (skipped: ${why ?? 'n
     const claim = { accessModes: ['ReadWriteOnce'], storageClassName: '' }
     const here = { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['one'] }] }
     await create({
-      ...{ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'disk' } },
+      apiVersion: 'v1',
+      kind: 'PersistentVolume',
+      metadata: { name: 'disk' },
       spec: {
-        ...{ ...claim, capacity: { storage: '1Gi' }, local: { path: '/etc/hosts' } },
+        ...claim,
+        capacity: { storage: '1Gi' },
+        local: { path: '/etc/hosts' },
         nodeAffinity: { required: { nodeSelectorTerms: [here] } },
       },
     })
     await create({
-      ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'disk' } },
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'disk' },
       spec: { ...claim, volumeName: 'disk', resources: { requests: { storage: '1Gi' } } },
     })
     await create(pod('diskless', 'true', mounts, { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'disk' } }] }))
@@ -181,7 +187,9 @@ describe.skipIf(why !== undefined)(`volumes of a real node (skipped: ${why ?? 'n
     const flags = ['--kubeconfig=/etc/kubernetes/admin.conf', `--helper-image=${image}`, `--path=${path}`]
     await host.service({ name: 'host-path-provisioner', argv: quorate('host-path-provisioner', ...flags) }).start()
     await create({
-      ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' } },
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'data' },
       spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
     })
     const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }]

@@ -47,10 +47,16 @@ describe.skipIf(missing !== undefined)(`a machine that is no good${missing ? ` (
     const { code, stderr } = await host.exec(['taskset', '-c', '0', ...quorate('init', '--virtual-ip=10.89.0.1')])
     expect(code).toBe(1)
     const failures = [
-      ...['CRI', 'FileContent--proc-sys-net-ipv4-ip_forward', 'SystemVerification', 'NumCPU', 'Mem', 'VirtualIP'],
+      'CRI',
+      'FileContent--proc-sys-net-ipv4-ip_forward',
+      'SystemVerification',
+      'NumCPU',
+      'Mem',
+      'VirtualIP',
       ...[6443, 10_250, 10_257, 10_259, 2379, 2380].map((port) => `Port-${port}`),
       ...['-etc-kubernetes', '-var-lib-kubelet', '-var-lib-etcd'].map((path) => `DiskSpace-${path}`),
-      ...['FileAvailable--etc-kubernetes-manifests-kube-apiserver.yaml', 'DirAvailable--var-lib-etcd'],
+      'FileAvailable--etc-kubernetes-manifests-kube-apiserver.yaml',
+      'DirAvailable--var-lib-etcd',
     ]
     expect(complaints(stderr).toSorted(), stderr).toEqual(failures.map((id) => `ERROR ${id}`).toSorted())
     expect(difference(before, await traces(host))).toEqual([])

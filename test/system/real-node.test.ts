@@ -25,7 +25,9 @@ interface Options {
 function pod(name: string, script: string, { restartPolicy = 'Always', container = {}, spec = {} }: Options = {}): string {
   const main = { name: 'main', image, command: ['sh', '-c', script], ...container }
   return JSON.stringify({
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name },
     spec: { restartPolicy, automountServiceAccountToken: false, terminationGracePeriodSeconds: 2, containers: [main], ...spec },
   })
 }
@@ -150,8 +152,11 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     const line = "dd if=/dev/zero bs=1M count=11 2>/dev/null | tr '\\0' a | fold -w 4000; echo last; sleep 1000"
     await create(pod('wordy', line))
     const securityContext = {
-      ...{ runAsUser: 1000, readOnlyRootFilesystem: true, allowPrivilegeEscalation: false },
-      ...{ capabilities: { drop: ['ALL'] }, seccompProfile: { type: 'RuntimeDefault' } },
+      runAsUser: 1000,
+      readOnlyRootFilesystem: true,
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ['ALL'] },
+      seccompProfile: { type: 'RuntimeDefault' },
     }
     const lifecycle = {
       postStart: { exec: { command: ['sh', '-c', 'echo begun > /tmp/hook'] } },

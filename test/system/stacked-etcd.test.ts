@@ -28,8 +28,10 @@ describe.skipIf(missing.length > 0)(`--etcd stacked (skipped where one of ${prog
     expect(status.store.members).toHaveLength(3)
     const pki = join(cluster.home, 'clusters/stacked/nodes/cp-1/etc/kubernetes/pki')
     const flags = [
-      ...[`--endpoints=${status.store.members.map(({ endpoint }) => endpoint).join(',')}`, `--cacert=${join(pki, 'etcd/ca.crt')}`],
-      ...[`--cert=${join(pki, 'apiserver-etcd-client.crt')}`, `--key=${join(pki, 'apiserver-etcd-client.key')}`],
+      `--endpoints=${status.store.members.map(({ endpoint }) => endpoint).join(',')}`,
+      `--cacert=${join(pki, 'etcd/ca.crt')}`,
+      `--cert=${join(pki, 'apiserver-etcd-client.crt')}`,
+      `--key=${join(pki, 'apiserver-etcd-client.key')}`,
     ]
     const keys = await must('etcdctl', [...flags, 'get', '/registry/', '--prefix', '--keys-only'], { env: { ETCDCTL_API: '3' } })
     expect(keys).toContain('/registry/configmaps/default/first\n')

@@ -56,7 +56,9 @@ describe.skipIf(why !== undefined)(`a node with systemd (skipped: ${why ?? 'no'}
     await vi.waitFor(
       async () =>
         expect(await status()).toMatchObject({
-          ...{ phase: 'Failed', reason: 'Terminated', message: 'Pod was terminated in response to imminent node shutdown.' },
+          phase: 'Failed',
+          reason: 'Terminated',
+          message: 'Pod was terminated in response to imminent node shutdown.',
           // It was given the time that it took.
           containerStatuses: [{ state: { terminated: { exitCode: 0 } } }],
         }),

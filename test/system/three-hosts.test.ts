@@ -15,10 +15,14 @@ const wait = 'trap "exit 0" TERM; while :; do sleep 0.2; done'
 const serve = 'mkdir /www; hostname > /www/index.html; httpd -p 80 -h /www; httpd -p 81 -h /www'
 
 const pod = (name: string, nodeName: string, script: string, container: Partial<Container> = {}, spec: Partial<PodSpec> = {}) => ({
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { name, app: name.split('-')[0] } } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name, labels: { name, app: name.split('-')[0] } },
   spec: {
-    ...{ nodeSelector: { 'kubernetes.io/hostname': nodeName }, terminationGracePeriodSeconds: 2 },
-    ...{ containers: [{ name: 'main', image, command: ['sh', '-c', script], ...container }], ...spec },
+    nodeSelector: { 'kubernetes.io/hostname': nodeName },
+    terminationGracePeriodSeconds: 2,
+    containers: [{ name: 'main', image, command: ['sh', '-c', script], ...container }],
+    ...spec,
   },
 })
 
@@ -67,7 +71,9 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
       pod('friend', 'worker-1', wait),
       pod('stranger', 'worker-2', `${serve}; ${wait}`),
       {
-        ...{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' } },
+        apiVersion: 'v1',
+        kind: 'Service',
+        metadata: { name: 'web' },
         spec: { type: 'NodePort', selector: { app: 'web' }, ports: [{ port: 8080, targetPort: 80, nodePort: 30080 }] },
       },
     )
@@ -98,7 +104,9 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     const [web, stranger] = await Promise.all(['web-2', 'stranger'].map((name) => field(name, '.status.podIP')))
     const from = [{ podSelector: { matchLabels: { app: 'friend' } } }]
     await createAll({
-      ...{ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'friends' } },
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: { name: 'friends' },
       spec: { podSelector: { matchLabels: { app: 'web' } }, ingress: [{ from, ports: [{ port: 80 }] }] },
     })
     // Of the same node as the pod, and of another one.
@@ -176,7 +184,9 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
   it('brings a change of a ConfigMap into its volume, and keeps a claim of the default class over the replacement of its pod', async () => {
     const labels = { app: 'keeper' }
     const container = {
-      ...{ name: 'main', image, command: ['sh', '-c', `hostname >> /data/who; ${wait}`] },
+      name: 'main',
+      image,
+      command: ['sh', '-c', `hostname >> /data/who; ${wait}`],
       volumeMounts: [
         { name: 'data', mountPath: '/data' },
         { name: 'settings', mountPath: '/settings' },
@@ -189,13 +199,18 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     await createAll(
       { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' }, data: { color: 'red' } },
       {
-        ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' } },
+        apiVersion: 'v1',
+        kind: 'PersistentVolumeClaim',
+        metadata: { name: 'data' },
         spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
       },
       {
-        ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'keeper' } },
+        apiVersion: 'apps/v1',
+        kind: 'Deployment',
+        metadata: { name: 'keeper' },
         spec: {
-          ...{ selector: { matchLabels: labels }, strategy: { type: 'Recreate' } },
+          selector: { matchLabels: labels },
+          strategy: { type: 'Recreate' },
           template: { metadata: { labels }, spec: { terminationGracePeriodSeconds: 2, containers: [container], volumes } },
         },
       },

@@ -34,11 +34,9 @@ const web = {
     terminationGracePeriodSeconds: 1,
     containers: [
       {
-        ...{
-          name: 'main',
-          image,
-          command: ['sh', '-c', 'mkdir /www; hostname > /www/index.html; echo begun; exec httpd -f -p 8080 -h /www'],
-        },
+        name: 'main',
+        image,
+        command: ['sh', '-c', 'mkdir /www; hostname > /www/index.html; echo begun; exec httpd -f -p 8080 -h /www'],
         readinessProbe: { httpGet: { path: '/index.html', port: 8080 }, periodSeconds: 1 },
       },
     ],

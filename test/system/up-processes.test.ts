@@ -11,7 +11,9 @@ describe.skipIf(!isOnPath('kubectl') || process.platform === 'win32')('quorate u
   let cluster: TestCluster
   const pod = (name: string, container: object) =>
     JSON.stringify({
-      ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name } },
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name },
       spec: { containers: [{ name: 'main', image: 'any', ...container }], volumes: [{ name: 'site', configMap: { name: 'site' } }] },
     })
   beforeAll(async () => {

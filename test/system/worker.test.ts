@@ -52,11 +52,16 @@ describe.skipIf(why !== undefined)(`a worker (skipped: ${why ?? 'no'})`, () => {
 
   it('whose cable is cut turns Unknown, its pods are replaced after their tolerations, and it heals when plugged in', async () => {
     const tolerations = ['not-ready', 'unreachable'].map((state) => ({
-      ...{ key: `node.kubernetes.io/${state}`, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 2 },
+      key: `node.kubernetes.io/${state}`,
+      operator: 'Exists',
+      effect: 'NoExecute',
+      tolerationSeconds: 2,
     }))
     const preference = { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['worker'] }] }
     const spec = {
-      ...{ tolerations, automountServiceAccountToken: false, terminationGracePeriodSeconds: 1 },
+      tolerations,
+      automountServiceAccountToken: false,
+      terminationGracePeriodSeconds: 1,
       affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] } },
       containers: [{ name: 'main', image, command: ['sh', '-c', wait] }],
     }
@@ -72,7 +77,9 @@ describe.skipIf(why !== undefined)(`a worker (skipped: ${why ?? 'no'})`, () => {
     await worker.cut()
     await vi.waitFor(async () => {
       expect(await condition('Ready')).toMatchObject({
-        ...{ status: 'Unknown', reason: 'NodeStatusUnknown', message: 'Kubelet stopped posting node status.' },
+        status: 'Unknown',
+        reason: 'NodeStatusUnknown',
+        message: 'Kubelet stopped posting node status.',
       })
     }, soon)
     await vi.waitFor(async () => {
@@ -105,9 +112,12 @@ describe.skipIf(why !== undefined)(`a worker (skipped: ${why ?? 'no'})`, () => {
       const resources = name === 'within' ? { requests: { 'ephemeral-storage': '20Mi' } } : {}
       const container = { name: 'main', image, command: ['sh', '-c', wait], resources, volumeMounts: [{ name: 'v', mountPath: '/v' }] }
       const spec = {
-        ...{ nodeSelector: { 'kubernetes.io/hostname': 'worker' }, automountServiceAccountToken: false, terminationGracePeriodSeconds: 1 },
+        nodeSelector: { 'kubernetes.io/hostname': 'worker' },
+        automountServiceAccountToken: false,
+        terminationGracePeriodSeconds: 1,
         ...(name === 'important' ? { priorityClassName: 'important' } : {}),
-        ...{ containers: [container], volumes: [{ name: 'v', emptyDir: {} }] },
+        containers: [container],
+        volumes: [{ name: 'v', emptyDir: {} }],
       }
       await create({ apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { app: 'pressure' } }, spec })
     }
@@ -127,8 +137,13 @@ describe.skipIf(why !== undefined)(`a worker (skipped: ${why ?? 'no'})`, () => {
       ]),
     )
     expect(outcome).toEqual({
-      ...{ within: 'Running', small: 'Running', important: 'Running', writer: 'Running' },
-      ...{ greedy: 'ephemeral-storage', scribbler: 'inodes', forker: 'pids' },
+      within: 'Running',
+      small: 'Running',
+      important: 'Running',
+      writer: 'Running',
+      greedy: 'ephemeral-storage',
+      scribbler: 'inodes',
+      forker: 'pids',
     })
     expect(await worker.must(['ctr', '-n', 'k8s.io', 'images', 'ls', '-q'])).not.toContain('unused')
   })

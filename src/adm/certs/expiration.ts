@@ -39,7 +39,10 @@ export function expirations(
     .filter(({ authority }) => isOwn(authority, cluster))
     .map(
       ({ name, file, authority }): Expiration => ({
-        ...{ name, authority, expiresAtMs: endOf(directory.certificateOf(file)), externallyManaged: directory.isExternal(authority) },
+        name,
+        authority,
+        expiresAtMs: endOf(directory.certificateOf(file)),
+        externallyManaged: directory.isExternal(authority),
       }),
     )
   return {

@@ -59,7 +59,9 @@ function unsignedKubeconfig({
 }): string {
   const context = `${user}@${clusterName}`
   return writeYaml({
-    ...{ apiVersion: 'v1', kind: 'Config', clusters: [{ name: clusterName, cluster: { server } }] },
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name: clusterName, cluster: { server } }],
     users: [{ name: user, user: { 'client-key-data': Buffer.from(key).toString('base64') } }],
     contexts: [{ name: context, context: { cluster: clusterName, user } }],
     'current-context': context,

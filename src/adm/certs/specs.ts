@@ -45,33 +45,51 @@ export function isOwn(authority: AuthorityName, { etcd }: ClusterConfiguration):
 
 export const leaves: readonly LeafSpec[] = [
   {
-    ...{ name: 'apiserver', file: 'apiserver', authority: 'ca', purpose: 'serving the Kubernetes API' },
+    name: 'apiserver',
+    file: 'apiserver',
+    authority: 'ca',
+    purpose: 'serving the Kubernetes API',
     leaf: (owner) => ({ commonName: 'kube-apiserver', usages: ['server'], ...apiServerNames(owner) }),
   },
   {
-    ...{ name: 'apiserver-kubelet-client', file: 'apiserver-kubelet-client', authority: 'ca' },
+    name: 'apiserver-kubelet-client',
+    file: 'apiserver-kubelet-client',
+    authority: 'ca',
     purpose: 'the API server to connect to kubelets',
     leaf: () => ({ commonName: 'kube-apiserver-kubelet-client', organizations: ['kubeadm:cluster-admins'], usages: ['client'] }),
   },
   {
-    ...{ name: 'front-proxy-client', file: 'front-proxy-client', authority: 'front-proxy-ca', purpose: 'the front proxy client' },
+    name: 'front-proxy-client',
+    file: 'front-proxy-client',
+    authority: 'front-proxy-ca',
+    purpose: 'the front proxy client',
     leaf: () => ({ commonName: 'front-proxy-client', usages: ['client'] }),
   },
   {
-    ...{ name: 'etcd-server', file: 'etcd/server', authority: 'etcd-ca', purpose: 'serving etcd' },
+    name: 'etcd-server',
+    file: 'etcd/server',
+    authority: 'etcd-ca',
+    purpose: 'serving etcd',
     leaf: (owner) => member(owner, owner.cluster.etcd.local?.serverCertSANs),
   },
   {
-    ...{ name: 'etcd-peer', file: 'etcd/peer', authority: 'etcd-ca', purpose: 'etcd nodes to communicate with each other' },
+    name: 'etcd-peer',
+    file: 'etcd/peer',
+    authority: 'etcd-ca',
+    purpose: 'etcd nodes to communicate with each other',
     leaf: (owner) => member(owner, owner.cluster.etcd.local?.peerCertSANs),
   },
   {
-    ...{ name: 'etcd-healthcheck-client', file: 'etcd/healthcheck-client', authority: 'etcd-ca' },
+    name: 'etcd-healthcheck-client',
+    file: 'etcd/healthcheck-client',
+    authority: 'etcd-ca',
     purpose: 'liveness probes to healthcheck etcd',
     leaf: () => ({ commonName: 'kube-etcd-healthcheck-client', usages: ['client'] }),
   },
   {
-    ...{ name: 'apiserver-etcd-client', file: 'apiserver-etcd-client', authority: 'etcd-ca' },
+    name: 'apiserver-etcd-client',
+    file: 'apiserver-etcd-client',
+    authority: 'etcd-ca',
     purpose: 'the API server to access etcd',
     leaf: () => ({ commonName: 'kube-apiserver-etcd-client', usages: ['client'] }),
   },
@@ -89,8 +107,12 @@ function apiServerNames({ cluster, nodeName, endpoint }: CertificateOwner): Pick
   const service = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', `kubernetes.default.svc.${dnsDomain}`]
   const shared = cluster.controlPlaneEndpoint ? [hostOf(cluster.controlPlaneEndpoint)] : []
   return alternativeNames([
-    ...[nodeName, ...service, serviceAddress(serviceSubnet), endpoint.advertiseAddress],
-    ...[...shared, ...(cluster.apiServer.certSANs ?? [])],
+    nodeName,
+    ...service,
+    serviceAddress(serviceSubnet),
+    endpoint.advertiseAddress,
+    ...shared,
+    ...(cluster.apiServer.certSANs ?? []),
   ])
 }
 

@@ -3,7 +3,11 @@ import type { KubeletService } from '../service/kubelet-service.js'
 export function dryService(real: KubeletService, say: (line: string) => void): KubeletService {
   const would = (what: string) => async () => say(`[dryrun] Would ${what} the kubelet`)
   return {
-    ...{ logs: real.logs, restart: real.restart, start: would('start'), stop: would('stop'), remove: would('stop and remove') },
+    logs: real.logs,
+    restart: real.restart,
+    start: would('start'),
+    stop: would('stop'),
+    remove: would('stop and remove'),
     isActive: () => real.isActive(),
     launched: () => real.launched(),
   }

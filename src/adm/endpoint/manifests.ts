@@ -13,7 +13,11 @@ const { host, port } = loadBalancerAddress
 /** `firstServer`: HOST:PORT by which the cluster is found until it has said which API servers it has. */
 export function loadBalancerPod({ caFile, firstServer }: { caFile: string; firstServer: string }): StaticPod {
   return staticPod({
-    ...{ name: 'quorate-lb', command: 'lb', image: nativeImage('lb'), tier: 'node', port },
+    name: 'quorate-lb',
+    command: 'lb',
+    image: nativeImage('lb'),
+    tier: 'node',
+    port,
     flags: {
       backends: `endpoint=${firstServer}`,
       'ca-file': caFile,
@@ -34,7 +38,9 @@ export function virtualIpPod({ address, caFile, nodeName }: { address: string; c
   // It may write the Lease, and speaks with this machine's own API server: who has none that works must not hold the address.
   const kubeconfig = kubeconfigPath('controller-manager')
   return staticPod({
-    ...{ name: 'quorate-virtual-ip', command: 'virtual-ip', image: nativeImage('virtual-ip') },
+    name: 'quorate-virtual-ip',
+    command: 'virtual-ip',
+    image: nativeImage('virtual-ip'),
     flags: { address, 'ca-file': caFile, 'hostname-override': nodeName, kubeconfig },
     probes: {},
     requests: { cpu: '10m' },

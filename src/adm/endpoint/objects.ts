@@ -23,12 +23,16 @@ export function endpointObjects(configuration: EndpointConfiguration): UnknownOb
     }),
     // By it load balancers know the API servers.
     ...granted('quorate:api-servers', 'default', group('system:nodes'), {
-      ...{ apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: ['list', 'watch'] },
+      apiGroups: ['discovery.k8s.io'],
+      resources: ['endpointslices'],
+      verbs: ['list', 'watch'],
     }),
     ...(configuration.virtualIP
       ? [
           ...granted('quorate:virtual-ip', virtualIpLease.namespace, controllerManager, {
-            ...{ apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['get', 'update'] },
+            apiGroups: ['coordination.k8s.io'],
+            resources: ['leases'],
+            verbs: ['get', 'update'],
             resourceNames: [virtualIpLease.name],
           }),
         ]

@@ -81,7 +81,12 @@ function memberState(
   return {
     ...shared,
     role: isLearner ? 'learner' : leaderId === id ? 'leader' : 'follower',
-    ...{ healthy, version, dbSizeBytes, dbSizeInUseBytes, raftTerm, raftIndex },
+    healthy,
+    version,
+    dbSizeBytes,
+    dbSizeInUseBytes,
+    raftTerm,
+    raftIndex,
     ...(quotaBytes === undefined ? {} : { quotaBytes }),
     ...(healthy ? {} : { fault: 'it has no leader' }),
     lag: Math.max(0, indexMax - raftAppliedIndex),

@@ -89,7 +89,9 @@ function clusterDocument(members: readonly ExternalMember[]): string {
   const client = `${pkiDir}/apiserver-etcd-client`
   const external = {
     endpoints: members.map(({ address }) => clientUrl(address)),
-    ...{ caFile: `${pkiDir}/etcd/ca.crt`, certFile: `${client}.crt`, keyFile: `${client}.key` },
+    caFile: `${pkiDir}/etcd/ca.crt`,
+    certFile: `${client}.crt`,
+    keyFile: `${client}.key`,
   }
   return writeYaml({ apiVersion: kubeadmApiVersion, kind: 'ClusterConfiguration', etcd: { external } })
 }
@@ -122,8 +124,15 @@ export function installMember(directory: string, { files, version }: { files: No
     files.write(`${pkiDir}/etcd/${file}`, files.read(join(source, file)) ?? '', file.endsWith('.crt') ? 0o644 : 0o600)
   if (renewed) return { name, renewed }
   const flags = etcdFlags({
-    ...{ name, clientUrl: clientUrl(address), peerUrl: peerUrlOf(endpointOf({ name, address })), metricsPort, initialCluster },
-    ...{ localClientUrls: [clientUrl('127.0.0.1')], pki: `${pkiDir}/etcd`, dataDir, version },
+    name,
+    clientUrl: clientUrl(address),
+    peerUrl: peerUrlOf(endpointOf({ name, address })),
+    metricsPort,
+    initialCluster,
+    localClientUrls: [clientUrl('127.0.0.1')],
+    pki: `${pkiDir}/etcd`,
+    dataDir,
+    version,
   })
   files.write(
     memberServicePath,

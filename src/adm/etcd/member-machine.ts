@@ -30,8 +30,10 @@ export function memberPlace({ flag }: OwnMember): { name: string; peerUrl: strin
     throw new QuorateError('EtcdUnknown', `the etcd member of this machine has no flag --${name}`)
   }
   return {
-    ...{ name: required('name'), peerUrl: required('initial-advertise-peer-urls') },
-    ...{ clientUrl: required('advertise-client-urls').split(',')[0] ?? '', dataDir: required('data-dir') },
+    name: required('name'),
+    peerUrl: required('initial-advertise-peer-urls'),
+    clientUrl: required('advertise-client-urls').split(',')[0] ?? '',
+    dataDir: required('data-dir'),
   }
 }
 

@@ -59,12 +59,19 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
   function machineOf(survey: SurveyOptions, peerUrl: string): MemberMachine {
     const [clientUrl = ''] = cluster.endpoints
     const flags: Readonly<Record<string, string>> = {
-      ...{ name: 'm0', 'initial-advertise-peer-urls': peerUrl, 'advertise-client-urls': clientUrl, 'data-dir': cluster.dataDir(0) },
+      name: 'm0',
+      'initial-advertise-peer-urls': peerUrl,
+      'advertise-client-urls': clientUrl,
+      'data-dir': cluster.dataDir(0),
     }
     const service = { logs: '', restart: '', start: async () => cluster.start(0), stop: () => cluster.signal(0, 'SIGKILL') }
     return {
-      ...{ files: nodeFiles(), clock, survey: { ...survey, access: { endpoints: [clientUrl] } }, say: () => undefined },
-      ...{ member: { runsAs: 'service', flag: (name) => flags[name] }, service: service as unknown as MachineService },
+      files: nodeFiles(),
+      clock,
+      survey: { ...survey, access: { endpoints: [clientUrl] } },
+      say: () => undefined,
+      member: { runsAs: 'service', flag: (name) => flags[name] },
+      service: service as unknown as MachineService,
     }
   }
 })

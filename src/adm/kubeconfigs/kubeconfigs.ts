@@ -88,8 +88,13 @@ export async function makeKubeconfig(
   const { cluster, nodeName, nowMs } = owner
   const { user, groups = [] } = specOf(name, nodeName)
   return createKubeconfig({
-    ...{ ca: certificates.authority('ca'), server, user, groups, nowMs },
-    ...{ clusterName: cluster.clusterName, keys: certificates.keys },
+    ca: certificates.authority('ca'),
+    server,
+    user,
+    groups,
+    nowMs,
+    clusterName: cluster.clusterName,
+    keys: certificates.keys,
     days: (parseDurationMs(cluster.certificateValidityPeriod) ?? 0) / (24 * 3600 * 1000),
   })
 }

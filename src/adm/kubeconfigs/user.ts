@@ -35,8 +35,14 @@ export async function userKubeconfigText(
     )
   return kubeconfigText(
     await createKubeconfig({
-      ...{ ca: certificates.authority('ca'), server, user: user.clientName, groups: user.organizations, nowMs },
-      ...{ clusterName: cluster.clusterName, keys: cluster.encryptionAlgorithm, days: validMs / dayMs },
+      ca: certificates.authority('ca'),
+      server,
+      user: user.clientName,
+      groups: user.organizations,
+      nowMs,
+      clusterName: cluster.clusterName,
+      keys: cluster.encryptionAlgorithm,
+      days: validMs / dayMs,
     }),
   )
 }
@@ -47,7 +53,8 @@ function tokenKubeconfigText(
 ): string {
   const context = `${clientName}@${clusterName}`
   return writeYaml({
-    ...{ apiVersion: 'v1', kind: 'Config' },
+    apiVersion: 'v1',
+    kind: 'Config',
     clusters: [{ name: clusterName, cluster: { server, 'certificate-authority-data': Buffer.from(caPem).toString('base64') } }],
     users: [{ name: clientName, user: { token } }],
     contexts: [{ name: context, context: { cluster: clusterName, user: clientName } }],

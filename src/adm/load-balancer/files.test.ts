@@ -7,7 +7,11 @@ import { parse } from 'yaml'
 import { loadBalancerFiles, type LoadBalancerOptions } from './files.js'
 
 const options: LoadBalancerOptions = {
-  ...{ virtualIp: '10.0.0.5', port: 8443, interface: 'eth0', routerId: 51, staticPods: true },
+  virtualIp: '10.0.0.5',
+  port: 8443,
+  interface: 'eth0',
+  routerId: 51,
+  staticPods: true,
   servers: ['1', '2', '3'].map((each) => ({ name: `cp-${each}`, address: `10.0.0.1${each}:6443` })),
 }
 const link = Object.keys(networkInterfaces()).find((name) => name !== 'lo') ?? ''

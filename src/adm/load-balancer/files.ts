@@ -35,8 +35,11 @@ export function loadBalancerFiles(options: LoadBalancerOptions): ConfigFile[] {
     ...files,
     nodeFilePod({ name: 'haproxy', image: 'docker.io/library/haproxy:2.8', file: haproxyPath, at: '/usr/local/etc/haproxy/haproxy.cfg' }),
     nodeFilePod({
-      ...{ name: 'keepalived', image: 'docker.io/osixia/keepalived:2.0.20', file: keepalivedPath },
-      ...{ at: '/usr/local/etc/keepalived/keepalived.conf', capabilities: ['NET_ADMIN', 'NET_BROADCAST', 'NET_RAW'] },
+      name: 'keepalived',
+      image: 'docker.io/osixia/keepalived:2.0.20',
+      file: keepalivedPath,
+      at: '/usr/local/etc/keepalived/keepalived.conf',
+      capabilities: ['NET_ADMIN', 'NET_BROADCAST', 'NET_RAW'],
     }),
   ]
 }

@@ -20,7 +20,8 @@ export function nodeFilePod({ name, image, file, at, capabilities }: FilePodOpti
     spec: {
       containers: [
         {
-          ...{ name, image },
+          name,
+          image,
           ...(capabilities ? { securityContext: { capabilities: { add: capabilities } } } : {}),
           volumeMounts: [{ name: 'config', mountPath: at, readOnly: true }],
         },

@@ -37,9 +37,14 @@ export function componentPod(
 ): StaticPod {
   const { networking, certificatesDir, clusterName } = cluster
   return controlPlanePod(name, {
-    ...{ advertiseAddress: endpoint.advertiseAddress, apiServerPort: endpoint.bindPort, certificatesDir, clusterName },
-    ...{ etcd: etcdAccess(cluster), startTimeoutMs: parseDurationMs(startTimeout) },
-    ...{ serviceSubnet: networking.serviceSubnet, dnsDomain: networking.dnsDomain },
+    advertiseAddress: endpoint.advertiseAddress,
+    apiServerPort: endpoint.bindPort,
+    certificatesDir,
+    clusterName,
+    etcd: etcdAccess(cluster),
+    startTimeoutMs: parseDurationMs(startTimeout),
+    serviceSubnet: networking.serviceSubnet,
+    dnsDomain: networking.dnsDomain,
     ...(networking.podSubnet ? { podSubnet: networking.podSubnet } : {}),
     image: (component) => imageOf(cluster, component),
     hostAuthorities: hostAuthorities.filter(([, path]) => path === '/etc/ssl/certs' || files.exists(path)),
@@ -67,17 +72,17 @@ export function memberPod(
   const loopback = advertiseAddress.includes(':') ? '::1' : '127.0.0.1'
   const { local } = cluster.etcd
   return etcdPod({
-    ...{
-      name: nodeName,
-      clientUrl: url(advertiseAddress, etcdPorts.client),
-      peerUrl,
-      metricsPort: etcdPorts.metrics,
-      startTimeoutMs: parseDurationMs(startTimeout),
-    },
+    name: nodeName,
+    clientUrl: url(advertiseAddress, etcdPorts.client),
+    peerUrl,
+    metricsPort: etcdPorts.metrics,
+    startTimeoutMs: parseDurationMs(startTimeout),
     localClientUrls: [url(loopback, etcdPorts.client)],
     initialCluster: [...others, { name: nodeName, peerUrl }],
     ...(others.length > 0 ? { initialClusterState: 'existing' as const } : {}),
-    ...{ pki: `${cluster.certificatesDir}/etcd`, dataDir: local?.dataDir ?? '/var/lib/etcd', version },
+    pki: `${cluster.certificatesDir}/etcd`,
+    dataDir: local?.dataDir ?? '/var/lib/etcd',
+    version,
     extra: extrasOf(local ?? {}),
   })
 }

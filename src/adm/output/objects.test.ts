@@ -15,8 +15,12 @@ it('shows a certificate that is there, and one that is missing', () => {
       apiVersion,
       certificates: [
         {
-          ...{ name: 'apiserver', expirationDate: '2026-01-01T00:01:30Z', residualTime: 90 },
-          ...{ externallyManaged: false, caName: 'ca', missing: false },
+          name: 'apiserver',
+          expirationDate: '2026-01-01T00:01:30Z',
+          residualTime: 90,
+          externallyManaged: false,
+          caName: 'ca',
+          missing: false,
         },
       ],
       certificateAuthorities: [{ name: 'front-proxy-ca', expirationDate: null, residualTime: 0, externallyManaged: false, missing: true }],
@@ -38,7 +42,8 @@ it('names what an upgrade changes, node by node, and nothing when there is nothi
   const worker = { name: 'w', role: 'worker', ready: true, version: old, isBehind: true } as const
   const plan = { target, cluster: old, faults: [], nodes: [worker, { ...worker, name: 'cp', version: target, isBehind: false }] }
   expect(upgradePlanOutput(plan)).toMatchObject({
-    ...{ kind: 'UpgradePlan', apiVersion },
+    kind: 'UpgradePlan',
+    apiVersion,
     availableUpgrades: [{ components: [{ name: 'kubelet', currentVersion: old.text, newVersion: target.text, nodeName: 'w' }] }],
   })
   expect(upgradePlanOutput({ ...plan, nodes: [] })).not.toHaveProperty('availableUpgrades')

@@ -7,6 +7,7 @@ import { controlPlaneComponents } from '../../node/static-pods/control-plane.js'
 export interface OutputObject {
   readonly kind: string
   readonly apiVersion: string
+  readonly [field: string]: unknown
 }
 
 const apiVersion = 'output.kubeadm.k8s.io/v1alpha3'
@@ -14,7 +15,9 @@ const apiVersion = 'output.kubeadm.k8s.io/v1alpha3'
 /** Of `token list`: one object a token. */
 export function tokenOutput({ token, description, expires, usages, groups }: KnownToken): OutputObject {
   return {
-    ...{ kind: 'BootstrapToken', apiVersion, token },
+    kind: 'BootstrapToken',
+    apiVersion,
+    token,
     ...(description ? { description } : {}),
     ...(expires ? { expires } : {}),
     ...(usages.length > 0 ? { usages } : {}),
@@ -24,7 +27,7 @@ export function tokenOutput({ token, description, expires, usages, groups }: Kno
 
 /** Of `config images list`. */
 export function imagesOutput(images: readonly string[]): OutputObject {
-  return { kind: 'Images', apiVersion, ...{ images } }
+  return { kind: 'Images', apiVersion, images }
 }
 
 /** Of `certs check-expiration`. */
@@ -41,8 +44,10 @@ export function expirationOutput(
     missing: expiresAtMs === undefined,
   })
   return {
-    ...{ kind: 'CertificateExpirationInfo', apiVersion },
-    ...{ certificates: leaves.map(shown), certificateAuthorities: authorities.map(shown) },
+    kind: 'CertificateExpirationInfo',
+    apiVersion,
+    certificates: leaves.map(shown),
+    certificateAuthorities: authorities.map(shown),
   }
 }
 
@@ -52,15 +57,22 @@ export function upgradePlanOutput({ target, nodes }: UpgradePlan): OutputObject 
     .filter(({ isBehind }) => isBehind)
     .flatMap(({ name: nodeName, role, version }) =>
       [...(role === 'control-plane' ? controlPlaneComponents : []), 'kubelet'].map((name) => ({
-        ...{ name, currentVersion: version.text, newVersion: target.text, nodeName },
+        name,
+        currentVersion: version.text,
+        newVersion: target.text,
+        nodeName,
       })),
     )
   const unchanged = (group: string, version: string) => ({
-    ...{ group, currentVersion: version, preferredVersion: version, manualUpgradeRequired: false },
+    group,
+    currentVersion: version,
+    preferredVersion: version,
+    manualUpgradeRequired: false,
   })
   return {
-    ...{ kind: 'UpgradePlan', apiVersion },
+    kind: 'UpgradePlan',
+    apiVersion,
     ...(components.length > 0 ? { availableUpgrades: [{ description: 'version of this package', components }] } : {}),
-    ...{ configVersions: [unchanged('kubeproxy.config.k8s.io', 'v1alpha1'), unchanged('kubelet.config.k8s.io', 'v1beta1')] },
+    configVersions: [unchanged('kubeproxy.config.k8s.io', 'v1alpha1'), unchanged('kubelet.config.k8s.io', 'v1beta1')],
   }
 }

@@ -16,8 +16,12 @@ import { isStringInKind } from '../config/documents.js'
 import type { NodeFiles } from '../machine/node-files.js'
 
 export const patchTargets = [
-  ...['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'],
-  ...['kubeletconfiguration', 'corednsdeployment'],
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kubeletconfiguration',
+  'corednsdeployment',
 ] as const
 export type PatchTarget = (typeof patchTargets)[number]
 

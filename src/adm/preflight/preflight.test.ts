@@ -55,8 +55,12 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
       memoryBytes: () => fake.memory ?? 2 ** 31,
       syncMs: () => fake.syncMs ?? 1,
     },
-    ...{ node: init.nodeRegistration, cluster, bindPort: init.localAPIEndpoint.bindPort, virtualIP: '10.0.0.5' },
-    ...{ caCertPath: '/etc/kubernetes/pki/ca.crt', families: familiesOf([fake.ranges]) },
+    node: init.nodeRegistration,
+    cluster,
+    bindPort: init.localAPIEndpoint.bindPort,
+    virtualIP: '10.0.0.5',
+    caCertPath: '/etc/kubernetes/pki/ca.crt',
+    families: familiesOf([fake.ranges]),
   }
 }
 

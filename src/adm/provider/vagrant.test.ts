@@ -4,8 +4,14 @@ import { describe, expect, it } from 'vitest'
 import { provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from './vagrant.js'
 
 const options: VagrantOptions = {
-  ...{ controlPlanes: 3, workers: 2, box: 'bento/debian-13', network: '192.168.56', cpus: 2, memoryMiB: 2048 },
-  ...{ nodeVersion: 'v22.1.0', packageSpec: 'quorate@0.1.0' },
+  controlPlanes: 3,
+  workers: 2,
+  box: 'bento/debian-13',
+  network: '192.168.56',
+  cpus: 2,
+  memoryMiB: 2048,
+  nodeVersion: 'v22.1.0',
+  packageSpec: 'quorate@0.1.0',
 }
 
 /** Reads the file as Vagrant does, and prints what it has configured. */

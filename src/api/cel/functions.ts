@@ -55,7 +55,11 @@ export interface Library {
 export const fn = (name: string, ...overloads: Overload[]): FunctionDeclaration => ({ name, overloads })
 
 export const global = (id: string, args: readonly Type[], result: Type, call: Implementation, cost?: CallCost): Overload => ({
-  ...{ id, member: false, args, result, call },
+  id,
+  member: false,
+  args,
+  result,
+  call,
   ...(cost ? { cost } : {}),
 })
 

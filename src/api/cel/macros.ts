@@ -150,8 +150,16 @@ export const twoVariableMacros: Macros = new Map([
 /** A name for a value: a loop over nothing, whose result is the body. */
 export function bindingOf(at: number, name: string, value: Expr, body: Expr): Comprehension {
   return {
-    ...{ kind: 'comprehension', at, range: list(at), first: '#unused', second: undefined },
-    ...{ accumulator: name, init: value, condition: literal(at, false), step: ident(at, name), result: body },
+    kind: 'comprehension',
+    at,
+    range: list(at),
+    first: '#unused',
+    second: undefined,
+    accumulator: name,
+    init: value,
+    condition: literal(at, false),
+    step: ident(at, name),
+    result: body,
   }
 }
 

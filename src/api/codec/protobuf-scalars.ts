@@ -133,8 +133,21 @@ function schemaOr(
 export function scalarCodecs(codec: (schema: ReturnType<typeof typeSchema>) => MessageCodec): Readonly<Record<Scalar, ScalarCodec>> {
   const byId = (id: string) => codec(typeSchema(id))
   return {
-    ...{ string, int32: integer, int64: long, bool: boolean, float64: double, bytes, quantity, intOrString, items },
-    ...{ time: time(false), microTime: time(true), raw: embedded, json: embedded, fields: embedded, any: embedded },
+    string,
+    int32: integer,
+    int64: long,
+    bool: boolean,
+    float64: double,
+    bytes,
+    quantity,
+    intOrString,
+    items,
+    time: time(false),
+    microTime: time(true),
+    raw: embedded,
+    json: embedded,
+    fields: embedded,
+    any: embedded,
     schemaOrArray: schemaOr(byId, 1, 2, 'schemas'),
     schemaOrBool: schemaOr(byId, 2, 1, 'bool'),
     schemaOrStrings: schemaOr(byId, 1, 2, 'strings'),

@@ -12,7 +12,10 @@ it('orders versions by stability, then number', () => {
 describe('custom resources', () => {
   const custom = (group: string, resource: string) =>
     ({
-      ...{ group, version: 'v1', resource, typeId: 'custom' },
+      group,
+      version: 'v1',
+      resource,
+      typeId: 'custom',
       shortNames: [],
       categories: [],
       subresources: new Map(),

@@ -1,6 +1,7 @@
 /** Discovery documents, old (APIResourceList ...) and aggregated (apidiscovery.k8s.io/v2), from what is served. Pure. */
 import { apiVersionOf, type GroupVersionKind } from '../object.js'
 import type { ResourceInfo, Subresource } from '../kinds.js'
+import type { APIResource } from '../types/meta-v1.js'
 
 interface Group {
   readonly name: string
@@ -82,21 +83,24 @@ export function apiResourceList(infos: readonly ResourceInfo[], group: string, v
   }
 }
 
-function resourceBody(info: ResourceInfo): { name: string } {
+function resourceBody(info: ResourceInfo): APIResource {
   return {
     name: info.resource,
-    ...{ singularName: info.singular, namespaced: info.namespaced, kind: info.kind, verbs: info.verbs },
-    ...(info.shortNames.length ? { shortNames: info.shortNames } : {}),
-    ...(info.categories.length ? { categories: info.categories } : {}),
+    singularName: info.singular,
+    namespaced: info.namespaced,
+    kind: info.kind,
+    verbs: [...info.verbs],
+    ...(info.shortNames.length ? { shortNames: [...info.shortNames] } : {}),
+    ...(info.categories.length ? { categories: [...info.categories] } : {}),
     ...(info.storageVersionHash ? { storageVersionHash: info.storageVersionHash } : {}),
   }
 }
 
-function subresourceBody(info: ResourceInfo, sub: Subresource): { name: string } {
+function subresourceBody(info: ResourceInfo, sub: Subresource): APIResource {
   const { group, version, kind } = sub.kind ?? info
   const foreign = group !== info.group || version !== info.version
   const name = `${info.resource}/${sub.name}`
-  return { name, ...{ singularName: '', namespaced: info.namespaced, ...(foreign ? { group, version } : {}), kind, verbs: sub.verbs } }
+  return { name, singularName: '', namespaced: info.namespaced, ...(foreign ? { group, version } : {}), kind, verbs: [...sub.verbs] }
 }
 
 export interface AggregatedGroup {

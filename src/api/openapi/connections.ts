@@ -42,7 +42,13 @@ const proxied: readonly Method[] = ['get', 'put', 'post', 'delete', 'options', '
 /** `idOf`: the operation's id from what stands before the name ("connectCoreV1Get"). */
 export function connectOperations(kind: GroupVersionKind, idOf: (method: Method) => string): Operation[] {
   return (isProxy(kind) ? proxied : (['get', 'post'] as const)).map((method) => ({
-    ...{ method, id: idOf(method), action: 'connect', query: optionsOf[kind.kind] ?? [], answer: { type: 'string' } },
-    ...{ codes: [200], consumes: anyType, produces: anyType },
+    method,
+    id: idOf(method),
+    action: 'connect',
+    query: optionsOf[kind.kind] ?? [],
+    answer: { type: 'string' },
+    codes: [200],
+    consumes: anyType,
+    produces: anyType,
   }))
 }

@@ -31,11 +31,19 @@ export function customPaths(info: ResourceInfo, version: OpenApiVersion, schemas
       [
         list(`list${groupVersion}${name}`),
         operation({
-          ...{ method: 'post', action: 'post', id: `create${groupVersion}${name}`, query: writeParameters },
-          ...{ body: object, answer: object, codes: [200, 201, 202] },
+          method: 'post',
+          action: 'post',
+          id: `create${groupVersion}${name}`,
+          query: writeParameters,
+          body: object,
+          answer: object,
+          codes: [200, 201, 202],
         }),
         operation({
-          ...{ method: 'delete', action: 'deletecollection', id: `delete${groupVersion}Collection${name}`, query: listParameters },
+          method: 'delete',
+          action: 'deletecollection',
+          id: `delete${groupVersion}Collection${name}`,
+          query: listParameters,
           answer: schemas.meta('Status'),
         }),
       ],
@@ -45,8 +53,13 @@ export function customPaths(info: ResourceInfo, version: OpenApiVersion, schemas
       [
         ...readAndWrite('', object),
         operation({
-          ...{ method: 'delete', action: 'delete', id: `delete${groupVersion}${name}`, query: deleteParameters },
-          ...{ body: schemas.meta('DeleteOptions'), answer: schemas.meta('Status'), codes: [200, 202] },
+          method: 'delete',
+          action: 'delete',
+          id: `delete${groupVersion}${name}`,
+          query: deleteParameters,
+          body: schemas.meta('DeleteOptions'),
+          answer: schemas.meta('Status'),
+          codes: [200, 202],
         }),
       ],
       ['name', ...inNamespace],
@@ -66,8 +79,13 @@ function itemOperations(name: string, object: JsonSchema, schemas: OperationSche
     operation({ method: 'get', action: 'get', id: `read${name}`, query: [['resourceVersion', 'string']], answer: object }),
     operation({ ...written, method: 'put', action: 'put', id: `replace${name}`, query: writeParameters, body: object }),
     operation({
-      ...{ answer: object, method: 'patch', action: 'patch', id: `patch${name}`, query: patchParameters },
-      ...{ body: schemas.other('Patch'), consumes: patchTypes },
+      answer: object,
+      method: 'patch',
+      action: 'patch',
+      id: `patch${name}`,
+      query: patchParameters,
+      body: schemas.other('Patch'),
+      consumes: patchTypes,
     }),
   ]
 }

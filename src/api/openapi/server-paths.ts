@@ -15,7 +15,13 @@ const pathOf = ({ document }: ServerPath) => `/${document}/`
 
 function read(document: string, id: string, tag: string, more: (schemas: OperationSchemas) => Partial<Operation>): ServerPath {
   const operation = (schemas: OperationSchemas): Operation => ({
-    ...{ method: 'get', id, query: [], answer: { type: 'string' }, codes: [200], consumes: [], produces: ['application/json'] },
+    method: 'get',
+    id,
+    query: [],
+    answer: { type: 'string' },
+    codes: [200],
+    consumes: [],
+    produces: ['application/json'],
     ...more(schemas),
   })
   return { document, item: (version, schemas) => pathItem([operation(schemas)], { version, inPath: [], tag }) }

@@ -28,7 +28,10 @@ export function compileMalformed(schema: JSONSchemaProps): ((value: object) => F
 
 function malformedFaults({ apiVersion, kind, metadata }: JsonObject, path: string): Fault[] {
   const invalid = (name: string, value: unknown, detail: string): Fault => ({
-    ...{ path: below(path, name), reason: 'FieldValueInvalid', value, detail },
+    path: below(path, name),
+    reason: 'FieldValueInvalid',
+    value,
+    detail,
   })
   const found = Object.entries({ apiVersion, kind }).flatMap(([name, value]) =>
     value === undefined || typeof value === 'string' ? [] : [invalid(name, value, 'must be a string')],

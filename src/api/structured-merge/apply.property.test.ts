@@ -21,7 +21,8 @@ const type = customMergeType({
     steps: { type: 'array', items: text },
     items: {
       type: 'array',
-      ...{ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['name', 'protocol'] },
+      'x-kubernetes-list-type': 'map',
+      'x-kubernetes-list-map-keys': ['name', 'protocol'],
       items: { type: 'object', properties: { name: text, protocol: { ...text, default: 'TCP' }, value: text, more: { type: 'object' } } },
     },
     free: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },

@@ -22,7 +22,10 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
   let paths: (JsonPath | undefined)[] | undefined
   return {
     columns: chosen.map(({ name, type, format = '', priority = 0, description, jsonPath }) => ({
-      ...{ name, type, format, priority },
+      name,
+      type,
+      format,
+      priority,
       description: description || `Custom resource definition column (in JSONPath format): ${jsonPath}`,
     })),
     print(object) {

@@ -57,24 +57,45 @@ const looksOfUpdate: readonly (readonly [readonly Look[], ReadonlySet<string>])[
   [
     ['new'],
     new Set([
-      ...['/limitranges', 'discovery.k8s.io/endpointslices', 'storage.k8s.io/csinodes', 'storage.k8s.io/volumeattachments'],
-      ...['admissionregistration.k8s.io', 'flowcontrol.apiserver.k8s.io'],
+      '/limitranges',
+      'discovery.k8s.io/endpointslices',
+      'storage.k8s.io/csinodes',
+      'storage.k8s.io/volumeattachments',
+      'admissionregistration.k8s.io',
+      'flowcontrol.apiserver.k8s.io',
     ]),
   ],
   [['new', 'new'], new Set(['/persistentvolumes'])],
   [
     ['new', 'change'],
     new Set([
-      ...['/namespaces', '/nodes', 'batch/jobs', 'certificates.k8s.io', 'networking.k8s.io/ipaddresses', 'node.k8s.io/runtimeclasses'],
-      ...['rbac.authorization.k8s.io', 'storage.k8s.io/csistoragecapacities', 'storage.k8s.io/storageclasses'],
-      ...['resource.k8s.io/deviceclasses', 'resource.k8s.io/resourceclaims', 'resource.k8s.io/resourceclaimtemplates'],
+      '/namespaces',
+      '/nodes',
+      'batch/jobs',
+      'certificates.k8s.io',
+      'networking.k8s.io/ipaddresses',
+      'node.k8s.io/runtimeclasses',
+      'rbac.authorization.k8s.io',
+      'storage.k8s.io/csistoragecapacities',
+      'storage.k8s.io/storageclasses',
+      'resource.k8s.io/deviceclasses',
+      'resource.k8s.io/resourceclaims',
+      'resource.k8s.io/resourceclaimtemplates',
     ]),
   ],
   [
     ['change', 'new'],
     new Set([
-      ...['/configmaps', '/endpoints', '/persistentvolumeclaims', '/pods', '/secrets', '/serviceaccounts', 'apps/controllerrevisions'],
-      ...['networking.k8s.io/ingressclasses', 'networking.k8s.io/ingresses', 'storage.k8s.io/volumeattributesclasses'],
+      '/configmaps',
+      '/endpoints',
+      '/persistentvolumeclaims',
+      '/pods',
+      '/secrets',
+      '/serviceaccounts',
+      'apps/controllerrevisions',
+      'networking.k8s.io/ingressclasses',
+      'networking.k8s.io/ingresses',
+      'storage.k8s.io/volumeattributesclasses',
       'apiregistration.k8s.io',
     ]),
   ],
@@ -183,7 +204,12 @@ function ownersFaults(faults: Faults, owners: readonly OwnerReference[], oldOwne
 
 /** Groups whose validation is the general one, which wants no domain. */
 const laxGroups = new Set([
-  ...['admissionregistration.k8s.io', 'apiextensions.k8s.io', 'apiregistration.k8s.io', 'coordination.k8s.io', 'node.k8s.io', 'policy'],
+  'admissionregistration.k8s.io',
+  'apiextensions.k8s.io',
+  'apiregistration.k8s.io',
+  'coordination.k8s.io',
+  'node.k8s.io',
+  'policy',
 ])
 /** Finalizers that came before names had domains. */
 const standardFinalizers = new Set(['foregroundDeletion', 'orphan', 'kubernetes'])

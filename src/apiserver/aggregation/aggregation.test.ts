@@ -17,7 +17,9 @@ import { apiServices } from './available-controller.js'
 import { remoteServers } from './remote-server.js'
 
 const list = {
-  ...{ kind: 'APIResourceList', apiVersion: 'v1', groupVersion: 'metrics.k8s.io/v1beta1' },
+  kind: 'APIResourceList',
+  apiVersion: 'v1',
+  groupVersion: 'metrics.k8s.io/v1beta1',
   resources: [{ name: 'nodes', singularName: '', namespaced: false, kind: 'NodeMetrics', verbs: ['get', 'list'] }],
 }
 const document = '/openapi/v3/apis/metrics.k8s.io/v1beta1?hash=A1'

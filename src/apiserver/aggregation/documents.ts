@@ -55,8 +55,11 @@ function aggregatedResources(resources: readonly APIResource[]): unknown[] {
       const { name, namespaced, singularName, verbs, shortNames, categories } = resource
       const subresources = resources.filter((each) => each.name.startsWith(`${name}/`))
       return {
-        ...{ resource: name, responseKind: kindOf(resource), scope: namespaced ? 'Namespaced' : 'Cluster' },
-        ...{ singularResource: singularName, verbs },
+        resource: name,
+        responseKind: kindOf(resource),
+        scope: namespaced ? 'Namespaced' : 'Cluster',
+        singularResource: singularName,
+        verbs,
         ...(shortNames?.length ? { shortNames } : {}),
         ...(categories?.length ? { categories } : {}),
         ...(subresources.length

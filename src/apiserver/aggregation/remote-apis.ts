@@ -30,7 +30,10 @@ export function remoteApiOf({ metadata, spec, status }: APIService): RemoteApi |
   const { group = '', version = '', service, caBundle, insecureSkipTLSVerify = false } = spec
   const { namespace = '', name = '', port = 443 } = service
   return {
-    ...{ name: metadata.name ?? '', group, version, service: { namespace, name, port } },
+    name: metadata.name ?? '',
+    group,
+    version,
+    service: { namespace, name, port },
     authority: caBundle ? atob(caBundle) : undefined,
     insecure: insecureSkipTLSVerify,
     isAvailable: status?.conditions?.some(({ type, status: value }) => type === 'Available' && value === 'True') ?? false,

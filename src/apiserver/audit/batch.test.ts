@@ -11,7 +11,10 @@ function batched(more: Partial<BatchOptions> = {}) {
   const sent: string[][] = []
   const dropped: string[] = []
   const sink = batchSink({
-    ...{ clock, bufferSize: 5, maxBatchSize: 2, maxWaitMs: 1_000 },
+    clock,
+    bufferSize: 5,
+    maxBatchSize: 2,
+    maxWaitMs: 1_000,
     dropped: (count, why) => dropped.push(`${count} ${why}`),
     send: async (events) => void sent.push(events.map(({ auditID }) => auditID)),
     ...more,

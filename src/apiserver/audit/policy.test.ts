@@ -6,7 +6,8 @@ import { readAuditPolicy } from './policy.js'
 const policyOf = (rules: string) => readAuditPolicy(`apiVersion: audit.k8s.io/v1\nkind: Policy\n${rules}`, 'policy.yaml')
 const jane: UserInfo = { name: 'jane', groups: ['dev'] }
 const of = (verb: string, resource: string, more: Partial<NonNullable<Attributes['resource']>> = {}): Attributes => ({
-  ...{ user: jane, verb },
+  user: jane,
+  verb,
   resource: { group: '', version: 'v1', resource, subresource: '', namespace: 'ns', name: 'x', ...more },
 })
 

@@ -7,7 +7,10 @@ const read = (...authorizers: object[]) =>
     'file',
   )
 const webhook = {
-  ...{ timeout: '3s', subjectAccessReviewVersion: 'v1', failurePolicy: 'Deny', matchConditionSubjectAccessReviewVersion: 'v1' },
+  timeout: '3s',
+  subjectAccessReviewVersion: 'v1',
+  failurePolicy: 'Deny',
+  matchConditionSubjectAccessReviewVersion: 'v1',
   connectionInfo: { type: 'KubeConfigFile', kubeConfigFile: '/k' },
 }
 

@@ -15,13 +15,17 @@ const v1 = { group: 'example.com', version: 'v1', resource: 'gadgets' }
 const v2 = { ...v1, version: 'v2' }
 
 const version = (name: string, properties: object, storage = false) => ({
-  ...{ name, served: true, storage },
+  name,
+  served: true,
+  storage,
   schema: { openAPIV3Schema: { type: 'object', properties: { spec: { type: 'object', properties } } } } as never,
 })
 const definition: CustomResourceDefinition = {
   metadata: { name: 'gadgets.example.com' },
   spec: {
-    ...{ group: 'example.com', scope: 'Namespaced', names: { plural: 'gadgets', kind: 'Gadget' } },
+    group: 'example.com',
+    scope: 'Namespaced',
+    names: { plural: 'gadgets', kind: 'Gadget' },
     // What is "host:port" in the first version are two members in the second.
     versions: [
       version('v1', { hostPort: { type: 'string' } }, true),
@@ -46,14 +50,17 @@ describe('versions that a webhook converts', () => {
   let answer: (review: Review) => object
   const gadgets = (of = v1) => api.client.resource<Gadget>(of)
   const gadget = (name: string, spec: Record<string, unknown>): Gadget => ({
-    ...{ apiVersion: `example.com/${'host' in spec ? 'v2' : 'v1'}`, kind: 'Gadget' },
-    ...{ metadata: { name, namespace: 'default' }, spec },
+    apiVersion: `example.com/${'host' in spec ? 'v2' : 'v1'}`,
+    kind: 'Gadget',
+    metadata: { name, namespace: 'default' },
+    spec,
   })
 
   beforeEach(async () => {
     reviews.length = 0
     answer = ({ request: { uid, objects, desiredAPIVersion } }) => ({
-      ...{ uid, result: { status: 'Success' } },
+      uid,
+      result: { status: 'Success' },
       convertedObjects: objects.map((object) => converted(object, desiredAPIVersion)),
     })
     api = await testApiServer(realClock(), {
@@ -117,7 +124,8 @@ describe('versions that a webhook converts', () => {
 
   it('keep the metadata that a webhook may not change', async () => {
     answer = ({ request: { uid, objects, desiredAPIVersion } }) => ({
-      ...{ uid, result: { status: 'Success' } },
+      uid,
+      result: { status: 'Success' },
       convertedObjects: objects.map((object) => ({
         ...converted(object, desiredAPIVersion),
         metadata: { ...object.metadata, labels: { by: 'webhook' }, finalizers: ['example.com/no'], generation: 99 },
@@ -136,7 +144,8 @@ describe('versions that a webhook converts', () => {
     [
       'must have the same name',
       ({ request: { uid, objects, desiredAPIVersion } }) => ({
-        ...{ uid, result: { status: 'Success' } },
+        uid,
+        result: { status: 'Success' },
         convertedObjects: objects.map((object) => ({ ...object, apiVersion: desiredAPIVersion, metadata: { name: 'other' } })),
       }),
     ],

@@ -14,7 +14,9 @@ const version = (
   properties: object,
   more: Partial<CustomResourceDefinitionVersion> = {},
 ): CustomResourceDefinitionVersion => ({
-  ...{ name, served: true, storage: name === 'v1' },
+  name,
+  served: true,
+  storage: name === 'v1',
   schema: {
     openAPIV3Schema: {
       type: 'object',

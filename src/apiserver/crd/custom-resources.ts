@@ -173,7 +173,10 @@ export class CustomResources {
     const versionHash = storageVersionHash(`${group}/${storage}/${names.kind}`)
     const before = this.#serving.get(name)
     const versions = servedVersions(definition, {
-      ...{ fingerprint: hash, storageVersionHash: versionHash, cacherDeps: this.#deps.cacherDeps, patterns: this.#patterns },
+      fingerprint: hash,
+      storageVersionHash: versionHash,
+      cacherDeps: this.#deps.cacherDeps,
+      patterns: this.#patterns,
       converter: (webhook) => conversionWebhook(webhook, this.#deps),
     })
     this.#serving.set(name, { fingerprint: hash, versions })

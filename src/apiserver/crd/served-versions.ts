@@ -64,7 +64,11 @@ export function servedVersions(definition: Definition, deps: ServingDeps): Serve
   const seenAs = (info: ResourceInfo, schema: StructuralSchema): StoredResource => {
     const converted = new WeakSet<Uint8Array>()
     const store = convertingStore({
-      ...{ store: deps.cacherDeps.store, convert, seen: apiVersionOf(info), stored, prune },
+      store: deps.cacherDeps.store,
+      convert,
+      seen: apiVersionOf(info),
+      stored,
+      prune,
       complete,
       converted,
     })
@@ -116,7 +120,10 @@ function infoOf({ spec, status }: Definition, version: Version, { storageVersion
   const { columns, print } = customPrinter(version.additionalPrinterColumns)
   const nameColumn: Column = { name: 'Name', type: 'string', format: 'name', priority: 0 }
   return {
-    ...{ group: spec.group, version: version.name, resource: plural, kind },
+    group: spec.group,
+    version: version.name,
+    resource: plural,
+    kind,
     singular: names.singular ?? kind.toLowerCase(),
     listKind: names.listKind ?? `${kind}List`,
     namespaced: spec.scope === 'Namespaced',

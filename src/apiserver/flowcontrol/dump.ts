@@ -46,8 +46,23 @@ function requestRow(visit: Visit, clock: Clock): Row {
   const arrived = new Date(clock.now() - (clock.monotonic() - arrivedMs)).toISOString()
   const { verb, path, namespace, name, version, resource, subresource } = info
   return [
-    ...[level.name, schema, queue, place, visit.distinguisher(), arrived, work.seats, work.finalSeats, `${work.finalMs}ms`],
-    ...[user.name, verb, path, namespace, name, version, resource, subresource],
+    level.name,
+    schema,
+    queue,
+    place,
+    visit.distinguisher(),
+    arrived,
+    work.seats,
+    work.finalSeats,
+    `${work.finalMs}ms`,
+    user.name,
+    verb,
+    path,
+    namespace,
+    name,
+    version,
+    resource,
+    subresource,
   ]
 }
 

@@ -40,7 +40,10 @@ export function flowControlOf(deps: Deps, limits: Limits): Chosen {
   if (limits.priorityAndFairness === false || readOnly + mutating === 0)
     return { control: new InFlight({ readOnly, mutating }), hooks: [], pages: new Map() }
   const control = new PriorityAndFairness({
-    ...{ clock: deps.clock, metrics: deps.metrics, seats: readOnly + mutating, waitMsMax: requestTimeoutMs / 4 },
+    clock: deps.clock,
+    metrics: deps.metrics,
+    seats: readOnly + mutating,
+    waitMsMax: requestTimeoutMs / 4,
     mandatory: flowControlObjects,
   })
   return { control, hooks: [configConsumer({ ...deps, flowControl: control })], pages: dumpPages(control, deps.clock) }

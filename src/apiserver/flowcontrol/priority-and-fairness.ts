@@ -148,7 +148,9 @@ export class PriorityAndFairness implements FlowControl {
     if (known) level.configure(options)
     if (known?.nominal !== limits.nominal) level.resize(limits.nominal)
     return {
-      ...{ ...sharesOf(configuration), ...limits, level },
+      ...sharesOf(configuration),
+      ...limits,
+      level,
       smoothedDemand: known?.smoothedDemand ?? 0,
       lastDemand: known?.lastDemand ?? { average: 0, deviation: 0, peak: 0 },
     }
@@ -156,7 +158,9 @@ export class PriorityAndFairness implements FlowControl {
 
   #flow(schema: FlowSchema, state: LevelState, levelUid: string): Flow {
     return {
-      ...{ compiled: compileSchema(schema), state, marked: new WeakMap() },
+      compiled: compileSchema(schema),
+      state,
+      marked: new WeakMap(),
       measures: this.#metrics.of(schema.metadata.name ?? '', state.level.name),
       uids: { 'x-kubernetes-pf-flowschema-uid': schema.metadata.uid ?? '', 'x-kubernetes-pf-prioritylevel-uid': levelUid },
     }

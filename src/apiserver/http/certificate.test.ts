@@ -18,7 +18,10 @@ async function intermediateAuthority(validDays: number): Promise<KeyPair> {
   const day = 86_400_000
   const certificate = await X509CertificateGenerator.create(
     {
-      ...{ subject: 'CN=kubernetes', issuer: 'CN=company', signingAlgorithm: algorithm, publicKey },
+      subject: 'CN=kubernetes',
+      issuer: 'CN=company',
+      signingAlgorithm: algorithm,
+      publicKey,
       signingKey: (root as webcrypto.CryptoKeyPair).privateKey,
       notBefore: new Date(clock.now() - 2 * day),
       notAfter: new Date(clock.now() + validDays * day),
@@ -36,7 +39,10 @@ async function seenAs(authority: KeyPair, usage: 'client' | 'server', issuer = a
   const serving = await createLeaf(authority, { commonName: 'server', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
   const client = await createLeaf(issuer, { commonName: 'jane', usages: [usage], nowMs })
   const listening = await listen({
-    ...{ host: '127.0.0.1', port: 0, maxRequestBytes: 1, ...serving },
+    host: '127.0.0.1',
+    port: 0,
+    maxRequestBytes: 1,
+    ...serving,
     clientCertificates: new ClientCertificates({ clock, users: authority.cert }),
     handle({ credentials: { certificate, untrustedCertificate } }, responder) {
       responder.respond(200, {}, [Buffer.from(untrustedCertificate ? 'a stranger' : (certificate?.commonName ?? 'nobody'))])

@@ -21,7 +21,10 @@ describe('a server that leaves', () => {
     waiting = []
     arrived = () => undefined
     listening = await listen({
-      ...{ host: '127.0.0.1', port: 0, maxRequestBytes: 1, ...leaf },
+      host: '127.0.0.1',
+      port: 0,
+      maxRequestBytes: 1,
+      ...leaf,
       handle({ path }, responder) {
         if (path !== '/slow') return responder.respond(200, {}, [new Uint8Array(1)])
         waiting.push(responder)
@@ -90,7 +93,11 @@ describe('a server that learns whom to trust', () => {
     const nowMs = Date.now()
     const own = await createLeaf(await createAuthority('own', { nowMs }), { commonName: 'server', usages: ['server'], nowMs })
     listening = await listen({
-      ...{ host: '127.0.0.1', port: 0, maxRequestBytes: 1, askForCertificates: true, ...own },
+      host: '127.0.0.1',
+      port: 0,
+      maxRequestBytes: 1,
+      askForCertificates: true,
+      ...own,
       handle({ credentials }, responder) {
         const echo = responder.takeOver?.().socket
         if (!echo) return responder.respond(200, { user: credentials.certificate?.commonName ?? 'nobody' }, [])

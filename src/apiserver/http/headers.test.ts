@@ -12,7 +12,10 @@ describe('what comes before a body', () => {
     const nowMs = Date.now()
     const leaf = await createLeaf(await createAuthority('a', { nowMs }), { commonName: 'a', usages: ['server'], nowMs })
     listening = await listen({
-      ...{ host: '127.0.0.1', port: 0, maxRequestBytes: 1, ...leaf },
+      host: '127.0.0.1',
+      port: 0,
+      maxRequestBytes: 1,
+      ...leaf,
       handle: ({ query }, responder) => responder.respond(200, { size: String(query.get('labelSelector')?.length ?? 0) }, []),
     })
   })

@@ -54,21 +54,29 @@ describe('kubelet connector', () => {
     await new Promise<void>((resolve) => kubelet.listen(0, '127.0.0.1', resolve))
     server = makeApiServer({
       authentication: {
-        ...{ clientCertificates: false, bootstrapTokens: false, anonymous: true },
+        clientCertificates: false,
+        bootstrapTokens: false,
+        anonymous: true,
         tokenFile: 'admin,admin,1,system:masters\nviewer,viewer,2',
       },
       authorizationModes: ['RBAC'],
       connect: (access) =>
         kubeletConnector(access, {
           random: seededRandom(1),
-          ...{ certificateAuthority: ca.cert, clientCertificate: own.cert, clientKey: own.key },
+          certificateAuthority: ca.cert,
+          clientCertificate: own.cert,
+          clientKey: own.key,
           preferredAddressTypes: ['InternalIP'],
           route: (host) => (host === nodeIp ? '127.0.0.1' : host),
         }),
     })
     await server.start()
     listening = await listen({
-      ...{ host: '127.0.0.1', port: 0, cert: serving.cert, key: serving.key, maxRequestBytes: 3 * 2 ** 20 },
+      host: '127.0.0.1',
+      port: 0,
+      cert: serving.cert,
+      key: serving.key,
+      maxRequestBytes: 3 * 2 ** 20,
       handle: (apiRequest, responder) => server.handle(apiRequest, responder),
     })
     const client = restClient(server.transport({ name: 'admin', groups: ['system:masters'] }))

@@ -96,7 +96,10 @@ export function dialer(options: DialOptions): Dialer {
 
 function identityOptions({ secureContext, serverName }: NonNullable<Endpoint['identity']>, insecure = false): ConnectionOptions {
   return {
-    ...{ secureContext, servername: serverName, rejectUnauthorized: !insecure, ALPNProtocols: ['http/1.1'] },
+    secureContext,
+    servername: serverName,
+    rejectUnauthorized: !insecure,
+    ALPNProtocols: ['http/1.1'],
     checkServerIdentity: identityCheck(serverName),
   }
 }

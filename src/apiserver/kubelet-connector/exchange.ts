@@ -102,7 +102,12 @@ async function* relinked(answer: AsyncIterable<Buffer>, relink: Relink): AsyncIt
 
 /** Of the other hop alone. And who may read answers in a browser is not said by what is behind this server. */
 const hopHeaders = new Set([
-  ...['connection', 'keep-alive', 'transfer-encoding', 'upgrade', 'trailer', 'content-length'],
+  'connection',
+  'keep-alive',
+  'transfer-encoding',
+  'upgrade',
+  'trailer',
+  'content-length',
   ...['origin', 'credentials', 'headers', 'methods'].map((what) => `access-control-allow-${what}`),
 ])
 

@@ -15,8 +15,21 @@ export function relinkBelow(prefix: string, hosts: readonly string[]): Relink {
 
 /** Attributes of HTML whose value is a URL. */
 const linkAttributes = new Set([
-  ...['action', 'background', 'cite', 'classid', 'codebase', 'data', 'formaction', 'href', 'icon', 'longdesc', 'manifest', 'poster'],
-  ...['profile', 'src', 'usemap'],
+  'action',
+  'background',
+  'cite',
+  'classid',
+  'codebase',
+  'data',
+  'formaction',
+  'href',
+  'icon',
+  'longdesc',
+  'manifest',
+  'poster',
+  'profile',
+  'src',
+  'usemap',
 ])
 /** Elements whose content is text, whatever it looks like. */
 const textElements = new Set(['iframe', 'noembed', 'noframes', 'script', 'style', 'textarea', 'title', 'xmp'])

@@ -69,7 +69,15 @@ function versionsOf({ stored, info }: ServedResource): Versions {
 
 /** Members of metadata that are the server's. */
 const systemMembers = new Set([
-  ...['name', 'namespace', 'creationTimestamp', 'selfLink', 'uid', 'clusterName', 'generation', 'managedFields', 'resourceVersion'],
+  'name',
+  'namespace',
+  'creationTimestamp',
+  'selfLink',
+  'uid',
+  'clusterName',
+  'generation',
+  'managedFields',
+  'resourceVersion',
 ])
 /** What identifies an object is nobody's. */
 const identity = ['apiVersion', 'kind']

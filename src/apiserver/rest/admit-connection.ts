@@ -51,7 +51,9 @@ export async function admitConnection(rest: RestRequest, { objects }: RestDeps, 
     pacer: rest.pacer,
     options: {},
     dryRun: false,
-    ...{ namespace: info.namespace, name: info.name, subresource: info.subresource },
+    namespace: info.namespace,
+    name: info.name,
+    subresource: info.subresource,
     ...(annotate ? { annotate } : {}),
   }
   const judge = await objects.admitAction(write, options, kind, 'CONNECT')

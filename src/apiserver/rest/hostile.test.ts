@@ -59,7 +59,8 @@ function deepProtobuf(levels: number): Uint8Array {
   const version = within(4, within(1, schema))
   const spec = within(2, within(7, version))
   const empty = encodeProtobuf(codecOf('CustomResourceDefinition').codec.schema, {
-    ...{ kind: 'CustomResourceDefinition', apiVersion: 'apiextensions.k8s.io/v1' },
+    kind: 'CustomResourceDefinition',
+    apiVersion: 'apiextensions.k8s.io/v1',
   })
   const head = empty.subarray(0, 4)
   const type = new ProtoWriter()
@@ -187,7 +188,9 @@ describe('any body', () => {
   it('of protobuf with bytes changed is an object or refused', () => {
     const pod = codecOf('Pod').codec
     const object = pod.decode({
-      ...{ kind: 'Pod', apiVersion: 'v1', metadata: { name: 'a', labels: { b: 'c' }, creationTimestamp: '2026-01-02T03:04:05Z' } },
+      kind: 'Pod',
+      apiVersion: 'v1',
+      metadata: { name: 'a', labels: { b: 'c' }, creationTimestamp: '2026-01-02T03:04:05Z' },
       spec: { containers: [{ name: 'c', resources: { limits: { cpu: '1' } }, livenessProbe: { httpGet: { port: 80 } } }] },
     })
     const sound = encodeProtobuf(pod.schema, object)

@@ -40,12 +40,10 @@ describe('protobuf on the wire', () => {
     await ask('POST', path, protobufType, made())
     const abort = new AbortController()
     const { headers, body } = await api.transport.stream({
-      ...{
-        method: 'GET',
-        path: `${path}?watch=true&fieldSelector=metadata.name=a`,
-        headers: { accept: protobufType },
-        signal: abort.signal,
-      },
+      method: 'GET',
+      path: `${path}?watch=true&fieldSelector=metadata.name=a`,
+      headers: { accept: protobufType },
+      signal: abort.signal,
     })
     expect(headers['content-type']).toBe(`${protobufType};stream=watch`)
     for await (const chunk of body) {

@@ -109,7 +109,9 @@ it('knows nothing in what a patch has left without a version', async () => {
   const patch = async (body: object, query = '', type = 'merge') => {
     const headers = { 'content-type': `application/${type}-patch+json` }
     const answer = await api.transport.request({
-      ...{ method: 'PATCH', path: `${core}/configmaps/v${query}`, headers },
+      method: 'PATCH',
+      path: `${core}/configmaps/v${query}`,
+      headers,
       body: new TextEncoder().encode(JSON.stringify(body)),
     })
     return answer.status

@@ -11,13 +11,19 @@ const referenceMembers = ['kind', 'namespace', 'name', 'uid', 'apiVersion', 'res
 /** Every field of events.k8s.io/v1; events are stored as core/v1 has them. */
 const ofEvents: Readonly<Record<string, string>> = {
   ...Object.fromEntries(referenceMembers.map((name) => [`regarding.${name}`, `involvedObject.${name}`])),
-  ...{ reportingController: 'reportingComponent', reason: 'reason', type: 'type' },
-  ...{ 'metadata.name': 'metadata.name', 'metadata.namespace': 'metadata.namespace' },
+  reportingController: 'reportingComponent',
+  reason: 'reason',
+  type: 'type',
+  'metadata.name': 'metadata.name',
+  'metadata.namespace': 'metadata.namespace',
 }
 
 /** Cluster-scoped kinds that know no namespace; of others it is "". */
 const withoutNamespace = new Set([
-  ...['/namespaces', '/nodes', 'certificates.k8s.io/certificatesigningrequests', 'resource.k8s.io/resourceslices'],
+  '/namespaces',
+  '/nodes',
+  'certificates.k8s.io/certificatesigningrequests',
+  'resource.k8s.io/resourceslices',
 ])
 
 /** Throws BadRequest for a field that this version does not select by. */

@@ -43,7 +43,10 @@ function dryRunOf(query: URLSearchParams, verb: string): boolean {
   const values = query.getAll('dryRun')
   if (values.some((value) => value !== 'All'))
     throw invalidQuery(optionsKind(verb), {
-      ...{ path: 'dryRun', reason: 'FieldValueNotSupported', value: values, detail: 'supported values: "All"' },
+      path: 'dryRun',
+      reason: 'FieldValueNotSupported',
+      value: values,
+      detail: 'supported values: "All"',
     })
   return values.length > 0
 }

@@ -47,7 +47,9 @@ export function selfSubjectReview(clock: Clock): VirtualResource {
     // The answer is about the user alone.
     create: ({ kind, apiVersion }, { user }) =>
       Promise.resolve({
-        ...{ kind, apiVersion, metadata: { creationTimestamp: timestamp(clock.now()) } },
+        kind,
+        apiVersion,
+        metadata: { creationTimestamp: timestamp(clock.now()) },
         status: { userInfo: wireUser(user) },
       }),
   }

@@ -17,11 +17,18 @@ export function webhookCaller(route: (host: string) => string = (host) => host):
     new Promise((resolve, reject) => {
       const request = httpsRequest(
         {
-          ...{ method: call.method ?? 'POST', host: route(call.host), port: call.port, path: call.path, agent, signal },
+          method: call.method ?? 'POST',
+          host: route(call.host),
+          port: call.port,
+          path: call.path,
+          agent,
+          signal,
           headers: {
             ...call.headers,
             host: `${call.serverName ?? call.host}:${call.port}`,
-            ...{ 'content-type': 'application/json', accept: 'application/json', 'content-length': Buffer.byteLength(call.body) },
+            'content-type': 'application/json',
+            accept: 'application/json',
+            'content-length': Buffer.byteLength(call.body),
           },
           ...tlsOptions(call),
         },

@@ -75,7 +75,9 @@ describe('admission webhooks', () => {
   const webhookAt = (path: string, more: Partial<MutatingWebhook> = {}): MutatingWebhook => ({
     name: `${path.slice(1)}.hooks.example.com`,
     clientConfig: { url: `https://127.0.0.1:${port}${path}`, caBundle },
-    ...{ rules, admissionReviewVersions: ['v1'], sideEffects: 'None' },
+    rules,
+    admissionReviewVersions: ['v1'],
+    sideEffects: 'None',
     ...more,
   })
   async function validating(...webhooks: MutatingWebhook[]): Promise<void> {
@@ -93,7 +95,8 @@ describe('admission webhooks', () => {
       .resource<ConfigMap>({ group: '', version: 'v1', resource: 'configmaps' })
       .create({ metadata: { name, namespace: 'default' }, data })
   const patch = (...operations: object[]) => ({
-    ...{ allowed: true, patchType: 'JSONPatch' },
+    allowed: true,
+    patchType: 'JSONPatch',
     patch: Buffer.from(JSON.stringify(operations)).toString('base64'),
   })
 

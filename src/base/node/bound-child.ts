@@ -23,7 +23,8 @@ export function spawnBound(command: string, args: readonly string[], options: Bo
   const place = { env, ...(cwd === undefined ? {} : { cwd }) }
   if (platform === 'win32') return spawn(command, args, { ...place, stdio: ['ignore', 'pipe', 'pipe'], windowsHide: true })
   const child = spawn('/bin/sh', ['-c', script(leadsGroup ? '-$$' : '$$'), 'sh', command, ...args], {
-    ...{ ...place, detached: leadsGroup },
+    ...place,
+    detached: leadsGroup,
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
   })
   const pipe = child.stdio[3] as NodeJS.WritableStream | undefined

@@ -34,8 +34,22 @@ export class GrpcError extends Error {
 export const grpcCode = { deadlineExceeded: 4, notFound: 5, unimplemented: 12, internal: 13, unavailable: 14 } as const
 
 const grpcCodeNames = [
-  ...['OK', 'Canceled', 'Unknown', 'InvalidArgument', 'DeadlineExceeded', 'NotFound', 'AlreadyExists', 'PermissionDenied'],
-  ...['ResourceExhausted', 'FailedPrecondition', 'Aborted', 'OutOfRange', 'Unimplemented', 'Internal', 'Unavailable', 'DataLoss'],
+  'OK',
+  'Canceled',
+  'Unknown',
+  'InvalidArgument',
+  'DeadlineExceeded',
+  'NotFound',
+  'AlreadyExists',
+  'PermissionDenied',
+  'ResourceExhausted',
+  'FailedPrecondition',
+  'Aborted',
+  'OutOfRange',
+  'Unimplemented',
+  'Internal',
+  'Unavailable',
+  'DataLoss',
   'Unauthenticated',
 ]
 
@@ -59,7 +73,11 @@ export class GrpcClient {
       let status: IncomingHttpHeaders = {}
       let failure: GrpcError | undefined
       const stream = this.#connected().request({
-        ...{ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers', 'user-agent': 'quorate' },
+        ':method': 'POST',
+        ':path': path,
+        'content-type': 'application/grpc',
+        te: 'trailers',
+        'user-agent': 'quorate',
         'grpc-timeout': timeoutHeader(timeoutMs),
       })
       const give = (error: GrpcError) => {
@@ -100,7 +118,11 @@ export class GrpcClient {
   async *stream(path: string, request: Uint8Array): AsyncIterable<Uint8Array> {
     const { answerBytesMax = 16 * 2 ** 20 } = this.#options
     const stream = this.#connected().request({
-      ...{ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers', 'user-agent': 'quorate' },
+      ':method': 'POST',
+      ':path': path,
+      'content-type': 'application/grpc',
+      te: 'trailers',
+      'user-agent': 'quorate',
     })
     let status: IncomingHttpHeaders = {}
     stream.on('response', (headers) => {

@@ -27,7 +27,12 @@ async function showMembers(flags: AccessFlags & { output?: 'json' }): Promise<vo
   const members = (await findMembers(surveyOf(flags))).map(({ id, ...member }) => ({ id: hexId(id), ...member }))
   if (flags.output === 'json') return console.log(JSON.stringify(members))
   const rows = members.map(({ id, name, peerUrls, clientUrls, isLearner }) => [
-    ...[id, name === '' ? 'unstarted' : 'started', name, peerUrls.join(','), clientUrls.join(','), String(isLearner)],
+    id,
+    name === '' ? 'unstarted' : 'started',
+    name,
+    peerUrls.join(','),
+    clientUrls.join(','),
+    String(isLearner),
   ])
   console.log(table([['ID', 'STATUS', 'NAME', 'PEER ADDRS', 'CLIENT ADDRS', 'IS LEARNER'], ...rows]))
 }

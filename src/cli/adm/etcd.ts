@@ -75,8 +75,15 @@ async function showStatus(flags: OutputFlags): Promise<void> {
 
 function statusText(state: EtcdClusterState): string {
   const rows = state.members.map((member) => [
-    ...[member.name || 'unstarted', member.id, member.role, member.healthy ? 'yes' : 'no', member.version ?? ''],
-    ...[sizeText(member), String(member.raftTerm ?? ''), String(member.raftIndex ?? ''), String(member.lag ?? '')],
+    member.name || 'unstarted',
+    member.id,
+    member.role,
+    member.healthy ? 'yes' : 'no',
+    member.version ?? '',
+    sizeText(member),
+    String(member.raftTerm ?? ''),
+    String(member.raftIndex ?? ''),
+    String(member.lag ?? ''),
   ])
   const faults = state.members.flatMap(({ name, fault }) => (fault ? [`${name || 'unstarted'}: ${fault}`] : []))
   return [

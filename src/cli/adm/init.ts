@@ -122,10 +122,19 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
   const clock = realClock()
   let client: Client | undefined
   const context: InitContext = {
-    ...{ init, cluster, endpoint, files, clock, nowMs: clock.now(), hostname: hostname(), etcdVersion: machineEtcd },
+    init,
+    cluster,
+    endpoint,
+    files,
+    clock,
+    nowMs: clock.now(),
+    hostname: hostname(),
+    etcdVersion: machineEtcd,
     ...(kubelet ? { kubelet } : {}),
     ...(kubeProxy ? { kubeProxy } : {}),
-    ...{ service, dryRun, say },
+    service,
+    dryRun,
+    say,
     ...(patches ? { patches: readPatches(nodeFiles(), resolve(patches)) } : {}),
     withheld: { token: flags.skipTokenPrint === true, certificateKey: flags.skipCertificateKeyPrint === true },
     ignoredErrors: flags.ignorePreflightErrors ?? [],

@@ -128,8 +128,15 @@ async function run(path: string | undefined, address: string | undefined, flags:
       read: async (file) => readFileSync(file),
     }))
   const context: JoinContext = {
-    ...{ join, files, clock, hostname: hostname(), cluster, ignoredErrors: flags.ignorePreflightErrors ?? [] },
-    ...{ service, dryRun, say },
+    join,
+    files,
+    clock,
+    hostname: hostname(),
+    cluster,
+    ignoredErrors: flags.ignorePreflightErrors ?? [],
+    service,
+    dryRun,
+    say,
     ...(patches ? { patches: readPatches(nodeFiles(), resolve(patches)) } : {}),
     async client() {
       const token = join.discovery.tlsBootstrapToken

@@ -39,7 +39,8 @@ function headline({ topology, requirements: { workers, zones }, survives }: Desi
 function machineTable({ machines, topology, sizes, requirements: { zones } }: Design): string {
   const runs: Readonly<Record<Role, string>> = {
     'control plane': topology.etcd.kind === 'stacked' ? 'control plane, etcd' : 'control plane',
-    ...{ etcd: 'etcd', worker: 'pods' },
+    etcd: 'etcd',
+    worker: 'pods',
   }
   const size = (role: Role) => sizeText(sizes.find((each) => each.role === role))
   const inZone = (text: string) => (zones > 1 ? [text] : [])

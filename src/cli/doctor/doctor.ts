@@ -80,7 +80,10 @@ function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen 
   if (cluster !== undefined) return readKubeconfig(openCluster(context, cluster).paths.kubeconfig, asIs)
   const { platform, kubeconfigVariable } = context
   const files = kubeconfigFiles({
-    ...{ given: kubeconfig, variable: kubeconfigVariable, listSeparator: platform.listSeparator, home: platform.home() },
+    given: kubeconfig,
+    variable: kubeconfigVariable,
+    listSeparator: platform.listSeparator,
+    home: platform.home(),
   })
   const access = readUserKubeconfig(files, { context: chosen, env: process.env })
   if (!access)

@@ -2,7 +2,13 @@ import { expect, test } from 'vitest'
 import { reportText } from './report.js'
 
 const cause = (more: object) => ({
-  ...{ check: 'x', area: 'node' as const, cause: 'Node a is off', about: [], evidence: ['no lease'], leadsTo: [], remedy: 'Start it.' },
+  check: 'x',
+  area: 'node' as const,
+  cause: 'Node a is off',
+  about: [],
+  evidence: ['no lease'],
+  leadsTo: [],
+  remedy: 'Start it.',
   ...more,
 })
 
@@ -10,8 +16,15 @@ test('risks are told after failures, and do not count as such', () => {
   const causes = [cause({}), cause({ cause: 'one copy', isRisk: true })]
   const text = reportText({ causes, notChecked: [], checked: 9 }, 'prod')
   expect(text.split('\n')).toEqual([
-    ...['prod: 1 cause of failure, 1 risk (9 checks)', '', '1. Node a is off', '   seen      no lease', '   do        Start it.'],
-    ...['', 'Risk: one copy', '   seen      no lease', '   do        Start it.'],
+    'prod: 1 cause of failure, 1 risk (9 checks)',
+    '',
+    '1. Node a is off',
+    '   seen      no lease',
+    '   do        Start it.',
+    '',
+    'Risk: one copy',
+    '   seen      no lease',
+    '   do        Start it.',
   ])
 })
 

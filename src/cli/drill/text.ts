@@ -30,7 +30,9 @@ export function complaintText(drill: Drill, suffix: string): string {
 
 export function notYetText(faults: readonly string[], suffix: string): string {
   return [
-    ...['Not yet:', ...faults.map((fault) => `  ${escapeLine(fault)}`), ''],
+    'Not yet:',
+    ...faults.map((fault) => `  ${escapeLine(fault)}`),
+    '',
     'If you have just mended it: what failed is often tried again only after some seconds, or minutes.',
     `Stuck?    quorate drill hint${suffix}`,
   ].join('\n')

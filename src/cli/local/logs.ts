@@ -25,7 +25,10 @@ export function addLogs(program: Command): void {
       const ending = new AbortController()
       process.on('SIGINT', () => ending.abort())
       await showLogs(openCluster(context, clusterOf(context, cluster)), context.clock, {
-        ...{ target, follow: follow ?? false, tail, signal: ending.signal },
+        target,
+        follow: follow ?? false,
+        tail,
+        signal: ending.signal,
         write: (text) => void process.stdout.write(escapeText(text)),
       })
     })

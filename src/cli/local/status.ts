@@ -41,7 +41,11 @@ function statusText(status: ClusterStatus): string {
     table([
       ['COMPONENT', 'STATE', 'READY', 'RESTARTS', 'LEADS'],
       ...components.map((each) => [
-        ...[`${each.name}/${each.node}`, each.state, each.ready ? 'yes' : 'no', String(each.restarts), each.leads ? 'yes' : ''],
+        `${each.name}/${each.node}`,
+        each.state,
+        each.ready ? 'yes' : 'no',
+        String(each.restarts),
+        each.leads ? 'yes' : '',
       ]),
     ]),
   )

@@ -87,16 +87,14 @@ async function runUp(name: string, flags: UpFlags): Promise<void> {
     if (flags.output === 'json')
       console.log(
         JSON.stringify({
-          ...{
-            name,
-            created,
-            started,
-            renewed,
-            server: apiUrl(state),
-            context: contextName(name),
-            kubeconfig: paths.kubeconfig,
-            directory: paths.dir,
-          },
+          name,
+          created,
+          started,
+          renewed,
+          server: apiUrl(state),
+          context: contextName(name),
+          kubeconfig: paths.kubeconfig,
+          directory: paths.dir,
           nodes: [...state.controlPlanes, ...state.workers].map((node) => node.name),
         }),
       )

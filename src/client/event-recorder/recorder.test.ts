@@ -29,7 +29,10 @@ describe('event recorder', () => {
   const recorder = () =>
     eventRecorder({
       client: restClient(transport),
-      ...{ clock, random: seededRandom(1), logger: silentLogger, component: 'replicaset-controller' },
+      clock,
+      random: seededRandom(1),
+      logger: silentLogger,
+      component: 'replicaset-controller',
     })
   const written = async (): Promise<Event[]> => {
     await clock.advance(1_000)
@@ -48,7 +51,10 @@ describe('event recorder', () => {
         uid: 'uid-web',
         resourceVersion: '7',
       },
-      ...{ type: 'Normal', reason: 'SuccessfulCreate', message: 'Created pod: web-1', count: 1 },
+      type: 'Normal',
+      reason: 'SuccessfulCreate',
+      message: 'Created pod: web-1',
+      count: 1,
       source: { component: 'replicaset-controller' },
       reportingComponent: 'replicaset-controller',
     })
@@ -63,8 +69,11 @@ describe('event recorder', () => {
     const [event, ...others] = await written()
     expect(others).toEqual([])
     expect(event).toMatchObject({
-      ...{ message: 'first', action: 'Scheduling', series: { count: 2 } },
-      ...{ reportingComponent: 'default-scheduler', reportingInstance: 'default-scheduler-cp-1' },
+      message: 'first',
+      action: 'Scheduling',
+      series: { count: 2 },
+      reportingComponent: 'default-scheduler',
+      reportingInstance: 'default-scheduler-cp-1',
     })
     expect(event?.count).toBeUndefined()
   })

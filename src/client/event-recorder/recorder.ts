@@ -108,7 +108,9 @@ class BackgroundRecorder implements EventRecorder {
     const now = timestamp(nowMs)
     return {
       ...event,
-      ...{ count: 1, firstTimestamp: now, lastTimestamp: now },
+      count: 1,
+      firstTimestamp: now,
+      lastTimestamp: now,
       source: { component, ...(host ? { host } : {}) },
       reportingInstance: host ?? '',
     }

@@ -47,7 +47,9 @@ function slim({ metadata }: KubeObject): KubeObject {
   const { name, namespace, uid, resourceVersion, ownerReferences, finalizers, deletionTimestamp } = metadata
   return {
     metadata: {
-      ...{ name, uid, resourceVersion },
+      name,
+      uid,
+      resourceVersion,
       ...(namespace ? { namespace } : {}),
       ...(ownerReferences?.length ? { ownerReferences } : {}),
       ...(finalizers?.length ? { finalizers } : {}),

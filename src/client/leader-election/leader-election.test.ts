@@ -48,8 +48,13 @@ describe('leader election', () => {
     const transport = new FaultyTransport(api.transport)
     const own = options.skewMs === undefined ? clock : skewed(clock, options.skewMs)
     const election = electLeader({
-      ...{ client: restClient(transport), clock: own, random: seededRandom(options.seed ?? 1), logger: silentLogger },
-      ...{ namespace: 'kube-system', name: 'test', identity },
+      client: restClient(transport),
+      clock: own,
+      random: seededRandom(options.seed ?? 1),
+      logger: silentLogger,
+      namespace: 'kube-system',
+      name: 'test',
+      identity,
       onLeading(signal) {
         history.push(`${identity} leads`)
         expect([...leading]).toEqual([])

@@ -71,7 +71,10 @@ function aggregatedResources({ items = [] }: AggregatedList, failures: Map<strin
       const apiVersion = apiVersionOf({ group, version })
       if (freshness === 'Stale') failures.set(apiVersion, `stale GroupVersion discovery: ${apiVersion}`)
       return resources.map(({ resource, responseKind, scope, verbs }) => ({
-        ...{ group, version, resource, verbs },
+        group,
+        version,
+        resource,
+        verbs,
         kind: responseKind?.kind ?? '',
         namespaced: scope === 'Namespaced',
       }))

@@ -11,11 +11,26 @@ import type { View } from '../controller.js'
 /** Kept whole by the controllers that work on them. */
 const keptWhole: ReadonlySet<string> = new Set(
   [
-    ...[resources.pods, resources.nodes, resources.namespaces, resources.services, resources.serviceAccounts],
-    ...[resources.replicationControllers, resources.resourceQuotas, resources.persistentVolumes, resources.persistentVolumeClaims],
-    ...[resources.deployments, resources.replicaSets, resources.statefulSets, resources.daemonSets, resources.controllerRevisions],
-    ...[resources.jobs, resources.cronJobs, resources.podDisruptionBudgets, resources.endpointSlices, resources.clusterRoles],
-    ...[resources.certificateSigningRequests],
+    resources.pods,
+    resources.nodes,
+    resources.namespaces,
+    resources.services,
+    resources.serviceAccounts,
+    resources.replicationControllers,
+    resources.resourceQuotas,
+    resources.persistentVolumes,
+    resources.persistentVolumeClaims,
+    resources.deployments,
+    resources.replicaSets,
+    resources.statefulSets,
+    resources.daemonSets,
+    resources.controllerRevisions,
+    resources.jobs,
+    resources.cronJobs,
+    resources.podDisruptionBudgets,
+    resources.endpointSlices,
+    resources.clusterRoles,
+    resources.certificateSigningRequests,
   ].map(nameOf),
 )
 

@@ -10,7 +10,12 @@ import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { certificateApprovingController, permissionsFor } from './csr-approving.js'
 
 const content: RequestContent = {
-  ...{ commonName: 'system:node:n', organizations: ['system:nodes'], dnsNames: [], emailAddresses: [], uris: [], ipAddressCount: 0 },
+  commonName: 'system:node:n',
+  organizations: ['system:nodes'],
+  dnsNames: [],
+  emailAddresses: [],
+  uris: [],
+  ipAddressCount: 0,
 }
 const request = (username: string, signerName: string = signers.kubeletClient): CertificateSigningRequest => ({
   metadata: { name: 'r' },

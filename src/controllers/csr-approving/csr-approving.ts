@@ -62,7 +62,10 @@ async function mayAsk({ spec }: Request, subresource: Permission, { client }: Vi
     kind: 'SubjectAccessReview',
     metadata: {},
     spec: {
-      ...{ user: username, uid, groups, extra },
+      user: username,
+      uid,
+      groups,
+      extra,
       resourceAttributes: {
         group: 'certificates.k8s.io',
         resource: 'certificatesigningrequests',

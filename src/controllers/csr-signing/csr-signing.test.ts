@@ -12,7 +12,12 @@ import { certificateSigningController } from './csr-signing.js'
 import { signerFault, validity } from './signing.js'
 
 const node: RequestContent = {
-  ...{ commonName: 'system:node:n', organizations: ['system:nodes'], dnsNames: [], emailAddresses: [], uris: [], ipAddressCount: 0 },
+  commonName: 'system:node:n',
+  organizations: ['system:nodes'],
+  dnsNames: [],
+  emailAddresses: [],
+  uris: [],
+  ipAddressCount: 0,
 }
 const clientUsages = ['digital signature', 'client auth']
 const servingUsages = ['digital signature', 'server auth']

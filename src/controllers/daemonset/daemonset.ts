@@ -154,7 +154,10 @@ class Sync {
     if (set.metadata.deletionTimestamp) return
     const settled = this.#state.expectations.satisfied(this.#key)
     const revisions = await ownRevisions(this.#view, {
-      ...{ object: set, kind: daemonSetKind, resource: resources.daemonSets, selector },
+      object: set,
+      kind: daemonSetKind,
+      resource: resources.daemonSets,
+      selector,
     })
     const current = await presentRevision(this.#view, set, revisions)
     const hash = current.metadata.labels?.[revisionLabel] ?? ''

@@ -45,7 +45,12 @@ const pod = (on: string, made: Made = {}): Pod => ({
   },
 })
 const scene = (set: DaemonSet, nodes: Node[], pods: Pod[]): Scene => ({
-  ...{ set, nodes, pods: podsByNode(pods), placement: placementOf(set), hash: 'new', nowMs },
+  set,
+  nodes,
+  pods: podsByNode(pods),
+  placement: placementOf(set),
+  hash: 'new',
+  nowMs,
 })
 const names = (steps: { create: readonly string[]; delete: readonly Pod[] }) => ({
   create: [...steps.create],
@@ -179,8 +184,14 @@ describe('status', () => {
     const nodes = [node('a'), node('b'), node('c'), node('t', { taints: [{ key: 'k', effect: 'NoSchedule' }] })]
     const pods = [pod('a'), pod('a', { ...old, name: 'young', age: -5 }), pod('b', { ...old, ...unready }), pod('t')]
     expect(daemonSetStatus(scene(setOf(), nodes, pods), true)).toEqual({
-      ...{ desiredNumberScheduled: 3, currentNumberScheduled: 2, numberMisscheduled: 1, numberReady: 1 },
-      ...{ updatedNumberScheduled: 1, numberAvailable: 1, numberUnavailable: 2, observedGeneration: 2 },
+      desiredNumberScheduled: 3,
+      currentNumberScheduled: 2,
+      numberMisscheduled: 1,
+      numberReady: 1,
+      updatedNumberScheduled: 1,
+      numberAvailable: 1,
+      numberUnavailable: 2,
+      observedGeneration: 2,
     })
   })
 })

@@ -11,7 +11,10 @@ export async function presentRevision(view: View, set: DaemonSet, sorted: readon
   if (found) return found === sorted.at(-1) ? found : renumber(view, found, nextRevision(sorted))
   const collisionCount = set.status?.collisionCount ?? 0
   const wanted = makeRevision({
-    ...{ owner: set, kind: daemonSetKind, template, collisionCount },
+    owner: set,
+    kind: daemonSetKind,
+    template,
+    collisionCount,
     revision: nextRevision(sorted),
     hashLabel: revisionLabel,
   })

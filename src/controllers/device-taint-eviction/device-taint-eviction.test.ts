@@ -27,7 +27,9 @@ describe('device-taint-eviction-controller (KEP-5055)', () => {
   const slice = (generation: number, taints: DeviceTaint[] = []): ResourceSlice => ({
     metadata: { name: `s${generation}` },
     spec: {
-      ...{ driver: 'd.example.com', nodeName: 'n', pool: { name: 'n', generation, resourceSliceCount: 1 } },
+      driver: 'd.example.com',
+      nodeName: 'n',
+      pool: { name: 'n', generation, resourceSliceCount: 1 },
       devices: [{ name: 'gpu', ...(taints.length > 0 ? { taints } : {}) }],
     },
   })

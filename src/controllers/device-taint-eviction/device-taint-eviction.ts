@@ -17,7 +17,9 @@ const slicesByPool = 'slicesByPool'
 const claimsByPool = 'claimsByPool'
 /** Upstream says here, unlike for nodes' taints, no generation. */
 const beingEvicted = {
-  ...{ type: 'DisruptionTarget', status: 'True', reason: 'DeletionByDeviceTaintManager' },
+  type: 'DisruptionTarget',
+  status: 'True',
+  reason: 'DeletionByDeviceTaintManager',
   message: 'Device Taint manager: deleting due to NoExecute taint',
 }
 const poolKey = ({ driver, pool }: PoolName): string => `${driver}/${pool}`

@@ -78,11 +78,17 @@ export function budgetStatus(
   const allowed = disruptionsAllowed > 0
   return {
     ...(Object.keys(disrupted.pods).length > 0 ? { disruptedPods: { ...disrupted.pods } } : {}),
-    ...{ currentHealthy, desiredHealthy, expectedPods, disruptionsAllowed, observedGeneration: budget.metadata.generation },
+    currentHealthy,
+    desiredHealthy,
+    expectedPods,
+    disruptionsAllowed,
+    observedGeneration: budget.metadata.generation,
     conditions: withAllowed(
       budget,
       {
-        ...{ status: allowed ? 'True' : 'False', reason: allowed ? 'SufficientPods' : 'InsufficientPods', message: '' },
+        status: allowed ? 'True' : 'False',
+        reason: allowed ? 'SufficientPods' : 'InsufficientPods',
+        message: '',
         observedGeneration: budget.metadata.generation,
       },
       nowMs,

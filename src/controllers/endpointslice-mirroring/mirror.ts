@@ -55,7 +55,9 @@ const groupKey = (family: string, ports: readonly EndpointPort[] | undefined): s
 
 function groupOf(groups: Map<string, Group>, family: Family, oldPorts: readonly OldPort[]): Group {
   const ports = oldPorts.map(({ name = '', port, protocol = 'TCP', appProtocol }) => ({
-    ...{ name, port, protocol },
+    name,
+    port,
+    protocol,
     ...(appProtocol ? { appProtocol } : {}),
   }))
   const key = groupKey(family, ports)

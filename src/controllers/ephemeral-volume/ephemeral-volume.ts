@@ -61,7 +61,10 @@ async function ensureClaim(pod: Pod, volume: Volume, view: View): Promise<void> 
   const { metadata, spec } = volume.ephemeral?.volumeClaimTemplate ?? {}
   const claim: PersistentVolumeClaim = {
     metadata: {
-      ...{ name, namespace, labels: metadata?.labels, annotations: metadata?.annotations },
+      name,
+      namespace,
+      labels: metadata?.labels,
+      annotations: metadata?.annotations,
       ownerReferences: [controllerReference(pod, podKind)],
     },
     ...(spec ? { spec } : {}),

@@ -10,7 +10,10 @@ import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { garbageCollector } from './garbage-collector.js'
 
 const ownedBy = ({ metadata }: KubeObject, more: Partial<OwnerReference> = {}): OwnerReference => ({
-  ...{ apiVersion: 'v1', kind: 'ConfigMap', name: metadata.name ?? '', uid: metadata.uid ?? '' },
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  name: metadata.name ?? '',
+  uid: metadata.uid ?? '',
   ...more,
 })
 

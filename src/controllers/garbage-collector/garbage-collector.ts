@@ -58,7 +58,10 @@ function run(view: View, monitors: ObjectMonitors): Running {
   })
   const watched = new WatchedResources(view, monitors, graph)
   const collector = new Collector({
-    ...{ client: view.client, graph, kinds: watched.kinds, attemptToDelete },
+    client: view.client,
+    graph,
+    kinds: watched.kinds,
+    attemptToDelete,
     cached: (node) => watched.cached(node),
   })
   return { graph, watched, collector }

@@ -25,7 +25,11 @@ const object = (uid: string, owners: OwnerReference[] = [], more: Partial<KubeOb
   metadata: { name: uid, namespace: 'ns', uid, ownerReferences: owners, ...more },
 })
 const identity = (uid: string, namespace = 'ns', more: Partial<Identity> = {}): Identity => ({
-  ...{ apiVersion: 'v1', kind: 'ConfigMap', name: uid, uid, namespace },
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  name: uid,
+  uid,
+  namespace,
   ...more,
 })
 

@@ -6,7 +6,11 @@ const kind = { group: 'apps', version: 'v1', kind: 'StatefulSet' }
 const template = { metadata: { labels: { app: 's' } }, spec: { containers: [{ name: 'c', image: 'one' }] } }
 const make = (image: string, revision: number, collisionCount = 0) =>
   makeRevision({
-    ...{ owner: { metadata: { name: 's', namespace: 'n', uid: 'u' } }, kind, revision, hashLabel: 'hash', collisionCount },
+    owner: { metadata: { name: 's', namespace: 'n', uid: 'u' } },
+    kind,
+    revision,
+    hashLabel: 'hash',
+    collisionCount,
     template: { ...template, spec: { containers: [{ name: 'c', image }] } },
   })
 

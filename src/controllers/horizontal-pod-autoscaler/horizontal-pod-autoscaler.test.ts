@@ -158,7 +158,13 @@ describe('replicas by metric', () => {
 
 describe('limits of scaling', () => {
   const input = (more: Partial<LimitsInput>): LimitsInput => ({
-    ...{ current: 10, proposed: 10, min: 1, max: 100, behavior: undefined, downscaleStabilizationMs: 300_000, nowMs },
+    current: 10,
+    proposed: 10,
+    min: 1,
+    max: 100,
+    behavior: undefined,
+    downscaleStabilizationMs: 300_000,
+    nowMs,
     past: { recommendations: [], ups: [], downs: [] },
     ...more,
   })

@@ -132,7 +132,8 @@ class Look {
     if (replicas === current) return this.#write({ ...seen, desiredReplicas: current })
     if (!(await this.#rescale(scale, replicas, reason))) return this.#write(seen)
     return this.#write({
-      ...{ ...seen, desiredReplicas: replicas },
+      ...seen,
+      desiredReplicas: replicas,
       lastScaleTime: timestamp(view.clock.now()),
     })
   }
@@ -151,8 +152,14 @@ class Look {
     if (!highest) return { replicas: undefined, reason: '', metrics }
     const { options } = this.#means
     const limited = limitReplicas({
-      ...{ current, proposed: highest.replicas, min: minReplicas, max: maxReplicas, behavior: this.#autoscaler.spec.behavior },
-      ...{ downscaleStabilizationMs: options.downscaleStabilizationMs, past, nowMs: view.clock.now() },
+      current,
+      proposed: highest.replicas,
+      min: minReplicas,
+      max: maxReplicas,
+      behavior: this.#autoscaler.spec.behavior,
+      downscaleStabilizationMs: options.downscaleStabilizationMs,
+      past,
+      nowMs: view.clock.now(),
     })
     past.recommendations.push({ atMs: view.clock.now(), replicas: highest.replicas })
     for (const { type, status, reason = '', message = '' } of limited.conditions) this.#condition(type, status, reason, message)
@@ -176,8 +183,15 @@ class Look {
     for (const spec of specs) {
       try {
         const input = {
-          ...{ client: view.client, autoscaler: this.#autoscaler, selector, current, statusReplicas: scale.status?.replicas ?? 0, pods },
-          ...{ readiness: options, tolerance: toleranceOf(this.#autoscaler, options.tolerance), nowMs: view.clock.now() },
+          client: view.client,
+          autoscaler: this.#autoscaler,
+          selector,
+          current,
+          statusReplicas: scale.status?.replicas ?? 0,
+          pods,
+          readiness: options,
+          tolerance: toleranceOf(this.#autoscaler, options.tolerance),
+          nowMs: view.clock.now(),
           resourceOf: async (apiVersion: string, kind: string) => (await targets.resourceOf(view.client, apiVersion, kind)).resource,
         }
         const proposal = await proposalOf(spec, input)
@@ -258,7 +272,8 @@ class Look {
   async #write(changes: Partial<HorizontalPodAutoscalerStatus>): Promise<void> {
     const { status: old } = this.#autoscaler
     const status: HorizontalPodAutoscalerStatus = {
-      ...{ desiredReplicas: 0, ...old },
+      desiredReplicas: 0,
+      ...old,
       ...changes,
       conditions: this.#conditions,
       observedGeneration: this.#autoscaler.metadata.generation,

@@ -124,7 +124,9 @@ async function ofPods({ metric, target }: NonNullable<MetricSpec['pods']>, input
   const { client, autoscaler, selector } = input
   const namespace = autoscaler.metadata.namespace ?? ''
   const metrics = await podsMetric(client, {
-    ...{ namespace, selector, metric: metric.name },
+    namespace,
+    selector,
+    metric: metric.name,
     ...(metric.selector ? { metricSelector: metric.selector } : {}),
   }).catch((error: unknown) => {
     throw new Error(`unable to get metric ${metric.name}: ${messageOf(error)}`)
@@ -143,7 +145,9 @@ async function ofObject(
 ): Promise<MetricProposal> {
   const namespace = input.autoscaler.metadata.namespace ?? ''
   const use = await objectMetric(input.client, {
-    ...{ namespace, object: describedObject, metric: metric.name },
+    namespace,
+    object: describedObject,
+    metric: metric.name,
     resource: await input.resourceOf(describedObject.apiVersion ?? 'v1', describedObject.kind),
     ...(metric.selector ? { metricSelector: metric.selector } : {}),
   }).catch((error: unknown) => {
@@ -162,7 +166,8 @@ async function ofExternal({ metric, target }: NonNullable<MetricSpec['external']
   const namespace = input.autoscaler.metadata.namespace ?? ''
   const selector = selectorText(metric.selector)
   const use = await externalMetric(input.client, {
-    ...{ namespace, metric: metric.name },
+    namespace,
+    metric: metric.name,
     ...(metric.selector ? { metricSelector: metric.selector } : {}),
   }).catch((error: unknown) => {
     throw new Error(`unable to get external metric ${namespace}/${metric.name}/${selector}: ${messageOf(error)}`)

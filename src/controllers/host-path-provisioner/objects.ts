@@ -75,7 +75,10 @@ export function volumeFor(
       accessModes: claim.spec?.accessModes ?? ['ReadWriteOnce'],
       capacity: { storage: claim.spec?.resources?.requests?.storage ?? '0' },
       claimRef: {
-        ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name },
+        apiVersion: 'v1',
+        kind: 'PersistentVolumeClaim',
+        namespace,
+        name,
         ...(uid ? { uid } : {}),
         ...(resourceVersion ? { resourceVersion } : {}),
       },

@@ -69,7 +69,13 @@ export function assess(job: Job, pods: readonly Pod[], released: ReadonlySet<str
     : undefined
   const plain = (job.status?.succeeded ?? 0) + newlySucceeded.length + (uncounted?.succeeded?.length ?? 0)
   return {
-    ...{ pods, active, newlySucceeded, newlyFailed, succeededBefore, succeededIndexes, isCountable },
+    pods,
+    active,
+    newlySucceeded,
+    newlyFailed,
+    succeededBefore,
+    succeededIndexes,
+    isCountable,
     ready: active.filter(isPodReady).length,
     terminating: pods.filter(isTerminating).length,
     succeeded: isIndexed(job) ? succeededIndexes.size : plain,

@@ -46,7 +46,11 @@ const pod = (of: Made = {}): Pod => ({
     conditions: (of.conditions ?? []) as never,
     containerStatuses: [
       {
-        ...{ name: 'c', image: '', imageID: '', ready: false, restartCount: of.restarts ?? 0 },
+        name: 'c',
+        image: '',
+        imageID: '',
+        ready: false,
+        restartCount: of.restarts ?? 0,
         state:
           of.phase === 'Failed' || of.phase === 'Succeeded'
             ? {

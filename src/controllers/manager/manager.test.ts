@@ -26,7 +26,11 @@ describe('controller manager', () => {
   const lease = () => api.client.resource<Lease>(resources.leases).get('kube-system', 'manager')
   const start = (identity: string, controller: Partial<Controller> = {}) =>
     startControllerManager({
-      ...{ client: restClient(transport), clock, random: seededRandom(1), logger: silentLogger, shutdownTimeoutMs: 10_000 },
+      client: restClient(transport),
+      clock,
+      random: seededRandom(1),
+      logger: silentLogger,
+      shutdownTimeoutMs: 10_000,
       makeControllers: () => [
         {
           name: 'test-controller',

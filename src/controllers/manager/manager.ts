@@ -60,7 +60,9 @@ class Manager implements ControllerManager {
     }
     const electing = election.client ?? client
     this.#election = electLeader({
-      ...{ clock, random, logger },
+      clock,
+      random,
+      logger,
       ...election,
       client: electing,
       events: eventRecorder({ client: electing, clock, random, logger, component: election.name, signal: this.#working.signal }),
@@ -100,7 +102,12 @@ class Manager implements ControllerManager {
     const controllers = this.#options.makeControllers()
     logger.info('Starting controllers', { controllers: controllers.map(({ name }) => name).join(',') })
     this.#running = runControllers({
-      ...{ client, clock, random, logger, controllers, signal: this.#working.signal },
+      client,
+      clock,
+      random,
+      logger,
+      controllers,
+      signal: this.#working.signal,
       ...(clientOf ? { clientOf } : {}),
       ...(workers ? { workers } : {}),
       ...(observerOf ? { observerOf } : {}),

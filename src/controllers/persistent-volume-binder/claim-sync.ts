@@ -36,7 +36,8 @@ export class ClaimSync {
       unscheduledPods: podsOfClaim(view, key)
         .filter((pod) => !pod.spec?.nodeName && !isPodFinished(pod))
         .map(({ metadata }) => metadata.name ?? ''),
-      ...{ provisions, provisionsHostPaths },
+      provisions,
+      provisionsHostPaths,
     }
   }
 

@@ -139,7 +139,8 @@ describe('volumes and claims, on an API server', () => {
     const pod = await podClient.create({
       metadata: { name: 'p', namespace: 'default', finalizers: ['example.com/wait'] },
       spec: {
-        ...{ nodeName: 'n', containers: [{ name: 'c', image: 'i' }] },
+        nodeName: 'n',
+        containers: [{ name: 'c', image: 'i' }],
         volumes: [
           { name: 'own', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } },
           { name: 'other', persistentVolumeClaim: { claimName: 'other' } },

@@ -72,7 +72,8 @@ describe('a claim', () => {
     storageClass: undefined,
     defaultClass: undefined,
     unscheduledPods: [],
-    ...{ provisions: true, provisionsHostPaths: false },
+    provisions: true,
+    provisionsHostPaths: false,
   }
   const step = (of: PersistentVolumeClaim, world: Partial<ClaimWorld> = {}) => claimStep(of, { ...empty, ...world })
   const said = (of: PersistentVolumeClaim, world: Partial<ClaimWorld> = {}) => {

@@ -56,7 +56,11 @@ describe('replicaset-controller', () => {
     await play(running.client, clock, all.slice(0, 2), 'ready')
     await running.settled()
     expect((await get()).status).toMatchObject({
-      ...{ replicas: 3, fullyLabeledReplicas: 3, readyReplicas: 2, availableReplicas: 2, observedGeneration: 1 },
+      replicas: 3,
+      fullyLabeledReplicas: 3,
+      readyReplicas: 2,
+      availableReplicas: 2,
+      observedGeneration: 1,
     })
   })
 

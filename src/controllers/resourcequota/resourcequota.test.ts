@@ -18,7 +18,11 @@ describe('resourcequota-controller', () => {
     await client.resource(resources.serviceAccounts).create({ metadata: { namespace: 'default', name: 'default' } })
     const quotas = client.resource<ResourceQuota>(resources.resourceQuotas)
     return {
-      ...{ ...running, clock, quotas, pods: client.resource<Pod>(resources.pods), secrets: client.resource(resources.secrets) },
+      ...running,
+      clock,
+      quotas,
+      pods: client.resource<Pod>(resources.pods),
+      secrets: client.resource(resources.secrets),
       limit: (hard: Record<string, string>) => quotas.create({ metadata: { namespace: 'default', name: 'q' }, spec: { hard } }),
       status: async () => {
         await settled()

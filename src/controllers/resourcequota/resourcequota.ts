@@ -30,8 +30,12 @@ const addedMs = 2_000
 /** What is kept whole, so that usage can be read off the objects. */
 const whole: ReadonlyMap<string, GroupVersionResource> = new Map(
   [
-    ...[resources.pods, resources.services, resources.persistentVolumeClaims, resources.replicationControllers],
-    ...[resources.resourceQuotas, resources.resourceClaims],
+    resources.pods,
+    resources.services,
+    resources.persistentVolumeClaims,
+    resources.replicationControllers,
+    resources.resourceQuotas,
+    resources.resourceClaims,
   ].map((of) => [`${of.resource}.${of.group}`, of]),
 )
 

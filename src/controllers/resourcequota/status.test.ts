@@ -86,7 +86,8 @@ describe('devices that stand for extended resources (KEP-5004)', () => {
   consumer.spec = { containers: [{ name: 'c', image: 'i', resources: { requests: { 'example.com/gpu': '2' } } }] }
   const claim = (name: string, extended: boolean): ResourceClaim => ({
     metadata: {
-      ...{ name, namespace: 'default' },
+      name,
+      namespace: 'default',
       ...(extended ? { annotations: { 'resource.kubernetes.io/extended-resource-claim': 'true' } } : {}),
       ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: 'p', uid: 'u', controller: true }],
     },

@@ -68,7 +68,11 @@ export class ControllerRun {
     const { client, clock, random, logger, signal } = this.#options
     const component = this.#controller.eventSource ?? this.#controller.name
     return {
-      ...{ client, clock, random, logger, signal },
+      client,
+      clock,
+      random,
+      logger,
+      signal,
       events: eventRecorder({ client, clock, random, logger, signal, component }),
       informer: <T extends KubeObject>(resource: GroupVersionResource) => this.#informer<T>(resource),
       lister: <T extends KubeObject>(resource: GroupVersionResource) => this.#informer<T>(resource).lister,

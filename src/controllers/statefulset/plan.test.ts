@@ -136,8 +136,15 @@ describe('status', () => {
   it('counts pods by revision and readiness', () => {
     const pods = [pod(0, { rev: 'old' }), pod(1, { rev: 'new', ...unready }), pod(2, { rev: 'old', ending: true })]
     expect(status({ replicas: 3 }, pods)).toEqual({
-      ...{ observedGeneration: 3, replicas: 3, readyReplicas: 2, availableReplicas: 2, currentReplicas: 1, updatedReplicas: 1 },
-      ...{ currentRevision: 'old', updateRevision: 'new', collisionCount: 0 },
+      observedGeneration: 3,
+      replicas: 3,
+      readyReplicas: 2,
+      availableReplicas: 2,
+      currentReplicas: 1,
+      updatedReplicas: 1,
+      currentRevision: 'old',
+      updateRevision: 'new',
+      collisionCount: 0,
     })
   })
   it('ends an update when every pod is new and ready', () => {

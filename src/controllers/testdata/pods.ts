@@ -25,7 +25,7 @@ export async function play(client: Client, clock: Clock, pods: readonly Pod[], w
       ? { terminated: { exitCode: what === 'failed' ? exitCode : 0, startedAt: now, finishedAt: now } }
       : { running: { startedAt: now } }
     const containerStatuses = (spec?.containers ?? []).map((container) => ({
-      ...{ name: container.name, image: container.image ?? '', imageID: '', restartCount: 0, ready: what === 'ready', state },
+      name: container.name, image: container.image ?? '', imageID: '', restartCount: 0, ready: what === 'ready', state,
     }))
     const conditions = [condition('PodScheduled', 'True'), condition('Ready', ready), condition('ContainersReady', ready)]
     const status = { phase: phases[what], startTime: now, conditions, containerStatuses }

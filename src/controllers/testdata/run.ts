@@ -51,14 +51,14 @@ export async function runTestControllers(options: TestControllersOptions): Promi
   await options.prepare?.(client)
   const ending = new AbortController()
   const running = runControllers({
-    ...{ clock, controllers: options.controllers, random: seededRandom(1), signal: ending.signal },
+    clock, controllers: options.controllers, random: seededRandom(1), signal: ending.signal,
     client: options.through ? restClient(options.through(api.transport)) : client,
     logger: options.logger ?? silentLogger,
   })
   await running.synced
   const revision = async () => (await client.raw({ method: 'GET', path: '/api/v1/namespaces?limit=1' })).body.toString()
   return {
-    ...{ api, client, clock },
+    api, client, clock,
     async eventually(check) {
       let last: unknown
       for (let tries = 0; tries < turnsMax; tries++) {

@@ -29,8 +29,12 @@ export function typeWarnings({ spec = {} }: ValidatingAdmissionPolicy, known: Kn
     const variables = new PolicyVariables()
     const base = kubernetesEnvironment().extend({
       variables: {
-        ...{ object: type.type, oldObject: type.type, request: requestSchema.type, namespaceObject: namespaceSchema.type },
-        ...{ authorizer: authorizerValueType, 'authorizer.requestResource': resourceCheckType },
+        object: type.type,
+        oldObject: type.type,
+        request: requestSchema.type,
+        namespaceObject: namespaceSchema.type,
+        authorizer: authorizerValueType,
+        'authorizer.requestResource': resourceCheckType,
         ...(params ? { params } : {}),
       },
     })

@@ -24,7 +24,9 @@ export function validatingAdmissionPolicyStatusController(): Controller {
       const expressionWarnings = typeWarnings(policy, knownKinds(await definitionsOf(policy, view)))
       const typeChecking = expressionWarnings.length > 0 ? { expressionWarnings } : {}
       const applied = {
-        ...{ apiVersion: 'admissionregistration.k8s.io/v1', kind: 'ValidatingAdmissionPolicy', metadata: { name: key } },
+        apiVersion: 'admissionregistration.k8s.io/v1',
+        kind: 'ValidatingAdmissionPolicy',
+        metadata: { name: key },
         status: { observedGeneration: generation, typeChecking },
       }
       await unlessGone(applyStatus(view.client, resources.validatingAdmissionPolicies, applied, 'validatingadmissionpolicy-status'))

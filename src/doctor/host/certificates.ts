@@ -36,7 +36,8 @@ function findingsOf(host: Host, root: string, nowMs: number): readonly Finding[]
           {
             cause: `${expired.length === 1 ? 'a certificate' : `${expired.length} certificates`} of ${host.node} expired`,
             about: [certificatesSubject(host)],
-            ...{ evidence: evidence(expired), remedy },
+            evidence: evidence(expired),
+            remedy,
           },
         ]
       : []),
@@ -44,7 +45,10 @@ function findingsOf(host: Host, root: string, nowMs: number): readonly Finding[]
       ? [
           {
             cause: `${ending.length === 1 ? 'a certificate' : `${ending.length} certificates`} of ${host.node} will expire within 30 days`,
-            ...{ about: [], evidence: evidence(ending), remedy, isRisk: true as const },
+            about: [],
+            evidence: evidence(ending),
+            remedy,
+            isRisk: true as const,
           },
         ]
       : []),

@@ -23,7 +23,9 @@ const write = (path: string, text: string) => {
 /** As kubeadm writes it, as far as it matters here. */
 const manifest = (name: string, port: number) =>
   JSON.stringify({
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'kube-system' } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, namespace: 'kube-system' },
     spec: { containers: [{ name, image: 'x', livenessProbe: { httpGet: { host: '127.0.0.1', path: '/livez', port, scheme: 'HTTP' } } }] },
   })
 const diagnosisOf = async (...hosts: Host[]) => diagnose([await examine(hostChecks, { nowMs, hosts, shared: [] })])

@@ -22,7 +22,7 @@ export async function startPatient(options: Omit<ClusterOptions, 'clock'> = {}):
   const cluster = await startCluster({ nodes: 2, ...options, clock })
   const view = (namespace?: string) => viewCluster(cluster.client, { nowMs: clock.now(), ...(namespace ? { namespace } : {}) })
   return {
-    ...{ ...cluster, clock },
+    ...cluster, clock,
     async findings(check) {
       const cluster = view()
       const found = await check.run(cluster)
@@ -55,7 +55,7 @@ export function deploymentOf(name: string, replicas: number, parts: Parts = {}):
   const { metadata, spec } = podOf(name, parts)
   const { annotations = {}, labels = {} } = metadata
   return {
-    ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name, namespace: 'default' } },
+    apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name, namespace: 'default' },
     spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { annotations, labels }, spec: spec as PodSpec } },
   }
 }

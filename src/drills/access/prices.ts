@@ -11,11 +11,15 @@ const account: ServiceAccount = { apiVersion: 'v1', kind: 'ServiceAccount', meta
 const list: ConfigMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'price-list' }, data: { 'socks.red': '4.90' } }
 const apiGroup = 'rbac.authorization.k8s.io'
 const role: Role = {
-  ...{ apiVersion: `${apiGroup}/v1`, kind: 'Role', metadata: { name: 'price-reader' } },
+  apiVersion: `${apiGroup}/v1`,
+  kind: 'Role',
+  metadata: { name: 'price-reader' },
   rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['get', 'list', 'watch'] }],
 }
 const binding = ({ namespace }: Bench): RoleBinding => ({
-  ...{ apiVersion: `${apiGroup}/v1`, kind: 'RoleBinding', metadata: { name: 'price-reader' } },
+  apiVersion: `${apiGroup}/v1`,
+  kind: 'RoleBinding',
+  metadata: { name: 'price-reader' },
   roleRef: { apiGroup, kind: 'Role', name: 'price-reader' },
   subjects: [{ kind: 'ServiceAccount', name: 'price-importer', namespace }],
 })

@@ -6,7 +6,9 @@ import { app, create } from '../objects.js'
 
 const className = 'shop-ssd'
 const claim: PersistentVolumeClaim = {
-  ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'invoices' } },
+  apiVersion: 'v1',
+  kind: 'PersistentVolumeClaim',
+  metadata: { name: 'invoices' },
   spec: { accessModes: ['ReadWriteOnce'], storageClassName: className, resources: { requests: { storage: '2Gi' } } },
 }
 
@@ -37,7 +39,8 @@ export const invoices: Drill = {
       bench,
       claim,
       app({
-        ...{ name: 'invoices', replicas: 1 },
+        name: 'invoices',
+        replicas: 1,
         container: { volumeMounts: [{ name: 'archive', mountPath: '/archive' }] },
         pod: { volumes: [{ name: 'archive', persistentVolumeClaim: { claimName: 'invoices' } }] },
       }),

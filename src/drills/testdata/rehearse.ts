@@ -23,8 +23,8 @@ const refuse = () => {
   throw new Error('this drill is one of the API alone')
 }
 const noMachines: Machines = {
-  ...{ controlPlanes: [], workers: [], processes: [] },
-  ...{ root: refuse, isOn: refuse, kill: refuse, start: refuse, without: refuse },
+  controlPlanes: [], workers: [], processes: [],
+  root: refuse, isOn: refuse, kill: refuse, start: refuse, without: refuse,
 }
 
 export async function startRehearsal(): Promise<Rehearsal> {
@@ -45,7 +45,7 @@ export async function startRehearsal(): Promise<Rehearsal> {
     return { client, clock, machines: noMachines, namespace: namespaceOf(drill), notes: kept }
   }
   return {
-    ...{ clock, bench, during, stop: () => patient.stop() },
+    clock, bench, during, stop: () => patient.stop(),
     begin: async (drill) => {
       const its = bench(drill)
       await during(createNamespace(its).then(() => drill.inject(its)))

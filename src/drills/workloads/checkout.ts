@@ -4,7 +4,9 @@ import { replicasMissing, until } from '../judge.js'
 import { app, create } from '../objects.js'
 
 const quota: ResourceQuota = {
-  ...{ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'team-checkout' } },
+  apiVersion: 'v1',
+  kind: 'ResourceQuota',
+  metadata: { name: 'team-checkout' },
   spec: { hard: { 'requests.cpu': '2' } },
 }
 const container = { resources: { requests: { cpu: '500m' } } }

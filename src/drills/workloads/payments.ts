@@ -4,7 +4,9 @@ import { replicasMissing } from '../judge.js'
 import { app, create } from '../objects.js'
 
 const settings: ConfigMap = {
-  ...{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'payments' } },
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'payments' },
   data: { PROVIDER: 'https://pay.example.com', CURRENCY: 'EUR' },
 }
 const variable = (name: string, key: string) => ({ name, valueFrom: { configMapKeyRef: { name: 'payments', key } } })

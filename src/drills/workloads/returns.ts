@@ -9,10 +9,16 @@ const name = 'image-policy.shop.example.com'
 
 /** Of the drill's own namespace alone: whoever else uses the cluster must not notice. */
 const policy = ({ namespace }: Bench): ValidatingWebhookConfiguration => ({
-  ...{ apiVersion: 'admissionregistration.k8s.io/v1', kind: 'ValidatingWebhookConfiguration', metadata: { name } },
+  apiVersion: 'admissionregistration.k8s.io/v1',
+  kind: 'ValidatingWebhookConfiguration',
+  metadata: { name },
   webhooks: [
     {
-      ...{ name, admissionReviewVersions: ['v1'], sideEffects: 'None', failurePolicy: 'Fail', timeoutSeconds: 5 },
+      name,
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'None',
+      failurePolicy: 'Fail',
+      timeoutSeconds: 5,
       namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': namespace } },
       rules: [{ apiGroups: [''], apiVersions: ['v1'], resources: ['pods'], operations: ['CREATE'] }],
       clientConfig: { service: { namespace, name: 'image-policy', path: '/validate' } },

@@ -63,7 +63,8 @@ export function widest(a: Limits, b: Limits): Limits {
     one === undefined || other === undefined || one < 0 || other < 0 ? -1 : Math.max(one, other)
   return {
     cpuShares: Math.max(a.cpuShares ?? sharesMin, b.cpuShares ?? sharesMin),
-    ...{ cpuQuotaUs: larger(a.cpuQuotaUs, b.cpuQuotaUs), memoryBytes: larger(a.memoryBytes, b.memoryBytes) },
+    cpuQuotaUs: larger(a.cpuQuotaUs, b.cpuQuotaUs),
+    memoryBytes: larger(a.memoryBytes, b.memoryBytes),
   }
 }
 

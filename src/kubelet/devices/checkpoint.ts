@@ -19,7 +19,10 @@ const anywhere = '-1'
 
 export function checkpointText({ entries, registered }: DeviceCheckpoint): string {
   const podDeviceEntries = entries.map(({ uid, container, resource, ids, response }) => ({
-    ...{ PodUID: uid, ContainerName: container, ResourceName: resource, DeviceIDs: { [anywhere]: ids } },
+    PodUID: uid,
+    ContainerName: container,
+    ResourceName: resource,
+    DeviceIDs: { [anywhere]: ids },
     AllocResp: btoa(String.fromCharCode(...response)),
   }))
   return JSON.stringify({ Data: { PodDeviceEntries: podDeviceEntries, RegisteredDevices: Object.fromEntries(registered) } })
@@ -42,7 +45,10 @@ interface Written {
 export function readCheckpoint(text: string): DeviceCheckpoint {
   const { Data: { PodDeviceEntries = [], RegisteredDevices = {} } = {} } = JSON.parse(text) as Written
   const entries = (PodDeviceEntries ?? []).map(({ PodUID, ContainerName, ResourceName, DeviceIDs, AllocResp }) => ({
-    ...{ uid: PodUID, container: ContainerName, resource: ResourceName, ids: Object.values(DeviceIDs).flat() },
+    uid: PodUID,
+    container: ContainerName,
+    resource: ResourceName,
+    ids: Object.values(DeviceIDs).flat(),
     response: Uint8Array.from(atob(AllocResp ?? ''), (character) => character.charCodeAt(0)),
   }))
   return { entries, registered: new Map(Object.entries(RegisteredDevices ?? {})) }

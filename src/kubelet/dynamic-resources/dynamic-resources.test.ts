@@ -31,7 +31,11 @@ beforeEach(async () => {
   const connect = (socketPath: string) => new GrpcClient({ socketPath, clock })
   drivers = new DraDrivers({ client: api.client, clock, logger: silentLogger, nodeName: 'n1', connect, onHealth: () => undefined })
   plugins = new PluginWatcher({
-    ...{ clock, logger: silentLogger, directory: dir, resolve: (path: string) => path, connect },
+    clock,
+    logger: silentLogger,
+    directory: dir,
+    resolve: (path: string) => path,
+    connect,
     handlers: { DRAPlugin: drivers },
   })
   driver = new FakeDraDriver(name, join(dir, 'gpu.sock'))
@@ -50,7 +54,10 @@ const registered = async () => {
 }
 const open = () =>
   new DynamicResources({
-    ...{ client: api.client, clock, logger: silentLogger, drivers },
+    client: api.client,
+    clock,
+    logger: silentLogger,
+    drivers,
     load: () => saved,
     save: (text) => void (saved = text),
     checksum: (text) => crc32(text),
@@ -140,10 +147,13 @@ describe('claims of pods (KEP-4381)', () => {
     const { Data, Checksum } = JSON.parse(saved ?? '') as { Data: string; Checksum: number }
     expect(Checksum).toBe(crc32(Data))
     expect(JSON.parse(Data)).toMatchObject({
-      ...{ kind: 'DRACheckpoint', apiVersion: 'checkpoint.dra.kubelet.k8s.io/v1' },
+      kind: 'DRACheckpoint',
+      apiVersion: 'checkpoint.dra.kubelet.k8s.io/v1',
       ClaimInfoStateList: [
         {
-          ...{ ClaimName: 'mine', Namespace: 'default', PodUIDs: { a: {} } },
+          ClaimName: 'mine',
+          Namespace: 'default',
+          PodUIDs: { a: {} },
           DriverState: {
             [name]: { Devices: [{ PoolName: 'pool', DeviceName: 'mine', RequestNames: ['gpu'], CDIDeviceIDs: ['example.com/gpu=mine'] }] },
           },
@@ -198,7 +208,12 @@ describe('drivers', () => {
     const hasty = { ...clock, timer: (ms: number, act: () => void) => clock.timer(ms / 100, act) }
     const connect = (socketPath: string) => new GrpcClient({ socketPath, clock })
     const mine = new DraDrivers({
-      ...{ client: api.client, clock: hasty, logger: silentLogger, nodeName: 'n1', connect, onHealth: () => undefined },
+      client: api.client,
+      clock: hasty,
+      logger: silentLogger,
+      nodeName: 'n1',
+      connect,
+      onHealth: () => undefined,
     })
     const slices = api.client.resource<ResourceSlice>(resources.resourceSlices)
     const names = async () => (await slices.list()).items.map(({ metadata }) => metadata.name)

@@ -36,7 +36,9 @@ type Checksum = (text: string) => number
 
 export function claimsText(claims: Iterable<PreparedClaim>, checksum: Checksum): string {
   const list = [...claims].map(({ uid, name, namespace, pods, drivers }) => ({
-    ...{ ClaimUID: uid, ClaimName: name, Namespace: namespace },
+    ClaimUID: uid,
+    ClaimName: name,
+    Namespace: namespace,
     PodUIDs: Object.fromEntries([...pods].map((pod) => [pod, {}])),
     DriverState: Object.fromEntries([...drivers].map(([driver, devices]) => [driver, { Devices: devices.map(written) }])),
   }))
@@ -46,8 +48,11 @@ export function claimsText(claims: Iterable<PreparedClaim>, checksum: Checksum):
 
 function written({ poolName = '', deviceName = '', shareId, requestNames, cdiDeviceIds }: PreparedDevice): WrittenDevice {
   return {
-    ...{ PoolName: poolName, DeviceName: deviceName, ShareID: shareId ?? null },
-    ...{ RequestNames: requestNames ?? null, CDIDeviceIDs: cdiDeviceIds ?? null },
+    PoolName: poolName,
+    DeviceName: deviceName,
+    ShareID: shareId ?? null,
+    RequestNames: requestNames ?? null,
+    CDIDeviceIDs: cdiDeviceIds ?? null,
   }
 }
 
@@ -56,7 +61,10 @@ export function readClaims(text: string, checksum: Checksum): PreparedClaim[] {
   const { Data, Checksum } = JSON.parse(text) as { readonly Data: string; readonly Checksum: number }
   if (checksum(Data) !== Checksum) throw new Error('checkpoint is corrupted')
   return ((JSON.parse(Data) as Written).ClaimInfoStateList ?? []).map(({ ClaimUID, ClaimName, Namespace, PodUIDs, DriverState }) => ({
-    ...{ uid: ClaimUID, name: ClaimName, namespace: Namespace, isPrepared: false },
+    uid: ClaimUID,
+    name: ClaimName,
+    namespace: Namespace,
+    isPrepared: false,
     pods: new Set(Object.keys(PodUIDs ?? {})),
     drivers: new Map(Object.entries(DriverState ?? {}).map(([driver, { Devices }]) => [driver, (Devices ?? []).map(read)])),
   }))
@@ -64,7 +72,8 @@ export function readClaims(text: string, checksum: Checksum): PreparedClaim[] {
 
 function read({ PoolName, DeviceName, ShareID, RequestNames, CDIDeviceIDs }: WrittenDevice): PreparedDevice {
   return {
-    ...{ poolName: PoolName, deviceName: DeviceName },
+    poolName: PoolName,
+    deviceName: DeviceName,
     ...(ShareID ? { shareId: ShareID } : {}),
     ...(RequestNames ? { requestNames: RequestNames } : {}),
     ...(CDIDeviceIDs ? { cdiDeviceIds: CDIDeviceIDs } : {}),

@@ -25,13 +25,28 @@ const turns = async () => {
 
 function begin(bootID: string): Kubelet {
   return startKubelet({
-    ...{ clock, random: seededRandom(1), logger: silentLogger, client: api.client, runtime: new SimRuntime({ clock, version: '0' }) },
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+    client: api.client,
+    runtime: new SimRuntime({ clock, version: '0' }),
     refuses: () => (refused ? { reason: 'Evicted', message: 'The node had condition: [DiskPressure]. ' } : undefined),
     node: {
-      ...{ name: 'n1', ips: ['192.0.2.1'], capacity: { cpu: '2', memory: '2Gi', pods: '110' }, conditions: () => states },
+      name: 'n1',
+      ips: ['192.0.2.1'],
+      capacity: { cpu: '2', memory: '2Gi', pods: '110' },
+      conditions: () => states,
       info: {
-        ...{ architecture: 'amd64', bootID, containerRuntimeVersion: 'sim://0', kernelVersion: '', kubeProxyVersion: '' },
-        ...{ kubeletVersion: 'v1', machineID: '', operatingSystem: 'linux', osImage: '', systemUUID: '' },
+        architecture: 'amd64',
+        bootID,
+        containerRuntimeVersion: 'sim://0',
+        kernelVersion: '',
+        kubeProxyVersion: '',
+        kubeletVersion: 'v1',
+        machineID: '',
+        operatingSystem: 'linux',
+        osImage: '',
+        systemUUID: '',
       },
     },
   })

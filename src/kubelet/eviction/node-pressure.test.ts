@@ -34,7 +34,8 @@ function setUp() {
   })
   const state = { reclaims: false }
   const pressure = new NodePressure({
-    ...{ clock, logger: silentLogger },
+    clock,
+    logger: silentLogger,
     manager: new EvictionManager({ thresholds: thresholdsOf(config), transitionMs: 60_000, graceSecondsMax: 0 }),
     observe: () => Promise.resolve(new Map(seen)),
     candidates: () => Promise.resolve([...running].map((name) => ({ pod: pod(name), use: use(name === 'a' ? 300 : 200) }))),

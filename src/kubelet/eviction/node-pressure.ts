@@ -43,16 +43,23 @@ const cleanupPollMs = 1_000
 
 const states: Readonly<Record<Pressure, NodeState & { readonly event: readonly [well: string, ill: string] }>> = {
   MemoryPressure: {
-    ...{ type: 'MemoryPressure', status: 'True', reason: 'KubeletHasInsufficientMemory' },
+    type: 'MemoryPressure',
+    status: 'True',
+    reason: 'KubeletHasInsufficientMemory',
     message: 'kubelet has insufficient memory available',
     event: ['NodeHasSufficientMemory', 'NodeHasInsufficientMemory'],
   },
   DiskPressure: {
-    ...{ type: 'DiskPressure', status: 'True', reason: 'KubeletHasDiskPressure', message: 'kubelet has disk pressure' },
+    type: 'DiskPressure',
+    status: 'True',
+    reason: 'KubeletHasDiskPressure',
+    message: 'kubelet has disk pressure',
     event: ['NodeHasNoDiskPressure', 'NodeHasDiskPressure'],
   },
   PIDPressure: {
-    ...{ type: 'PIDPressure', status: 'True', reason: 'KubeletHasInsufficientPID' },
+    type: 'PIDPressure',
+    status: 'True',
+    reason: 'KubeletHasInsufficientPID',
     message: 'kubelet has insufficient PID available',
     event: ['NodeHasSufficientPID', 'NodeHasInsufficientPID'],
   },

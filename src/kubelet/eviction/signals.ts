@@ -68,7 +68,9 @@ export function thresholdsOf(config: EvictionConfiguration): Threshold[] {
       if ('percent' in value && (value.percent === 0 || value.percent === 100)) continue
       const reclaim = config.evictionMinimumReclaim[name]
       thresholds.push({
-        ...{ signal, value, isSoft },
+        signal,
+        value,
+        isSoft,
         graceMs: isSoft ? (parseDurationMs(config.evictionSoftGracePeriod[name] ?? '') ?? 0) : 0,
         reclaim: reclaim === undefined ? undefined : amountOrPercent(reclaim),
       })

@@ -17,7 +17,10 @@ beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'manifests-'))
   clock = new VirtualClock()
   manifests = new ManifestDirectory({
-    ...{ directory, clock, nodeName: 'cp-1', logger: silentLogger },
+    directory,
+    clock,
+    nodeName: 'cp-1',
+    logger: silentLogger,
     onPods: (pods: readonly Pod[]) => {
       names = pods.map(({ metadata }) => metadata.name)
       uids = pods.map(({ metadata }) => metadata.uid)

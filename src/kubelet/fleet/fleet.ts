@@ -81,14 +81,24 @@ class RunningFleet implements Fleet {
     const informers = informerFactory({ client, clock, logger, random, signal, transform: withoutHistory })
     const recorder = eventRecorder({ client, clock, logger, random, signal, component: 'kubelet' })
     this.workers = new PodWorkers({
-      ...{ clock, logger, runtime: this.runtime, writes: this.#writes, finalStatus: 'when-kept' as const },
+      clock,
+      logger,
+      runtime: this.runtime,
+      writes: this.#writes,
+      finalStatus: 'when-kept' as const,
       pods: client.resource<Pod>(resources.pods),
       eventAllowance,
       references: new References(client, clock),
       recorder,
     })
     this.keeper = new NodeKeeper({
-      ...{ clock, logger, random, client, recorder, writes: this.#writes, leaseWrites: this.#leaseWrites },
+      clock,
+      logger,
+      random,
+      client,
+      recorder,
+      writes: this.#writes,
+      leaseWrites: this.#leaseWrites,
       onRegistered: () => this.#registering(),
     })
     this.#nodes = informers.informer<Node>(resources.nodes)
@@ -134,7 +144,11 @@ class RunningFleet implements Fleet {
     const { clock, podCidrWaitMs = 0 } = this.#options
     this.#drop(name)
     const record = new NodeRecord(description, {
-      ...{ registers, tellsEvents: registers, checksReferences: registers, rebooted: this.#wereOff.delete(name), now: () => clock.now() },
+      registers,
+      tellsEvents: registers,
+      checksReferences: registers,
+      rebooted: this.#wereOff.delete(name),
+      now: () => clock.now(),
       networkDueMs: registers ? clock.now() + podCidrWaitMs : 0,
     })
     this.keeper.add(record, this.#nodes.lister.get(name))

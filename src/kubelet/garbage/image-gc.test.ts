@@ -11,7 +11,12 @@ function setUp(more: { maxAgeMs?: number; availableBytes?: number } = {}) {
   const disk = { capacityBytes: 100, availableBytes: more.availableBytes ?? 10 }
   const faults: string[] = []
   const collector = new ImageCollector({
-    ...{ clock, logger: silentLogger, highPercent: 85, lowPercent: 80, minAgeMs: 120_000, maxAgeMs: more.maxAgeMs ?? 0 },
+    clock,
+    logger: silentLogger,
+    highPercent: 85,
+    lowPercent: 80,
+    minAgeMs: 120_000,
+    maxAgeMs: more.maxAgeMs ?? 0,
     onFault: (_reason, message) => faults.push(message),
     store: {
       images: () => Promise.resolve([...images]),

@@ -39,8 +39,11 @@ export class ContainerUsage {
     const { machine, above, cgroups } = this.#options
     const { usage: memoryUsageBytes, workingSet: memoryWorkingSetBytes } = await machine.memory()
     const root = {
-      ...{ ...this.#read('/'), memoryUsageBytes, memoryWorkingSetBytes },
-      ...{ interfaces: interfacesOf('self'), fileSystems: await this.#fileSystems() },
+      ...this.#read('/'),
+      memoryUsageBytes,
+      memoryWorkingSetBytes,
+      interfaces: interfacesOf('self'),
+      fileSystems: await this.#fileSystems(),
     }
     const groups: LabelledUsage[] = [{ id: '/', usage: root }]
     for (const id of above) if (await cgroups.exists(id)) groups.push({ id, usage: this.#read(id) })

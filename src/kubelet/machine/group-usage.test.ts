@@ -35,7 +35,10 @@ test.each([
   expect(usageOf(version, files)).toMatchObject({
     cpuSeconds: 3.5,
     throttling: { periods: 10, throttledPeriods: 4, throttledSeconds: 0.25 },
-    ...{ memoryUsageBytes: 9000, memoryWorkingSetBytes: 8000, memoryRssBytes: 5000, memoryCacheBytes: 3000 },
+    memoryUsageBytes: 9000,
+    memoryWorkingSetBytes: 8000,
+    memoryRssBytes: 5000,
+    memoryCacheBytes: 3000,
     limits: { cpuShares, cpuPeriodUs: 100_000, cpuQuotaUs: 50_000, memoryBytes: 0 },
     disks: [{ device: '8:0', readBytes: 4096, reads: 2, writtenBytes: 512, writes: 1 }],
   })

@@ -99,8 +99,12 @@ export class LinuxMachine {
     try {
       const [{ bsize, blocks, bavail, bfree, files, ffree }, { dev }] = await Promise.all([statfs(path), stat(path)])
       return {
-        ...{ device: dev, capacityBytes: blocks * bsize, availableBytes: bavail * bsize, usedBytes: (blocks - bfree) * bsize },
-        ...{ inodes: files, inodesFree: ffree },
+        device: dev,
+        capacityBytes: blocks * bsize,
+        availableBytes: bavail * bsize,
+        usedBytes: (blocks - bfree) * bsize,
+        inodes: files,
+        inodesFree: ffree,
       }
     } catch {
       return undefined

@@ -64,7 +64,8 @@ export class NodeSampler {
       cpuCoreNanoSeconds: nanoseconds,
       cpuNanoCores: before && elapsedMs > 0 ? Math.max(0, Math.round(((nanoseconds - before.nanoseconds) / elapsedMs) * 1_000)) : 0,
       memory: { availableBytes: memory.available, usageBytes: memory.usage, workingSetBytes: memory.workingSet },
-      ...{ fileSystem: shown(fileSystem), imageFileSystem: shown(images) },
+      fileSystem: shown(fileSystem),
+      imageFileSystem: shown(images),
       processes: { max: processes.capacity, current: processes.capacity - processes.available },
     }
   }

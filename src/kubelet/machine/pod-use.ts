@@ -33,7 +33,11 @@ export class PodUses {
     const group = cgroupOf(pod)
     const [memory, processes, volumes] = await Promise.all([cgroups.memory(group), cgroups.processes(group), this.volumes(pod, fresh)])
     const containers = stats(uid).map(({ name, memoryBytes, logBytes, writableBytes = 0, writableInodes = 0 }) => ({
-      ...{ name, memoryBytes, diskBytes: logBytes + writableBytes, writableBytes, writableInodes },
+      name,
+      memoryBytes,
+      diskBytes: logBytes + writableBytes,
+      writableBytes,
+      writableInodes,
     }))
     const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0)
     const written = {

@@ -12,7 +12,8 @@ function setUp() {
   const metrics = new Metrics()
   const value = (name: string) => metrics.text().match(new RegExp(`^${name}_sum (.*)$`, 'm'))?.[1]
   return {
-    ...{ clock, starts: new PodStarts(metrics, clock) },
+    clock,
+    starts: new PodStarts(metrics, clock),
     total: () => value('kubelet_pod_start_total_duration_seconds'),
     sli: () => value('kubelet_pod_start_sli_duration_seconds'),
   }

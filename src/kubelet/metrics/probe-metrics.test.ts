@@ -3,7 +3,7 @@ import type { ProbeTarget } from '../probes/prober.js'
 import { ProbeMetrics } from './probe-metrics.js'
 
 const probed = (name: string) => ({ uid: `uid-${name}`, pod: { metadata: { name, namespace: 'default' } } })
-const target: ProbeTarget = { ...{ kind: 'Readiness', probe: {}, podIp: '', timeoutMs: 1_000, uid: '' }, container: { name: 'main' } }
+const target: ProbeTarget = { kind: 'Readiness', probe: {}, podIp: '', timeoutMs: 1_000, uid: '', container: { name: 'main' } }
 
 test('answers are counted by pod, only those that did not fail are timed, and a pod that is gone leaves nothing', () => {
   const probes = new ProbeMetrics()

@@ -4,8 +4,20 @@ import { defaultBuckets, type Metrics } from '../../base/metrics.js'
 /** Counts requests to a kubelet's server by method and first part of the path, as upstream has them. The function that it gives ends one. */
 const methods = new Set(['OPTIONS', 'GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'TRACE', 'CONNECT'])
 const paths = new Set([
-  ...['healthz', 'pods', 'stats', 'metrics', 'metrics/cadvisor', 'metrics/probes', 'metrics/resource', 'exec', 'attach', 'portForward'],
-  ...['containerLogs', 'configz', 'runningpods', 'logs'],
+  'healthz',
+  'pods',
+  'stats',
+  'metrics',
+  'metrics/cadvisor',
+  'metrics/probes',
+  'metrics/resource',
+  'exec',
+  'attach',
+  'portForward',
+  'containerLogs',
+  'configz',
+  'runningpods',
+  'logs',
 ])
 const longRunning = new Set(['exec', 'attach', 'portForward'])
 

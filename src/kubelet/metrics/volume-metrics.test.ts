@@ -21,7 +21,8 @@ test('claims are measured each once; one whose server hangs is left out and hold
     { pod, volume: claimed('coming'), ready: undefined },
   ]
   const measured = new VolumeMetrics(metrics, {
-    ...{ clock, volumes: () => volumes },
+    clock,
+    volumes: () => volumes,
     fileSystem(path) {
       asked.push(path)
       return path === '/hangs' ? new Promise(() => undefined) : Promise.resolve(size)

@@ -13,7 +13,12 @@ function podOf(containers: Container[], initContainers: Container[] = [], restar
 }
 
 const state = (name: string, of: Partial<RuntimeContainer>): RuntimeContainer => ({
-  ...{ name, id: name, image: name, imageId: name, attempt: 0, state: 'running' },
+  name,
+  id: name,
+  image: name,
+  imageId: name,
+  attempt: 0,
+  state: 'running',
   ...of,
 })
 const exited = (name: string, exitCode: number, attempt = 0) => state(name, { state: 'exited', exitCode, attempt, finishedAtMs: nowMs })

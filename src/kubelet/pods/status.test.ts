@@ -13,7 +13,13 @@ const podOf = (names: string[], more: Partial<Pod['spec']> = {}): Pod => ({
   spec: { containers: names.map(container), ...more },
 })
 const state = (name: string, of: Partial<RuntimeContainer> = {}): RuntimeContainer => ({
-  ...{ name, id: `sim://${name}`, image: name, imageId: name, attempt: 0, state: 'running', startedAtMs: nowMs },
+  name,
+  id: `sim://${name}`,
+  image: name,
+  imageId: name,
+  attempt: 0,
+  state: 'running',
+  startedAtMs: nowMs,
   ...of,
 })
 const exited = (name: string, exitCode: number) => state(name, { state: 'exited', exitCode, finishedAtMs: nowMs })
@@ -21,8 +27,15 @@ const exited = (name: string, exitCode: number) => state(name, { state: 'exited'
 function statusWith(pod: Pod, states: RuntimeContainer[] | undefined, more: Partial<StatusInput> = {}): PodStatus {
   const runtime: RuntimePod | undefined = states && { uid: 'u', namespace: 'n', name: 'p', ips: ['10.0.0.1'], containers: states }
   return statusOf({
-    ...{ pod, old: {}, runtime, probes, waiting: new Map(), verdict: undefined, ending: false },
-    ...{ hostIps: ['172.18.0.2'], nowMs },
+    pod,
+    old: {},
+    runtime,
+    probes,
+    waiting: new Map(),
+    verdict: undefined,
+    ending: false,
+    hostIps: ['172.18.0.2'],
+    nowMs,
     ...more,
   })
 }
@@ -42,7 +55,11 @@ describe('the status of a pod', () => {
     const status = statusWith(podOf(['a']), [state('a')])
     expect(status).toMatchObject({ phase: 'Running', podIP: '10.0.0.1', hostIP: '172.18.0.2', startTime: '2026-01-01T00:00:00Z' })
     expect(conditions(status)).toEqual({
-      ...{ PodReadyToStartContainers: 'True', Initialized: 'True', Ready: 'True', ContainersReady: 'True', PodScheduled: 'True' },
+      PodReadyToStartContainers: 'True',
+      Initialized: 'True',
+      Ready: 'True',
+      ContainersReady: 'True',
+      PodScheduled: 'True',
     })
   })
 

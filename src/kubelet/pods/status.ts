@@ -165,7 +165,7 @@ function ephemeralStatusOf(input: StatusInput, container: Container): ContainerS
   if (!current) return { ...notStarted(input, container, undefined, waiting) }
   const { name } = container
   const { image, imageId: imageID, id: containerID } = current
-  return { name, state: stateOf(current, waiting), ready: false, restartCount: 0, ...{ image, imageID, containerID } }
+  return { name, state: stateOf(current, waiting), ready: false, restartCount: 0, image, imageID, containerID }
 }
 
 /** What a container's end looks like when there was no beginning. */
@@ -271,7 +271,8 @@ function mountsOf({ volumeMounts }: Container): Pick<ContainerStatus, 'volumeMou
   if (!volumeMounts?.length) return {}
   return {
     volumeMounts: volumeMounts.map(({ name, mountPath, readOnly, recursiveReadOnly = 'Disabled' }) => ({
-      ...{ name, mountPath },
+      name,
+      mountPath,
       ...(readOnly ? { readOnly, ...(recursiveReadOnly === 'IfPossible' ? {} : { recursiveReadOnly }) } : {}),
     })),
   }

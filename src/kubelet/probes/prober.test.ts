@@ -14,7 +14,13 @@ const container: Container = {
 }
 const pod: Pod = { metadata: { uid: 'u' }, spec: { containers: [container] } }
 const running = (id: string): RuntimeContainer => ({
-  ...{ name: 'main', id, image: 'a', imageId: 'a', attempt: 0, ready: true, started: true },
+  name: 'main',
+  id,
+  image: 'a',
+  imageId: 'a',
+  attempt: 0,
+  ready: true,
+  started: true,
   state: 'running',
   startedAtMs: Date.UTC(2026, 0, 1),
 })
@@ -30,7 +36,8 @@ function setUp() {
   const clock = new VirtualClock()
   const world = { down: false, unasked: false, changes: 0, failures: [] as string[] }
   const prober = new Prober({
-    ...{ clock, random: seededRandom(1) },
+    clock,
+    random: seededRandom(1),
     probe: () =>
       world.unasked ? Promise.reject(new NoVerdict('no runtime')) : world.down ? Promise.reject(new Error('refused')) : Promise.resolve(),
     onChange: () => void world.changes++,
@@ -61,7 +68,10 @@ test('what is odd about a good answer is told', async () => {
   const clock = new VirtualClock()
   const told: string[] = []
   const prober = new Prober({
-    ...{ clock, random: seededRandom(1), onChange: () => undefined, probe: async () => 'Probe terminated redirects' },
+    clock,
+    random: seededRandom(1),
+    onChange: () => undefined,
+    probe: async () => 'Probe terminated redirects',
     tell: (_, container, reason, message) => void told.push(`${container} ${reason}: ${message}`),
   })
   prober.observe({ ...pod, spec: { containers: [{ name: 'main', readinessProbe: probe }] } }, runtimePod(running('1')))

@@ -163,7 +163,7 @@ export class Prober implements ProbeResults {
     if (watched.busy) return
     watched.busy = true
     const { kind, container, podIp, uid } = watched
-    const target = { ...{ kind, uid, container, podIp }, probe: watched.probe, timeoutMs: (watched.probe.timeoutSeconds ?? 1) * 1000 }
+    const target = { kind, uid, container, podIp, probe: watched.probe, timeoutMs: (watched.probe.timeoutSeconds ?? 1) * 1000 }
     const sinceMs = clock.monotonic()
     const outcome = await probe(target).then(
       (warning) => ({ warning, failure: undefined }),

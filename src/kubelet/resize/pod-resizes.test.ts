@@ -55,7 +55,9 @@ test('what does not fit now is deferred until there is room, and the pod stays a
   await run('other', '1')
   await resize('web', '1500m')
   expect(await condition('web', 'PodResizePending')).toMatchObject({
-    ...{ status: 'True', reason: 'Deferred', observedGeneration: 2 },
+    status: 'True',
+    reason: 'Deferred',
+    observedGeneration: 2,
     message: "Node didn't have enough resource: cpu, requested: 1500, used: 1000, capacity: 2000",
   })
   expect(await cpuOf('web')).toEqual(['500m', '500m'])

@@ -54,7 +54,9 @@ export function isOver(pod: Pod, { allocated, actual }: Resize): boolean {
 /** There while they are true, and gone after. */
 export function resizeConditions({ pending, progress }: Resize, old: readonly PodCondition[], at: string): PodCondition[] {
   const condition = (type: (typeof passingConditions)[number], generation: number, reason?: string, message?: string): PodCondition => ({
-    ...{ type, status: 'True', lastTransitionTime: old.find((before) => before.type === type)?.lastTransitionTime ?? at },
+    type,
+    status: 'True',
+    lastTransitionTime: old.find((before) => before.type === type)?.lastTransitionTime ?? at,
     ...(generation ? { observedGeneration: generation } : {}),
     ...(reason ? { reason } : {}),
     ...(message ? { message } : {}),
@@ -69,12 +71,14 @@ export function resizeConditions({ pending, progress }: Resize, old: readonly Po
 export function resizeMessage(what: string, pod: Pod, generation: number, error?: string): string {
   const of = (containers: ReturnType<typeof resizableContainers>) =>
     containers.map(({ name, resources: { limits, requests } = {} }) => ({
-      ...{ name, resources: { ...(limits ? { limits } : {}), ...(requests ? { requests } : {}) } },
+      name,
+      resources: { ...(limits ? { limits } : {}), ...(requests ? { requests } : {}) },
     }))
   const [inits, mains] = [pod.spec?.initContainers ?? [], pod.spec?.containers ?? []]
   const summary = {
     ...(inits.length > 0 ? { initContainers: of(inits) } : {}),
-    ...{ containers: of(mains), generation },
+    containers: of(mains),
+    generation,
     ...(error ? { error } : {}),
   }
   return `Pod resize ${what}: ${JSON.stringify(summary)}`

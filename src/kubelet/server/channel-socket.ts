@@ -65,7 +65,9 @@ export async function acceptChannels(reply: ServerReply): Promise<ChannelSocket 
     return undefined
   }
   const server = new WebSocketServer({
-    ...{ noServer: true, maxPayload: messageBytesMax, perMessageDeflate: false },
+    noServer: true,
+    maxPayload: messageBytesMax,
+    perMessageDeflate: false,
     handleProtocols: (asked) => [...asked].find((protocol) => protocols.includes(protocol)) ?? false,
   })
   return new Promise((resolve) => server.handleUpgrade(message, socket, Buffer.from(head), (client) => resolve(new ChannelSocket(client))))

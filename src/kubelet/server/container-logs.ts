@@ -56,12 +56,10 @@ function optionsOf({ query, signal }: ServerRequest, nowMs: number): LogOptions 
   const sinceTime = query.get('sinceTime')
   const sinceMs = sinceSeconds !== undefined ? nowMs - sinceSeconds * 1000 : sinceTime ? Date.parse(sinceTime) : undefined
   return {
-    ...{
-      follow: isTrue(query.get('follow')),
-      previous: isTrue(query.get('previous')),
-      timestamps: isTrue(query.get('timestamps')),
-      signal,
-    },
+    follow: isTrue(query.get('follow')),
+    previous: isTrue(query.get('previous')),
+    timestamps: isTrue(query.get('timestamps')),
+    signal,
     ...(tailLines === undefined ? {} : { tailLines }),
     ...(limitBytes === undefined ? {} : { limitBytes }),
     ...(sinceMs === undefined ? {} : { sinceMs }),

@@ -39,7 +39,12 @@ beforeEach(async () => {
     .create({ metadata: { name: 'kube-root-ca.crt', namespace: 'default' }, data: { 'ca.crt': '' } } as ConfigMap)
   const identity = { kubeletVersion: 'v1.36.0', architecture: 'amd64', port: 10250 }
   fleet = startFleet({
-    ...{ client: api.client, clock, random: seededRandom(2), logger: silentLogger, identity, version: '0.0.0' },
+    client: api.client,
+    clock,
+    random: seededRandom(2),
+    logger: silentLogger,
+    identity,
+    version: '0.0.0',
     nodes: [{ name: 'worker-1', ip: '172.18.0.5' }],
   })
   await fleet.ready
@@ -77,7 +82,10 @@ function assertNever(): never {
 }
 
 const request = (path: string, query = new URLSearchParams(), headers: Readonly<Record<string, string>> = {}): ServerRequest => ({
-  ...{ method: 'GET', path, query, signal: new AbortController().signal },
+  method: 'GET',
+  path,
+  query,
+  signal: new AbortController().signal,
   headerValues: (name) => (headers[name] === undefined ? [] : [headers[name]]),
 })
 
@@ -163,7 +171,11 @@ test("logs of the machine itself: files, lists with relative links, and nothing 
   writeFileSync(join(directory, 'pods', 'a<b'), '')
   expect(await get('/logs/')).toEqual({ status: 0, text: '' })
   server = new KubeletServer({
-    ...{ clock, runtime: fleet.runtime, workers: fleet.workers, nodes: () => fleet.keeper.records(), systemLogs: directory },
+    clock,
+    runtime: fleet.runtime,
+    workers: fleet.workers,
+    nodes: () => fleet.keeper.records(),
+    systemLogs: directory,
   })
   const list = (links: string) => ({ status: 200, text: `<!doctype html>\n<pre>\n${links}\n</pre>\n` })
   expect(await get('/logs/')).toEqual(list('<a href="./kubelet.log">kubelet.log</a>\n<a href="./pods/">pods/</a>'))
@@ -195,7 +207,10 @@ test('/metrics/cadvisor has what the runtime knows of simulated containers, unde
       .filter((line) => labels.test(line))
       .map((line) => line.split('{')[0]),
   ).toEqual([
-    ...['container_last_seen', 'container_start_time_seconds', 'container_memory_working_set_bytes', 'container_cpu_usage_seconds_total'],
+    'container_last_seen',
+    'container_start_time_seconds',
+    'container_memory_working_set_bytes',
+    'container_cpu_usage_seconds_total',
   ])
   expect(text).toContain('machine_memory_bytes{')
   expect(await get('/metrics/probes')).toEqual({ status: 200, text: '' })

@@ -124,9 +124,13 @@ export class KubeletServer {
       if (measured) await setImmediate()
     }
     const machine = {
-      ...{ id: info?.machineID ?? '', systemUuid: info?.systemUUID ?? '', bootId: info?.bootID ?? '' },
-      ...{ kernelVersion: info?.kernelVersion ?? '', osVersion: info?.osImage ?? '' },
-      ...{ cpus: quantityValue(capacity?.cpu), memoryBytes: quantityValue(capacity?.memory) },
+      id: info?.machineID ?? '',
+      systemUuid: info?.systemUUID ?? '',
+      bootId: info?.bootID ?? '',
+      kernelVersion: info?.kernelVersion ?? '',
+      osVersion: info?.osImage ?? '',
+      cpus: quantityValue(capacity?.cpu),
+      memoryBytes: quantityValue(capacity?.memory),
     }
     return cadvisorPage({ machine, groups, nowMs: clock.now() })
   }
@@ -190,7 +194,10 @@ export class KubeletServer {
     const { measured } = this.#options
     const measuredNode = measured?.node()
     return {
-      ...{ runtime, nodeName: node?.name ?? '', startedAtMs: this.#startedAtMs, nowMs: clock.now() },
+      runtime,
+      nodeName: node?.name ?? '',
+      startedAtMs: this.#startedAtMs,
+      nowMs: clock.now(),
       memoryBytes: quantityValue(node?.description.capacity.memory),
       records: this.#recordsOf(request),
       ...(measuredNode ? { node: measuredNode } : {}),

@@ -57,7 +57,9 @@ export function statsSummary(input: StatsInput): object {
   const pods = statsOf(input)
   const all = pods.flatMap(({ containers }) => [...containers])
   const cpu = (containers: readonly ContainerStats[]) => ({
-    ...{ time, usageNanoCores: sum(containers, 'cpuNanoCores'), usageCoreNanoSeconds: sum(containers, 'cpuCoreNanoSeconds') },
+    time,
+    usageNanoCores: sum(containers, 'cpuNanoCores'),
+    usageCoreNanoSeconds: sum(containers, 'cpuCoreNanoSeconds'),
   })
   const memory = (containers: readonly ContainerStats[]) => {
     const bytes = sum(containers, 'memoryBytes')
@@ -66,7 +68,8 @@ export function statsSummary(input: StatsInput): object {
   const { node } = input
   return {
     node: {
-      ...{ nodeName: input.nodeName, startTime: timestamp(input.startedAtMs) },
+      nodeName: input.nodeName,
+      startTime: timestamp(input.startedAtMs),
       ...(node
         ? nodeSummary(node, time)
         : { cpu: cpu(all), memory: { ...memory(all), availableBytes: Math.max(0, input.memoryBytes - sum(all, 'memoryBytes')) } }),
@@ -75,7 +78,10 @@ export function statsSummary(input: StatsInput): object {
       podRef: { name: pod.metadata.name, namespace: pod.metadata.namespace, uid },
       startTime: timestamp(Math.min(...containers.map(({ startedAtMs }) => startedAtMs))),
       containers: containers.map((container) => ({
-        ...{ name: container.name, startTime: timestamp(container.startedAtMs), cpu: cpu([container]), memory: memory([container]) },
+        name: container.name,
+        startTime: timestamp(container.startedAtMs),
+        cpu: cpu([container]),
+        memory: memory([container]),
         ...(container.writableBytes === undefined
           ? {}
           : { rootfs: { time, usedBytes: container.writableBytes, inodesUsed: container.writableInodes ?? 0 } }),

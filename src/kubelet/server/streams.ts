@@ -71,7 +71,9 @@ export async function serveCommand(socket: ChannelSocket, run: (streams: Command
     resizes.end()
   })
   const streams: CommandStreams = {
-    ...{ stdin, resizes, signal: gone.signal },
+    stdin,
+    resizes,
+    signal: gone.signal,
     stdout: (chunk) => socket.send(channel.stdout, chunk),
     stderr: (chunk) => socket.send(channel.stderr, chunk),
   }

@@ -53,7 +53,9 @@ export function shutdownSeconds(periods: ShutdownPeriods): number {
 export function shutdownVerdict(pod: Pod, graceSeconds: number): Verdict {
   const message = 'Pod was terminated in response to imminent node shutdown.'
   return {
-    ...{ reason: 'Terminated', message, disruption: message },
+    reason: 'Terminated',
+    message,
+    disruption: message,
     graceSeconds: Math.min(graceSeconds, pod.spec?.terminationGracePeriodSeconds ?? 30),
   }
 }

@@ -11,7 +11,8 @@ function setUp() {
   const running = new Set(['app', 'dns'])
   let hear: (isEnding: boolean) => void = () => undefined
   const manager = new ShutdownManager({
-    ...{ clock, logger: silentLogger },
+    clock,
+    logger: silentLogger,
     periods: { shutdownGracePeriodMs: 30_000, criticalGracePeriodMs: 10_000, byPriority: [] },
     notice: {
       open: async (seconds, heard) => {

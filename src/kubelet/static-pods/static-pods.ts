@@ -134,7 +134,8 @@ function mirrorOf({ metadata, spec }: Pod, node: { readonly name?: string; reado
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: {
-      ...{ name, namespace },
+      name,
+      namespace,
       ...(labels ? { labels } : {}),
       annotations: { ...annotations, [configMirrorAnnotation]: annotations?.[configHashAnnotation] ?? '' },
       ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: node.name ?? '', uid: node.uid ?? '', controller: true }],

@@ -40,14 +40,14 @@ export class SimKubelet<R extends SimRuntime = SimRuntime> {
     const { clock, runtime } = this
     this.metrics = new Metrics()
     return startKubelet({
-      ...{ clock, random: seededRandom(1), logger: silentLogger, client: this.api.client, runtime },
+      clock, random: seededRandom(1), logger: silentLogger, client: this.api.client, runtime,
       ...(this.#claims ? { claims: this.#claims } : {}),
       metrics: new KubeletMetrics(this.metrics, clock),
       node: {
-        ...{ name: 'n1', ips: ['192.0.2.1'], capacity: { cpu: '2', memory: '2Gi', pods: '110' } },
+        name: 'n1', ips: ['192.0.2.1'], capacity: { cpu: '2', memory: '2Gi', pods: '110' },
         info: {
-          ...{ architecture: 'amd64', bootID: '', containerRuntimeVersion: 'sim://0', kernelVersion: '', kubeProxyVersion: '' },
-          ...{ kubeletVersion: 'v1', machineID: '', operatingSystem: 'linux', osImage: '', systemUUID: '' },
+          architecture: 'amd64', bootID: '', containerRuntimeVersion: 'sim://0', kernelVersion: '', kubeProxyVersion: '',
+          kubeletVersion: 'v1', machineID: '', operatingSystem: 'linux', osImage: '', systemUUID: '',
         },
       },
     })

@@ -97,8 +97,13 @@ export function parseMountInfo(text: string): MountPoint[] {
       const [id = '0', parentId = '0', , root = '', path = '', options = ''] = fields
       const [type = '', source = ''] = fields.slice(dash + 1)
       return {
-        ...{ id: Number(id), parentId: Number(parentId), root: unescape(root), path: unescape(path) },
-        ...{ type, source: unescape(source), options: options.split(',') },
+        id: Number(id),
+        parentId: Number(parentId),
+        root: unescape(root),
+        path: unescape(path),
+        type,
+        source: unescape(source),
+        options: options.split(','),
       }
     })
 }

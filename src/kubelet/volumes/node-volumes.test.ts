@@ -24,8 +24,14 @@ describe('the volumes of a node', () => {
   let faults: string[] = []
   const open = () =>
     openPodResources({
-      ...{ client: api.client, clock: realClock(), random: seededRandom(1), logger: silentLogger, mounter: 'none' as const },
-      ...{ rootDir: join(root, 'kubelet'), clusterDomain: 'cluster.local', resolve: (path: string) => join(root, path) },
+      client: api.client,
+      clock: realClock(),
+      random: seededRandom(1),
+      logger: silentLogger,
+      mounter: 'none' as const,
+      rootDir: join(root, 'kubelet'),
+      clusterDomain: 'cluster.local',
+      resolve: (path: string) => join(root, path),
       node: { allocatable: () => ({ cpu: '2', memory: '1Gi' }), hostIps: () => ['192.0.2.1'] },
       onFault: (_, reason, message) => void faults.push(`${reason}: ${message}`),
     })

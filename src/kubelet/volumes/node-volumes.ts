@@ -202,7 +202,9 @@ export class NodeVolumes implements PodResources {
     const links = pod.spec?.enableServiceLinks ?? true
     try {
       return await environmentOf(pod, container, {
-        ...{ podIps, hostIps, allocatable: node.allocatable() },
+        podIps,
+        hostIps,
+        allocatable: node.allocatable(),
         services: servicesFor(
           links ? services.list(namespace).filter((service) => !isMaster(service)) : [],
           services.get(masterServiceKey),
@@ -324,7 +326,8 @@ export class NodeVolumes implements PodResources {
   #requestOf(pod: Pod, spec: VolumeSpec, type: VolumeType): VolumeRequest {
     const { fsGroup, fsGroupChangePolicy: policy = 'Always' } = pod.spec?.securityContext ?? {}
     return {
-      ...{ pod, spec },
+      pod,
+      spec,
       directory: join(this.#podDirectory(pod.metadata.uid ?? ''), 'volumes', pluginFolder(type.plugin), specName(spec)),
       fsGroup: fsGroup === undefined ? undefined : { id: fsGroup, policy },
     }
@@ -337,7 +340,10 @@ export class NodeVolumes implements PodResources {
     if (!block && device)
       throw unprocessed([volume.name], `volume ${volume.name} has volumeMode Filesystem, but is specified in volumeDevices`)
     return {
-      ...{ name: volume.name, volume, block, readOnly: claimed?.readOnly ?? false },
+      name: volume.name,
+      volume,
+      block,
+      readOnly: claimed?.readOnly ?? false,
       ...(claimed ? { persistent: claimed.persistent } : {}),
     }
   }

@@ -51,7 +51,14 @@ export function openPodResources(options: PodResourcesOptions): NodeVolumes {
   const csi = options.csi ? [csiVolume({ client, tokens, rootDir, ...options.csi })] : []
   const { recursiveReadOnly, onFault, onInUse, changed } = options
   const volumes: NodeVolumes = new NodeVolumes({
-    ...{ client, clock, logger, objects, tokens, node, rootDir, clusterDomain: options.clusterDomain },
+    client,
+    clock,
+    logger,
+    objects,
+    tokens,
+    node,
+    rootDir,
+    clusterDomain: options.clusterDomain,
     types: [...(options.types ?? []), ...csi, ...builtInTypes({ client, clock, rootDir, objects, tokens, node, resolve, ...withMounter })],
     services: {
       get synced() {

@@ -80,7 +80,11 @@ export const claimsKey = '/claims'
 
 export function newRecord(uid: string, host: PodHost, pod: Pod, apiPod: Pod | undefined, isStatic: boolean): PodRecord {
   return {
-    ...{ uid, host, pod, apiPod, isStatic },
+    uid,
+    host,
+    pod,
+    apiPod,
+    isStatic,
     status: undefined,
     backoff: undefined,
     startFailures: undefined,

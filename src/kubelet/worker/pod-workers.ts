@@ -75,7 +75,10 @@ export class PodWorkers {
     this.#agenda = new Agenda(options.clock, (uid) => this.wake(uid))
     this.#unsubscribe = options.runtime.events((uid) => this.wake(uid))
     this.#resizes = new PodResizes({
-      ...{ clock: options.clock, runtime: options.runtime, events: this.#events, wake: (uid) => this.wake(uid) },
+      clock: options.clock,
+      runtime: options.runtime,
+      events: this.#events,
+      wake: (uid) => this.wake(uid),
       operate: (record, run, failed, succeeded) => this.#operate(record, resizeKey, run, failed, succeeded),
       restart: (record, container) => this.#stopContainer(record, container, 'resized'),
     })

@@ -36,7 +36,8 @@ test('init containers run again, then all others; the pod keeps its address and 
   expect([...phases].filter((phase) => phase === 'Failed' || phase === 'Succeeded')).toEqual([])
   const { status } = await node.get('web')
   expect(status).toMatchObject({
-    ...{ phase: 'Running', podIP: before.status?.podIP },
+    phase: 'Running',
+    podIP: before.status?.podIP,
     initContainerStatuses: [{ name: 'init', restartCount: 1, state: { terminated: { exitCode: 0 } } }],
     containerStatuses: [
       {

@@ -32,8 +32,14 @@ describe('a virtual address', () => {
   const machine = (identity: string) => {
     const transport = new FaultyTransport(api.transport)
     const held = holdVirtualIp({
-      ...{ clock, random: seededRandom(1), logger: silentLogger, client: restClient(transport), identity },
-      ...{ leaseDurationMs: 3_000, renewDeadlineMs: 2_000, retryPeriodMs: 500 },
+      clock,
+      random: seededRandom(1),
+      logger: silentLogger,
+      client: restClient(transport),
+      identity,
+      leaseDurationMs: 3_000,
+      renewDeadlineMs: 2_000,
+      retryPeriodMs: 500,
       isAnyReady: async () => anyReady,
       address: {
         hold: async (seconds) => void links.set(identity, clock.monotonic() + seconds * 1000),

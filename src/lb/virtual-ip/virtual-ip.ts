@@ -74,7 +74,15 @@ class Holder implements VirtualIp {
   #elect(): LeaderElection {
     const { client, clock, random, logger, identity, leaseDurationMs, renewDeadlineMs, retryPeriodMs } = this.#options
     return electLeader({
-      ...{ client, clock, random, logger, identity, leaseDurationMs, renewDeadlineMs, retryPeriodMs, ...virtualIpLease },
+      client,
+      clock,
+      random,
+      logger,
+      identity,
+      leaseDurationMs,
+      renewDeadlineMs,
+      retryPeriodMs,
+      ...virtualIpLease,
       onLeading: () => this.#wake.abort(),
     })
   }

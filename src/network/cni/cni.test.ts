@@ -14,7 +14,10 @@ describe('the CNI configuration', () => {
     const list = JSON.parse(text) as { plugins: { type: string; mtu?: number; ipam?: object }[] }
     expect(list.plugins.map(({ type }) => type)).toEqual(['bridge', 'portmap'])
     expect(list.plugins[0]).toMatchObject({
-      ...{ mtu: 1450, hairpinMode: true, isDefaultGateway: true, ipMasq: false },
+      mtu: 1450,
+      hairpinMode: true,
+      isDefaultGateway: true,
+      ipMasq: false,
       ipam: { type: 'host-local', ranges: [[{ subnet: '10.244.1.0/24' }], [{ subnet: 'fd00:1::/64' }]] },
     })
   })

@@ -20,7 +20,10 @@ function podOf(
 describe('a pod for policies', () => {
   it('has its addresses in the kernel’s words, and its named ports', () => {
     expect(policyPodOf(podOf(), 'here')).toEqual({
-      ...{ key: 'a/web', namespace: 'a', labels: { app: 'web' }, local: true },
+      key: 'a/web',
+      namespace: 'a',
+      labels: { app: 'web' },
+      local: true,
       addresses: [
         { family: 'IPv4', text: '10.0.0.1' },
         { family: 'IPv6', text: 'fd00::1' },

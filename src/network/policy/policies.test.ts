@@ -214,7 +214,11 @@ describe('rules', () => {
       .commit()
     const passes = (peer: string, port = 8080) => one.passes(peer, 'fd00:1::2', port)
     expect([passes('fd00:1::3'), passes('fd00:2::4'), passes('2001:db8::1'), passes('2001:db8::9'), passes('fd00:1::3', 80)]).toEqual([
-      ...[true, false, true, false, false],
+      true,
+      false,
+      true,
+      false,
+      false,
     ])
   })
 })

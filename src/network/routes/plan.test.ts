@@ -37,7 +37,11 @@ describe('auto', () => {
 
   it('takes part in the overlay even when it reaches all directly: the other way there may be a router', () => {
     expect(plan('auto', [near]).vxlan).toEqual({
-      ...{ name: 'quorate.1', id: 1, port: 8472, local: '192.0.2.1', mac: '02:71:0a:f4:00:00' },
+      name: 'quorate.1',
+      id: 1,
+      port: 8472,
+      local: '192.0.2.1',
+      mac: '02:71:0a:f4:00:00',
       addresses: ['10.244.0.0/32', 'fd00:a::/128'],
     })
   })

@@ -127,7 +127,9 @@ export class Ruleset {
     const chains = this.#chainsChanged ? [...this.#chains].filter(([, { dirty }]) => dirty) : []
     const change: RulesetChange = {
       whole: false,
-      ...{ sets, added, removed },
+      sets,
+      added,
+      removed,
       chains: chains.map(([name, { applied, rules }]) => ({ name, isNew: !applied, rules })),
       goneChains: [...this.#goneChains],
       goneSets: [...this.#goneSets],

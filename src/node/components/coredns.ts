@@ -71,7 +71,11 @@ async function startServer(flags: Flags, { deps, line, fail }: Started) {
   const log = dnsLog(line)
   const registry = new Metrics()
   const instance: DnsInstance = new DnsInstance({
-    ...{ clock, random, logger, log, registry },
+    clock,
+    random,
+    logger,
+    log,
+    registry,
     metrics: dnsMetrics(registry, corednsVersion),
     network: machineNetwork(),
     readFile: (path) => readTextFile(resolvePath(path)),

@@ -55,7 +55,10 @@ describe('quorate etcd and --etcd-servers', () => {
     await start(
       `--listen-client-urls=unix://${socket},https://127.0.0.1:${grpc},quorate+https://127.0.0.1:${framed}`,
       `--listen-metrics-urls=http://127.0.0.1:${metrics}`,
-      ...[`--cert-file=${dir}/server.crt`, `--key-file=${dir}/server.key`, `--trusted-ca-file=${dir}/ca.crt`, '--client-cert-auth'],
+      `--cert-file=${dir}/server.crt`,
+      `--key-file=${dir}/server.key`,
+      `--trusted-ca-file=${dir}/ca.crt`,
+      '--client-cert-auth',
     )
     const tls = { ca: authority.cert, cert: client.cert, key: client.key }
     expect(statSync(socket).mode & 0o777).toBe(0o600)

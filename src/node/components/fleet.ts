@@ -38,8 +38,12 @@ const definitions = [
 const table: FlagTable = { component: 'fleet', definitions, implemented: new Set(definitions.map(({ name }) => name)) }
 /** Who may ask: as kubeadm configures a kubelet. */
 const access = {
-  ...{ anonymous: false, webhookAuthentication: true, authorizationMode: 'Webhook' as const },
-  ...{ authenticationTtlMs: 120_000, allowedTtlMs: 300_000, deniedTtlMs: 30_000 },
+  anonymous: false,
+  webhookAuthentication: true,
+  authorizationMode: 'Webhook' as const,
+  authenticationTtlMs: 120_000,
+  allowedTtlMs: 300_000,
+  deniedTtlMs: 30_000,
 }
 /** How often the file is looked at. A watch on it would not outlive an editor that replaces it. */
 const followMs = 500
@@ -67,7 +71,12 @@ async function start(
   const nodes = [...given, ...(file ? readNodes(file, deps) : [])]
   const port = flags.int('port')
   const running = startFleet({
-    ...{ client, clock, random, logger, version: packageVersion, nodes },
+    client,
+    clock,
+    random,
+    logger,
+    version: packageVersion,
+    nodes,
     identity: { kubeletVersion: gitVersion, architecture: platformName.split('/')[1] ?? '', ...(port > 0 ? { port } : {}) },
     podCidrWaitMs: flags.durationMs('pod-cidr-wait'),
     startDelayMs: flags.durationMs('start-delay'),
@@ -94,10 +103,20 @@ function serveApi(flags: Flags, { runtime, workers, keeper }: Fleet, client: Cli
   const read = (name: string) => readFlagFile(flags, name, deps)
   const [cert, key, clientCa] = [read('tls-cert-file'), read('tls-private-key-file'), read('client-ca-file')]
   return serveKubelet({
-    ...{ component: 'fleet', host: flags.string('address'), port: flags.int('port'), ipAddresses: [], access },
+    component: 'fleet',
+    host: flags.string('address'),
+    port: flags.int('port'),
+    ipAddresses: [],
+    access,
     ...(cert && key ? { cert, key } : {}),
     ...(clientCa ? { clientCa } : {}),
-    ...{ client, deps, runtime, workers, clock: deps.clock, nodes: () => keeper.records(), metrics: componentMetrics() },
+    client,
+    deps,
+    runtime,
+    workers,
+    clock: deps.clock,
+    nodes: () => keeper.records(),
+    metrics: componentMetrics(),
   })
 }
 

@@ -53,11 +53,18 @@ function start(flags: Flags, deps: HostedDeps, fail: (error: Error) => void) {
     helper: { image: flags.string('helper-image'), namespace: flags.string('helper-namespace') },
   }
   const election = {
-    ...{ namespace: options.helper.namespace, name, identity: `${host}_${random.uuid()}` },
-    ...{ leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 },
+    namespace: options.helper.namespace,
+    name,
+    identity: `${host}_${random.uuid()}`,
+    leaseDurationMs: 15_000,
+    renewDeadlineMs: 10_000,
+    retryPeriodMs: 2_000,
   }
   const manager = startControllerManager({
-    ...{ client, clock, random, logger },
+    client,
+    clock,
+    random,
+    logger,
     makeControllers: () => [hostPathProvisioner(options)],
     shutdownTimeoutMs: flags.durationMs('shutdown-timeout'),
     ...(flags.bool('leader-elect') ? { election } : {}),

@@ -20,7 +20,9 @@ describe('quorate kube-apiserver', () => {
   const clock = realClock()
   const hosted = new Map<string, HostedApiServer>()
   const deps = (path: string): HostedDeps => ({
-    ...{ clock, random: seededRandom(1), logger: silentLogger },
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
     resolvePath: (file) => join(path, file),
     hostedApiServers: {
       add(address, server) {

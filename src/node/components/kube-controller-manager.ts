@@ -31,12 +31,23 @@ const table: FlagTable = {
     ...controllerFlags,
     ...signerFlags,
     ...concurrency.map(({ flag }) => flag),
-    ...['kubeconfig', 'controllers', 'use-service-account-credentials', 'controller-shutdown-timeout'],
-    ...['leader-elect', 'leader-elect-lease-duration', 'leader-elect-renew-deadline', 'leader-elect-retry-period'],
-    ...['leader-elect-resource-name', 'leader-elect-resource-namespace'],
+    'kubeconfig',
+    'controllers',
+    'use-service-account-credentials',
+    'controller-shutdown-timeout',
+    'leader-elect',
+    'leader-elect-lease-duration',
+    'leader-elect-renew-deadline',
+    'leader-elect-retry-period',
+    'leader-elect-resource-name',
+    'leader-elect-resource-namespace',
     // Off is what there is: no profiling endpoints, no loops of a cloud (whose resources the cluster's name would be part of).
-    ...['profiling', 'configure-cloud-routes', 'cluster-name'],
-    ...['feature-gates', 'v', 'logging-format'],
+    'profiling',
+    'configure-cloud-routes',
+    'cluster-name',
+    'feature-gates',
+    'v',
+    'logging-format',
   ]),
 }
 
@@ -94,7 +105,10 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
   const health = new Health()
   const server = serving.port === 0 ? undefined : await startServer()
   const manager = startControllerManager({
-    ...{ client, clock, random, logger },
+    client,
+    clock,
+    random,
+    logger,
     ...(accounts ? { clientOf: accounts.clientOf } : {}),
     makeControllers: () => makeControllers(enabled, options),
     workers: Object.fromEntries(concurrency.map(({ flag, controller }) => [controller, flags.int(flag)])),

@@ -78,7 +78,8 @@ function readDocument(file: string, { resolvePath, logger }: HostedDeps): Docume
 function documentOfFlags(flags: Flags): Document {
   const duration = (flag: string) => flags.string(flag) || '0s'
   return {
-    ...{ apiVersion, kind: 'KubeProxyConfiguration' },
+    apiVersion,
+    kind: 'KubeProxyConfiguration',
     bindAddress: flags.string('bind-address'),
     bindAddressHardFail: flags.bool('bind-address-hard-fail'),
     clientConnection: { kubeconfig: flags.string('kubeconfig') },
@@ -142,7 +143,8 @@ function configOf(document: Document, flags: Flags): KubeProxyConfig {
     healthzBindAddress: bindAddress('healthzBindAddress', text(['healthzBindAddress'], standard.healthzBindAddress)),
     metricsBindAddress: bindAddress('metricsBindAddress', text(['metricsBindAddress'], standard.metricsBindAddress)),
     bindAddressHardFail: at('bindAddressHardFail') === true,
-    ...{ minSyncMs, syncMs },
+    minSyncMs,
+    syncMs,
     rules: {
       masqueradeBit,
       masqueradeAll: at('nftables', 'masqueradeAll') === true,

@@ -43,8 +43,13 @@ describe('quorate kube-proxy', () => {
 
   it("has upstream's defaults of the mode nftables, by flags and by an empty file alike", () => {
     const standard = {
-      ...{ kubeconfig: '', hostnameOverride: '', bindAddressHardFail: false, minSyncMs: 1_000, syncMs: 30_000 },
-      ...{ healthzBindAddress: '0.0.0.0:10256', metricsBindAddress: '127.0.0.1:10249' },
+      kubeconfig: '',
+      hostnameOverride: '',
+      bindAddressHardFail: false,
+      minSyncMs: 1_000,
+      syncMs: 30_000,
+      healthzBindAddress: '0.0.0.0:10256',
+      metricsBindAddress: '127.0.0.1:10249',
       rules: {
         masqueradeBit: 14,
         masqueradeAll: false,
@@ -53,8 +58,13 @@ describe('quorate kube-proxy', () => {
         bindAddress: '0.0.0.0',
       },
       conntrack: {
-        ...{ maxPerCore: 32_768, min: 131_072, tcpEstablishedMs: 86_400_000, tcpCloseWaitMs: 3_600_000, tcpBeLiberal: false },
-        ...{ udpMs: 0, udpStreamMs: 0 },
+        maxPerCore: 32_768,
+        min: 131_072,
+        tcpEstablishedMs: 86_400_000,
+        tcpCloseWaitMs: 3_600_000,
+        tcpBeLiberal: false,
+        udpMs: 0,
+        udpStreamMs: 0,
       },
     }
     expect(withoutDocument(config())).toEqual(standard)

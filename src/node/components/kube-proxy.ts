@@ -30,17 +30,42 @@ const table: FlagTable = {
   component: name,
   definitions: definitions as readonly FlagDefinition[],
   implemented: new Set([
-    ...['config', 'kubeconfig', 'hostname-override', 'cleanup', 'init-only'],
-    ...['proxy-mode', 'cluster-cidr', 'detect-local-mode', 'pod-bridge-interface', 'pod-interface-name-prefix', 'nodeport-addresses'],
-    ...['masquerade-all', 'iptables-masquerade-bit', 'iptables-min-sync-period', 'iptables-sync-period'],
-    ...['bind-address', 'healthz-bind-address', 'metrics-bind-address', 'bind-address-hard-fail'],
-    ...['conntrack-max-per-core', 'conntrack-min', 'conntrack-tcp-be-liberal', 'conntrack-tcp-timeout-close-wait'],
-    ...['conntrack-tcp-timeout-established', 'conntrack-udp-timeout', 'conntrack-udp-timeout-stream'],
+    'config',
+    'kubeconfig',
+    'hostname-override',
+    'cleanup',
+    'init-only',
+    'proxy-mode',
+    'cluster-cidr',
+    'detect-local-mode',
+    'pod-bridge-interface',
+    'pod-interface-name-prefix',
+    'nodeport-addresses',
+    'masquerade-all',
+    'iptables-masquerade-bit',
+    'iptables-min-sync-period',
+    'iptables-sync-period',
+    'bind-address',
+    'healthz-bind-address',
+    'metrics-bind-address',
+    'bind-address-hard-fail',
+    'conntrack-max-per-core',
+    'conntrack-min',
+    'conntrack-tcp-be-liberal',
+    'conntrack-tcp-timeout-close-wait',
+    'conntrack-tcp-timeout-established',
+    'conntrack-udp-timeout',
+    'conntrack-udp-timeout-stream',
     // Watches need no resync, and the client no rate: what they would change does not happen.
-    ...['config-sync-period', 'kube-api-burst', 'kube-api-qps', 'kube-api-content-type'],
+    'config-sync-period',
+    'kube-api-burst',
+    'kube-api-qps',
+    'kube-api-content-type',
     // Off is what there is: no profiling endpoints.
     'profiling',
-    ...['feature-gates', 'v', 'logging-format'],
+    'feature-gates',
+    'v',
+    'logging-format',
   ]),
 }
 
@@ -84,7 +109,8 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
   const events = eventRecorder({ client, clock, random, logger, component: name, signal: ending.signal })
   const health = new ProxyHealth(clock, 2 * config.syncMs)
   const serviceHealth = new ServiceHealth({
-    ...{ nodeName, logger },
+    nodeName,
+    logger,
     addresses: () => healthCheckAddresses(config.rules, families, proxier.node),
     isProxyHealthy: () => health.isHealthy,
     failed(key, message) {
@@ -94,22 +120,19 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
   })
   const { rules, minSyncMs, syncMs } = config
   const proxier: Proxier = new Proxier({
-    ...{
-      client,
-      clock,
-      random,
-      logger,
-      nodeName,
-      families,
-      rules,
-      minSyncMs,
-      syncMs,
-      run,
-      start: startProgram(),
-      health,
-      serviceHealth,
-      metrics: own,
-    },
+    client,
+    clock,
+    random,
+    logger,
+    nodeName,
+    families,
+    rules,
+    minSyncMs,
+    syncMs,
+    start: startProgram(),
+    health,
+    serviceHealth,
+    metrics: own,
   })
   const { signal } = ending
   const servers = [

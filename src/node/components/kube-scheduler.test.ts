@@ -98,7 +98,12 @@ describe('quorate kube-scheduler', () => {
       const running = scheduler('--leader-elect=false')
       await running.ready
       const { code, output } = await python([
-        ...[join(exam, 'schedule.py'), 'replay', `https://127.0.0.1:${port}`, 'admintoken', join(exam, 'scheduling'), '-v'],
+        join(exam, 'schedule.py'),
+        'replay',
+        `https://127.0.0.1:${port}`,
+        'admintoken',
+        join(exam, 'scheduling'),
+        '-v',
       ])
       await running.stop()
       expect(output).toMatch(/\d+ passed, 0 failed/)

@@ -26,12 +26,20 @@ const table: FlagTable = {
   definitions: definitions as readonly FlagDefinition[],
   implemented: new Set([
     ...servingFlags,
-    ...['config', 'kubeconfig', 'pod-max-in-unschedulable-pods-duration'],
-    ...['leader-elect', 'leader-elect-lease-duration', 'leader-elect-renew-deadline', 'leader-elect-retry-period'],
-    ...['leader-elect-resource-name', 'leader-elect-resource-namespace'],
+    'config',
+    'kubeconfig',
+    'pod-max-in-unschedulable-pods-duration',
+    'leader-elect',
+    'leader-elect-lease-duration',
+    'leader-elect-renew-deadline',
+    'leader-elect-retry-period',
+    'leader-elect-resource-name',
+    'leader-elect-resource-namespace',
     // Off is what there is: no profiling endpoints.
     'profiling',
-    ...['feature-gates', 'v', 'logging-format'],
+    'feature-gates',
+    'v',
+    'logging-format',
   ]),
 }
 

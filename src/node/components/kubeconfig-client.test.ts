@@ -30,7 +30,9 @@ describe('connectKubeconfig', () => {
   })
 
   const deps = (more: Partial<HostedDeps> = {}): HostedDeps => ({
-    ...{ clock: realClock(), random: seededRandom(1), logger: silentLogger },
+    clock: realClock(),
+    random: seededRandom(1),
+    logger: silentLogger,
     resolvePath: (path) => (path.startsWith('/') && !path.startsWith(folder) ? join(folder, path) : path),
     route: (host) => (host.startsWith('172.18.') ? '127.0.0.1' : host),
     ...more,

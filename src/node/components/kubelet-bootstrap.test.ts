@@ -32,7 +32,10 @@ afterEach(async () => {
 function deps(): HostedDeps {
   const hosted = { transport: () => api.transport }
   return {
-    ...{ clock: realClock(), random: realRandom(), logger: silentLogger, resolvePath: (path: string) => path },
+    clock: realClock(),
+    random: realRandom(),
+    logger: silentLogger,
+    resolvePath: (path: string) => path,
     hostedApiServers: { add: () => () => undefined, find: () => hosted },
   }
 }
@@ -41,11 +44,9 @@ function options() {
   const bootstrapKubeconfig = join(dir, 'bootstrap-kubelet.conf')
   const cluster = { server: 'https://127.0.0.1:6443', 'certificate-authority-data': Buffer.from(authority.cert).toString('base64') }
   const config = {
-    ...{
-      clusters: [{ name: 'c', cluster }],
-      users: [{ name: 'u', user: {} }],
-      contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
-    },
+    clusters: [{ name: 'c', cluster }],
+    users: [{ name: 'u', user: {} }],
+    contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
     'current-context': 'x',
   }
   writeFileSync(bootstrapKubeconfig, JSON.stringify(config))

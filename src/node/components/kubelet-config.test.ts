@@ -39,8 +39,13 @@ fileCheckFrequency: 0s
 staticPodPath: /etc/kubernetes/manifests
 `
   expect(read(text)).toMatchObject({
-    ...{ anonymous: false, webhookAuthentication: true, clientCaFile: '/pki/ca.crt', authorizationMode: 'Webhook' },
-    ...{ authenticationTtlMs: 120_000, fileCheckMs: 20_000, staticPodPath: '/etc/kubernetes/manifests' },
+    anonymous: false,
+    webhookAuthentication: true,
+    clientCaFile: '/pki/ca.crt',
+    authorizationMode: 'Webhook',
+    authenticationTtlMs: 120_000,
+    fileCheckMs: 20_000,
+    staticPodPath: '/etc/kubernetes/manifests',
   })
 })
 
@@ -68,7 +73,8 @@ test('drop-ins go over the file in the order of their names, flags over both (KE
   expect(configuration).toMatchObject({ maxPods: 20, clusterDNS: ['10.0.0.1'], kubeReserved: { cpu: '100m', memory: '1Gi' } })
   expect(read('maxPods: 5\n', `--config-dir=${directory}`, '--max-pods=7').maxPods).toBe(7)
   expect(read('', '--eviction-hard=memory.available<1Gi,nodefs.available<5%').configuration.evictionHard).toEqual({
-    ...{ 'memory.available': '1Gi', 'nodefs.available': '5%' },
+    'memory.available': '1Gi',
+    'nodefs.available': '5%',
   })
 })
 

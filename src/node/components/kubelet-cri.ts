@@ -76,7 +76,9 @@ export async function openRealNode(options: RealNodeOptions): Promise<RealNode> 
   const { metrics, starts } = options
   const counted = new NodeMetrics(metrics, clock)
   const cri = new CriClient({
-    ...{ clock, runtimeSocket: resolvePath(socketOf(endpoint)), timeoutMs: configuration.runtimeRequestTimeout },
+    clock,
+    runtimeSocket: resolvePath(socketOf(endpoint)),
+    timeoutMs: configuration.runtimeRequestTimeout,
     called: (method, answer) => counted.called(method, answer),
     ...(configuration.imageServiceEndpoint ? { imageSocket: resolvePath(socketOf(configuration.imageServiceEndpoint)) } : {}),
   })
@@ -86,20 +88,35 @@ export async function openRealNode(options: RealNodeOptions): Promise<RealNode> 
   const own = defaultAddresses()
   const ips = description.ips.length === 1 && description.ips[0] === '127.0.0.1' && own.length > 0 ? own : description.ips
   const features = await openNodeFeatures({
-    ...{ counted, metrics, sandboxImage: () => cri.sandboxImage() },
-    ...{ deps, client, configuration, rootDir, nodeName: description.name, hostIps: () => ips, imagesDir: () => imagesDir },
+    counted,
+    metrics,
+    sandboxImage: () => cri.sandboxImage(),
+    deps,
+    client,
+    configuration,
+    rootDir,
+    nodeName: description.name,
+    hostIps: () => ips,
+    imagesDir: () => imagesDir,
     ready: () => readiness(runtime.health()),
     abilities: () => runtime.abilities(),
     imageFiles: imageFiles(resolvePath(socketOf(endpoint)), () => runtime),
   })
   const { capacity, allocatable } = features.resources
   const runtime = new CriRuntime({
-    ...{ clock, logger, client: cri, name: runtimeName, version: runtimeVersion, resources: features.volumes, rootDir },
+    clock,
+    logger,
+    client: cri,
+    name: runtimeName,
+    version: runtimeVersion,
+    resources: features.volumes,
+    rootDir,
     sandbox: {
       logsDir: resolvePath(configuration.podLogsDir),
       cgroupParent: (pod) => features.cgroupParent(pod),
       dns: {
-        ...{ servers: configuration.clusterDNS, domain: configuration.clusterDomain },
+        servers: configuration.clusterDNS,
+        domain: configuration.clusterDomain,
         host: parseResolvConf(resolvConfText(resolvePath(configuration.resolvConf || '/etc/resolv.conf'), deps)),
       },
     },
@@ -116,7 +133,9 @@ export async function openRealNode(options: RealNodeOptions): Promise<RealNode> 
     hostIps: () => ips,
     pullSecrets: (pod) => pullSecrets(client, pod),
     pullRecords: new PullRecords({
-      ...{ clock, logger, store: recordFiles(join(rootDir, 'image_manager')) },
+      clock,
+      logger,
+      store: recordFiles(join(rootDir, 'image_manager')),
       verification: {
         policy: configuration.imagePullCredentialsVerificationPolicy,
         allowlist: configuration.preloadedImagesVerificationAllowlist,
@@ -143,9 +162,14 @@ export async function openRealNode(options: RealNodeOptions): Promise<RealNode> 
   const images = criImageStore({ client: cri, fileSystem: async () => (imagesDir ? features.machine.fileSystem(imagesDir) : undefined) })
   let swept = false
   return {
-    ...{ runtime: native.runtime, features },
+    runtime: native.runtime,
+    features,
     node: {
-      ...{ ...description, ips, capacity, allocatable, conditions: () => features.conditions() },
+      ...description,
+      ips,
+      capacity,
+      allocatable,
+      conditions: () => features.conditions(),
       volumesInUse: () => features.volumes.volumesInUse(),
       extended: () => features.devices.extended(),
       images: () => nodeImages(runtime.images(), configuration.nodeStatusMaxImages),
@@ -181,7 +205,11 @@ function nativeInSandbox(
 ) {
   const { clock, random, logger, resolvePath } = deps
   const processes = new NativeRuntime({
-    ...{ clock, random, logger, version: cri.version, logsDir: resolvePath('/var/log/pods') },
+    clock,
+    random,
+    logger,
+    version: cri.version,
+    logsDir: resolvePath('/var/log/pods'),
     async program(name, { pod, container }) {
       const uid = pod.metadata.uid ?? ''
       const sandboxPid = await cri.sandboxPid(uid)
@@ -192,7 +220,11 @@ function nativeInSandbox(
         volumes.mounts(pod, container, ips),
       ])
       return sandboxedProcess({
-        ...{ name, sandboxPid, environment, mounts, command: nativeProgram(name) },
+        name,
+        sandboxPid,
+        environment,
+        mounts,
+        command: nativeProgram(name),
         directory: join(rootDir, 'pods', uid, 'native', container.name),
         binds: [nativeProgram(name)[0] ?? '', dirname(dirname(nativeProgram(name)[1] ?? ''))],
         resolver: cri.resolverOf(pod),

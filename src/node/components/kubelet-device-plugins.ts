@@ -27,7 +27,9 @@ export function openDevicePlugins(rootDir: string, { clock, logger }: HostedDeps
   const directory = join(rootDir, 'device-plugins')
   const file = join(directory, checkpoint)
   const manager = new DeviceManager({
-    ...{ clock, logger, onChange },
+    clock,
+    logger,
+    onChange,
     connect: (endpoint) => new DevicePlugin(new GrpcClient({ clock, socketPath: resolve(directory, endpoint) })),
     load: () => textOf(file),
     save: (text) => writeFileWhole(file, text),

@@ -27,7 +27,10 @@ export function openDynamicResources({ rootDir, ...place }: DynamicResourcesPlac
   const drivers = new DraDrivers({ ...place, clock, logger })
   try {
     const claims = new DynamicResources({
-      ...{ client: place.client, clock, logger, drivers },
+      client: place.client,
+      clock,
+      logger,
+      drivers,
       load: () => textOf(file),
       save: (text) => writeFileWhole(file, text),
       checksum: (text) => crc32(text),

@@ -121,7 +121,9 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   let images: ImageCollector | undefined
   let stopKernelLog: () => void = () => undefined
   const uses = new PodUses({
-    ...{ clock, rootDir, cgroups: tree },
+    clock,
+    rootDir,
+    cgroups: tree,
     cgroupOf: (pod) => cgroups.path(pod),
     stats: (uid) => runtime?.stats(uid) ?? [],
   })
@@ -136,11 +138,21 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     kubelet?.workers.wakeAll()
   })
   const registry = new PluginWatcher({
-    ...{ clock, logger, connect, directory: join(rootDir, 'plugins_registry'), resolve: resolvePath },
+    clock,
+    logger,
+    connect,
+    directory: join(rootDir, 'plugins_registry'),
+    resolve: resolvePath,
     handlers: { CSIPlugin: csi, DRAPlugin: dynamic.drivers, DevicePlugin: plugins.manager },
   })
   const volumes = openPodResources({
-    ...{ client, clock, random, logger, rootDir, clusterDomain: configuration.clusterDomain || 'cluster.local', resolve: resolvePath },
+    client,
+    clock,
+    random,
+    logger,
+    rootDir,
+    clusterDomain: configuration.clusterDomain || 'cluster.local',
+    resolve: resolvePath,
     node: { allocatable: () => resources.allocatable, hostIps },
     types: options.imageFiles ? [imageVolume(systemMounter(rootDir), options.imageFiles)] : [],
     csi: {
@@ -154,7 +166,8 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   })
   await volumes.recognise()
   const pressure = new NodePressure({
-    ...{ clock, logger },
+    clock,
+    logger,
     manager: new EvictionManager({
       thresholds: thresholdsOf(configuration),
       transitionMs: configuration.evictionPressureTransitionPeriod,
@@ -175,15 +188,22 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     onEviction: (signal) => counted.evicted(signal),
   })
   const volumeMetrics = new VolumeMetrics(options.metrics, {
-    ...{ clock, volumes: () => volumes.volumes(), fileSystem: (path) => machine.fileSystem(path) },
+    clock,
+    volumes: () => volumes.volumes(),
+    fileSystem: (path) => machine.fileSystem(path),
   })
   const usage = new ContainerUsage({
-    ...{ cgroups: tree, machine, above: cgroups.above(), cgroupOf: (pod) => cgroups.path(pod) },
+    cgroups: tree,
+    machine,
+    above: cgroups.above(),
+    cgroupOf: (pod) => cgroups.path(pod),
     directories: () => [rootDir, imagesDir?.() ?? rootDir],
     sandboxImage: () => options.sandboxImage?.() ?? Promise.resolve(undefined),
   })
   const shutdown = new ShutdownManager({
-    ...{ clock, logger, notice: new Logind() },
+    clock,
+    logger,
+    notice: new Logind(),
     periods: {
       shutdownGracePeriodMs: configuration.shutdownGracePeriod,
       criticalGracePeriodMs: configuration.shutdownGracePeriodCriticalPods,
@@ -191,7 +211,11 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     },
   })
   return {
-    ...{ volumes, machine, uses, resources, cgroupVersion: tree.version },
+    volumes,
+    machine,
+    uses,
+    resources,
+    cgroupVersion: tree.version,
     conditions: () =>
       pressure.conditions().map((state) => (state.type === 'Ready' ? (shutdown.state() ?? options.ready?.() ?? state) : state)),
     devices: plugins.manager,
@@ -241,11 +265,15 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
         changed: () => keeper.stateChanged(options.nodeName),
       }
       pressure.start({
-        ...{ ...host, nodeName: options.nodeName, isActive: (uid) => volumes.holds(uid) || runs(uid) },
+        ...host,
+        nodeName: options.nodeName,
+        isActive: (uid) => volumes.holds(uid) || runs(uid),
         event: (type, reason, message) => recorder.event(about, type, reason, message),
       })
       shutdown.start({
-        ...{ ...host, isActive: runs, pods: () => activePods(started) },
+        ...host,
+        isActive: runs,
+        pods: () => activePods(started),
         event: (message) => recorder.event(about, 'Normal', 'Shutdown', message),
       })
       images?.start()
@@ -323,14 +351,13 @@ function imageCollector(
 ): ImageCollector {
   const about = { apiVersion: 'v1', kind: 'Node', metadata: { name: nodeName, uid: nodeName } }
   return new ImageCollector({
-    ...{
-      clock,
-      logger,
-      store,
-      highPercent: configuration.imageGCHighThresholdPercent,
-      lowPercent: configuration.imageGCLowThresholdPercent,
-    },
-    ...{ minAgeMs: configuration.imageMinimumGCAge, maxAgeMs: configuration.imageMaximumGCAge },
+    clock,
+    logger,
+    store,
+    highPercent: configuration.imageGCHighThresholdPercent,
+    lowPercent: configuration.imageGCLowThresholdPercent,
+    minAgeMs: configuration.imageMinimumGCAge,
+    maxAgeMs: configuration.imageMaximumGCAge,
     onFault: (reason, message) => kubelet.recorder.event(about, 'Warning', reason, message),
   })
 }

@@ -17,13 +17,26 @@ export function openProcessNode({ config, rootDir, description, client, deps, ku
   const hostIps = () => description.ips
   let kubelet: Kubelet | undefined
   const resources = openPodResources({
-    ...{ client, clock, random, logger, rootDir, clusterDomain: config.configuration.clusterDomain || 'cluster.local', mounter: 'none' },
+    client,
+    clock,
+    random,
+    logger,
+    rootDir,
+    clusterDomain: config.configuration.clusterDomain || 'cluster.local',
+    mounter: 'none',
     node: { allocatable: () => description.capacity, hostIps },
     onFault: (pod, reason, message) => kubelet?.recorder.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', reason, message),
   })
   const runtime = new ProcessRuntime({
-    ...{ clock, random, logger, version: packageVersion, rootDir, resources, hostIps },
-    ...{ logsDir: resolvePath(config.configuration.podLogsDir), server: serverIn(kubeconfig) },
+    clock,
+    random,
+    logger,
+    version: packageVersion,
+    rootDir,
+    resources,
+    hostIps,
+    logsDir: resolvePath(config.configuration.podLogsDir),
+    server: serverIn(kubeconfig),
   })
   let swept = false
   return {

@@ -36,7 +36,12 @@ export function serveKubelet(options: KubeletServingOptions): Promise<Serving> {
   health.add({ name: 'syncloop', check: () => undefined }, 'healthz')
   presentMetrics(metrics, { runtime: options.runtime, records: () => options.workers.records() })
   return serve({
-    ...{ component, host, port, ipAddresses, deps, health },
+    component,
+    host,
+    port,
+    ipAddresses,
+    deps,
+    health,
     metrics: {
       async text() {
         await measured?.volumes()
@@ -52,7 +57,9 @@ export function serveKubelet(options: KubeletServingOptions): Promise<Serving> {
       ...(access.authorizationMode === 'Webhook' ? { authorizationClient: client } : {}),
       anonymous: access.anonymous,
       alwaysAllowPaths: access.authorizationMode === 'AlwaysAllow' ? ['*'] : [],
-      ...{ tokenTtlMs: access.authenticationTtlMs, allowedTtlMs: access.allowedTtlMs, deniedTtlMs: access.deniedTtlMs },
+      tokenTtlMs: access.authenticationTtlMs,
+      allowedTtlMs: access.allowedTtlMs,
+      deniedTtlMs: access.deniedTtlMs,
     },
     attributesOf: (request) => server.attributesOf(request),
     handle: (request, responder) => server.handle(request, responder),

@@ -79,7 +79,9 @@ function follow(balancer: Balancer, { known, backends, kubeconfig, file, signal 
   const { clock, logger, resolvePath } = deps
   let last = known
   void followApiServers({
-    ...{ clock, logger, signal },
+    clock,
+    logger,
+    signal,
     connect: () => connectKubeconfig(kubeconfig, deps, { userAgent: 'quorate-lb' }),
     onServers(servers) {
       last = servers

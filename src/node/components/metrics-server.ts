@@ -69,7 +69,11 @@ async function start(flags: Flags, deps: HostedDeps) {
     return accessTransport({ ...access, server, insecureSkipVerify: flags.bool('kubelet-insecure-tls') }, deps)
   }
   const scraper = new Scraper({
-    ...{ clock, logger, client, store, periodMs: flags.durationMs('metric-resolution') },
+    clock,
+    logger,
+    client,
+    store,
+    periodMs: flags.durationMs('metric-resolution'),
     addressTypes: flags.list('kubelet-preferred-address-types'),
     ...(flags.bool('through-api-server') ? {} : { connect }),
   })
@@ -80,13 +84,22 @@ async function start(flags: Flags, deps: HostedDeps) {
   health.add({ name: 'metric-storage-ready', check: hasMetrics }, 'readyz')
   const [cert, key] = [readFlagFile(flags, 'tls-cert-file', deps), readFlagFile(flags, 'tls-private-key-file', deps)]
   const server = await serve({
-    ...{ component: name, host: flags.string('bind-address'), port: flags.int('secure-port'), deps, health, metrics: new Metrics() },
+    component: name,
+    host: flags.string('bind-address'),
+    port: flags.int('secure-port'),
+    deps,
+    health,
+    metrics: new Metrics(),
     ...(cert && key ? { cert, key } : {}),
     lookupAuthorities: true,
     auth: {
-      ...{ authenticationClient: client, authorizationClient: client, anonymous: true },
+      authenticationClient: client,
+      authorizationClient: client,
+      anonymous: true,
       alwaysAllowPaths: ['/healthz', '/livez', '/readyz'],
-      ...{ tokenTtlMs: 10_000, allowedTtlMs: 10_000, deniedTtlMs: 10_000 },
+      tokenTtlMs: 10_000,
+      allowedTtlMs: 10_000,
+      deniedTtlMs: 10_000,
     },
     attributesOf({ method, path }) {
       const asked = metricsRequestOf(path)

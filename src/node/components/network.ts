@@ -21,7 +21,10 @@ const definitions: readonly FlagDefinition[] = [
   { name: 'kubeconfig', type: 'string', section: 'network', help: 'How to reach the API server.' },
   { name: 'hostname-override', type: 'string', section: 'network', help: "The node's name, where it is not the machine's." },
   {
-    ...{ name: 'backend', type: 'string', default: 'auto', section: 'network' },
+    name: 'backend',
+    type: 'string',
+    default: 'auto',
+    section: 'network',
     help: 'How nodes are reached: host-gw (all on one link), vxlan, or auto: directly on one link, by vxlan elsewhere.',
   },
   { name: 'vxlan-vni', type: 'int', default: '1', section: 'network', help: 'The VXLAN network identifier; one for all nodes.' },
@@ -38,13 +41,19 @@ const definitions: readonly FlagDefinition[] = [
     help: 'Where runtimes look for CNI configurations.',
   },
   {
-    ...{ name: 'cni-bin-dir', type: 'strings', default: '/opt/cni/bin,/usr/lib/cni', section: 'network' },
+    name: 'cni-bin-dir',
+    type: 'strings',
+    default: '/opt/cni/bin,/usr/lib/cni',
+    section: 'network',
     help: 'Where CNI plugins may be; missing ones are named in the log.',
   },
   { name: 'sync-period', type: 'duration', default: '30s', section: 'network', help: 'How often the kernel is looked at without a cause.' },
   { name: 'cleanup', type: 'bool', default: 'false', section: 'network', help: 'Remove what the network has made on this node, and exit.' },
   {
-    ...{ name: 'healthz-bind-address', type: 'string', default: '127.0.0.1:10264', section: 'serving' },
+    name: 'healthz-bind-address',
+    type: 'string',
+    default: '127.0.0.1:10264',
+    section: 'serving',
     help: 'Where /healthz, /livez, /readyz and /metrics are served.',
   },
   { name: 'v', type: 'int', default: '0', section: 'logging' },
@@ -75,7 +84,7 @@ export const network: ComponentMain = {
       })
       const ending = new AbortController()
       const health = new Health()
-      const server = await servePlain({ ...{ component: name, host, port, flag: 'healthz-bind-address' }, health, metrics })
+      const server = await servePlain({ component: name, host, port, flag: 'healthz-bind-address', health, metrics })
       const machine = localHost({ clock })
       const agent = runNetwork({ client, clock, random, logger, metrics, host: machine, network: options, signal: ending.signal })
       health.add({ name: 'network', check: () => agent.check() }, 'healthz', 'readyz')
@@ -105,7 +114,9 @@ function optionsOf(flags: Flags, { hostname: machine = hostname(), resolvePath }
   if (!/^[A-Za-z0-9_.-]{1,15}$/.test(bridge)) throw new FlagError(`--bridge: ${JSON.stringify(bridge)} is no name of a device`)
   return {
     nodeName: (flags.string('hostname-override') || machine).trim().toLowerCase(),
-    ...{ backend, mtu, bridge },
+    backend,
+    mtu,
+    bridge,
     vxlan: { id: within('vxlan-vni', 1, 2 ** 24 - 1), port: within('vxlan-port', 1, 65_535) },
     leases: '/run/quorate-network/leases',
     cniConfDir: resolvePath(flags.string('cni-conf-dir')),

@@ -20,11 +20,17 @@ const definitions: readonly FlagDefinition[] = [
   { name: 'ca-file', type: 'string', section: name, help: "The authority of the API servers' certificates." },
   { name: 'hostname-override', type: 'string', section: name, help: "The node's name, where it is not the machine's." },
   {
-    ...{ name: 'leader-elect-lease-duration', type: 'duration', default: '3s', section: name },
+    name: 'leader-elect-lease-duration',
+    type: 'duration',
+    default: '3s',
+    section: name,
     help: 'How long others wait for a holder that does not renew.',
   },
   {
-    ...{ name: 'leader-elect-renew-deadline', type: 'duration', default: '2s', section: name },
+    name: 'leader-elect-renew-deadline',
+    type: 'duration',
+    default: '2s',
+    section: name,
     help: 'After so long without a renewal the holder gives the address up.',
   },
   { name: 'leader-elect-retry-period', type: 'duration', default: '500ms', section: name, help: 'Between renewals.' },
@@ -54,10 +60,14 @@ async function start(address: string, flags: Flags, deps: HostedDeps): Promise<{
   const client = connect()
   const ending = new AbortController()
   let servers: readonly Backend[] = []
-  void followApiServers({ ...{ connect, clock, logger, signal: ending.signal }, onServers: (found) => (servers = found) })
+  void followApiServers({ connect, clock, logger, signal: ending.signal, onServers: (found) => (servers = found) })
   const check = readyzCheck(readTextFile(resolvePath(flags.string('ca-file'))))
   const held = holdVirtualIp({
-    ...{ clock, random, logger, client, address: linkAddress(address, link, machine.run) },
+    clock,
+    random,
+    logger,
+    client,
+    address: linkAddress(address, link, machine.run),
     identity: flags.string('hostname-override') || (deps.hostname ?? hostname()).toLowerCase(),
     leaseDurationMs: flags.durationMs('leader-elect-lease-duration'),
     renewDeadlineMs: flags.durationMs('leader-elect-renew-deadline'),

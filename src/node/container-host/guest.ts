@@ -23,8 +23,12 @@ export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): Ru
       relay({ path: place(socketNames.kubelet) }, { host: address, port: kubeletPort }),
     ])
     const containerd = await startContainerd({
-      ...{ ...deps, cniDir, socket: place(socketNames.containerd), proxy: `http://127.0.0.1:${proxyPort}` },
-      ...{ cgroups: cgroupRoot !== undefined, rootless: cgroupRoot === undefined },
+      ...deps,
+      cniDir,
+      socket: place(socketNames.containerd),
+      proxy: `http://127.0.0.1:${proxyPort}`,
+      cgroups: cgroupRoot !== undefined,
+      rootless: cgroupRoot === undefined,
     })
     const kubelet = startKubeletComponent(config.kubeletFlags, { ...deps, hostname: name, resolvePath: (path) => path })
     kubelet.done.catch(fail)

@@ -21,7 +21,9 @@ export interface ImageOptions {
 export function makeImage(name: string, options: ImageOptions): Uint8Array {
   const layer = tar(options.files)
   const config = JSON.stringify({
-    ...{ architecture: process.arch === 'x64' ? 'amd64' : process.arch, os: 'linux', created: '2024-01-01T00:00:00Z' },
+    architecture: process.arch === 'x64' ? 'amd64' : process.arch,
+    os: 'linux',
+    created: '2024-01-01T00:00:00Z',
     config: {
       Env: options.env ?? ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
       ...(options.entrypoint ? { Entrypoint: options.entrypoint } : {}),
@@ -32,7 +34,8 @@ export function makeImage(name: string, options: ImageOptions): Uint8Array {
     rootfs: { type: 'layers', diff_ids: [digest(layer)] },
   })
   const manifest = JSON.stringify({
-    ...{ schemaVersion: 2, mediaType: 'application/vnd.oci.image.manifest.v1+json' },
+    schemaVersion: 2,
+    mediaType: 'application/vnd.oci.image.manifest.v1+json',
     config: descriptor('application/vnd.oci.image.config.v1+json', config),
     layers: [descriptor('application/vnd.oci.image.layer.v1.tar', layer)],
   })

@@ -26,11 +26,27 @@ export const featureGates: ReadonlyMap<string, FeatureGate> = new Map(
 
 /** Gates of upstream's inside: how it caches, queues, encodes or logs. Here either value is the same. */
 const alike: ReadonlySet<string> = new Set([
-  ...['APIServingWithRoutine', 'ConcurrentWatchObjectDecode', 'DeclarativeValidationBeta', 'DeclarativeValidationTakeover'],
-  ...['DetectCacheInconsistency', 'ListFromCacheSnapshot', 'StorageNamespaceIndex', 'WatchCacheInitializationPostStartHook'],
-  ...['AtomicFIFO', 'ClientsAllowTLSCacheGC', 'InOrderInformersBatchProcess', 'InformerResourceVersion', 'UnlockWhileProcessingFIFO'],
-  ...['WatchListClient', 'ContextualLogging', 'OpportunisticBatching', 'SchedulerAsyncAPICalls', 'SchedulerAsyncPreemption'],
-  ...['WindowsCPUAndMemoryAffinity', 'WindowsGracefulNodeShutdown', 'WindowsHostNetwork'],
+  'APIServingWithRoutine',
+  'ConcurrentWatchObjectDecode',
+  'DeclarativeValidationBeta',
+  'DeclarativeValidationTakeover',
+  'DetectCacheInconsistency',
+  'ListFromCacheSnapshot',
+  'StorageNamespaceIndex',
+  'WatchCacheInitializationPostStartHook',
+  'AtomicFIFO',
+  'ClientsAllowTLSCacheGC',
+  'InOrderInformersBatchProcess',
+  'InformerResourceVersion',
+  'UnlockWhileProcessingFIFO',
+  'WatchListClient',
+  'ContextualLogging',
+  'OpportunisticBatching',
+  'SchedulerAsyncAPICalls',
+  'SchedulerAsyncPreemption',
+  'WindowsCPUAndMemoryAffinity',
+  'WindowsGracefulNodeShutdown',
+  'WindowsHostNetwork',
 ])
 
 interface Switching {

@@ -10,7 +10,9 @@ const group = 'metrics.k8s.io'
 const verbs = ['get', 'list']
 
 export const resourceList = {
-  ...{ kind: 'APIResourceList', apiVersion: 'v1', groupVersion },
+  kind: 'APIResourceList',
+  apiVersion: 'v1',
+  groupVersion,
   resources: [
     { name: 'nodes', singularName: '', namespaced: false, kind: 'NodeMetrics', verbs },
     { name: 'pods', singularName: '', namespaced: true, kind: 'PodMetrics', verbs },

@@ -12,20 +12,26 @@ const port = 10_250
 
 export function metricsServerManifests(image: string): KubeObject[] {
   const binding = (kind: string, role: string, as: string) => ({
-    ...{ apiVersion: rbac, kind, metadata: { name: as, ...(kind === 'RoleBinding' ? { namespace } : {}) }, subjects },
+    apiVersion: rbac,
+    kind,
+    metadata: { name: as, ...(kind === 'RoleBinding' ? { namespace } : {}) },
+    subjects,
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: kind === 'RoleBinding' ? 'Role' : 'ClusterRole', name: role },
   })
   const objects: (KubeObject & Readonly<Record<string, unknown>>)[] = [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
     {
-      ...{ apiVersion: rbac, kind: 'ClusterRole', metadata: { name: `system:${name}` } },
+      apiVersion: rbac,
+      kind: 'ClusterRole',
+      metadata: { name: `system:${name}` },
       rules: [
         { apiGroups: [''], resources: ['nodes/metrics'], verbs: ['get'] },
         { apiGroups: [''], resources: ['nodes', 'pods'], verbs: ['get', 'list', 'watch'] },
       ],
     },
     {
-      ...{ apiVersion: rbac, kind: 'ClusterRole' },
+      apiVersion: rbac,
+      kind: 'ClusterRole',
       metadata: {
         name: 'system:aggregated-metrics-reader',
         labels: Object.fromEntries(['admin', 'edit', 'view'].map((role) => [`rbac.authorization.k8s.io/aggregate-to-${role}`, 'true'])),
@@ -49,11 +55,17 @@ export function outsideManifests(securePort: number): KubeObject[] {
 
 function servedBy(servicePort: number): KubeObject {
   const object = {
-    ...{ apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', metadata: { name: 'v1beta1.metrics.k8s.io', labels } },
+    apiVersion: 'apiregistration.k8s.io/v1',
+    kind: 'APIService',
+    metadata: { name: 'v1beta1.metrics.k8s.io', labels },
     spec: {
-      ...{ group: groupVersion.split('/')[0], version: 'v1beta1', groupPriorityMinimum: 100, versionPriority: 100 },
+      group: groupVersion.split('/')[0],
+      version: 'v1beta1',
+      groupPriorityMinimum: 100,
+      versionPriority: 100,
       // Its certificate is made when it starts, as upstream's own manifest has it.
-      ...{ service: { name, namespace, port: servicePort }, insecureSkipTLSVerify: true },
+      service: { name, namespace, port: servicePort },
+      insecureSkipTLSVerify: true,
     },
   }
   return object
@@ -66,14 +78,18 @@ function deployment(image: string): object {
     template: {
       metadata: { labels },
       spec: {
-        ...{ serviceAccountName: name, priorityClassName: 'system-cluster-critical' },
+        serviceAccountName: name,
+        priorityClassName: 'system-cluster-critical',
         tolerations: [{ key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }],
         containers: [
           {
-            ...{ name, image, imagePullPolicy: 'IfNotPresent' },
+            name,
+            image,
+            imagePullPolicy: 'IfNotPresent',
             command: [name, `--secure-port=${port}`, '--kubelet-insecure-tls'],
             ports: [{ name: 'https', containerPort: port }],
-            ...{ readinessProbe: probe('/readyz'), livenessProbe: probe('/livez') },
+            readinessProbe: probe('/readyz'),
+            livenessProbe: probe('/livez'),
             resources: { requests: { cpu: '50m', memory: '100Mi' } },
           },
         ],

@@ -19,7 +19,8 @@ test('CPU is the rate between two looks, memory what was seen last', () => {
   expect(store.ready, 'the same page twice says nothing').toBe(false)
   store.record('n1', readPage(page(11_000, 1.5), 0))
   expect(store.node('n1')).toEqual({
-    ...{ timestamp: '1970-01-01T00:00:11Z', window: '10s' },
+    timestamp: '1970-01-01T00:00:11Z',
+    window: '10s',
     usage: { cpu: '500000000n', memory: '1024Ki' },
   })
   expect(store.pods()).toMatchObject([

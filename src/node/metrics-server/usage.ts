@@ -59,7 +59,8 @@ function usageOf(before: Sample | undefined, now: Sample | undefined): Usage | u
   const spent = cpuSeconds - (before.cpuSeconds ?? 0)
   if (spent < 0) return undefined
   return {
-    ...{ timestamp: timestamp(atMs), window: goDuration(atMs - before.atMs) },
+    timestamp: timestamp(atMs),
+    window: goDuration(atMs - before.atMs),
     usage: { cpu: `${Math.round((spent * 1e12) / (atMs - before.atMs))}n`, memory: `${Math.floor(memoryBytes / 1024)}Ki` },
   }
 }

@@ -7,12 +7,17 @@ import type { StaticPod } from './static-pod.js'
 
 const pki = '/etc/kubernetes/pki'
 const options: ControlPlaneOptions = {
-  ...{ advertiseAddress: '192.168.50.11', apiServerPort: 6443, certificatesDir: pki, clusterName: 'kubernetes' },
+  advertiseAddress: '192.168.50.11',
+  apiServerPort: 6443,
+  certificatesDir: pki,
+  clusterName: 'kubernetes',
   etcd: {
     servers: ['https://127.0.0.1:2379'],
     tls: { caFile: `${pki}/etcd/ca.crt`, certFile: `${pki}/apiserver-etcd-client.crt`, keyFile: `${pki}/apiserver-etcd-client.key` },
   },
-  ...{ serviceSubnet: '10.96.0.0/12', podSubnet: '10.244.0.0/16', dnsDomain: 'cluster.local' },
+  serviceSubnet: '10.96.0.0/12',
+  podSubnet: '10.244.0.0/16',
+  dnsDomain: 'cluster.local',
   image: (name) => `registry.k8s.io/${name}:v1.36.0`,
   hostAuthorities: [
     ['ca-certs', '/etc/ssl/certs', 'DirectoryOrCreate'],
@@ -68,9 +73,15 @@ describe.skipIf(!process.env.QUORATE_REFERENCE || !existsSync(reference))('besid
 
   it('etcd is the same pod but for its image', () => {
     const pod = etcdPod({
-      ...{ name: 'cp-1', clientUrl: 'https://192.168.50.11:2379', peerUrl: 'https://192.168.50.11:2380', metricsPort: 2381 },
-      ...{ localClientUrls: ['https://127.0.0.1:2379'], initialCluster: [{ name: 'cp-1', peerUrl: 'https://192.168.50.11:2380' }] },
-      ...{ pki: `${pki}/etcd`, dataDir: '/var/lib/etcd', version: { text: '3.6.8', major: 3, minor: 6, patch: 8 } },
+      name: 'cp-1',
+      clientUrl: 'https://192.168.50.11:2379',
+      peerUrl: 'https://192.168.50.11:2380',
+      metricsPort: 2381,
+      localClientUrls: ['https://127.0.0.1:2379'],
+      initialCluster: [{ name: 'cp-1', peerUrl: 'https://192.168.50.11:2380' }],
+      pki: `${pki}/etcd`,
+      dataDir: '/var/lib/etcd',
+      version: { text: '3.6.8', major: 3, minor: 6, patch: 8 },
     })
     const expected = theirs('etcd') as Command
     // What is mounted is, in whatever order.

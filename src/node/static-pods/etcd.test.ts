@@ -4,12 +4,16 @@ import { manifestText } from './static-pod.js'
 
 describe('the static pod of an etcd member', () => {
   const options = {
-    ...{ name: 'cp-1', clientUrl: 'https://10.0.0.1:2379', peerUrl: 'https://10.0.0.1:2380', metricsPort: 2381 },
+    name: 'cp-1',
+    clientUrl: 'https://10.0.0.1:2379',
+    peerUrl: 'https://10.0.0.1:2380',
+    metricsPort: 2381,
     initialCluster: [
       { name: 'cp-1', peerUrl: 'https://10.0.0.1:2380' },
       { name: 'cp-2', peerUrl: 'https://10.0.0.2:2380' },
     ],
-    ...{ pki: '/etc/kubernetes/pki/etcd', dataDir: '/var/lib/etcd' },
+    pki: '/etc/kubernetes/pki/etcd',
+    dataDir: '/var/lib/etcd',
   }
   const of = (minor: number, patch: number) =>
     manifestText(etcdPod({ ...options, version: { text: `3.${minor}.${patch}`, major: 3, minor, patch } }))

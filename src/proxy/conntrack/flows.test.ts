@@ -13,8 +13,12 @@ describe('stale UDP flows', () => {
   it('are read from what conntrack prints', () => {
     expect(flowsOf(`${toDns}\nconntrack v1.4.7: 1 flow entries have been shown.\n`)).toEqual([
       {
-        ...{ source: '10.244.0.2', destination: '10.96.0.10', sourcePort: '40000', port: '53' },
-        ...{ answerer: '10.244.1.2', answererPort: '5353' },
+        source: '10.244.0.2',
+        destination: '10.96.0.10',
+        sourcePort: '40000',
+        port: '53',
+        answerer: '10.244.1.2',
+        answererPort: '5353',
       },
     ])
   })

@@ -8,7 +8,10 @@ describe('health checks of Services', () => {
   const failures: string[] = []
   let healthy = true
   const health = new ServiceHealth({
-    ...{ nodeName: 'here', logger: silentLogger, addresses: () => ['127.0.0.1'], isProxyHealthy: () => healthy },
+    nodeName: 'here',
+    logger: silentLogger,
+    addresses: () => ['127.0.0.1'],
+    isProxyHealthy: () => healthy,
     failed: (key, message) => void failures.push(`${key}: ${message}`),
   })
   afterEach(() => health.close())

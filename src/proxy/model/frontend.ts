@@ -81,7 +81,10 @@ function addFrontends(into: Frontend[], port: ServicePort, sets: EndpointSets): 
     return { refuse: hasAny ? ('drop' as const) : ('reject' as const) }
   }
   const at = (ip: string) => ({
-    ...{ kind: 'address' as const, key: `${ip} . ${port.protocol} . ${port.port}`, destination: `${ip} . ${port.port}`, port },
+    kind: 'address' as const,
+    key: `${ip} . ${port.protocol} . ${port.port}`,
+    destination: `${ip} . ${port.port}`,
+    port,
   })
   into.push({ ...at(port.clusterIp), isClusterIp: true, masquerade: false, endpoints: inside, ...refusal(inside) })
   const outer = port.externalLocal

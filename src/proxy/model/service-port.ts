@@ -43,7 +43,10 @@ export function servicePorts(service: Service, family: IpFamily): ServicePort[] 
   const external = spec.type === 'NodePort' || spec.type === 'LoadBalancer' || (spec.externalIPs ?? []).length > 0
   const ranges = (spec.loadBalancerSourceRanges ?? []).map((range) => range.trim())
   const common = {
-    ...{ namespace: metadata.namespace ?? '', service: metadata.name ?? '', clusterIp, external },
+    namespace: metadata.namespace ?? '',
+    service: metadata.name ?? '',
+    clusterIp,
+    external,
     externalIps: addresses(spec.externalIPs ?? []),
     loadBalancerIps: addresses(ingress.map(({ ip, ipMode }) => (ipMode === 'Proxy' ? undefined : ip))),
     sourceRanges: rangesOf(ranges, family),

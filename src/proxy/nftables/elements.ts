@@ -27,12 +27,22 @@ interface MapNames {
 
 const names: Readonly<Record<FrontendKind, MapNames>> = {
   address: {
-    ...{ service: 'service-ips', internal: 'internal-ips', local: 'local-ips', refused: 'no-endpoint-services' },
-    ...{ endpoints: 'endpoints', localEndpoints: 'local-endpoints', split: 'external-local-ips' },
+    service: 'service-ips',
+    internal: 'internal-ips',
+    local: 'local-ips',
+    refused: 'no-endpoint-services',
+    endpoints: 'endpoints',
+    localEndpoints: 'local-endpoints',
+    split: 'external-local-ips',
   },
   nodeport: {
-    ...{ service: 'service-nodeports', internal: 'internal-nodeports', local: 'local-nodeports', refused: 'no-endpoint-nodeports' },
-    ...{ endpoints: 'nodeport-endpoints', localEndpoints: 'local-nodeport-endpoints', split: 'external-local-nodeports' },
+    service: 'service-nodeports',
+    internal: 'internal-nodeports',
+    local: 'local-nodeports',
+    refused: 'no-endpoint-nodeports',
+    endpoints: 'nodeport-endpoints',
+    localEndpoints: 'local-nodeport-endpoints',
+    split: 'external-local-nodeports',
   },
 }
 

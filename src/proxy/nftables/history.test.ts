@@ -11,7 +11,11 @@ import { Ruleset } from './ruleset.js'
 
 const node = { name: 'here', zone: 'a' }
 const options = {
-  ...{ family: 'IPv4' as const, masqueradeBit: 14, masqueradeAll: false, nodePortAddresses: 'primary' as const, nodeIps: ['192.0.2.1'] },
+  family: 'IPv4' as const,
+  masqueradeBit: 14,
+  masqueradeAll: false,
+  nodePortAddresses: 'primary' as const,
+  nodeIps: ['192.0.2.1'],
   localTraffic: { ranges: ['10.244.0.0/16'] },
 }
 
@@ -30,7 +34,10 @@ function step(random: Random): Step {
   const policy = () => pick<'Cluster' | 'Local'>('Cluster', 'Local')
   const protocol = pick<'TCP' | 'UDP'>('TCP', 'UDP')
   const spec = {
-    ...{ type, clusterIP: `10.96.0.${number}`, internalTrafficPolicy: policy(), externalTrafficPolicy: policy() },
+    type,
+    clusterIP: `10.96.0.${number}`,
+    internalTrafficPolicy: policy(),
+    externalTrafficPolicy: policy(),
     externalIPs: random.next() < 0.3 ? [pick('198.51.100.1', '198.51.100.2', '10.96.0.3')] : [],
     sessionAffinity: pick<'None' | 'ClientIP'>('None', 'None', 'ClientIP'),
     sessionAffinityConfig: { clientIP: { timeoutSeconds: pick(10, 10_800) } },

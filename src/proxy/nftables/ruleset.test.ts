@@ -66,8 +66,11 @@ describe('the difference of a table', () => {
   it('of a Service that is gone leaves nothing of it, with whatever it had', () => {
     const { put } = make()
     const spec = {
-      ...{ type: 'LoadBalancer' as const, sessionAffinity: 'ClientIP' as const, loadBalancerSourceRanges: ['198.51.100.0/24'] },
-      ...{ externalTrafficPolicy: 'Local' as const, port: { nodePort: 30_080 } },
+      type: 'LoadBalancer' as const,
+      sessionAffinity: 'ClientIP' as const,
+      loadBalancerSourceRanges: ['198.51.100.0/24'],
+      externalTrafficPolicy: 'Local' as const,
+      port: { nodePort: 30_080 },
     }
     const added = put(service('s', spec, loadBalancer('203.0.113.5')), slice('s', [{ address: '10.244.1.2', nodeName: 'here' }]))
     const deleted = put(service('s', { clusterIP: 'None' }))

@@ -96,7 +96,10 @@ describe('a KMS plugin', () => {
     const clock = realClock()
     let misses = 0
     const provider = new KmsProvider({
-      ...{ name: 'mine', timeoutMs: 3_000, clock, client: new GrpcClient({ socketPath, clock }) },
+      name: 'mine',
+      timeoutMs: 3_000,
+      clock,
+      client: new GrpcClient({ socketPath, clock }),
       onCacheMiss: () => misses++,
     })
     await provider.start()

@@ -62,7 +62,11 @@ export function serveGrpc(methods: Methods, address: ListenAddress, httpOne?: Ht
   const tls = 'path' in address ? undefined : address.tls
   const server: Http2Server = tls
     ? createSecureServer({
-        ...{ ...tls, settings, minVersion: 'TLSv1.2', requestCert: Boolean(tls.ca), rejectUnauthorized: Boolean(tls.ca) },
+        ...tls,
+        settings,
+        minVersion: 'TLSv1.2',
+        requestCert: Boolean(tls.ca),
+        rejectUnauthorized: Boolean(tls.ca),
         allowHTTP1: httpOne !== undefined,
       })
     : createServer({ settings })

@@ -62,9 +62,17 @@ export class MemberClient {
     const answer = rpc.statusResponse.decode(await this.#ask(rpc.methods.status, rpc.statusRequest.encode({})))
     const { header, version, dbSize, dbSizeInUse, dbSizeQuota, leader, raftIndex, raftTerm, raftAppliedIndex, errors } = answer
     return {
-      ...{ clusterId: header?.clusterId ?? '0', memberId: header?.memberId ?? '0', revision: header?.revision ?? 0 },
-      ...{ version, dbSizeBytes: dbSize, dbSizeInUseBytes: dbSizeInUse, quotaBytes: dbSizeQuota || undefined },
-      ...{ leaderId: leader, raftTerm, raftIndex, raftAppliedIndex },
+      clusterId: header?.clusterId ?? '0',
+      memberId: header?.memberId ?? '0',
+      revision: header?.revision ?? 0,
+      version,
+      dbSizeBytes: dbSize,
+      dbSizeInUseBytes: dbSizeInUse,
+      quotaBytes: dbSizeQuota || undefined,
+      leaderId: leader,
+      raftTerm,
+      raftIndex,
+      raftAppliedIndex,
       alarms: alarmsOf(errors.map((bytes) => Buffer.from(bytes).toString())),
     }
   }

@@ -52,8 +52,16 @@ async function context(): Promise<InitContext> {
   roots.push(root)
   const { init, cluster } = loadInit({ text, name: 'config.yaml' }, { hostname: 'cp-1', address: '192.168.50.11' })
   const made: InitContext = {
-    ...{ init, cluster, files: nodeFiles(root), nowMs, uploadCerts: true, say: () => undefined },
-    ...{ clock: new VirtualClock(), hostname: 'cp-1', service: {} as KubeletService, ignoredErrors: [] },
+    init,
+    cluster,
+    files: nodeFiles(root),
+    nowMs,
+    uploadCerts: true,
+    say: () => undefined,
+    clock: new VirtualClock(),
+    hostname: 'cp-1',
+    service: {} as KubeletService,
+    ignoredErrors: [],
     etcdVersion: () => ({ text: '3.6.8', major: 3, minor: 6, patch: 8 }),
     client: async () => api.client,
   }
@@ -113,8 +121,11 @@ describe('phases of init that speak with the API', () => {
     await runPhases([bootstrapTokenPhase], made)
     const secret = await get<Secret>(resources.secrets, 'kube-system', 'bootstrap-token-abcdef')
     expect(tokenOf(secret)).toEqual({
-      ...{ token: 'abcdef.0123456789abcdef', expires: '2026-01-01T01:00:00Z', usages: ['authentication', 'signing'] },
-      ...{ groups: ['system:bootstrappers:kubeadm:default-node-token'], description: '' },
+      token: 'abcdef.0123456789abcdef',
+      expires: '2026-01-01T01:00:00Z',
+      usages: ['authentication', 'signing'],
+      groups: ['system:bootstrappers:kubeadm:default-node-token'],
+      description: '',
     })
     expect(made.joinToken).toBe('abcdef.0123456789abcdef')
     const { data } = await get<ConfigMap>(resources.configMaps, 'kube-public', 'cluster-info')

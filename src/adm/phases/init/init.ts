@@ -13,14 +13,19 @@ import { preflightPhase } from './preflight.js'
 import { uploadCertsPhase, uploadConfigPhase } from './upload.js'
 
 export const initPhases: readonly Phase<InitContext>[] = [
-  ...[preflightPhase, certsPhase, kubeconfigPhase, etcdPhase, controlPlanePhase, endpointPhase, kubeletStartPhase, waitControlPlanePhase],
-  ...[
-    uploadConfigPhase,
-    uploadCertsPhase,
-    markControlPlanePhase,
-    bootstrapTokenPhase,
-    kubeletFinalizePhase,
-    addonPhase,
-    showJoinCommandPhase,
-  ],
+  preflightPhase,
+  certsPhase,
+  kubeconfigPhase,
+  etcdPhase,
+  controlPlanePhase,
+  endpointPhase,
+  kubeletStartPhase,
+  waitControlPlanePhase,
+  uploadConfigPhase,
+  uploadCertsPhase,
+  markControlPlanePhase,
+  bootstrapTokenPhase,
+  kubeletFinalizePhase,
+  addonPhase,
+  showJoinCommandPhase,
 ]

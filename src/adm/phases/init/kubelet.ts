@@ -58,7 +58,11 @@ export const waitControlPlanePhase: Phase<InitContext> = {
     say(`[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods. This can take up to ${timeout}`)
     const tookMs = await waitForApi({
       // This machine's own API server, not one that the endpoint leads to.
-      ...{ url: localUrl(init.localAPIEndpoint), caPem: certificatesOf(context).pemOf('ca'), timeout, clock, logs: service.logs },
+      url: localUrl(init.localAPIEndpoint),
+      caPem: certificatesOf(context).pemOf('ca'),
+      timeout,
+      clock,
+      logs: service.logs,
       // The node is there once its kubelet has registered: what follows marks it.
       also: async () => (await context.client()).resource<Node>(resources.nodes).get('', init.nodeRegistration.name),
     })

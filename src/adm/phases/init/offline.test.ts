@@ -118,15 +118,17 @@ describe('the files of a new control plane', () => {
   it('run out a year later, their authorities ten', () => {
     const { leaves, authorities } = expirations(made.files, made.cluster, nowMs)
     expect(leaves.map(({ name }) => name)).toEqual([
-      ...[
-        'admin.conf',
-        'apiserver',
-        'apiserver-etcd-client',
-        'apiserver-kubelet-client',
-        'controller-manager.conf',
-        'etcd-healthcheck-client',
-      ],
-      ...['etcd-peer', 'etcd-server', 'front-proxy-client', 'scheduler.conf', 'super-admin.conf'],
+      'admin.conf',
+      'apiserver',
+      'apiserver-etcd-client',
+      'apiserver-kubelet-client',
+      'controller-manager.conf',
+      'etcd-healthcheck-client',
+      'etcd-peer',
+      'etcd-server',
+      'front-proxy-client',
+      'scheduler.conf',
+      'super-admin.conf',
     ])
     for (const { expiresAtMs = 0 } of leaves) expect(humanDuration(expiresAtMs - nowMs)).toBe('365d')
     for (const { expiresAtMs = 0 } of authorities) expect(humanDuration(expiresAtMs - nowMs)).toBe('10y')

@@ -156,19 +156,20 @@ async function asInit(context: JoinContext): Promise<InitContext> {
   if (!endpoint) throw new QuorateError('BadUsage', 'this machine joins as a worker', { remedy: 'Give --control-plane.' })
   return {
     init: { bootstrapTokens: [], nodeRegistration: join.nodeRegistration, localAPIEndpoint: endpoint, timeouts: join.timeouts },
-    ...{
-      cluster: await context.configuration(),
-      endpoint: await context.endpoint(),
-      files,
-      clock,
-      nowMs: clock.now(),
-      hostname,
-      service,
-      ignoredErrors,
-      say,
-    },
+    cluster: await context.configuration(),
+    endpoint: await context.endpoint(),
+    files,
+    clock,
+    nowMs: clock.now(),
+    hostname,
+    service,
+    ignoredErrors,
+    say,
     etcdVersion: () => context.etcdVersion(),
     client: () => context.admin(),
-    ...{ uploadCerts: false, dryRun, keys: await context.keys(), ...(patches ? { patches } : {}) },
+    uploadCerts: false,
+    dryRun,
+    keys: await context.keys(),
+    ...(patches ? { patches } : {}),
   }
 }

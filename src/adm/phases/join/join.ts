@@ -5,6 +5,11 @@ import { controlPlaneJoinPhase, etcdJoinPhase, joinWaitControlPlanePhase, prepar
 import { joinKubeletStartPhase, joinPreflightPhase, kubeletWaitBootstrapPhase } from './worker.js'
 
 export const joinPhases: readonly Phase<JoinContext>[] = [
-  ...[joinPreflightPhase, prepareControlPlanePhase, joinKubeletStartPhase, etcdJoinPhase, kubeletWaitBootstrapPhase],
-  ...[controlPlaneJoinPhase, joinWaitControlPlanePhase],
+  joinPreflightPhase,
+  prepareControlPlanePhase,
+  joinKubeletStartPhase,
+  etcdJoinPhase,
+  kubeletWaitBootstrapPhase,
+  controlPlaneJoinPhase,
+  joinWaitControlPlanePhase,
 ]

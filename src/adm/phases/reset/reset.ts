@@ -128,8 +128,12 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       files.remove(networkState)
       removePodGroups(files)
       removeIfEmpty(files, [
-        ...[reset.certificatesDir, manifestDirectory, ...stateDirectories, ...runtimeDirectories],
-        ...[dataDir ?? etcdDirectory, '/etc/kubernetes'],
+        reset.certificatesDir,
+        manifestDirectory,
+        ...stateDirectories,
+        ...runtimeDirectories,
+        dataDir ?? etcdDirectory,
+        '/etc/kubernetes',
       ])
       if (reset.cleanupTmpDir) files.remove('/etc/kubernetes/tmp')
       say(

@@ -58,7 +58,8 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
 export function manifestChanges(context: UpgradeContext): ManifestChange[] {
   const { files, changesEtcd, cluster } = context
   return wantedManifests({
-    ...{ owner: ownerOf(context), files },
+    owner: ownerOf(context),
+    files,
     ...(changesEtcd && cluster.etcd.local ? { etcdVersion: context.etcdVersion() } : {}),
     patch: (target, pod) => patched(context, target, pod),
   })

@@ -35,7 +35,8 @@ const preflightPhase: Phase<UpgradeContext> = {
 }
 
 const uploadPhase: Phase<UpgradeContext> = {
-  ...{ name: 'upload-config', description: 'Upload the kubeadm and kubelet configurations to ConfigMaps' },
+  name: 'upload-config',
+  description: 'Upload the kubeadm and kubelet configurations to ConfigMaps',
   phases: (uploadConfigPhase.phases ?? []).map((part) => ({
     ...part,
     async run(context) {
@@ -71,10 +72,19 @@ const postUpgradePhase: Phase<UpgradeContext> = {
 }
 
 export const upgradeApplyPhases: readonly Phase<UpgradeContext>[] = [
-  ...[preflightPhase, upgradeControlPlanePhase, uploadPhase, upgradeKubeletConfigPhase, bootstrapTokenPhase, upgradeAddonPhase],
+  preflightPhase,
+  upgradeControlPlanePhase,
+  uploadPhase,
+  upgradeKubeletConfigPhase,
+  bootstrapTokenPhase,
+  upgradeAddonPhase,
   postUpgradePhase,
 ]
 
 export const upgradeNodePhases: readonly Phase<UpgradeContext>[] = [
-  ...[preflightPhase, upgradeControlPlanePhase, upgradeKubeletConfigPhase, upgradeAddonPhase, postUpgradePhase],
+  preflightPhase,
+  upgradeControlPlanePhase,
+  upgradeKubeletConfigPhase,
+  upgradeAddonPhase,
+  postUpgradePhase,
 ]

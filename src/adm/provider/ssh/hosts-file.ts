@@ -41,7 +41,12 @@ const kind = 'Hosts'
 const entries: Shape = { list: { fields: { name: 'string', address: 'string' } } }
 const shape: Shape = {
   fields: {
-    ...{ apiVersion: 'string', kind: 'string', package: 'string', controlPlanes: entries, workers: entries, files: { map: 'string' } },
+    apiVersion: 'string',
+    kind: 'string',
+    package: 'string',
+    controlPlanes: entries,
+    workers: entries,
+    files: { map: 'string' },
     ssh: { fields: { user: 'string', port: 'integer', identityFile: 'string', options: { map: 'string' } } },
   },
 }

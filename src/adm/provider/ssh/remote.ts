@@ -25,13 +25,20 @@ export function sshRemote(
   controlDir: string,
 ): Remote {
   const given = {
-    ...{ BatchMode: 'yes', ConnectTimeout: '10', ServerAliveInterval: '15' },
-    ...{ ControlMaster: 'auto', ControlPath: `${controlDir}/%C`, ControlPersist: '60' },
+    BatchMode: 'yes',
+    ConnectTimeout: '10',
+    ServerAliveInterval: '15',
+    ControlMaster: 'auto',
+    ControlPath: `${controlDir}/%C`,
+    ControlPersist: '60',
     ...options,
   }
   const flags = [
     ...Object.entries(given).flatMap(([name, value]) => ['-o', `${name}=${value}`]),
-    ...['-p', String(port), '-l', user],
+    '-p',
+    String(port),
+    '-l',
+    user,
     ...(identityFile ? ['-i', identityFile.replace(/^~(?=\/)/, homedir())] : []),
   ]
   return {

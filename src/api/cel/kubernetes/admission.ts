@@ -22,15 +22,27 @@ const time: JSONSchemaProps = { type: 'string', format: 'date-time' }
 const kind = object({ group: text, version: text, kind: text })
 const resource = object({ group: text, version: text, resource: text })
 const user = object({
-  ...{ username: text, uid: text, groups: texts },
+  username: text,
+  uid: text,
+  groups: texts,
   extra: { type: 'object', additionalProperties: texts },
 })
 
 /** admission.k8s.io/v1 AdmissionRequest without its objects. */
 export const requestSchema = schemaType(
   object({
-    ...{ kind, resource, subResource: text, requestKind: kind, requestResource: resource, requestSubResource: text },
-    ...{ name: text, namespace: text, operation: text, userInfo: user, dryRun: { type: 'boolean' }, options: anything },
+    kind,
+    resource,
+    subResource: text,
+    requestKind: kind,
+    requestResource: resource,
+    requestSubResource: text,
+    name: text,
+    namespace: text,
+    operation: text,
+    userInfo: user,
+    dryRun: { type: 'boolean' },
+    options: anything,
   }),
   'kubernetes.AdmissionRequest',
 ) as SchemaType
@@ -38,9 +50,18 @@ export const requestSchema = schemaType(
 export const namespaceSchema = schemaType(
   object({
     metadata: object({
-      ...{ name: text, generateName: text, namespace: text, labels: mapOfTexts, annotations: mapOfTexts, UID: text },
-      ...{ creationTimestamp: time, deletionTimestamp: time, deletionGracePeriodSeconds: { type: 'integer' } },
-      ...{ generation: { type: 'integer' }, resourceVersion: text, finalizers: texts },
+      name: text,
+      generateName: text,
+      namespace: text,
+      labels: mapOfTexts,
+      annotations: mapOfTexts,
+      UID: text,
+      creationTimestamp: time,
+      deletionTimestamp: time,
+      deletionGracePeriodSeconds: { type: 'integer' },
+      generation: { type: 'integer' },
+      resourceVersion: text,
+      finalizers: texts,
     }),
     spec: object({ finalizers: texts }),
     status: object({ phase: text }),
@@ -62,7 +83,10 @@ export function admissionEnvironment({ params, authorizer }: AdmissionVariables,
   if (!found) {
     found = kubernetesEnvironment(minor).extend({
       variables: {
-        ...{ object: dynType, oldObject: dynType, request: requestSchema.type, namespaceObject: namespaceSchema.type },
+        object: dynType,
+        oldObject: dynType,
+        request: requestSchema.type,
+        namespaceObject: namespaceSchema.type,
         ...(params ? { params: dynType } : {}),
         ...(authorizer ? { authorizer: authorizerValueType, 'authorizer.requestResource': resourceCheckType } : {}),
       },

@@ -14,8 +14,20 @@ interface Verb {
 const verb = (kinds: readonly string[], rule: string): Verb => ({ kinds: new Set(['dyn', ...kinds]), rule })
 const hexadecimal = verb(['int', 'uint', 'string', 'bytes'], 'only integers, byte buffers, and strings can be formatted as hex')
 const anything = [
-  ...['list', 'map', 'int', 'uint', 'double', 'bool', 'string', 'timestamp', 'bytes', 'duration', 'type', 'null'],
-  ...['parameter', 'error'],
+  'list',
+  'map',
+  'int',
+  'uint',
+  'double',
+  'bool',
+  'string',
+  'timestamp',
+  'bytes',
+  'duration',
+  'type',
+  'null',
+  'parameter',
+  'error',
 ]
 
 const verbs: Readonly<Record<string, Verb>> = {

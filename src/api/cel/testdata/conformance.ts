@@ -80,8 +80,8 @@ export function typeFrom(json: Json): Type {
 }
 
 const namedTypes: Readonly<Record<string, Type>> = {
-  ...{ bool: boolType, int: intType, uint: uintType, double: doubleType, string: stringType, bytes: bytesType, null_type: nullType },
-  ...{ list: listOf(dynType), map: mapOf(dynType, dynType), type: typeOf(dynType), 'google.protobuf.Timestamp': timestampType },
+  bool: boolType, int: intType, uint: uintType, double: doubleType, string: stringType, bytes: bytesType, null_type: nullType,
+  list: listOf(dynType), map: mapOf(dynType, dynType), type: typeOf(dynType), 'google.protobuf.Timestamp': timestampType,
   'google.protobuf.Duration': durationType,
 }
 

@@ -9,7 +9,8 @@ const configMap = codecOf('ConfigMap')
 
 const podOf = (name: string, more: JsonObject = {}, env: JsonObject[] = [{ name: 'A', value: name }]) =>
   pod.decode({
-    ...{ kind: 'Pod', apiVersion: 'v1' },
+    kind: 'Pod',
+    apiVersion: 'v1',
     metadata: { name, annotations: { b: name, a: '1' }, creationTimestamp: '2026-01-02T03:04:05Z', generation: name.length },
     spec: { containers: [{ name: 'c', env, resources: { limits: { memory: '1Gi', cpu: '1' } } }], ...more },
   })

@@ -187,7 +187,9 @@ function partsOf(all: readonly Field[], depth: number, slots: ReadonlyMap<Field,
 }
 
 const inlinedPart = (tag: number, parts: readonly Part[]): Part => ({
-  ...{ slot: alwaysThere, tag: tagOf(tag, wire.bytes), zero: undefined },
+  slot: alwaysThere,
+  tag: tagOf(tag, wire.bytes),
+  zero: undefined,
   plan: (plan, places, base) => planParts(plan, places, base, parts),
 })
 

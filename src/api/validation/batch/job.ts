@@ -99,7 +99,10 @@ function maskDirectives(now: PodSpec | undefined, before: PodSpec | undefined): 
     })
   return {
     ...now,
-    ...{ nodeSelector, tolerations, schedulingGates, affinity: keepsAffinity ? affinity : undefined },
+    nodeSelector,
+    tolerations,
+    schedulingGates,
+    affinity: keepsAffinity ? affinity : undefined,
     containers: withOldResources('containers'),
     initContainers: withOldResources('initContainers'),
   } as PodSpec

@@ -35,14 +35,25 @@ import {
 export const protocols: ReadonlySet<string> = new Set(['SCTP', 'TCP', 'UDP'])
 const schemes = new Set(['HTTP', 'HTTPS'])
 const envFields = new Set([
-  ...['metadata.name', 'metadata.namespace', 'metadata.uid', 'spec.nodeName', 'spec.serviceAccountName'],
-  ...['status.hostIP', 'status.hostIPs', 'status.podIP', 'status.podIPs'],
+  'metadata.name',
+  'metadata.namespace',
+  'metadata.uid',
+  'spec.nodeName',
+  'spec.serviceAccountName',
+  'status.hostIP',
+  'status.hostIPs',
+  'status.podIP',
+  'status.podIPs',
 ])
 const containerAmounts = new Set(['cpu', 'memory', 'ephemeral-storage'].flatMap((name) => [`limits.${name}`, `requests.${name}`]))
 /** Everything that the downward API can name at all (a label or an annotation with its key in brackets besides). */
 const knownFields = new Set([
   ...envFields,
-  ...['metadata.annotations', 'metadata.labels', 'spec.restartPolicy', 'spec.schedulerName', 'status.phase'],
+  'metadata.annotations',
+  'metadata.labels',
+  'spec.restartPolicy',
+  'spec.schedulerName',
+  'status.phase',
 ])
 /** Names of before v1, which are still read. */
 const formerFields: ReadonlyMap<string, string> = new Map([['spec.host', 'spec.nodeName']])

@@ -87,8 +87,15 @@ function shortLivedFaults(faults: Faults, path: string, container: Container): v
 
 /** What an ephemeral container must not have: pods do not rely on it (KEP-277). */
 const notEphemeral = [
-  ...['ports', 'livenessProbe', 'readinessProbe', 'startupProbe', 'lifecycle', 'resources', 'resizePolicy'],
-  ...['restartPolicy', 'restartPolicyRules'],
+  'ports',
+  'livenessProbe',
+  'readinessProbe',
+  'startupProbe',
+  'lifecycle',
+  'resources',
+  'resizePolicy',
+  'restartPolicy',
+  'restartPolicyRules',
 ] as const
 
 export function ephemeralContainersFaults(faults: Faults, path: string, context: ContainersContext): void {

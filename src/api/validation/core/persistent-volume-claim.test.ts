@@ -23,7 +23,9 @@ judged(
     [
       'but not for nothing',
       { ...bound(), spec: { ...spec, resources: {} } },
-      ...['Forbidden spec', 'Forbidden spec.resources.requests.storage', 'Required spec.resources[storage]'],
+      'Forbidden spec',
+      'Forbidden spec.resources.requests.storage',
+      'Required spec.resources[storage]',
     ],
   ],
   bound(),

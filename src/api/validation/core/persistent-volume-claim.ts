@@ -11,7 +11,11 @@ import { claimSpecFaults, claimWarnings } from './persistent-volume-claim-spec.j
 
 const betaClass = 'volume.beta.kubernetes.io/storage-class'
 const resizeStates = new Set([
-  ...['ControllerResizeInProgress', 'ControllerResizeInfeasible', 'NodeResizePending', 'NodeResizeInProgress', 'NodeResizeInfeasible'],
+  'ControllerResizeInProgress',
+  'ControllerResizeInfeasible',
+  'NodeResizePending',
+  'NodeResizeInProgress',
+  'NodeResizeInfeasible',
 ])
 
 function claimUpdate(faults: Faults, claim: PersistentVolumeClaim, old: PersistentVolumeClaim): void {

@@ -273,12 +273,29 @@ function hostProcessFaults(faults: Faults, path: string, spec: PodSpec): void {
 }
 
 const notOnWindows = [
-  ...['appArmorProfile', 'seLinuxOptions', 'seccompProfile', 'fsGroup', 'fsGroupChangePolicy', 'sysctls', 'runAsUser', 'runAsGroup'],
-  ...['supplementalGroups', 'supplementalGroupsPolicy', 'seLinuxChangePolicy'],
+  'appArmorProfile',
+  'seLinuxOptions',
+  'seccompProfile',
+  'fsGroup',
+  'fsGroupChangePolicy',
+  'sysctls',
+  'runAsUser',
+  'runAsGroup',
+  'supplementalGroups',
+  'supplementalGroupsPolicy',
+  'seLinuxChangePolicy',
 ]
 const notInWindowsContainer = [
-  ...['appArmorProfile', 'seLinuxOptions', 'seccompProfile', 'capabilities', 'readOnlyRootFilesystem', 'privileged'],
-  ...['allowPrivilegeEscalation', 'procMount', 'runAsUser', 'runAsGroup'],
+  'appArmorProfile',
+  'seLinuxOptions',
+  'seccompProfile',
+  'capabilities',
+  'readOnlyRootFilesystem',
+  'privileged',
+  'allowPrivilegeEscalation',
+  'procMount',
+  'runAsUser',
+  'runAsGroup',
 ]
 
 /** KEP-2802: a pod that names its system has nothing of the other one. */

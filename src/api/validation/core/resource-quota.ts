@@ -9,15 +9,13 @@ import { amountFaults, isQuotaResource, quotaResourceNameFaults } from '../resou
 type Amounts = Readonly<Record<string, string>> | undefined
 
 const scopes = new Set([
-  ...[
-    'BestEffort',
-    'CrossNamespacePodAffinity',
-    'NotBestEffort',
-    'NotTerminating',
-    'PriorityClass',
-    'Terminating',
-    'VolumeAttributesClass',
-  ],
+  'BestEffort',
+  'CrossNamespacePodAffinity',
+  'NotBestEffort',
+  'NotTerminating',
+  'PriorityClass',
+  'Terminating',
+  'VolumeAttributesClass',
 ])
 const byExistence = new Set(['BestEffort', 'CrossNamespacePodAffinity', 'NotBestEffort', 'NotTerminating', 'Terminating'])
 const exclusive = [

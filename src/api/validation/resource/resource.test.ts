@@ -80,7 +80,8 @@ describe('resource.k8s.io', () => {
       slice({
         devices: [
           {
-            ...{ name: 'd', allowMultipleAllocations: true },
+            name: 'd',
+            allowMultipleAllocations: true,
             capacity: { m: { value: '8', requestPolicy: { default: '1', validRange: { min: '2', max: '4' } } } },
           },
         ],

@@ -13,7 +13,8 @@ it('who changes an owner may delete the object, and who blocks the deletion of t
   const rule = (verbs: string[], resource: string) => ({ apiGroups: [''], resources: [resource], verbs })
   await admin.resource<Role>(resources.roles).create({ metadata, rules: [rule(['create', 'patch'], 'configmaps')] })
   await admin.resource<RoleBinding>(resources.roleBindings).create({
-    ...{ metadata, subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: 'tom' }] },
+    metadata,
+    subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: 'tom' }],
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'maker' },
   })
   const { uid = '' } = (await admin.resource(resources.configMaps).create({ metadata: { name: 'owner', namespace: 'default' } })).metadata

@@ -33,7 +33,8 @@ describe('Pod Security Standards', () => {
 
   it('say who is to blame and for what, of several checks of one matter the strictest alone', () => {
     const containers = ['a', 'b'].map((name) => ({
-      ...{ name, image: 'i' },
+      name,
+      image: 'i',
       securityContext: { ...restricted, capabilities: { drop: ['ALL'], add: ['SYS_ADMIN'] } },
     }))
     const volumes = [{ name: 'root', hostPath: { path: '/' } }]

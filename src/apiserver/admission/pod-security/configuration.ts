@@ -5,8 +5,12 @@ import { list, object, optional, text, type ValueOf } from '../../config-file/sh
 
 const shape = object({
   defaults: object({
-    ...{ enforce: optional(text), 'enforce-version': optional(text), audit: optional(text) },
-    ...{ 'audit-version': optional(text), warn: optional(text), 'warn-version': optional(text) },
+    enforce: optional(text),
+    'enforce-version': optional(text),
+    audit: optional(text),
+    'audit-version': optional(text),
+    warn: optional(text),
+    'warn-version': optional(text),
   }),
   exemptions: object({ usernames: list(text), namespaces: list(text), runtimeClasses: list(text) }),
 })

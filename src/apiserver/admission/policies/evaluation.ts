@@ -50,7 +50,11 @@ export class AdmissionEvaluation {
       namespaceObject: namespace ? namespaceSchema.adapt(namespaceOf(namespace)) : null,
       authorizer: authorizerValue(decide),
       'authorizer.requestResource': requestResourceValue(decide, {
-        ...{ group, resource, subresource: request.subresource, namespace: request.namespace, name: request.name },
+        group,
+        resource,
+        subresource: request.subresource,
+        namespace: request.namespace,
+        name: request.name,
       }),
     }
   }
@@ -90,7 +94,8 @@ export class AdmissionEvaluation {
     const { authorizer, request } = this.#seen
     const answer = authorizer.authorize(attributesOf(attributes, request))
     const shown = ({ verdict, reason, error }: Decision): CheckedDecision => ({
-      ...{ allowed: verdict === 'allow', reason },
+      allowed: verdict === 'allow',
+      reason,
       ...(error === undefined ? {} : { error }),
     })
     return answer instanceof Promise ? answer.then(shown) : shown(answer)
@@ -110,9 +115,16 @@ function attributesOf({ verb, path, resource, serviceAccount }: CheckedAttribute
 function requestOf(request: AdmissionRequest, { resource, kind }: RequestView): Readonly<Record<string, unknown>> {
   const { user, subresource, name, namespace, operation, dryRun, options } = request
   return {
-    ...{ kind, resource, requestKind: request.kind, requestResource: request.resource },
+    kind,
+    resource,
+    requestKind: request.kind,
+    requestResource: request.resource,
     ...(subresource ? { subResource: subresource, requestSubResource: subresource } : {}),
-    ...{ name: request.ofCollection ? '' : name, namespace, operation, dryRun, options },
+    name: request.ofCollection ? '' : name,
+    namespace,
+    operation,
+    dryRun,
+    options,
     userInfo: {
       username: user.name,
       ...(user.uid === undefined ? {} : { uid: user.uid }),

@@ -92,7 +92,8 @@ function compile({ spec = {} }: Policy): CompiledPolicy {
       }
     }),
     annotations: (spec.auditAnnotations ?? []).map(({ key, valueExpression }) => ({
-      ...{ key, source: valueExpression },
+      key,
+      source: valueExpression,
       program: programOf(valueExpression, [stringType, nullType]),
     })),
   }

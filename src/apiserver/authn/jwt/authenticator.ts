@@ -36,7 +36,10 @@ export function jwtTokens(
       const answered = agnosticAudiences(asked, own)
       if (!answered) return undefined
       return jwtVerify(token, keys.keyOf, {
-        ...{ issuer: url, audience: [...audiences], algorithms: [...algorithms], requiredClaims: ['exp'] },
+        issuer: url,
+        audience: [...audiences],
+        algorithms: [...algorithms],
+        requiredClaims: ['exp'],
         currentDate: new Date(clock.now()),
       })
         .then(({ payload }) => ({ user: userOf(payload), audiences: answered }))

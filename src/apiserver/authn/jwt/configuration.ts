@@ -14,7 +14,11 @@ const shape = object({
   jwt: list(
     object({
       issuer: object({
-        ...{ url: text, discoveryURL: text, certificateAuthority: text, audiences: list(text), audienceMatchPolicy: text },
+        url: text,
+        discoveryURL: text,
+        certificateAuthority: text,
+        audiences: list(text),
+        audienceMatchPolicy: text,
         egressSelectorType: text,
       }),
       claimValidationRules: list(object({ claim: text, requiredValue: text, expression: text, message: text })),

@@ -38,7 +38,9 @@ describe('claims become a user', () => {
       ],
     }
     expect(userOf({ first: 'jane', last: 'doe', admin: true, n: 3, team: ['x', ''] }, { claimMappings })).toEqual({
-      ...{ name: 'jane.doe', uid: 'u-3', groups: ['admins'] },
+      name: 'jane.doe',
+      uid: 'u-3',
+      groups: ['admins'],
       extra: { 'example.org/team': ['x'] },
     })
   })

@@ -8,7 +8,13 @@ import type { Attributes, Authorizer } from '../authorizer.js'
 
 const apiVersion = 'abac.authorization.kubernetes.io/v1beta1'
 const policyShape = object({
-  ...{ user: text, group: text, readonly: flag, apiGroup: text, namespace: text, resource: text, nonResourcePath: text },
+  user: text,
+  group: text,
+  readonly: flag,
+  apiGroup: text,
+  namespace: text,
+  resource: text,
+  nonResourcePath: text,
 })
 type Policy = ValueOf<typeof policyShape>
 

@@ -36,11 +36,21 @@ const compiler = lazily(() => {
   const specSchema = schemaType(
     object({
       resourceAttributes: object({
-        ...{ namespace: text, verb: text, group: text, version: text, resource: text, subresource: text, name: text },
-        ...{ fieldSelector: selector, labelSelector: selector },
+        namespace: text,
+        verb: text,
+        group: text,
+        version: text,
+        resource: text,
+        subresource: text,
+        name: text,
+        fieldSelector: selector,
+        labelSelector: selector,
       }),
       nonResourceAttributes: object({ path: text, verb: text }),
-      ...{ user: text, groups: texts, uid: text, extra: { type: 'object', additionalProperties: texts } },
+      user: text,
+      groups: texts,
+      uid: text,
+      extra: { type: 'object', additionalProperties: texts },
     }),
     'kubernetes.SubjectAccessReviewSpec',
   ) as SchemaType

@@ -6,10 +6,17 @@ import { compileCondition } from './access-review.js'
 import { webhookAuthorizer, type WebhookAuthorizerOptions } from './webhook.js'
 
 const asked: Attributes = {
-  ...{ user: { name: 'jane', groups: ['dev'] }, verb: 'list' },
+  user: { name: 'jane', groups: ['dev'] },
+  verb: 'list',
   resource: {
-    ...{ group: '', version: 'v1', resource: 'pods', subresource: '', namespace: 'ns', name: '' },
-    ...{ fieldSelector: 'spec.nodeName=n1', labelSelector: 'app in (a,b)' },
+    group: '',
+    version: 'v1',
+    resource: 'pods',
+    subresource: '',
+    namespace: 'ns',
+    name: '',
+    fieldSelector: 'spec.nodeName=n1',
+    labelSelector: 'app in (a,b)',
   },
 }
 
@@ -17,7 +24,13 @@ function webhook(answer: () => object | Error, more: Partial<WebhookAuthorizerOp
   const clock = new VirtualClock()
   const sent: { spec: object }[] = []
   const authorizer = webhookAuthorizer({
-    ...{ name: 'remote', version: 'v1', authorizedMs: 1_000, unauthorizedMs: 100, failurePolicy: 'NoOpinion', conditions: [], clock },
+    name: 'remote',
+    version: 'v1',
+    authorizedMs: 1_000,
+    unauthorizedMs: 100,
+    failurePolicy: 'NoOpinion',
+    conditions: [],
+    clock,
     evaluated: () => undefined,
     async ask(body) {
       sent.push(JSON.parse(body) as { spec: object })
@@ -39,11 +52,16 @@ describe('an authorization webhook', () => {
     ])
     expect(sent).toHaveLength(1)
     expect(sent[0]).toMatchObject({
-      ...{ kind: 'SubjectAccessReview', apiVersion: 'authorization.k8s.io/v1' },
+      kind: 'SubjectAccessReview',
+      apiVersion: 'authorization.k8s.io/v1',
       spec: {
-        ...{ user: 'jane', groups: ['dev'] },
+        user: 'jane',
+        groups: ['dev'],
         resourceAttributes: {
-          ...{ verb: 'list', version: 'v1', resource: 'pods', namespace: 'ns' },
+          verb: 'list',
+          version: 'v1',
+          resource: 'pods',
+          namespace: 'ns',
           fieldSelector: { requirements: [{ key: 'spec.nodeName', operator: 'In', values: ['n1'] }] },
           labelSelector: { requirements: [{ key: 'app', operator: 'In', values: ['a', 'b'] }] },
         },

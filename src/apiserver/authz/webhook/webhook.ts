@@ -65,7 +65,9 @@ export function webhookAuthorizer(options: WebhookAuthorizerOptions): Authorizer
       return pending
     },
     rulesFor: () => ({
-      ...{ resourceRules: [], nonResourceRules: [], incomplete: true },
+      resourceRules: [],
+      nonResourceRules: [],
+      incomplete: true,
       evaluationError: 'webhook authorizer does not support user rule resolution',
     }),
   }

@@ -56,7 +56,10 @@ function childrenOf(schema: Schema, place: Place): [Schema, Place][] {
   const times = cardinality === undefined || most === undefined ? undefined : cardinality * most
   const below = (at: string, inner: SchemaType | undefined, uncorrelated = false): Place => ({
     ...place,
-    ...{ path: at, type: inner, cardinality: times, root: false },
+    path: at,
+    type: inner,
+    cardinality: times,
+    root: false,
     uncorrelated: place.uncorrelated ?? (uncorrelated ? path : undefined),
   })
   const children: [Schema, Place][] = []
@@ -114,8 +117,12 @@ function oneFaults(compiled: CompiledRule, type: SchemaType, place: Place, path:
 /** A rule as upstream's messages show it. */
 function shown({ rule, message, messageExpression, reason, fieldPath, optionalOldSelf }: ValidationRule): unknown {
   return {
-    ...{ Rule: rule, Message: message ?? '', MessageExpression: messageExpression ?? '' },
-    ...{ Reason: reason ?? null, FieldPath: fieldPath ?? '', OptionalOldSelf: optionalOldSelf ?? null },
+    Rule: rule,
+    Message: message ?? '',
+    MessageExpression: messageExpression ?? '',
+    Reason: reason ?? null,
+    FieldPath: fieldPath ?? '',
+    OptionalOldSelf: optionalOldSelf ?? null,
   }
 }
 

@@ -12,7 +12,9 @@ const invalid = (path: string, value: unknown, detail: string): Fault => ({ path
 const required = (path: string, detail: string): Fault => ({ path, reason: 'FieldValueRequired', detail })
 const forbidden = (path: string, detail: string): Fault => ({ path, reason: 'FieldValueForbidden', detail })
 const unsupported = (path: string, value: unknown, supported: readonly string[]): Fault => ({
-  ...{ path, reason: 'FieldValueNotSupported', value },
+  path,
+  reason: 'FieldValueNotSupported',
+  value,
   detail: `supported values: ${supported.map((known) => JSON.stringify(known)).join(', ')}`,
 })
 

@@ -33,7 +33,7 @@ export async function serveTestApi(ip = '172.18.0.2'): Promise<ServedApi> {
   const signing = await createSigningKey()
   const api = await testApiServer(clock, {
     authentication: {
-      ...{ clientCertificates: true, bootstrapTokens: true, anonymous: true },
+      clientCertificates: true, bootstrapTokens: true, anonymous: true,
       serviceAccounts: { issuers: [issuer], keyPems: [signing.publicKey], signingKeyPem: signing.key },
     },
   })
@@ -41,7 +41,7 @@ export async function serveTestApi(ip = '172.18.0.2'): Promise<ServedApi> {
   const serving = await createLeaf(ca, { commonName: 'api', usages: ['server'], ipAddresses: ['127.0.0.1', ip], nowMs })
   const admin = await createLeaf(ca, { commonName: 'admin', organizations: ['system:masters'], usages: ['client'], nowMs })
   const listening = await listen({
-    ...{ host: '127.0.0.1', port: 0, cert: serving.cert, key: serving.key, maxRequestBytes: 3 * 2 ** 20 },
+    host: '127.0.0.1', port: 0, cert: serving.cert, key: serving.key, maxRequestBytes: 3 * 2 ** 20,
     clientCertificates: new ClientCertificates({ clock, users: ca.cert }),
     handle: (request, responder) => api.server.handle(request, responder),
   })
@@ -79,7 +79,7 @@ export async function serveTestApi(ip = '172.18.0.2'): Promise<ServedApi> {
     }
   }
   return {
-    ...{ api, ca, admin, port: (wire.address() as AddressInfo).port, cut },
+    api, ca, admin, port: (wire.address() as AddressInfo).port, cut,
     connections: () => connections,
     freeze() {
       for (const [near, far] of pairs) {

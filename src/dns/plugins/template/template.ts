@@ -101,7 +101,10 @@ function ruleOf(directive: Directive, serverZones: readonly string[]): Rule {
     class: cls,
     type,
     zones: zonesOrServer(directive, zones, serverZones),
-    ...{ patterns: [], answer: [], additional: [], authority: [] },
+    patterns: [],
+    answer: [],
+    additional: [],
+    authority: [],
     rcode: rcodes.NOERROR,
     fallthrough: noFallthrough,
   }

@@ -20,7 +20,11 @@ export interface CrashFault {
 
 /** Why a container waits that cannot be started, or not again for now. */
 export const heldUp: ReadonlySet<string> = new Set([
-  ...['CrashLoopBackOff', 'RunContainerError', 'CreateContainerError', 'CreateContainerConfigError', 'PostStartHookError'],
+  'CrashLoopBackOff',
+  'RunContainerError',
+  'CreateContainerError',
+  'CreateContainerConfigError',
+  'PostStartHookError',
 ])
 /** The runtime got no process to run: containerd and CRI-O, dockershim's successor. */
 const notStarted: ReadonlySet<string> = new Set(['StartError', 'ContainerCannotRun'])

@@ -27,13 +27,13 @@ const about = async (name: string, log: readonly string[] = []) => {
 async function tell(pod: string, reason: string, message: string) {
   const now = `${new Date(patient.clock.now()).toISOString().slice(0, 19)}Z`
   await patient.client.resource(resources.events).create({
-    ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: `${pod}.${reason.toLowerCase()}`, namespace: 'default' } },
-    ...{
-      reason,
-      message,
-      lastTimestamp: now,
-      involvedObject: { kind: 'Pod', namespace: 'default', name: pod, fieldPath: 'spec.containers{main}' },
-    },
+    apiVersion: 'v1',
+    kind: 'Event',
+    metadata: { name: `${pod}.${reason.toLowerCase()}`, namespace: 'default' },
+    reason,
+    message,
+    lastTimestamp: now,
+    involvedObject: { kind: 'Pod', namespace: 'default', name: pod, fieldPath: 'spec.containers{main}' },
   })
 }
 

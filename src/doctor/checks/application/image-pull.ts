@@ -8,7 +8,12 @@ import { visible } from '../../visible.js'
 import { pullFault, pullText } from './pull-fault.js'
 
 const reasons: ReadonlySet<string> = new Set([
-  ...['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull', 'ImageInspectError', 'RegistryUnavailable'],
+  'ErrImagePull',
+  'ImagePullBackOff',
+  'InvalidImageName',
+  'ErrImageNeverPull',
+  'ImageInspectError',
+  'RegistryUnavailable',
 ])
 
 /** Images that the kubelet cannot get, and pull secrets that are named but missing, which is the usual reason at a private registry. */

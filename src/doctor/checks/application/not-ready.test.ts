@@ -23,7 +23,8 @@ test('a readiness probe that keeps failing is told with what it asks and what it
   for (const { metadata } of pods.filter(({ metadata }) => metadata.name?.startsWith('web')))
     await patient.client.resource(resources.events).create({
       metadata: { name: metadata.name ?? '', namespace: 'default' },
-      ...{ reason: 'Unhealthy', message: 'Readiness probe failed: HTTP probe failed with statuscode: 503' },
+      reason: 'Unhealthy',
+      message: 'Readiness probe failed: HTTP probe failed with statuscode: 503',
       involvedObject: { kind: 'Pod', namespace: 'default', name: metadata.name ?? '', fieldPath: 'spec.containers{main}' },
     })
   await patient.clock.advance(40_000)
@@ -40,7 +41,8 @@ test('an answer that the path is unknown asks for another path', async () => {
   await patient.client.resource(resources.pods).create(podOf('path', { annotations, spec }))
   await patient.client.resource(resources.events).create({
     metadata: { name: 'path', namespace: 'default' },
-    ...{ reason: 'Unhealthy', message: 'Readiness probe failed: HTTP probe failed with statuscode: 404' },
+    reason: 'Unhealthy',
+    message: 'Readiness probe failed: HTTP probe failed with statuscode: 404',
     involvedObject: { kind: 'Pod', namespace: 'default', name: 'path', fieldPath: 'spec.containers{main}' },
   })
   await patient.clock.advance(70_000)

@@ -18,8 +18,12 @@ async function foundWith(message: string, ...names: readonly string[]) {
     const conditions = [{ type: 'PodScheduled', status: 'True' as const, lastTransitionTime }]
     await pods.updateStatus({ ...(await pods.get('default', name)), status: { phase: 'Pending', conditions } })
     await events.create({
-      ...{ metadata: { name: `${name}.1`, namespace: 'default' }, involvedObject: { kind: 'Pod', namespace: 'default', name } },
-      ...{ type: 'Warning', reason: 'FailedCreatePodSandBox', message, lastTimestamp: lastTransitionTime },
+      metadata: { name: `${name}.1`, namespace: 'default' },
+      involvedObject: { kind: 'Pod', namespace: 'default', name },
+      type: 'Warning',
+      reason: 'FailedCreatePodSandBox',
+      message,
+      lastTimestamp: lastTransitionTime,
     })
   }
   await patient.clock.advance(20_000)

@@ -14,7 +14,9 @@ export function startFault(message: string): CrashFault {
   const [, path, reason] = /^error mounting "[^"]*" to rootfs at "([^"]+)".*: (.+)$/s.exec(why) ?? []
   if (path)
     return {
-      ...{ says, why: `nothing can be mounted at ${path}: ${reason}`, because: [] },
+      says,
+      why: `nothing can be mounted at ${path}: ${reason}`,
+      because: [],
       remedy: 'Correct mountPath and subPath: a file is mounted over a file or nothing, a directory over a directory.',
     }
   const common = { says, why: clipped(why) || 'the runtime does not say why', because: [] }

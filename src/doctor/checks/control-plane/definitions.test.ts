@@ -45,7 +45,8 @@ test('a kubelet whose serving certificate nobody approves is named; one that has
   await kubelet.resource(resources.certificateSigningRequests).create({
     metadata: { name: 'csr-1' },
     spec: {
-      ...{ signerName: 'kubernetes.io/kubelet-serving', usages: ['digital signature', 'server auth'] },
+      signerName: 'kubernetes.io/kubelet-serving',
+      usages: ['digital signature', 'server auth'],
       request: Buffer.from(request).toString('base64'),
     },
   })

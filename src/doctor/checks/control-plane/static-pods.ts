@@ -10,7 +10,10 @@ import { staticPods } from './components.js'
 
 /** Images that cannot be pulled are a check of their own. */
 const waitingForGood: ReadonlySet<string> = new Set([
-  ...['CrashLoopBackOff', 'CreateContainerConfigError', 'CreateContainerError', 'RunContainerError'],
+  'CrashLoopBackOff',
+  'CreateContainerConfigError',
+  'CreateContainerError',
+  'RunContainerError',
 ])
 /** An API server that waits for etcd, or an etcd that reads its log, may take a while to be ready. */
 const startingMs = 180_000

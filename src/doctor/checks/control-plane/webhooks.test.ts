@@ -26,7 +26,9 @@ function serviceOf(name: string): Service {
 
 function webhookOf(service: string, parts: Partial<ValidatingWebhook> = {}): ValidatingWebhook {
   return {
-    ...{ name: 'judge.example.com', admissionReviewVersions: ['v1'], sideEffects: 'None' },
+    name: 'judge.example.com',
+    admissionReviewVersions: ['v1'],
+    sideEffects: 'None',
     clientConfig: { caBundle, service: { namespace: 'default', name: service } },
     rules: [{ apiGroups: ['batch'], apiVersions: ['v1'], operations: ['CREATE', 'UPDATE'], resources: ['cronjobs'] }],
     ...parts,

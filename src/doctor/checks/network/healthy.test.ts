@@ -20,8 +20,11 @@ import { serviceOf } from './testdata/objects.js'
 const services = [serviceSelector, servicePorts, serviceNoEndpoints, loadBalancer]
 const checks = [...services, dns, networkPolicy, networkPolicyDns, ingressBackend, ingressTls, ingressClass, nodeNetwork]
 const kinds: Readonly<Record<string, TypedResource<KubeObject>>> = {
-  ...{ ServiceAccount: resources.serviceAccounts, ConfigMap: resources.configMaps, Service: resources.services },
-  ...{ Deployment: resources.deployments, DaemonSet: resources.daemonSets },
+  ServiceAccount: resources.serviceAccounts,
+  ConfigMap: resources.configMaps,
+  Service: resources.services,
+  Deployment: resources.deployments,
+  DaemonSet: resources.daemonSets,
 }
 
 let patient: Patient
@@ -36,7 +39,8 @@ test('a cluster as `quorate init` makes it, with an application, has no findings
     ...dnsManifests({ serviceSubnet: '10.96.0.0/12', dnsDomain: 'cluster.local', tag: 'v1' }),
     ...kubeProxyManifests({ image, server, clusterCidr: '10.244.0.0/16' }),
     ...networkManifests({ image, server }),
-    ...[deploymentOf('web', 2), serviceOf('web')],
+    deploymentOf('web', 2),
+    serviceOf('web'),
   ]
   for (const object of objects) {
     const kind = kinds[object.kind ?? '']

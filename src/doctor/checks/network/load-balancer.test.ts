@@ -15,8 +15,11 @@ test('a Service that waits long for its address says why, where anybody has said
   const done = await services.create(serviceOf('done', { type: 'LoadBalancer' }))
   await services.updateStatus({ ...done, status: { loadBalancer: { ingress: [{ ip: '192.0.2.7' }] } } })
   await patient.client.resource(resources.events).create({
-    ...{ metadata: { name: 'refused.1', namespace: 'default' }, type: 'Warning', reason: 'SyncLoadBalancerFailed' },
-    ...{ involvedObject: { kind: 'Service', namespace: 'default', name: 'refused' }, source: { component: 'service-controller' } },
+    metadata: { name: 'refused.1', namespace: 'default' },
+    type: 'Warning',
+    reason: 'SyncLoadBalancerFailed',
+    involvedObject: { kind: 'Service', namespace: 'default', name: 'refused' },
+    source: { component: 'service-controller' },
     message: 'Error syncing load balancer: quota exceeded',
   })
   expect(await patient.findings(loadBalancer)).toEqual([])

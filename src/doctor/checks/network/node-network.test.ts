@@ -14,7 +14,9 @@ async function daemonSet(name: string, spec: Parameters<typeof podOf>[1]) {
   const { labels = {}, annotations = {} } = metadata
   const template = { metadata: { labels, annotations }, spec: { containers: [], ...podSpec } }
   await patient.client.resource(resources.daemonSets).create({
-    ...{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name, namespace: 'kube-system' } },
+    apiVersion: 'apps/v1',
+    kind: 'DaemonSet',
+    metadata: { name, namespace: 'kube-system' },
     spec: { selector: { matchLabels: labels }, template },
   })
 }

@@ -29,7 +29,8 @@ test('a named target port that no container has is certain', async () => {
 
 test('a number that no container declares is likely wrong when the declared one has no Service', async () => {
   expect(await found('number', { port: 80 }, [{ containerPort: 8080 }])).toMatchObject({
-    ...{ cause: 'port 80 of Service default/number leads to port 80, but its pods declare 8080', confidence: 'likely' },
+    cause: 'port 80 of Service default/number leads to port 80, but its pods declare 8080',
+    confidence: 'likely',
   })
 })
 

@@ -53,7 +53,8 @@ export async function claimFault(cluster: ClusterView, claim: PersistentVolumeCl
     // From v1.28 on the default class is filled in as soon as there is one.
     if (classes.some(({ metadata }) => metadata.annotations?.[defaultClass] === 'true')) return undefined
     return {
-      ...{ claim, why: 'it names no StorageClass, and none is the default' },
+      claim,
+      why: 'it names no StorageClass, and none is the default',
       remedy: sh`Name one, or make one the default: kubectl annotate storageclass ${classes[0]?.metadata.name ?? 'NAME'} ${defaultClass}=true`,
     }
   }
@@ -94,7 +95,9 @@ async function provisionerFault(
     return { claim, why: `provisioner ${provisioner} fails to make a volume`, remedy: 'Mend what it says, it tries again by itself.', said }
   if (msSince(cluster.nowMs, claim.metadata.creationTimestamp) < provisionMs) return undefined
   return {
-    ...{ claim, why: `provisioner ${provisioner} of StorageClass ${metadata.name} does not answer` },
-    ...{ remedy: 'See whether the pods of that storage driver run, and what they log: kubectl get pods -A', confidence: 'likely' },
+    claim,
+    why: `provisioner ${provisioner} of StorageClass ${metadata.name} does not answer`,
+    remedy: 'See whether the pods of that storage driver run, and what they log: kubectl get pods -A',
+    confidence: 'likely',
   }
 }

@@ -43,7 +43,8 @@ function findingOf(faults: readonly [Fault, ...Fault[]]): Finding {
     cause: `${text} ${faults.length === 1 ? 'gets' : 'get'} no volume: ${why}`,
     about: faults.map((fault) => subjectOf('PersistentVolumeClaim', fault.claim)),
     evidence: [said ?? `status.phase is Pending since ${claim.metadata.creationTimestamp}`],
-    ...{ remedy, ...(confidence ? { confidence } : {}) },
+    remedy,
+    ...(confidence ? { confidence } : {}),
   }
 }
 

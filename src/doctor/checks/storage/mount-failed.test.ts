@@ -21,8 +21,12 @@ async function foundWith(name: string, reason: string, message: string) {
   const annotations = { 'sim.quorate.dev/start-delay': '1h' }
   await patient.client.resource(resources.pods).create(podOf(name, { annotations, spec: { volumes, nodeName: 'node-2' } }))
   await patient.client.resource(resources.events).create({
-    ...{ metadata: { name: `${name}.1`, namespace: 'default' }, involvedObject: { kind: 'Pod', namespace: 'default', name } },
-    ...{ type: 'Warning', reason, message, lastTimestamp: new Date(patient.clock.now()).toISOString().replace(/\.\d+/, '') },
+    metadata: { name: `${name}.1`, namespace: 'default' },
+    involvedObject: { kind: 'Pod', namespace: 'default', name },
+    type: 'Warning',
+    reason,
+    message,
+    lastTimestamp: new Date(patient.clock.now()).toISOString().replace(/\.\d+/, ''),
   })
   await patient.clock.advance(5_000)
   expect(await patient.findings(mountFailed)).toEqual([])

@@ -41,7 +41,10 @@ test('a target that does not exist is named', async () => {
 test('containers without requests are named', async () => {
   const { metadata, spec } = await create('web')
   const condition = {
-    ...{ type: 'ScalingActive', status: 'False' as const, reason: 'FailedGetResourceMetric', lastTransitionTime: '2025-12-31T00:00:00Z' },
+    type: 'ScalingActive',
+    status: 'False' as const,
+    reason: 'FailedGetResourceMetric',
+    lastTransitionTime: '2025-12-31T00:00:00Z',
     message:
       'the HPA was unable to compute the replica count: failed to get cpu utilization: missing request for cpu in container main of Pod web-1',
   }

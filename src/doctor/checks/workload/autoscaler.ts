@@ -89,6 +89,8 @@ function findingOf(faults: readonly [Fault, ...Fault[]]): Finding {
   return {
     cause: `${text} not scale: ${why}`,
     about: faults.map((fault) => subjectOf('HorizontalPodAutoscaler', fault.autoscaler)),
-    ...{ because, evidence: [message], remedy },
+    because,
+    evidence: [message],
+    remedy,
   }
 }

@@ -74,7 +74,10 @@ async function findingOf(cluster: ClusterView, { workload, message }: Refused): 
   const configurations = webhook ? await configurationsOf(cluster, webhook) : []
   return {
     cause: `${subjectText(workload)} cannot create pods: ${why}`,
-    ...{ about: [workload], because: [...configurations, ...because], evidence: [message], remedy },
+    about: [workload],
+    because: [...configurations, ...because],
+    evidence: [message],
+    remedy,
   }
 }
 

@@ -27,11 +27,11 @@ function statefulSetOf(name: string, storageClassName?: string) {
   return {
     metadata: { name, namespace: 'default' },
     spec: {
-      ...{ replicas: 2, serviceName: name, selector: { matchLabels: labels } },
-      ...{
-        template: { metadata: { labels }, spec: { containers: [], ...spec } },
-        volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
-      },
+      replicas: 2,
+      serviceName: name,
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers: [], ...spec } },
+      volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
     },
   }
 }

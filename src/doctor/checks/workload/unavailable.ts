@@ -49,8 +49,10 @@ async function workloadsOf(cluster: ClusterView): Promise<readonly Workload[]> {
     cluster.list(resources.replicaSets),
   ])
   const replicated = (kind: string) => (object: KubeObject & { spec?: { replicas?: number }; status?: { readyReplicas?: number } }) => ({
-    ...{ subject: subjectOf(kind, object), object },
-    ...{ wanted: object.spec?.replicas ?? 1, ready: object.status?.readyReplicas ?? 0 },
+    subject: subjectOf(kind, object),
+    object,
+    wanted: object.spec?.replicas ?? 1,
+    ready: object.status?.readyReplicas ?? 0,
   })
   const workloads: readonly Workload[] = [
     ...deployments.map((object) => ({
@@ -60,8 +62,10 @@ async function workloadsOf(cluster: ClusterView): Promise<readonly Workload[]> {
     ...statefulSets.map(replicated('StatefulSet')),
     ...replicaSets.filter(({ metadata }) => !metadata.ownerReferences?.some(({ controller }) => controller)).map(replicated('ReplicaSet')),
     ...daemonSets.map((object) => ({
-      ...{ subject: subjectOf('DaemonSet', object), object },
-      ...{ wanted: object.status?.desiredNumberScheduled ?? 0, ready: object.status?.numberReady ?? 0 },
+      subject: subjectOf('DaemonSet', object),
+      object,
+      wanted: object.status?.desiredNumberScheduled ?? 0,
+      ready: object.status?.numberReady ?? 0,
     })),
   ]
   return workloads.filter(({ object }) => !object.metadata.deletionTimestamp)

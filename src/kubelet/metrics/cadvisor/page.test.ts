@@ -6,7 +6,8 @@ const own = { id: '/kubepods/pod1', namespace: 'default', pod: 'web' }
 
 test("groups have cAdvisor's labels, and no line for what is not known", () => {
   const text = cadvisorPage({
-    ...{ machine, nowMs: 0 },
+    machine,
+    nowMs: 0,
     groups: [
       { ...own, usage: { cpuSeconds: 3, memoryWorkingSetBytes: 7, limits: { cpuQuotaUs: 0 } } },
       { ...own, id: '/kubepods/pod1/c', name: 'c', image: 'a"b', container: 'main', usage: { cpuSeconds: 2, limits: { cpuQuotaUs: 5 } } },

@@ -119,7 +119,16 @@ export class ContainerStarts {
     const targetId = target ? entry.containers.findLast(({ view }) => view.name === target)?.criId : undefined
     if (target && targetId === undefined) throw new RuntimeError('CreateContainerError', `unable to find target container ${target}`)
     const config = containerConfigOf({
-      ...{ pod, container, attempt, image, environment, mounts, devices, grants, node, imageRef: image.id },
+      pod,
+      container,
+      attempt,
+      image,
+      environment,
+      mounts,
+      devices,
+      grants,
+      node,
+      imageRef: image.id,
       users: sandboxConfig.linux.securityContext.namespaceOptions.usernsOptions,
       messageFile: this.#messageFile(entry.uid, container),
       security: { ...security, ...(targetId === undefined ? {} : { targetId }) },

@@ -24,7 +24,12 @@ function stopsOf(hookMs: number): ContainerStops {
     },
   }
   return new ContainerStops({
-    ...{ client: client as CriClient, clock, logger: silentLogger, find: () => entry, podIp: () => '', tell: () => undefined },
+    client: client as CriClient,
+    clock,
+    logger: silentLogger,
+    find: () => entry,
+    podIp: () => '',
+    tell: () => undefined,
     specOf: () => ({ name: 'main', lifecycle: { preStop: { exec: { command: ['x'] } } } }),
     stopped: async () => undefined,
   })

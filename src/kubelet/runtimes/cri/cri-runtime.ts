@@ -92,19 +92,26 @@ export class CriRuntime implements Runtime {
     const cache = this.#cache
     const tell = (uid: string, notice: Notice) => this.#notice(uid, notice)
     const poller = new Poller({
-      ...{ client, clock, logger, cache, runtimeName: options.name, logsDir: options.sandbox.logsDir },
+      client,
+      clock,
+      logger,
+      cache,
+      runtimeName: options.name,
+      logsDir: options.sandbox.logsDir,
       hostIps: () => options.hostIps(),
       onChange: (uid) => this.#changed(uid),
       ...(relisted ? { relisted } : {}),
     })
     this.#poller = poller
     this.#health = new HealthWatch({
-      ...{ client, clock },
+      client,
+      clock,
       relistedMs: () => poller.lastSeenMs,
       onChange: () => this.#healthHandler(),
     })
     this.#images = new Images({
-      ...{ clock, service: client },
+      clock,
+      service: client,
       ...(pullSecrets ? { pullSecrets: async (pod: Pod) => this.#credentials(pod, await pullSecrets(pod)) } : {}),
       ...(pullRecords ? { records: pullRecords } : {}),
       ...(serialize === undefined ? {} : { serialize }),
@@ -116,7 +123,10 @@ export class CriRuntime implements Runtime {
     )
     this.#starts = new ContainerStarts({ ...options, cache }, { poller, tell, images: this.#images, sandboxes: this.#sandboxes })
     this.#stops = new ContainerStops({
-      ...{ client, clock, logger, tell },
+      client,
+      clock,
+      logger,
+      tell,
       find: (uid, name) => this.#current(uid, name),
       specOf: (uid, name) => containerIn(this.#specs.get(uid), name),
       podIp: (uid) => cache.get(uid)?.ips[0] ?? '',
@@ -124,7 +134,13 @@ export class CriRuntime implements Runtime {
     })
     this.#stats = new StatsCollector({ client })
     this.#housekeeping = new Housekeeping({
-      ...{ client, clock, logger, cache, rotation, pullRecords, stats: this.#stats },
+      client,
+      clock,
+      logger,
+      cache,
+      rotation,
+      pullRecords,
+      stats: this.#stats,
       // The node's status names them.
       onImages: () => this.#healthHandler(),
     })
@@ -175,7 +191,8 @@ export class CriRuntime implements Runtime {
     return {
       runtimeHandlers: runtimeHandlers
         .map(({ name = '', features: { recursiveReadOnlyMounts = false, userNamespaces = false } = {} }) => ({
-          ...{ name, features: { recursiveReadOnlyMounts, userNamespaces } },
+          name,
+          features: { recursiveReadOnlyMounts, userNamespaces },
         }))
         .toSorted((one, other) => (one.name < other.name ? -1 : 1)),
       ...(features ? { features: { supplementalGroupsPolicy: features.supplementalGroupsPolicy ?? false } } : {}),
@@ -244,7 +261,10 @@ export class CriRuntime implements Runtime {
     this.#specs.set(uid, pod)
     await this.#stats.collect()
     await resizeContainers(pod, had, {
-      ...{ client, node, ...(widen ? { widen } : {}), ...(prepare ? { settle: prepare } : {}) },
+      client,
+      node,
+      ...(widen ? { widen } : {}),
+      ...(prepare ? { settle: prepare } : {}),
       running: (name) => {
         const current = this.#current(uid, name)
         return current?.view.state === 'running' ? current.criId : undefined

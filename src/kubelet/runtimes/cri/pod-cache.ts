@@ -100,7 +100,10 @@ export class PodCache {
     const lost = !current?.ready
     const kept = lastTwo(entry.containers)
     entry.view = {
-      ...{ uid: entry.uid, namespace: entry.namespace, name: entry.name, ips: entry.ips },
+      uid: entry.uid,
+      namespace: entry.namespace,
+      name: entry.name,
+      ips: entry.ips,
       ...(current ? { sandboxId: current.id } : {}),
       ...(lost ? { sandboxLost: true } : {}),
       containers: kept.map(({ view, sandboxId }) => (sandboxId === current?.id ? view : { ...view, earlierSandbox: true })),

@@ -44,7 +44,11 @@ describe('resources of a container', () => {
   it('a limit alone asks for as much; quota is in periods of 100 ms', () => {
     const limited = { ...container, resources: { limits: { cpu: '500m', memory: '1Gi' } } }
     expect(resourcesOf(podWith({ containers: [limited] }), limited, node)).toMatchObject({
-      ...{ cpuShares: 512, cpuQuota: 50_000, cpuPeriod: 100_000, memoryLimitInBytes: 2 ** 30, oomScoreAdj: -997 },
+      cpuShares: 512,
+      cpuQuota: 50_000,
+      cpuPeriod: 100_000,
+      memoryLimitInBytes: 2 ** 30,
+      oomScoreAdj: -997,
     })
   })
   it('who asks for nothing goes first, then who asked for little', () => {
@@ -93,7 +97,9 @@ describe('security contexts', () => {
     const pod = podWith({ securityContext: { runAsUser: 1, fsGroup: 7 } })
     const own = { ...container, securityContext: { runAsUser: 2, allowPrivilegeEscalation: false } }
     expect(containerSecurity({ ...input, pod, container: own })).toMatchObject({
-      ...{ runAsUser: { value: 2 }, supplementalGroups: [7], noNewPrivs: true },
+      runAsUser: { value: 2 },
+      supplementalGroups: [7],
+      noNewPrivs: true,
     })
   })
 })

@@ -58,7 +58,10 @@ function portMappingsOf({ spec }: Pod) {
   return all
     .flatMap(({ ports = [] }) => ports)
     .map(({ protocol = 'TCP', containerPort, hostPort = 0, hostIP: hostIp = '' }) => ({
-      ...{ protocol: protocols[protocol] ?? 0, containerPort, hostPort, hostIp },
+      protocol: protocols[protocol] ?? 0,
+      containerPort,
+      hostPort,
+      hostIp,
     }))
 }
 
@@ -127,7 +130,11 @@ function grantedMount({ containerPath, hostPath, readOnly }: DeviceGrant['mounts
 
 function criMount({ containerPath, hostPath, readOnly, recursiveReadOnly, propagation, selinuxRelabel }: Mount): object {
   return {
-    ...{ containerPath, hostPath, readonly: readOnly, selinuxRelabel, recursiveReadOnly },
+    containerPath,
+    hostPath,
+    readonly: readOnly,
+    selinuxRelabel,
+    recursiveReadOnly,
     propagation: mountPropagation[propagation],
   }
 }

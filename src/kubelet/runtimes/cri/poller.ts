@@ -139,7 +139,12 @@ export class Poller {
     const logPath = status.logPath ?? join(logsDir, podLogDirectory(pod.namespace, pod.name, pod.uid), name, `${attempt}.log`)
     const state = stateName(status.state)
     const view: RuntimeContainer = {
-      ...{ name, id: `${runtimeName}://${id}`, image: status.image?.image ?? '', imageId: status.imageRef ?? '', attempt, state },
+      name,
+      id: `${runtimeName}://${id}`,
+      image: status.image?.image ?? '',
+      imageId: status.imageRef ?? '',
+      attempt,
+      state,
       ...(status.startedAt ? { startedAtMs: milliseconds(status.startedAt) } : {}),
       ...(state === 'exited' ? ended(status, exitCode, logPath) : {}),
       ...(status.user?.linux ? { user: { linux: { uid: 0, gid: 0, ...status.user.linux } } } : {}),

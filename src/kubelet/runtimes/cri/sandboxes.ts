@@ -104,7 +104,9 @@ export class Sandboxes {
       const before = cache.get(uid)?.sandboxes ?? []
       if (before.length > 0)
         this.#around.tell(uid, {
-          ...{ reason: 'SandboxChanged', message: 'Pod sandbox changed, it will be killed and re-created.', warning: false },
+          reason: 'SandboxChanged',
+          message: 'Pod sandbox changed, it will be killed and re-created.',
+          warning: false,
         })
       // Its network is given back before the next one asks for the same.
       for (const { id } of before) await client.stopPodSandbox(id)

@@ -37,7 +37,9 @@ export class StatsCollector {
           ? ((cpuCoreNanoSeconds - before.cpuCoreNanoSeconds) / elapsed) * 1e9
           : (before?.cpuNanoCores ?? cpu?.usageNanoCores?.value ?? 0)
       next.set(attributes.id, {
-        ...{ at, cpuCoreNanoSeconds, cpuNanoCores: Math.max(0, Math.round(rate)) },
+        at,
+        cpuCoreNanoSeconds,
+        cpuNanoCores: Math.max(0, Math.round(rate)),
         memoryBytes: memory?.workingSetBytes?.value ?? memory?.usageBytes?.value ?? 0,
         writableBytes: writableLayer?.usedBytes?.value ?? 0,
         writableInodes: writableLayer?.inodesUsed?.value ?? 0,

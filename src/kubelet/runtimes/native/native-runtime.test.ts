@@ -39,11 +39,16 @@ runtimeContract('native', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'native-'))
   const programs: Record<string, Program> = { steady: fakeProgram(clock, 'steady'), failing: fakeProgram(clock, 'failing', 3) }
   const runtime = new NativeRuntime({
-    ...{ clock, random: seededRandom(1), logger: silentLogger, version: '0', logsDir: dir },
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+    version: '0',
+    logsDir: dir,
     program: (name) => (programs[name] ? Promise.resolve(programs[name]) : undefined),
   })
   return {
-    ...{ runtime, clock },
+    runtime,
+    clock,
     pods: { steady: podOf('steady'), failing: podOf('failing'), imageless: podOf('imageless') },
     async close() {
       await runtime.stopAll({ crash: true })

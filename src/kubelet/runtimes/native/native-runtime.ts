@@ -179,7 +179,11 @@ export class NativeRuntime implements Runtime {
     // A number that an earlier process of this node used already has its log: it is the previous one, and stays.
     const logPath = join(owner.logDir, name, `${attempt}.log`)
     return {
-      ...{ name, image, attempt, pod: owner, logPath },
+      name,
+      image,
+      attempt,
+      pod: owner,
+      logPath,
       log: new LogFile({ path: logPath, clock }),
       id: `${this.name}://${random.uuid().replaceAll('-', '')}${(this.#serial++).toString(16).padStart(8, '0')}`,
       imageId: image,

@@ -20,8 +20,12 @@ function resources(volume: string): PodResources {
     observed: () => undefined,
     mounts: async (_pod, { volumeMounts = [] }) =>
       volumeMounts.map(({ mountPath }) => ({
-        ...{ containerPath: mountPath, hostPath: volume, readOnly: false, recursiveReadOnly: false },
-        ...{ propagation: 'None' as const, selinuxRelabel: false },
+        containerPath: mountPath,
+        hostPath: volume,
+        readOnly: false,
+        recursiveReadOnly: false,
+        propagation: 'None' as const,
+        selinuxRelabel: false,
       })),
     devices: async () => [],
     environment: async (_pod, { env = [] }) => env.map(({ name, value = '' }) => ({ name, value })),
@@ -34,8 +38,15 @@ function resources(volume: string): PodResources {
 
 function open(dir: string): ProcessRuntime {
   return new ProcessRuntime({
-    ...{ clock: realClock(), random: seededRandom(1), logger: silentLogger, version: '0', logsDir: join(dir, 'logs'), rootDir: dir },
-    ...{ resources: resources(join(dir, 'volume')), hostIps: () => ['172.18.0.31'], server: 'https://127.0.0.1:6443' },
+    clock: realClock(),
+    random: seededRandom(1),
+    logger: silentLogger,
+    version: '0',
+    logsDir: join(dir, 'logs'),
+    rootDir: dir,
+    resources: resources(join(dir, 'volume')),
+    hostIps: () => ['172.18.0.31'],
+    server: 'https://127.0.0.1:6443',
   })
 }
 

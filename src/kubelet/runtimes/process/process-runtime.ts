@@ -41,7 +41,9 @@ export class ProcessRuntime extends NativeRuntime {
 
   constructor(options: ProcessRuntimeOptions) {
     super({
-      ...{ ...options, name: 'process', imageName: (image) => image },
+      ...options,
+      name: 'process',
+      imageName: (image) => image,
       program: (_, { pod, container }) => this.#program(pod, container),
     })
     this.#options = options

@@ -33,8 +33,10 @@ describe('the environment of a process', () => {
   it("is the pod's, with what a program of this user needs and nothing else of his", () => {
     const own = { PATH: '/bin', KUBECONFIG: '/home/me/.kube/config', TOKEN: 'secret' }
     expect(environmentOfProcess({ own, declared, map, kubeconfig: undefined, server })).toEqual({
-      ...{ PATH: '/bin', CONFIG: '/pods/1/config/x.yaml' },
-      ...{ KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: '6443' },
+      PATH: '/bin',
+      CONFIG: '/pods/1/config/x.yaml',
+      KUBERNETES_SERVICE_HOST: '127.0.0.1',
+      KUBERNETES_SERVICE_PORT: '6443',
     })
   })
 

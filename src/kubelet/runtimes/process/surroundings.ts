@@ -21,8 +21,23 @@ export function pathMap(mounts: readonly Pick<Mount, 'containerPath' | 'hostPath
 
 /** What a program of this user needs of his own environment; the rest (his kubeconfig above all) is not the pod's. */
 const inherited = [
-  ...['PATH', 'HOME', 'USER', 'LOGNAME', 'SHELL', 'LANG', 'LC_ALL', 'TZ', 'TMPDIR'],
-  ...['SystemRoot', 'USERPROFILE', 'APPDATA', 'LOCALAPPDATA', 'TEMP', 'TMP', 'ComSpec', 'PATHEXT'],
+  'PATH',
+  'HOME',
+  'USER',
+  'LOGNAME',
+  'SHELL',
+  'LANG',
+  'LC_ALL',
+  'TZ',
+  'TMPDIR',
+  'SystemRoot',
+  'USERPROFILE',
+  'APPDATA',
+  'LOCALAPPDATA',
+  'TEMP',
+  'TMP',
+  'ComSpec',
+  'PATHEXT',
 ]
 
 export interface EnvironmentOptions {

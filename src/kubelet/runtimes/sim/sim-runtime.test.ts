@@ -16,7 +16,8 @@ runtimeContract('sim', async () => {
   const clock = new VirtualClock()
   const runtime = new SimRuntime({ clock, version: '0' })
   return {
-    ...{ runtime, clock },
+    runtime,
+    clock,
     pods: {
       steady: podOf('steady'),
       failing: podOf('failing', { 'sim.quorate.dev/exit-code': '3', 'sim.quorate.dev/exit-after': '2s' }),

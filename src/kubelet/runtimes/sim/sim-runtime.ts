@@ -186,7 +186,10 @@ export class SimRuntime implements Runtime {
     const script = scriptOf(pod, container, init, this.#defaults)
     const image = fullImageName(container.image ?? '')
     return {
-      ...{ pod: owner, script, image, attempt },
+      pod: owner,
+      script,
+      image,
+      attempt,
       name: container.name,
       exit: exitOf(script, attempt, init ? !isSidecar(container) : endsByItself(pod)),
       startsAtMs: this.#clock.now() + script.startDelayMs,

@@ -33,7 +33,11 @@ describe('CSI drivers', () => {
     const connect = (socketPath: string) => new GrpcClient({ socketPath, clock })
     drivers = new CsiDrivers({ client: api.client, logger: silentLogger, nodeName: 'n1', connect })
     plugins = new PluginWatcher({
-      ...{ clock, logger: silentLogger, directory, resolve: (path: string) => path, connect },
+      clock,
+      logger: silentLogger,
+      directory,
+      resolve: (path: string) => path,
+      connect,
       handlers: { CSIPlugin: drivers },
     })
     await plugins.start()
@@ -52,7 +56,10 @@ describe('CSI drivers', () => {
   }
   const type = () =>
     csiVolume({
-      ...{ client: api.client, rootDir: root, nodeName: 'n1', driver: (name: string) => drivers.driver(name) },
+      client: api.client,
+      rootDir: root,
+      nodeName: 'n1',
+      driver: (name: string) => drivers.driver(name),
       tokens: new TokenManager({ client: api.client, clock, random: seededRandom(1) }),
     })
   const noAttach = (spec: object = {}) =>
@@ -69,7 +76,9 @@ describe('CSI drivers', () => {
     }
     const pod: Pod = { metadata: { name: 'p', namespace: 'default', uid }, spec: { containers: [] } }
     return {
-      ...{ pod, fsGroup: undefined, directory: join(root, 'pods', uid, 'volumes', 'kubernetes.io~csi', 'pv-1') },
+      pod,
+      fsGroup: undefined,
+      directory: join(root, 'pods', uid, 'volumes', 'kubernetes.io~csi', 'pv-1'),
       spec: { name: 'data', volume: { name: 'data' }, persistent, block: false, readOnly: false },
     }
   }
@@ -98,7 +107,10 @@ describe('CSI drivers', () => {
     expect(ready.path).toBe(join(first.directory, 'mount'))
     await type().setUp(second)
     expect(driver.methods().filter((method) => method !== 'NodeGetCapabilities')).toEqual([
-      ...['NodeStageVolume', 'NodePublishVolume', 'NodeStageVolume', 'NodePublishVolume'],
+      'NodeStageVolume',
+      'NodePublishVolume',
+      'NodeStageVolume',
+      'NodePublishVolume',
     ])
     const published = driver.calls.find(({ method }) => method === 'NodePublishVolume')?.fields
     expect(published?.get(1)).toEqual(['handle-1'])

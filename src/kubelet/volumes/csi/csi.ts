@@ -77,7 +77,9 @@ async function setUp(options: CsiVolumeOptions, request: VolumeRequest): Promise
   // Before the driver is asked: whatever comes of it can be undone.
   await writeFile(join(directory, dataFile), JSON.stringify(data), { mode: 0o600 })
   await driver.publish({
-    ...{ ...common, targetPath, readOnly },
+    ...common,
+    targetPath,
+    readOnly,
     secrets: await publishSecrets(options, pod, spec),
     volumeContext: { ...source.volumeAttributes, ...(await podContext(options, volume, pod)) },
   })
@@ -117,11 +119,18 @@ async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: Volum
   const group = fsGroup && capabilities.has(nodeCapabilities.mountGroup) ? { group: String(fsGroup.id) } : {}
   const mount = { fsType: source.fsType ?? '', flags: spec.persistent?.spec?.mountOptions ?? [], ...group }
   return {
-    ...{ driver, object, source, capabilities },
+    driver,
+    object,
+    source,
+    capabilities,
     capability: { accessMode: accessModeOf(spec, capabilities), ...(spec.block ? {} : { mount }) },
     data: {
-      ...{ driverName: source.driver, volumeHandle: source.volumeHandle, specVolID: specName(spec) },
-      ...{ nodeName: options.nodeName, volumeLifecycleMode: mode, block: spec.block },
+      driverName: source.driver,
+      volumeHandle: source.volumeHandle,
+      specVolID: specName(spec),
+      nodeName: options.nodeName,
+      volumeLifecycleMode: mode,
+      block: spec.block,
     },
   }
 }

@@ -64,7 +64,8 @@ export class CsiDrivers implements PluginHandler {
     const { client, nodeName } = this.#options
     const topologyKeys = Object.keys(topology).sort()
     const entry: CSINodeDriver = {
-      ...{ name, nodeID: nodeId },
+      name,
+      nodeID: nodeId,
       ...(topologyKeys.length > 0 ? { topologyKeys } : {}),
       ...(volumesMax > 0 ? { allocatable: { count: volumesMax } } : {}),
     }

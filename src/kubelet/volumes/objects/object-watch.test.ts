@@ -19,7 +19,10 @@ beforeEach(async () => {
   wire = new FaultyTransport(api.server.transport({ name: 'system:node:n1', groups: ['system:nodes', 'system:authenticated'] }))
   changes = []
   objects = new ObjectWatch({
-    ...{ client: restClient(wire), clock: realClock(), random: seededRandom(1), logger: silentLogger },
+    client: restClient(wire),
+    clock: realClock(),
+    random: seededRandom(1),
+    logger: silentLogger,
     onChange: (uids) => changes.push([...uids].sort()),
   })
   await api.client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })

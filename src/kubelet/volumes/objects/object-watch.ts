@@ -62,7 +62,7 @@ export class ObjectWatch {
       now.add(key)
       let watched = this.#watched.get(key)
       if (!watched) {
-        watched = { ...{ kind, namespace, name, users: new Set() }, ending: undefined, informer: undefined, immutable: undefined }
+        watched = { kind, namespace, name, users: new Set(), ending: undefined, informer: undefined, immutable: undefined }
         this.#watched.set(key, watched)
       }
       watched.users.add(uid)

@@ -28,8 +28,8 @@ function open(): NodeVolumes {
   const types = builtInTypes({ client, clock, rootDir, mounter, objects, tokens, node, resolve: (path) => path })
   const services = { synced: true, get: () => undefined, list: () => [] }
   return new NodeVolumes({
-    ...{ client, clock, logger: silentLogger, rootDir, clusterDomain: 'cluster.local', types, objects, tokens, node },
-    ...{ services, mounter },
+    client, clock, logger: silentLogger, rootDir, clusterDomain: 'cluster.local', types, objects, tokens, node,
+    services, mounter,
   })
 }
 

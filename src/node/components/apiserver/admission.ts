@@ -10,8 +10,11 @@ import type { HostedDeps } from '../component.js'
 import { readFile, readFlagFile } from './flag-files.js'
 
 export const admissionFlags = [
-  ...['enable-admission-plugins', 'disable-admission-plugins', 'admission-control-config-file'],
-  ...['default-not-ready-toleration-seconds', 'default-unreachable-toleration-seconds'],
+  'enable-admission-plugins',
+  'disable-admission-plugins',
+  'admission-control-config-file',
+  'default-not-ready-toleration-seconds',
+  'default-unreachable-toleration-seconds',
 ]
 
 /** Feature gates that are a plugin's. */

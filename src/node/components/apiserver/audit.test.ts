@@ -49,7 +49,11 @@ describe('the audit log', () => {
     expect(secret).toMatchObject({ status: 201, headers: { 'audit-id': 'mine' } })
     expect(events('/secrets')).toEqual([
       expect.objectContaining({
-        ...{ level: 'Metadata', stage: 'ResponseComplete', auditID: 'mine', verb: 'create', sourceIPs: ['127.0.0.1'] },
+        level: 'Metadata',
+        stage: 'ResponseComplete',
+        auditID: 'mine',
+        verb: 'create',
+        sourceIPs: ['127.0.0.1'],
         requestURI: '/api/v1/namespaces/default/secrets?fieldManager=me',
         user: expect.objectContaining({ username: 'admin', groups: ['system:masters', 'system:authenticated'] }),
         objectRef: { resource: 'secrets', namespace: 'default', name: 's', apiVersion: 'v1' },
@@ -78,7 +82,8 @@ describe('the audit log', () => {
     })
     expect(impersonated).toMatchObject({ user: { username: 'admin' }, impersonatedUser: { username: 'jane' } })
     expect(unknown).toMatchObject({
-      ...{ stage: 'ResponseStarted', user: {} },
+      stage: 'ResponseStarted',
+      user: {},
       responseStatus: { message: 'Authentication failed, attempted: bearer', code: 401 },
     })
 

@@ -16,8 +16,17 @@ import { readFlagFile } from './flag-files.js'
 import { remoteOf } from './remote.js'
 
 const ofBoth = [
-  ...['batch-buffer-size', 'batch-max-size', 'batch-max-wait', 'batch-throttle-burst', 'batch-throttle-enable', 'batch-throttle-qps'],
-  ...['mode', 'truncate-enabled', 'truncate-max-batch-size', 'truncate-max-event-size', 'version'],
+  'batch-buffer-size',
+  'batch-max-size',
+  'batch-max-wait',
+  'batch-throttle-burst',
+  'batch-throttle-enable',
+  'batch-throttle-qps',
+  'mode',
+  'truncate-enabled',
+  'truncate-max-batch-size',
+  'truncate-max-event-size',
+  'version',
 ]
 const ofLog = ['compress', 'format', 'maxage', 'maxbackup', 'maxsize', 'path']
 
@@ -70,7 +79,9 @@ function logSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
     path === '-'
       ? undefined
       : openLogFile({
-          ...{ path: deps.resolvePath(path), clock, compress: flags.bool('audit-log-compress') },
+          path: deps.resolvePath(path),
+          clock,
+          compress: flags.bool('audit-log-compress'),
           maxBytes: (flags.int('audit-log-maxsize') || 100) * mebibyte,
           maxBackups: flags.int('audit-log-maxbackup'),
           maxAgeMs: flags.int('audit-log-maxage') * dayMs,
@@ -101,7 +112,10 @@ function printToStdout(line: string): boolean {
 function webhookSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
   const { clock, resolvePath, route } = deps
   const remote = remoteOf({
-    ...{ file: flags.string('audit-webhook-config-file'), timeoutMs: webhookTimeoutMs, clock, resolvePath },
+    file: flags.string('audit-webhook-config-file'),
+    timeoutMs: webhookTimeoutMs,
+    clock,
+    resolvePath,
     call: webhookCaller(route),
   })
   const send = async (items: readonly AuditEvent[]) => {
@@ -148,7 +162,9 @@ function batched(name: string, flags: Flags, clock: Clock, { lost, send }: Pick<
   const flag = (of: string) => `audit-${name}-batch-${of}`
   const throttle = { qps: Number(flags.string(flag('throttle-qps'))), burst: flags.int(flag('throttle-burst')) }
   return batchSink({
-    ...{ clock, dropped: lost, send },
+    clock,
+    dropped: lost,
+    send,
     bufferSize: flags.int(flag('buffer-size')),
     maxBatchSize: flags.int(flag('max-size')),
     maxWaitMs: flags.durationMs(flag('max-wait')),

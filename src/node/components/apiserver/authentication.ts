@@ -144,7 +144,11 @@ function oidcConfiguration(flags: Flags, { resolvePath }: HostedDeps): JwtConfig
   const none = { claim: '', prefix: undefined, expression: '' }
   return {
     issuer: {
-      ...{ url, discoveryURL: '', audiences: [clientId], audienceMatchPolicy: '', egressSelectorType: '' },
+      url,
+      discoveryURL: '',
+      audiences: [clientId],
+      audienceMatchPolicy: '',
+      egressSelectorType: '',
       certificateAuthority: readFlagFile(flags, 'oidc-ca-file', resolvePath) ?? '',
     },
     claimValidationRules: rules,

@@ -32,7 +32,10 @@ describe('authorization', () => {
   it('follows its file: webhooks for what their conditions choose, in order, and again when it changes', async () => {
     const configure = (user: string) => {
       const remote = {
-        ...{ timeout: '3s', subjectAccessReviewVersion: 'v1', failurePolicy: 'Deny', matchConditionSubjectAccessReviewVersion: 'v1' },
+        timeout: '3s',
+        subjectAccessReviewVersion: 'v1',
+        failurePolicy: 'Deny',
+        matchConditionSubjectAccessReviewVersion: 'v1',
         connectionInfo: { type: 'KubeConfigFile', kubeConfigFile: '/authz.kubeconfig' },
         matchConditions: [{ expression: `request.user == '${user}'` }],
       }
@@ -70,7 +73,9 @@ describe('authorization', () => {
     expect([await status('nodes'), await status('pods'), await status('secrets'), await status('services')]).toEqual([200, 200, 403, 403])
     expect(asked.at(-1)?.spec.group).toContain('dev')
     const rules = await server.ask('/apis/authorization.k8s.io/v1/selfsubjectrulesreviews', {
-      ...{ method: 'POST', client: jane, body: { spec: { namespace: 'default' } } },
+      method: 'POST',
+      client: jane,
+      body: { spec: { namespace: 'default' } },
     })
     // Only ABAC can list what it would allow.
     expect(rules.status).toBe(403)

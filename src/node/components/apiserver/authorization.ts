@@ -18,7 +18,8 @@ import { remoteOf } from './remote.js'
 import { watchFile } from './watched-file.js'
 
 const ofModes = [
-  ...['authorization-mode', 'authorization-policy-file'],
+  'authorization-mode',
+  'authorization-policy-file',
   ...['cache-authorized-ttl', 'cache-unauthorized-ttl', 'config-file', 'version'].map((name) => `authorization-webhook-${name}`),
 ]
 export const authorizationFlags: readonly string[] = ['authorization-config', ...ofModes]
@@ -99,13 +100,14 @@ function ofFlags(flags: Flags, deps: HostedDeps, evaluations: Counter): Authoriz
     const webhook: WebhookConfiguration = {
       authorizedTTL: flags.durationMs('authorization-webhook-cache-authorized-ttl'),
       unauthorizedTTL: flags.durationMs('authorization-webhook-cache-unauthorized-ttl'),
-      ...{ cacheAuthorizedRequests: true, cacheUnauthorizedRequests: true, timeout: webhookTimeoutMs, failurePolicy: 'NoOpinion' },
+      cacheAuthorizedRequests: true,
+      cacheUnauthorizedRequests: true,
+      timeout: webhookTimeoutMs,
+      failurePolicy: 'NoOpinion',
       subjectAccessReviewVersion: versionOf(flags),
-      ...{
-        matchConditionSubjectAccessReviewVersion: '',
-        matchConditions: [],
-        connectionInfo: { type: 'KubeConfigFile', kubeConfigFile: file },
-      },
+      matchConditionSubjectAccessReviewVersion: '',
+      matchConditions: [],
+      connectionInfo: { type: 'KubeConfigFile', kubeConfigFile: file },
     }
     return { ...choice, authorizer: webhookOf(choice.name, webhook, deps, evaluations) }
   })
@@ -124,7 +126,9 @@ function webhookOf(name: string, webhook: WebhookConfiguration, deps: HostedDeps
   const { clock, resolvePath, route } = deps
   const { connectionInfo, timeout, failurePolicy, subjectAccessReviewVersion } = webhook
   return webhookAuthorizer({
-    ...{ name, clock, conditions: conditionsOf(webhook) },
+    name,
+    clock,
+    conditions: conditionsOf(webhook),
     version: subjectAccessReviewVersion === 'v1' ? 'v1' : 'v1beta1',
     failurePolicy: failurePolicy === 'Deny' ? 'Deny' : 'NoOpinion',
     authorizedMs: webhook.cacheAuthorizedRequests ? webhook.authorizedTTL : 0,

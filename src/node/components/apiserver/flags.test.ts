@@ -19,9 +19,12 @@ describe('flags of the API server', () => {
   it('hide API versions, set the Pod Security Standard of all namespaces, and bound TLS', async () => {
     configure({ enforce: 'baseline', 'enforce-version': 'latest' })
     const server = await host.apiserver(
-      ...['--runtime-config=batch/v1/cronjobs=false,autoscaling/v1=false', '--admission-control-config-file=/admission.yaml'],
+      '--runtime-config=batch/v1/cronjobs=false,autoscaling/v1=false',
+      '--admission-control-config-file=/admission.yaml',
       '--feature-gates=WatchList=false,MutatingAdmissionPolicy=false,APIServerIdentity=false',
-      ...['--tls-min-version=VersionTLS13', '--disable-admission-plugins=ServiceAccount', '--default-not-ready-toleration-seconds=7'],
+      '--tls-min-version=VersionTLS13',
+      '--disable-admission-plugins=ServiceAccount',
+      '--default-not-ready-toleration-seconds=7',
     )
     const { admin: client } = host
     const status = async (path: string) => (await server.ask(path, { client })).status
@@ -63,7 +66,8 @@ describe('flags of the API server', () => {
       host.write(`${name}.key`, key)
     }
     const server = await host.apiserver(
-      ...['--tls-sni-cert-key=/named.crt,/named.key:*.example.com,example.org', '--tls-sni-cert-key=/own.crt,/own.key'],
+      '--tls-sni-cert-key=/named.crt,/named.key:*.example.com,example.org',
+      '--tls-sni-cert-key=/own.crt,/own.key',
       '--cors-allowed-origins=^https://console\\.example\\.com(:|$)',
     )
     const shown = (servername: string) =>
@@ -75,7 +79,10 @@ describe('flags of the API server', () => {
         socket.once('error', reject)
       })
     expect(await Promise.all(['a.example.com', 'EXAMPLE.org', 'own', 'b.a.example.com'].map(shown))).toEqual([
-      ...['named', 'named', 'own', 'kube-apiserver'],
+      'named',
+      'named',
+      'own',
+      'kube-apiserver',
     ])
     // Who asks by a name is known by his certificate all the same.
     const client = Object.assign({ servername: 'a.example.com' }, host.admin)

@@ -30,7 +30,9 @@ export function remoteOf({ file, timeoutMs, clock, call, resolvePath }: RemoteOp
   const { ca, cert, key, serverName, insecureSkipVerify, token, tokenFile } = access
   const bearer = () => (tokenFile ? readFileSync(tokenFile, 'utf8').trim() : token)
   const target = {
-    ...{ host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? 443 : Number(port), path: pathname + search },
+    host: hostname.replace(/^\[|\]$/g, ''),
+    port: port === '' ? 443 : Number(port),
+    path: pathname + search,
     ...(serverName ? { serverName } : {}),
     ...(ca ? { authority: ca } : {}),
     ...(cert && key ? { client: { cert, key } } : {}),

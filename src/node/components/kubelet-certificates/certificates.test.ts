@@ -90,7 +90,12 @@ describe('rotation', () => {
   it('asks for the next certificate in good time, and puts it where upstream has it', async () => {
     const renewed: KeyPair[] = []
     const rotation = new CertificateRotation({
-      ...{ clock, random: seededRandom(1), logger: silentLogger, client: api.client, certDir: dir, name: 'kubelet-client' },
+      clock,
+      random: seededRandom(1),
+      logger: silentLogger,
+      client: api.client,
+      certDir: dir,
+      name: 'kubelet-client',
       pair: await leaf(1),
       wish: () => ({ nodeName: 'worker-1', signerName: 'kubernetes.io/kube-apiserver-client-kubelet' }),
       renewed: (pair) => renewed.push(pair),
@@ -114,15 +119,13 @@ describe('rotation', () => {
 
   it('asks at once when there is none, for every name of the node, and again after a refusal', async () => {
     const rotation = new CertificateRotation({
-      ...{
-        clock,
-        random: seededRandom(1),
-        logger: silentLogger,
-        client: api.client,
-        certDir: dir,
-        name: 'kubelet-server',
-        pair: undefined,
-      },
+      clock,
+      random: seededRandom(1),
+      logger: silentLogger,
+      client: api.client,
+      certDir: dir,
+      name: 'kubelet-server',
+      pair: undefined,
       wish: () => ({
         nodeName: 'worker-1',
         signerName: 'kubernetes.io/kubelet-serving',

@@ -41,7 +41,9 @@ export function kubeletCertificates(options: KubeletCertificatesOptions): Kubele
   const startOwn = (known: KeyPair | undefined) => {
     if (!known || stopped) return
     own = new CertificateRotation({
-      ...{ ...common, name: 'kubelet-client', pair: known },
+      ...common,
+      name: 'kubelet-client',
+      pair: known,
       wish: () => ({ nodeName, signerName: 'kubernetes.io/kube-apiserver-client-kubelet' }),
     })
     own.start()
@@ -49,7 +51,9 @@ export function kubeletCertificates(options: KubeletCertificatesOptions): Kubele
   const served =
     configuration.serverTLSBootstrap && configuration.tlsCertFile === ''
       ? new CertificateRotation({
-          ...{ ...common, name: 'kubelet-server', pair: serving },
+          ...common,
+          name: 'kubelet-server',
+          pair: serving,
           wish: () => ({ nodeName, signerName: 'kubernetes.io/kubelet-serving', ...namesOf(addresses()) }),
           renewed: ({ cert, key }) => server?.setCertificate(cert, key),
         })

@@ -9,12 +9,27 @@ import { connectKubeconfig } from '../kubeconfig-client.js'
 import type { ServeOptions } from './serve.js'
 
 export const servingFlags: readonly string[] = [
-  ...['bind-address', 'secure-port', 'tls-cert-file', 'tls-private-key-file', 'cert-dir', 'http2-max-streams-per-connection'],
-  ...['client-ca-file', 'authentication-kubeconfig', 'authentication-skip-lookup', 'authentication-tolerate-lookup-failure'],
-  ...['authentication-token-webhook-cache-ttl', 'authorization-kubeconfig', 'authorization-always-allow-paths'],
-  ...['authorization-webhook-cache-authorized-ttl', 'authorization-webhook-cache-unauthorized-ttl'],
-  ...['requestheader-client-ca-file', 'requestheader-allowed-names', 'requestheader-username-headers'],
-  ...['requestheader-group-headers', 'requestheader-extra-headers-prefix', 'requestheader-uid-headers'],
+  'bind-address',
+  'secure-port',
+  'tls-cert-file',
+  'tls-private-key-file',
+  'cert-dir',
+  'http2-max-streams-per-connection',
+  'client-ca-file',
+  'authentication-kubeconfig',
+  'authentication-skip-lookup',
+  'authentication-tolerate-lookup-failure',
+  'authentication-token-webhook-cache-ttl',
+  'authorization-kubeconfig',
+  'authorization-always-allow-paths',
+  'authorization-webhook-cache-authorized-ttl',
+  'authorization-webhook-cache-unauthorized-ttl',
+  'requestheader-client-ca-file',
+  'requestheader-allowed-names',
+  'requestheader-username-headers',
+  'requestheader-group-headers',
+  'requestheader-extra-headers-prefix',
+  'requestheader-uid-headers',
 ]
 
 export type FlagServing = Pick<

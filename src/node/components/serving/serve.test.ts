@@ -28,10 +28,21 @@ describe('the server of a component', () => {
     health.add({ name: 'live', check: () => (live ? undefined : Promise.reject(new Error('dead'))) }, 'healthz', 'livez')
     const headers = { usernameHeaders: ['x-remote-user'], groupHeaders: ['x-remote-group'], uidHeaders: [], extraHeaderPrefixes: [] }
     serving = await serve({
-      ...{ component: 'kube-test', host: '127.0.0.1', port: 0, clientCa: ca.cert, frontProxyCa: proxyCa.cert, health, metrics },
+      component: 'kube-test',
+      host: '127.0.0.1',
+      port: 0,
+      clientCa: ca.cert,
+      frontProxyCa: proxyCa.cert,
+      health,
+      metrics,
       auth: {
-        ...{ authenticationClient: api.client, authorizationClient: api.client, anonymous: true },
-        ...{ alwaysAllowPaths: ['/healthz', '/livez/*'], tokenTtlMs: 10_000, allowedTtlMs: 10_000, deniedTtlMs: 0 },
+        authenticationClient: api.client,
+        authorizationClient: api.client,
+        anonymous: true,
+        alwaysAllowPaths: ['/healthz', '/livez/*'],
+        tokenTtlMs: 10_000,
+        allowedTtlMs: 10_000,
+        deniedTtlMs: 0,
         requestHeader: { ...headers, allowedNames: ['proxy'] },
       },
       deps: { clock, random: seededRandom(1), logger: silentLogger, resolvePath: (path) => path },

@@ -93,7 +93,11 @@ export async function serve(options: ServeOptions): Promise<Serving> {
   const ending = new AbortController()
   const lookup = options.lookupAuthorities === true && options.auth.authenticationClient !== undefined && clientCa === undefined
   const listening = await listen({
-    ...{ host: options.host, port: options.port, ...(await pairOf(options)), maxRequestBytes, askForCertificates: lookup },
+    host: options.host,
+    port: options.port,
+    ...(await pairOf(options)),
+    maxRequestBytes,
+    askForCertificates: lookup,
     ...(lookup ? {} : { clientCertificates: certificatesOf({ clientCa, frontProxyCa }, deps.clock) }),
     ...(options.maxStreams ? { maxStreams: options.maxStreams } : {}),
     handle: (request, responder) => void server.answer(request, responder),
@@ -139,7 +143,9 @@ async function pairOf({
   if (cert && key) return { cert, key }
   const names = { dnsNames: ['localhost', hostname()], ipAddresses: ['127.0.0.1', ...ipAddresses] }
   return ownCertificate({
-    ...{ directory: certDir, name: component, nowMs: deps.clock.now() },
+    directory: certDir,
+    name: component,
+    nowMs: deps.clock.now(),
     names: { commonName: `${component}@${hostname()}`.slice(0, 64), ...names },
   })
 }

@@ -36,8 +36,8 @@ export async function httpsServer(answer: (path: string, body: string, message: 
     kubeconfig(path, user = {}) {
       const cluster = { server: url + path, 'certificate-authority-data': Buffer.from(authority.cert).toString('base64') }
       return JSON.stringify({
-        ...{ kind: 'Config', apiVersion: 'v1', 'current-context': 'a', contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }] },
-        ...{ clusters: [{ name: 'a', cluster }], users: [{ name: 'a', user }] },
+        kind: 'Config', apiVersion: 'v1', 'current-context': 'a', contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+        clusters: [{ name: 'a', cluster }], users: [{ name: 'a', user }],
       })
     },
     async close() {

@@ -69,7 +69,7 @@ describe('devices for a claim', () => {
     const part = (name: string) => gpu(name, 'x', { consumesCounters: [{ counterSet: 'card', counters: counters('40Gi') }] })
     const shared = slice('a', [], {
       sharedCounters: [{ name: 'card', counters: counters('80Gi') }],
-      ...{ pool: { name: 'a', generation: 1, resourceSliceCount: 2 } },
+      pool: { name: 'a', generation: 1, resourceSliceCount: 2 },
     })
     const parts = slice('a', [part('p0'), part('p1'), part('p2')], { pool: { name: 'a', generation: 1, resourceSliceCount: 2 } })
     expect(chosen(wants(2), world([shared, parts]))).toEqual(['r=p0', 'r=p1'])

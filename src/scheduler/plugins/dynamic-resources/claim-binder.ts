@@ -85,7 +85,10 @@ export class ClaimBinder {
     const text = `waiting for binding conditions for device on node ${node}`
     this.#deps.events.event(about, 'Normal', 'BindingConditionsPending', text, { action: 'Scheduling' })
     await until(() => written.every((each) => isPrepared(current(each))), {
-      ...{ clock: this.#deps.clock, signal, timeoutMs: this.#timeoutMs, listeners: this.#waiting },
+      clock: this.#deps.clock,
+      signal,
+      timeoutMs: this.#timeoutMs,
+      listeners: this.#waiting,
       timedOut: () => new QuorateError('DevicesNotBound', 'device binding timeout'),
     })
   }

@@ -84,7 +84,9 @@ export class Devices {
       else if (consumedCapacity) shares.set(id, [...(shares.get(id) ?? []), consumedCapacity])
     }
     return {
-      ...{ slices: this.#slices.lister.list(), allocated, shares },
+      slices: this.#slices.lister.list(),
+      allocated,
+      shares,
       newShareId: () => this.#random.uuid(),
       classOf: (name) => this.#classes.lister.get(name),
     }

@@ -103,7 +103,9 @@ describe('extended resources that are devices (KEP-5004)', () => {
       const { metadata } = await client.resource<Pod>(resources.pods).get('default', 'p')
       await client.resource<ResourceClaim>(resources.resourceClaims).create({
         metadata: {
-          ...{ name: 'left', namespace: 'default', finalizers: ['resource.kubernetes.io/delete-protection'] },
+          name: 'left',
+          namespace: 'default',
+          finalizers: ['resource.kubernetes.io/delete-protection'],
           annotations: { 'resource.kubernetes.io/extended-resource-claim': 'true' },
           ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: 'p', uid: metadata.uid ?? '', controller: true }],
         },

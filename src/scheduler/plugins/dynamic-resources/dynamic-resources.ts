@@ -73,9 +73,15 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
   return {
     name,
     events: hints({
-      ...{ NodeAdd: always, NodeUpdateNodeLabel: always, NodeUpdateNodeAllocatable: always },
-      ...{ DeviceClassAdd: always, DeviceClassUpdate: always, ResourceSliceAdd: always, ResourceSliceUpdate: always },
-      ...{ ResourceClaimAdd: claimChanged, ResourceClaimUpdate: claimChanged },
+      NodeAdd: always,
+      NodeUpdateNodeLabel: always,
+      NodeUpdateNodeAllocatable: always,
+      DeviceClassAdd: always,
+      DeviceClassUpdate: always,
+      ResourceSliceAdd: always,
+      ResourceSliceUpdate: always,
+      ResourceClaimAdd: claimChanged,
+      ResourceClaimUpdate: claimChanged,
       ResourceClaimDelete: aboutObject<ResourceClaim>((pod, claim) => ownerOfExtendedClaim(claim).includes(pod.uid)),
       PodUpdate: (pod, event) =>
         event.kind === 'PodUpdate' &&

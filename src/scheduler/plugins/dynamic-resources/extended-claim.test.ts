@@ -7,7 +7,9 @@ import { extendedClaims } from './extended-claim.js'
 
 const gpu = 'example.com/gpu'
 const container = (name: string, requests: Record<string, string>, more: Partial<Container> = {}): Container => ({
-  ...{ name, image: 'i', resources: { requests } },
+  name,
+  image: 'i',
+  resources: { requests },
   ...more,
 })
 const classOf = (resource: string): DeviceClass | undefined =>
@@ -45,9 +47,13 @@ describe('the claim for extended resources (KEP-5004)', () => {
     expect(claimOn({}, { initContainers, containers: [container('main', { [gpu]: '1' })] })).toEqual({
       requests: ['container-1-request-0: 1 gpu', 'container-2-request-0: 3 gpu', 'container-3-request-0: 1 gpu'],
       mappings: [
-        ...['sidecar container-1-request-0', 'main container-3-request-0'],
-        ...['first container-1-request-0', 'first container-3-request-0', 'first container-2-request-0'],
-        ...['large container-3-request-0', 'large container-2-request-0'],
+        'sidecar container-1-request-0',
+        'main container-3-request-0',
+        'first container-1-request-0',
+        'first container-3-request-0',
+        'first container-2-request-0',
+        'large container-3-request-0',
+        'large container-2-request-0',
       ],
     })
   })

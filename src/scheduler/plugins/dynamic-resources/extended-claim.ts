@@ -53,7 +53,10 @@ function claimFor(pod: Pod, resources: readonly string[], classOf: ClassOfResour
   const requests = parts.flatMap((part) => part.requests).sort((a, b) => (a.name < b.name ? -1 : 1))
   const claim: ResourceClaim = {
     metadata: {
-      ...{ namespace, uid, name: nameInMemory, generateName: `${name}-extended-resources-` },
+      namespace,
+      uid,
+      name: nameInMemory,
+      generateName: `${name}-extended-resources-`,
       annotations: { [extendedClaimAnnotation]: 'true' },
       ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name, uid: owner, controller: true }],
     },

@@ -36,7 +36,10 @@ export function allocationOf(claim: ResourceClaim, chosen: readonly ChosenDevice
 function resultOf({ request, device, slice, adminAccess, tolerations, share }: ChosenDevice): DeviceRequestAllocationResult {
   const { bindingConditions, bindingFailureConditions } = device
   return {
-    ...{ request, driver: slice.spec.driver, pool: slice.spec.pool.name, device: device.name },
+    request,
+    driver: slice.spec.driver,
+    pool: slice.spec.pool.name,
+    device: device.name,
     ...(adminAccess ? { adminAccess } : {}),
     ...(tolerations?.length ? { tolerations: [...tolerations] } : {}),
     ...(bindingConditions?.length ? { bindingConditions } : {}),

@@ -38,7 +38,10 @@ const domains = aboutNode(({ terms: { affinity, antiAffinity } }, node, old) => 
 })
 
 export const affinityHints = hints({
-  ...{ AssignedPodAdd: joined, AssignedPodUpdate: relabelled, AssignedPodDelete: left },
-  ...{ NodeAdd: domains, NodeUpdateNodeLabel: domains },
+  AssignedPodAdd: joined,
+  AssignedPodUpdate: relabelled,
+  AssignedPodDelete: left,
+  NodeAdd: domains,
+  NodeUpdateNodeLabel: domains,
   PodUpdate: (_, event) => isRelabelled(event),
 })

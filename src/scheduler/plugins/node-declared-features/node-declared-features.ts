@@ -14,7 +14,8 @@ export function nodeDeclaredFeatures(): Plugin {
   return {
     name,
     events: hints({
-      ...{ NodeAdd: always, NodeUpdateNodeDeclaredFeature: always },
+      NodeAdd: always,
+      NodeUpdateNodeDeclaredFeature: always,
       PodUpdate: (_, event) => event.kind === 'PodUpdate' && !sameJson(neededBy(event.pod.pod.spec), neededBy(event.old.pod.spec)),
     }),
     preFilter: ({ pod }, { nodes }) => {

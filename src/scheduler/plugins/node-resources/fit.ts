@@ -51,8 +51,10 @@ export function nodeResourcesFit(args: NodeResourcesFitArgs, devices: Pick<Devic
   return {
     name,
     events: hints({
-      ...{ NodeAdd: grown(classOf), NodeUpdateNodeAllocatable: grown(classOf) },
-      ...{ DeviceClassAdd: givesWanted, DeviceClassUpdate: givesWanted },
+      NodeAdd: grown(classOf),
+      NodeUpdateNodeAllocatable: grown(classOf),
+      DeviceClassAdd: givesWanted,
+      DeviceClassUpdate: givesWanted,
       // A pod that goes leaves a place, and often what the waiting one lacks.
       AssignedPodDelete: always,
       AssignedPodUpdate: (pod, event) => event.kind === 'AssignedPodUpdate' && frees(event.pod, event.old, wantedBy(pod)),

@@ -16,7 +16,8 @@ export function nodeUnschedulable(): Plugin {
   return {
     name,
     events: hints({
-      ...{ NodeAdd: opened, NodeUpdateNodeTaint: opened },
+      NodeAdd: opened,
+      NodeUpdateNodeTaint: opened,
       PodUpdate: (pod, event) => isMoreTolerant(event) && tolerates(pod),
     }),
     preFilter: (pod, { nodes }) => {

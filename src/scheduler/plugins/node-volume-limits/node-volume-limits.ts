@@ -26,7 +26,9 @@ export function nodeVolumeLimits(storage: StorageListers): Plugin {
   return {
     name,
     events: hints({
-      ...{ CSINodeAdd: always, CSINodeUpdate: moreAllowed, PersistentVolumeClaimAdd: aboutOwnClaim },
+      CSINodeAdd: always,
+      CSINodeUpdate: moreAllowed,
+      PersistentVolumeClaimAdd: aboutOwnClaim,
       AssignedPodDelete: (_, event) => event.kind === 'AssignedPodDelete' && claimNames(event.pod).length > 0,
       VolumeAttachmentDelete: ({ pod }) => pod.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim) ?? false,
     }),

@@ -31,8 +31,13 @@ export function spreadHints(constraints: Constraints): ReadonlyMap<EventKind, Hi
   })
 
   return hints({
-    ...{ AssignedPodAdd: counted, AssignedPodUpdate: relabelled, AssignedPodDelete: counted },
-    ...{ NodeAdd: domains, NodeUpdateNodeLabel: domains, NodeUpdateNodeTaint: domains, NodeDelete: domains },
+    AssignedPodAdd: counted,
+    AssignedPodUpdate: relabelled,
+    AssignedPodDelete: counted,
+    NodeAdd: domains,
+    NodeUpdateNodeLabel: domains,
+    NodeUpdateNodeTaint: domains,
+    NodeDelete: domains,
     PodUpdate: (pod, event) => relabelled(pod, event) || (isMoreTolerant(event) && hard(pod).some(({ honorsTaints }) => honorsTaints)),
   })
 }

@@ -100,7 +100,10 @@ export class VolumeBinder {
 
   #untilBound(keys: readonly string[], node: string, signal: AbortSignal): Promise<void> {
     return until(() => keys.every((key) => this.#isBound(key, node)), {
-      ...{ clock: this.#deps.clock, signal, timeoutMs: this.#timeoutMs, listeners: this.#waiting },
+      clock: this.#deps.clock,
+      signal,
+      timeoutMs: this.#timeoutMs,
+      listeners: this.#waiting,
       timedOut: () => new QuorateError('VolumesNotBound', 'binding volumes: timed out waiting for the condition'),
     })
   }

@@ -88,9 +88,16 @@ export function volumeBinding({ bindTimeoutSeconds = 600 }: VolumeBindingArgs, s
   return {
     name,
     events: hints({
-      ...{ NodeAdd: always, NodeUpdateNodeLabel: always, PersistentVolumeAdd: always, PersistentVolumeUpdate: always },
-      ...{ PersistentVolumeClaimAdd: aboutOwnClaim, PersistentVolumeClaimUpdate: aboutOwnClaim, CSINodeAdd: always },
-      ...{ StorageClassAdd: always, StorageClassUpdate: otherTopologies, CSIStorageCapacityAdd: always },
+      NodeAdd: always,
+      NodeUpdateNodeLabel: always,
+      PersistentVolumeAdd: always,
+      PersistentVolumeUpdate: always,
+      PersistentVolumeClaimAdd: aboutOwnClaim,
+      PersistentVolumeClaimUpdate: aboutOwnClaim,
+      CSINodeAdd: always,
+      StorageClassAdd: always,
+      StorageClassUpdate: otherTopologies,
+      CSIStorageCapacityAdd: always,
       CSIStorageCapacityUpdate: moreCapacity,
     }),
     preFilter(pod, { nodes }) {

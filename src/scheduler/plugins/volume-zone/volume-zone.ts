@@ -27,8 +27,11 @@ export function volumeZone(storage: StorageListers): Plugin {
   return {
     name,
     events: hints({
-      ...{ NodeAdd: always, NodeUpdateNodeLabel: always, PersistentVolumeAdd: always },
-      ...{ PersistentVolumeClaimAdd: aboutOwnClaim, PersistentVolumeClaimUpdate: aboutOwnClaim },
+      NodeAdd: always,
+      NodeUpdateNodeLabel: always,
+      PersistentVolumeAdd: always,
+      PersistentVolumeClaimAdd: aboutOwnClaim,
+      PersistentVolumeClaimUpdate: aboutOwnClaim,
       PersistentVolumeUpdate: aboutObject<PersistentVolume>((_, now, before) => !before || !sameJson(placesOf(now), placesOf(before))),
       StorageClassAdd: aboutObject<StorageClass>((_, { volumeBindingMode }) => volumeBindingMode === 'WaitForFirstConsumer'),
     }),

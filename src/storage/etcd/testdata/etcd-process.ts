@@ -26,10 +26,10 @@ export async function startEtcd(members: number): Promise<EtcdCluster> {
   const processes: (ChildProcess | undefined)[] = []
   const start = (i: number) => {
     const flags = [
-      ...[`--name=m${i}`, `--data-dir=${join(dir, `m${i}`)}`, `--initial-cluster=${cluster}`, '--log-level=error'],
-      ...[`--listen-client-urls=${client(i)}`, `--advertise-client-urls=${client(i)}`],
-      ...[`--listen-peer-urls=${peer(i)}`, `--initial-advertise-peer-urls=${peer(i)}`],
-      ...['--heartbeat-interval=50', '--election-timeout=500'],
+      `--name=m${i}`, `--data-dir=${join(dir, `m${i}`)}`, `--initial-cluster=${cluster}`, '--log-level=error',
+      `--listen-client-urls=${client(i)}`, `--advertise-client-urls=${client(i)}`,
+      `--listen-peer-urls=${peer(i)}`, `--initial-advertise-peer-urls=${peer(i)}`,
+      '--heartbeat-interval=50', '--election-timeout=500',
     ]
     processes[i] = spawn('etcd', flags, { stdio: 'ignore' })
   }

@@ -13,7 +13,7 @@ export interface IngressParts extends Omit<IngressSpec, 'rules' | 'defaultBacken
 
 export function ingressOf(name: string, { service, port = { number: 80 }, ...spec }: IngressParts): Ingress {
   return {
-    ...{ apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name, namespace: 'default' } },
+    apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name, namespace: 'default' },
     spec: { defaultBackend: { service: { name: service, port } }, ...spec },
   }
 }
@@ -22,7 +22,7 @@ export function ingressOf(name: string, { service, port = { number: 80 }, ...spe
 export function nodeOf(name: string, conditions: NodeCondition[] = [{ type: 'Ready', status: 'True' }]): Node {
   const info = { architecture: '', bootID: '', kernelVersion: '', kubeProxyVersion: '', kubeletVersion: '', machineID: '' }
   return {
-    ...{ apiVersion: 'v1', kind: 'Node', metadata: { name } },
+    apiVersion: 'v1', kind: 'Node', metadata: { name },
     status: {
       conditions,
       nodeInfo: { ...info, containerRuntimeVersion: 'containerd://2.1.0', operatingSystem: 'linux', osImage: '', systemUUID: '' },

@@ -14,7 +14,9 @@ const secret = (name: string, credentialHash = name): PullSecret => ({ uid: name
 let directory: string
 const open = (policy = 'NeverVerifyPreloadedImages') =>
   new PullRecords({
-    ...{ clock: realClock(), logger: silentLogger, store: recordFiles(directory) },
+    clock: realClock(),
+    logger: silentLogger,
+    store: recordFiles(directory),
     verification: { policy, allowlist: [] },
   })
 /** Whether a pod with these Secrets may use the image as it is. */
@@ -73,6 +75,12 @@ it('knows the images of an allowlist by name and by prefix', () => {
   const shut = ['localhost:5000/web2', 'reg.example.com/teams/a', 'web']
   expect([...open, ...shut].filter((name) => !mustVerify(verification, name, true))).toEqual(open)
   expect(['a/b', 'a/*', 'a:1', 'a*', '/*', ' a', ''].map((pattern) => allowlistFault(pattern) === undefined)).toEqual([
-    ...[true, true, false, false, false, false, false],
+    true,
+    true,
+    false,
+    false,
+    false,
+    false,
+    false,
   ])
 })

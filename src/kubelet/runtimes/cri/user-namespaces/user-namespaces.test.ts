@@ -8,7 +8,9 @@ import { UserNamespaces } from './user-namespaces.js'
 
 const handlers = [{ features: { userNamespaces: true } }, { name: 'old' }]
 const pod = (uid: string, hostUsers?: boolean): Pod => ({
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: uid, uid } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: uid, uid },
   spec: { containers: [], ...(hostUsers === undefined ? {} : { hostUsers }) },
 })
 

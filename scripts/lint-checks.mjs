@@ -1,0 +1,26 @@
+// The static checks that `make lint` and `make test` run.
+import { spawnSync } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+
+const root = fileURLToPath(new URL('..', import.meta.url))
+
+/** Each tool starts through its JavaScript entry point, because Windows cannot spawn the shims in node_modules/.bin without a shell. */
+const checks = {
+  types: ['node_modules/typescript/bin/tsc', '--project', 'tsconfig.source.json'],
+  lint: ['node_modules/oxlint/bin/oxlint', '--type-aware', '--deny-warnings', 'src', 'test', 'bench', 'scripts', 'bin'],
+  format: ['node_modules/@biomejs/biome/bin/biome', 'format', '.'],
+  layers: ['scripts/layers.mjs'],
+  spreads: ['scripts/spreads.mjs'],
+}
+
+export const checkNames = Object.keys(checks)
+
+/**
+ * @param {string} name
+ * @returns {boolean} Whether the check passed.
+ */
+export function runCheck(name) {
+  const { status } = spawnSync(process.execPath, checks[name], { cwd: root, stdio: 'inherit' })
+  console.log(`${name}: ${status === 0 ? 'ok' : 'failed'}`)
+  return status === 0
+}
