@@ -3,7 +3,7 @@ import { decode } from './codec/decode.js'
 import { emptyListClearer } from './codec/empty-lists.js'
 import { defaulterOf } from './defaulting/defaulting.js'
 import type { GroupVersionKind, JsonValue, UnknownObject } from './object.js'
-import type { Fault } from './status.js'
+import type { FieldError } from './status.js'
 import { kindSchema, type StructSchema } from './schema/schema.js'
 import { type ShapeValidator, shapeValidatorOf } from './validation/shape.js'
 
@@ -17,7 +17,7 @@ export interface KindCodec {
   /** As the store keeps it, in place. Absent where that is no other. */
   toStored?(object: UnknownObject): void
   /** What is missing or is none of the words that it may be. Absent for kinds that have such rules of their own. */
-  validateShape?(object: UnknownObject, old: UnknownObject | undefined): Fault[]
+  validateShape?(object: UnknownObject, old: UnknownObject | undefined): FieldError[]
 }
 
 /** Definitions of custom resources are judged as a whole, by the API server. */

@@ -3,8 +3,8 @@ import { stringifyJson } from './codec/exact-json.js'
 import { abbreviate, lengthMax, limitedCauses } from './error-limits.js'
 import type { Status, StatusCause } from './types/meta-v1.js'
 
-/** One broken rule of an object, as field.Error has it: `path` like "spec.containers[0].name". */
-export interface Fault {
+/** One validation error, like field.Error in Kubernetes. `path` looks like "spec.containers[0].name". */
+export interface FieldError {
   readonly path: string
   /** The cause's reason on the wire. */
   readonly reason:
@@ -109,10 +109,10 @@ export const forbidden = (of: ResourceName, name: string, why: string) =>
     group: of.group || undefined,
     kind: of.resource,
   })
-export const invalid = (kind: { group: string; kind: string }, name: string, faults: readonly Fault[]) => {
+export const invalid = (kind: { group: string; kind: string }, name: string, faults: readonly FieldError[]) => {
   const causes = limitedCauses(faults, (fault) => ({
     reason: fault.reason,
-    message: describeFault(fault, false),
+    message: describeFieldError(fault, false),
     field: abbreviate(fault.path, lengthMax.name),
   }))
   // A fault that is there twice is told once.
@@ -165,7 +165,7 @@ export class AccessError extends StatusError {}
 export const unknownPath = () =>
   new UnknownPathError(failure(404, 'NotFound', 'the server could not find the requested resource', {}).status)
 
-const faultTitles: Record<Fault['reason'], string> = {
+const faultTitles: Record<FieldError['reason'], string> = {
   FieldValueRequired: 'Required value',
   FieldValueInvalid: 'Invalid value',
   FieldValueNotSupported: 'Unsupported value',
@@ -179,13 +179,13 @@ const faultTitles: Record<Fault['reason'], string> = {
 }
 
 /** Reasons whose message does not repeat the value. */
-const valueless = new Set<Fault['reason']>(['FieldValueRequired', 'FieldValueForbidden', 'FieldValueTooLong', 'InternalError'])
+const valueless = new Set<FieldError['reason']>(['FieldValueRequired', 'FieldValueForbidden', 'FieldValueTooLong', 'InternalError'])
 
 /** What is no whole number of 64 bits is a float, and Go shows it as one. */
 const valueText = (value: unknown) => (typeof value === 'number' && !Number.isSafeInteger(value) ? doubleText(value) : stringifyJson(value))
 
 /** "spec.x: Invalid value: 1: why", as upstream writes it. */
-export function describeFault(fault: Fault, withPath: boolean): string {
+export function describeFieldError(fault: FieldError, withPath: boolean): string {
   const value = valueless.has(fault.reason) || fault.value === undefined ? '' : `: ${abbreviate(valueText(fault.value), lengthMax.value)}`
   return `${withPath && fault.path ? `${fault.path}: ` : ''}${faultTitles[fault.reason]}${value}${fault.detail ? `: ${abbreviate(fault.detail, lengthMax.detail)}` : ''}`
 }

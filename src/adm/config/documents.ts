@@ -5,7 +5,7 @@
  */
 import { isStringInShape, type Shape, shaped } from '../../api/codec/config-shape.js'
 import { type FieldPath, parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { kubeProxyConfigShape } from '../../proxy/config-shape.js'
 import { endpointApiVersion, endpointKind, endpointShape } from '../endpoint/configuration.js'
@@ -123,7 +123,7 @@ function isKind(kind: unknown): kind is DocumentKind {
   return typeof kind === 'string' && Object.hasOwn(schemas, kind)
 }
 
-export function faultText({ path, reason, value, detail }: Fault): string {
+export function faultText({ path, reason, value, detail }: FieldError): string {
   const words =
     reason === 'FieldValueRequired' ? 'Required value' : reason === 'FieldValueNotSupported' ? 'Unsupported value' : 'Invalid value'
   const shown = value === undefined || reason === 'FieldValueRequired' ? '' : `: ${JSON.stringify(value)}`

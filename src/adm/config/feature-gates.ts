@@ -2,7 +2,7 @@
  * kubeadm's feature gates (v1.36). What they switch is settled here, so each has the values that mean what is done anyway; another one is
  * refused instead of ignored.
  */
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import { wrong } from './rules.js'
 
 const possible: Readonly<Record<string, readonly boolean[]>> = {
@@ -14,7 +14,7 @@ const possible: Readonly<Record<string, readonly boolean[]>> = {
   WaitForAllControlPlaneComponents: [true],
 }
 
-export function featureGateFaults(gates: Readonly<Record<string, boolean>> = {}): Fault[] {
+export function featureGateFaults(gates: Readonly<Record<string, boolean>> = {}): FieldError[] {
   return Object.entries(gates).flatMap(([name, value]) => {
     const values = Object.hasOwn(possible, name) ? possible[name] : undefined
     if (values?.includes(value)) return []

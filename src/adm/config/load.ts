@@ -1,6 +1,6 @@
 /** From a configuration file and flags to what a command works with. Flags and a file do not mix, but for a few (kubeadm's rule). */
 import { isRecord } from '../../base/record.js'
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import { defaultCluster, defaultInit, defaultJoin, defaultReset, type MachineFacts } from './defaults.js'
 import { badConfig, type Documents, faultText, readDocuments } from './documents.js'
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, ResetConfiguration } from './types.js'
@@ -90,7 +90,7 @@ function read({ text, name }: ConfigSource): Documents {
   return text === undefined ? { kubeadm: {}, warnings: [] } : readDocuments(text, name)
 }
 
-function named(kind: string, faults: readonly Fault[]): string[] {
+function named(kind: string, faults: readonly FieldError[]): string[] {
   return faults.map((fault) => `${kind}: ${faultText(fault)}`)
 }
 

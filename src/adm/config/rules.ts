@@ -1,6 +1,6 @@
 /** The rules that several documents share: addresses, ports, names, arguments. */
 import { type Cidr, contains, parseCidr, parseIp } from '../../api/ip.js'
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import type { ApiEndpoint, Arg } from './types.js'
 
@@ -8,7 +8,7 @@ import type { ApiEndpoint, Arg } from './types.js'
 const certificateKeyPattern = /^[0-9a-f]{64}$/i
 
 /** One CIDR, or one of each family, each judged by `judge`. */
-export function cidrList(text: string, path: string, judge: (cidr: Cidr, part: string) => Fault[]): Fault[] {
+export function cidrList(text: string, path: string, judge: (cidr: Cidr, part: string) => FieldError[]): FieldError[] {
   const parts = text.split(',').map((part) => part.trim())
   const cidrs = parts.map((part) => parseCidr(part))
   const faults = parts.flatMap((part, at) => {
@@ -20,7 +20,7 @@ export function cidrList(text: string, path: string, judge: (cidr: Cidr, part: s
   return faults
 }
 
-export function endpointFaults({ advertiseAddress, bindPort }: ApiEndpoint, path: string): Fault[] {
+export function endpointFaults({ advertiseAddress, bindPort }: ApiEndpoint, path: string): FieldError[] {
   const ip = parseIp(advertiseAddress)
   const unusable = !ip || advertiseAddress === '0.0.0.0' || advertiseAddress === '::' || isLoopback(advertiseAddress)
   return [
@@ -35,7 +35,7 @@ function isLoopback(address: string): boolean {
 }
 
 /** HOST or HOST:PORT; an IPv6 host with a port is in brackets. */
-export function hostPortFaults(text: string, path: string, needs: { port?: boolean } = {}): Fault[] {
+export function hostPortFaults(text: string, path: string, needs: { port?: boolean } = {}): FieldError[] {
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]*))(?::(\d+))?$/.exec(text) ?? []
   const host = bracketed ?? plain ?? ''
   const whole = parseIp(text)
@@ -45,30 +45,30 @@ export function hostPortFaults(text: string, path: string, needs: { port?: boole
   return needs.port && port === undefined ? [wrong(path, text, 'must be HOST:PORT')] : []
 }
 
-export function sanFaults(name: string, path: string): Fault[] {
+export function sanFaults(name: string, path: string): FieldError[] {
   const plain = name.startsWith('*.') ? name.slice(2) : name
   return parseIp(name) || isSubdomain(plain) ? [] : [wrong(path, name, 'must be an IP address or a DNS name')]
 }
 
-export function argFaults(args: readonly Arg[] | undefined, path: string): Fault[] {
+export function argFaults(args: readonly Arg[] | undefined, path: string): FieldError[] {
   return (args ?? []).flatMap(({ name }, at) => (name ? [] : [required(`${path}[${at}].name`, 'argument has no name')]))
 }
 
-export function keyFaults(key: string | undefined, path: string): Fault[] {
+export function keyFaults(key: string | undefined, path: string): FieldError[] {
   return key === undefined || certificateKeyPattern.test(key)
     ? []
     : [wrong(path, '<hidden>', 'must be the hex of a 32-byte key, as "quorate certs certificate-key" prints it')]
 }
 
-export function oneOf(path: string, value: string, supported: readonly string[]): Fault[] {
+export function oneOf(path: string, value: string, supported: readonly string[]): FieldError[] {
   if (supported.includes(value)) return []
   return [{ path, reason: 'FieldValueNotSupported', value, detail: `supported values: ${supported.map((each) => `"${each}"`).join(', ')}` }]
 }
 
-export function wrong(path: string, value: unknown, detail: string): Fault {
+export function wrong(path: string, value: unknown, detail: string): FieldError {
   return { path, reason: 'FieldValueInvalid', value, detail }
 }
 
-export function required(path: string, detail: string): Fault {
+export function required(path: string, detail: string): FieldError {
   return { path, reason: 'FieldValueRequired', detail }
 }

@@ -1,5 +1,5 @@
 /** What a configuration must keep beyond its shape; every fault at once, with its path (kubeadm's own rules). */
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import { featureGateFaults } from './feature-gates.js'
 import { argFaults, cidrList, endpointFaults, hostPortFaults, keyFaults, oneOf, required, sanFaults, wrong } from './rules.js'
@@ -28,7 +28,7 @@ const minorVersionMin = 35
 /** A node's share of the pod network, as kube-controller-manager cuts it. */
 const nodeMask = { IPv4: 24, IPv6: 64 }
 
-export function initFaults({ bootstrapTokens, nodeRegistration, localAPIEndpoint, certificateKey }: InitConfiguration): Fault[] {
+export function initFaults({ bootstrapTokens, nodeRegistration, localAPIEndpoint, certificateKey }: InitConfiguration): FieldError[] {
   return [
     ...bootstrapTokens.flatMap((token, at) => tokenFaults(token, `bootstrapTokens[${at}]`)),
     ...registrationFaults(nodeRegistration),
@@ -37,7 +37,7 @@ export function initFaults({ bootstrapTokens, nodeRegistration, localAPIEndpoint
   ]
 }
 
-export function joinFaults({ discovery, nodeRegistration, controlPlane, caCertPath }: JoinConfiguration): Fault[] {
+export function joinFaults({ discovery, nodeRegistration, controlPlane, caCertPath }: JoinConfiguration): FieldError[] {
   return [
     ...discoveryFaults(discovery),
     ...registrationFaults(nodeRegistration),
@@ -51,7 +51,7 @@ export function joinFaults({ discovery, nodeRegistration, controlPlane, caCertPa
   ]
 }
 
-export function clusterFaults(cluster: ClusterConfiguration): Fault[] {
+export function clusterFaults(cluster: ClusterConfiguration): FieldError[] {
   const { networking, certificatesDir, controlPlaneEndpoint, encryptionAlgorithm, kubernetesVersion } = cluster
   return [
     ...serviceFaults(networking.serviceSubnet),
@@ -70,7 +70,7 @@ export function clusterFaults(cluster: ClusterConfiguration): Fault[] {
   ]
 }
 
-function versionFaults(version: string): Fault[] {
+function versionFaults(version: string): FieldError[] {
   const [, minor] = /^v?1\.(\d+)(\.\d+)?/.exec(version) ?? []
   if (minor === undefined) return [wrong('kubernetesVersion', version, 'must be a version such as v1.36.0')]
   return Number(minor) < minorVersionMin
@@ -78,7 +78,7 @@ function versionFaults(version: string): Fault[] {
     : []
 }
 
-function serviceFaults(text: string): Fault[] {
+function serviceFaults(text: string): FieldError[] {
   const path = 'networking.serviceSubnet'
   return cidrList(text, path, (cidr, part) => {
     const min = servicePrefixMin[cidr.family]
@@ -91,7 +91,7 @@ function serviceFaults(text: string): Fault[] {
   })
 }
 
-function podFaults(text: string | undefined): Fault[] {
+function podFaults(text: string | undefined): FieldError[] {
   const path = 'networking.podSubnet'
   if (text === undefined) return []
   return cidrList(text, path, (cidr, part) => {
@@ -103,7 +103,7 @@ function podFaults(text: string | undefined): Fault[] {
   })
 }
 
-function etcdFaults({ local, external }: ClusterConfiguration['etcd']): Fault[] {
+function etcdFaults({ local, external }: ClusterConfiguration['etcd']): FieldError[] {
   if (local && external) return [{ path: 'etcd', reason: 'FieldValueInvalid', detail: 'local and external are mutually exclusive' }]
   if (local) {
     const dir = local.dataDir.startsWith('/') ? [] : [wrong('etcd.local.dataDir', local.dataDir, 'path is not absolute')]
@@ -128,11 +128,11 @@ function etcdFaults({ local, external }: ClusterConfiguration['etcd']): Fault[] 
   return faults
 }
 
-function discoveryFaults({ bootstrapToken, file, tlsBootstrapToken }: Discovery): Fault[] {
+function discoveryFaults({ bootstrapToken, file, tlsBootstrapToken }: Discovery): FieldError[] {
   const path = 'discovery'
   if (bootstrapToken && file) return [{ path, reason: 'FieldValueInvalid', detail: 'bootstrapToken and file cannot both be set' }]
   if (!bootstrapToken && !file) return [{ path, reason: 'FieldValueRequired', detail: 'set bootstrapToken or file' }]
-  const faults: Fault[] = []
+  const faults: FieldError[] = []
   if (file && !file.kubeConfigPath) faults.push(required(`${path}.file.kubeConfigPath`, 'a kubeconfig file or URL'))
   if (bootstrapToken) {
     const { token, apiServerEndpoint, caCertHashes = [], unsafeSkipCAVerification } = bootstrapToken
@@ -154,8 +154,8 @@ function discoveryFaults({ bootstrapToken, file, tlsBootstrapToken }: Discovery)
   return faults
 }
 
-export function tokenFaults({ token, usages: given, groups, ttl, expires }: BootstrapToken, path: string): Fault[] {
-  const faults: Fault[] = []
+export function tokenFaults({ token, usages: given, groups, ttl, expires }: BootstrapToken, path: string): FieldError[] {
+  const faults: FieldError[] = []
   // One that is not given is made later.
   if (token && !tokenPattern.test(token)) faults.push(wrong(`${path}.token`, '<hidden>', 'must be like [a-z0-9]{6}.[a-z0-9]{16}'))
   for (const [at, usage] of given.entries()) faults.push(...oneOf(`${path}.usages[${at}]`, usage, usages))
@@ -168,7 +168,7 @@ export function tokenFaults({ token, usages: given, groups, ttl, expires }: Boot
   return faults
 }
 
-function registrationFaults({ name, criSocket, taints = [], imagePullPolicy, kubeletExtraArgs }: NodeRegistration): Fault[] {
+function registrationFaults({ name, criSocket, taints = [], imagePullPolicy, kubeletExtraArgs }: NodeRegistration): FieldError[] {
   const path = 'nodeRegistration'
   return [
     ...(isSubdomain(name) ? [] : [wrong(`${path}.name`, name, 'must be a DNS-1123 subdomain in lower case')]),

@@ -3,7 +3,7 @@
  * kubeadm's, so that theirs stay as kubeadm reads them.
  */
 import { parseIp } from '../../api/ip.js'
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import { hostPort } from '../../node/static-pods/control-plane.js'
 import { hostOf, portOf } from '../certs/specs.js'
 import { wrong } from '../config/rules.js'
@@ -48,7 +48,7 @@ export function endpointFaultsOf(
   { virtualIP }: EndpointConfiguration,
   { controlPlaneEndpoint = '' }: ClusterConfiguration,
   { advertiseAddress, bindPort }: ApiEndpoint,
-): Fault[] {
+): FieldError[] {
   if (virtualIP === undefined) return []
   const path = 'virtualIP'
   if (parseIp(virtualIP)?.family !== 'IPv4') return [wrong(path, virtualIP, 'must be an IPv4 address')]

@@ -1,6 +1,6 @@
 /** What a configuration document may look like. Wrong types and unknown fields are told with their paths. */
 import { isRecord } from '../../base/record.js'
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 import { parseDurationMs } from '../../base/duration.js'
 
 export type Shape =
@@ -16,8 +16,8 @@ export type Shape =
 export interface Shaped {
   /** Without the fields that are not known. */
   readonly value: unknown
-  readonly faults: readonly Fault[]
-  readonly unknown: readonly Fault[]
+  readonly faults: readonly FieldError[]
+  readonly unknown: readonly FieldError[]
 }
 
 /** Holds a value that came out of YAML against a shape; null counts as absent, as in Go. */
@@ -27,7 +27,7 @@ export function shaped(shape: Shape, value: unknown): Shaped {
 }
 
 /** Of a value in which an unknown field is a fault like others. */
-export function shapeFaults(shape: Shape, value: unknown): Fault[] {
+export function shapeFaults(shape: Shape, value: unknown): FieldError[] {
   const { faults, unknown } = shaped(shape, value)
   return [...faults, ...unknown]
 }
@@ -44,8 +44,8 @@ export function isStringInShape(root: Shape | undefined, path: readonly (string 
 }
 
 interface Found {
-  readonly faults: Fault[]
-  readonly unknown: Fault[]
+  readonly faults: FieldError[]
+  readonly unknown: FieldError[]
 }
 
 function known(shape: Shape, value: unknown, path: string, found: Found): unknown {

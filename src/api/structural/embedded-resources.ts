@@ -2,16 +2,16 @@
 import { decode, DecodeError } from '../codec/decode.js'
 import type { JsonObject, JsonValue, UnknownObject } from '../object.js'
 import { typeSchema } from '../schema/schema.js'
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
-import { Faults } from '../validation/faults.js'
+import { FieldErrors } from '../validation/field-errors.js'
 import type { ObjectMeta } from '../types/meta-v1.js'
 import { metadataFaults } from '../validation/metadata.js'
 import { mustBeLabel } from '../validation/names.js'
 import { compileWalk } from './schema-walk.js'
 
 /** undefined: the schema has no embedded resources. */
-export function compileEmbedded(schema: JSONSchemaProps): ((value: object) => Fault[]) | undefined {
+export function compileEmbedded(schema: JSONSchemaProps): ((value: object) => FieldError[]) | undefined {
   return compileWalk(schema, (each) =>
     each['x-kubernetes-embedded-resource']
       ? (value, path) => (Array.isArray(value) ? [] : resourceFaults(value as Record<string, unknown>, path()))
@@ -20,14 +20,14 @@ export function compileEmbedded(schema: JSONSchemaProps): ((value: object) => Fa
 }
 
 /** Types that are no texts, and metadata that cannot be read. Of a request they are refused as it is decoded. */
-export function compileMalformed(schema: JSONSchemaProps): ((value: object) => Fault[]) | undefined {
+export function compileMalformed(schema: JSONSchemaProps): ((value: object) => FieldError[]) | undefined {
   return compileWalk(schema, (each) =>
     each['x-kubernetes-embedded-resource'] ? (value, path) => malformedFaults(value as JsonObject, path()) : undefined,
   )
 }
 
-function malformedFaults({ apiVersion, kind, metadata }: JsonObject, path: string): Fault[] {
-  const invalid = (name: string, value: unknown, detail: string): Fault => ({
+function malformedFaults({ apiVersion, kind, metadata }: JsonObject, path: string): FieldError[] {
+  const invalid = (name: string, value: unknown, detail: string): FieldError => ({
     path: below(path, name),
     reason: 'FieldValueInvalid',
     value,
@@ -80,8 +80,8 @@ const below = (path: string, name: string) => (path === '' ? name : `${path}.${n
 const versionText = /^[^/]+(?:\/[^/]+)?$/
 const kindLabel = /^[a-z](?:[-a-z0-9]{0,61}[a-z0-9])?$/
 
-function resourceFaults(resource: Readonly<Record<string, unknown>>, path: string): Fault[] {
-  const found: Fault[] = []
+function resourceFaults(resource: Readonly<Record<string, unknown>>, path: string): FieldError[] {
+  const found: FieldError[] = []
   const check = (name: 'apiVersion' | 'kind', isGood: (text: string) => boolean) => {
     const at = below(path, name)
     const value = Object.hasOwn(resource, name) ? resource[name] : undefined
@@ -93,7 +93,7 @@ function resourceFaults(resource: Readonly<Record<string, unknown>>, path: strin
   check('kind', (text) => kindLabel.test(text.toLowerCase()))
   const { metadata } = resource
   if (typeof metadata !== 'object' || metadata === null) return found
-  const faults = new Faults()
+  const faults = new FieldErrors()
   // It need have neither name nor namespace, but what it has must be good.
   const { namespace } = metadata as ObjectMeta
   if (namespace) mustBeLabel(faults, 'metadata.namespace', namespace)

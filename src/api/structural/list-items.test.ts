@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { compileUniqueness } from './list-items.js'
 
 const faults = (list: object, value: unknown[]) =>
   (compileUniqueness({ type: 'object', properties: { list } } as unknown as JSONSchemaProps)?.({ list: value }) ?? []).map(
-    ({ path, reason, value }: Fault) => ({ path, reason, value }),
+    ({ path, reason, value }: FieldError) => ({ path, reason, value }),
   )
 const twice = (i: number, value: unknown) => ({ path: `list[${i}]`, reason: 'FieldValueDuplicate', value })
 

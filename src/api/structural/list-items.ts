@@ -1,12 +1,12 @@
 /** What no two items of a list may share, where its schema says that it is a set or a map (KEP-2066 list types). */
 import { stringifyJson } from '../codec/exact-json.js'
 import { sortedMembers } from '../sorted-members.js'
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { compileWalk, type Look } from './schema-walk.js'
 
 /** Tells of items that are there twice; undefined: the schema has no such lists. */
-export function compileUniqueness(schema: JSONSchemaProps): ((value: object) => Fault[]) | undefined {
+export function compileUniqueness(schema: JSONSchemaProps): ((value: object) => FieldError[]) | undefined {
   return compileWalk(schema, lookAtItems)
 }
 
@@ -33,9 +33,9 @@ function lookAtItems(schema: JSONSchemaProps): Look | undefined {
 }
 
 /** A value is told of once, where it comes again for the first time. */
-function repeated(list: readonly unknown[], path: () => string): Fault[] {
+function repeated(list: readonly unknown[], path: () => string): FieldError[] {
   const times = new Map<string, number>()
-  return list.flatMap((value, i): Fault[] => {
+  return list.flatMap((value, i): FieldError[] => {
     const text = stringifyJson(sortedMembers(value))
     const before = times.get(text) ?? 0
     times.set(text, before + 1)

@@ -1,6 +1,6 @@
 /** What a schema says of texts and numbers, in the order and with the causes of the API server's own library. */
 import { doubleText } from '../cel/numbers.js'
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { checkedFormat, stringFormats } from './formats.js'
 import { type Path, pathText } from './path.js'
@@ -10,13 +10,13 @@ export type PatternCompiler = (pattern: string) => (text: string) => boolean
 
 export interface Context {
   readonly path: Path
-  readonly faults: Fault[]
+  readonly faults: FieldError[]
 }
 
 /** The path of what is a fault of the object as a whole. */
 export const wholeObject = '<nil>'
 
-export function fault({ faults, path }: Context, reason: Fault['reason'], value: unknown, detail: string): void {
+export function fault({ faults, path }: Context, reason: FieldError['reason'], value: unknown, detail: string): void {
   faults.push({ path: pathText(path) || wholeObject, reason, value, detail })
 }
 

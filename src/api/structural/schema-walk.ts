@@ -2,24 +2,24 @@
 import { abbreviate, lengthMax } from '../error-limits.js'
 import { append } from '../lists.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 import { additionalOf, itemsOf, propertiesOf } from './members.js'
 
 /** Looks at one value; `path` is where it lies, as "spec.list[0]" or "spec.map[key]". */
-export type Look = (value: object, path: () => string) => readonly Fault[]
+export type Look = (value: object, path: () => string) => readonly FieldError[]
 
-type Walk = (value: object, steps: string[], faults: Fault[]) => void
+type Walk = (value: object, steps: string[], faults: FieldError[]) => void
 
 /** `lookAt`: what there is to look at where a schema stands. undefined: nothing anywhere. */
 export function compileWalk(
   schema: JSONSchemaProps,
   lookAt: (schema: JSONSchemaProps) => Look | undefined,
-): ((value: object) => Fault[]) | undefined {
+): ((value: object) => FieldError[]) | undefined {
   const walk = compile(schema, lookAt)
   return (
     walk &&
     ((value) => {
-      const faults: Fault[] = []
+      const faults: FieldError[] = []
       walk(value, [], faults)
       return faults
     })

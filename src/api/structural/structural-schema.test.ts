@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { UnknownObject } from '../object.js'
-import { describeFault } from '../status.js'
+import { describeFieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { compileStructural } from './structural-schema.js'
 
@@ -20,7 +20,7 @@ const object = (members: object) => ({ metadata: { name: 'a' }, ...members }) as
 
 it('a write of the status is told of what is wrong in it as seen from there, and of nothing else', () => {
   const faults = (status: unknown) =>
-    structural.validateStatus(object({ spec: { size: 9 }, status })).map((fault) => `${fault.path} ${describeFault(fault, false)}`)
+    structural.validateStatus(object({ spec: { size: 9 }, status })).map((fault) => `${fault.path} ${describeFieldError(fault, false)}`)
   expect(faults({ count: -1 })).toEqual([
     'status.count Invalid value: -1: count in body should be greater than or equal to 0',
     'status.at Required value',
@@ -29,7 +29,7 @@ it('a write of the status is told of what is wrong in it as seen from there, and
 })
 
 it('numbers are told of as Go writes them', () => {
-  const faults = (spec: object) => structural.validate(object({ spec })).map((fault) => describeFault(fault, false))
+  const faults = (spec: object) => structural.validate(object({ spec })).map((fault) => describeFieldError(fault, false))
   expect(faults({ size: 3 })).toEqual(['Unsupported value: 3: supported values: "1", "2"'])
   expect(faults({ share: 2 ** 63 })).toEqual(['Invalid value: 9.223372036854776e+18: spec.share in body should be less than or equal to 1'])
   expect(faults({ size: 2 ** 63 })).toEqual(
@@ -41,7 +41,7 @@ it('numbers are told of as Go writes them', () => {
 })
 
 it('a whole number is compared with the whole part of a bound', () => {
-  const faults = (share: number) => structural.validate(object({ spec: { share } })).map((fault) => describeFault(fault, false))
+  const faults = (share: number) => structural.validate(object({ spec: { share } })).map((fault) => describeFieldError(fault, false))
   expect([faults(0), faults(1)]).toEqual([[], []])
   expect(faults(-1)).toEqual(['Invalid value: -1: spec.share in body should be greater than or equal to 0'])
   expect(faults(0.25)).toEqual(['Invalid value: 0.25: spec.share in body should be greater than or equal to 0.5'])

@@ -6,7 +6,7 @@ import { errorsMax } from '../error-limits.js'
 import { decode, DecodeError } from '../codec/decode.js'
 import type { JsonObject, JsonValue, UnknownObject } from '../object.js'
 import { typeSchema } from '../schema/schema.js'
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { Correlation } from './correlation.js'
 import { compileDefaults } from './defaults.js'
@@ -27,10 +27,10 @@ export interface StructuralSchema {
   /** Fills in what is missing, in place. */
   /** Throws a 413 error if the defaults add up to more than `bytesMax` bytes. */
   applyDefaults(object: UnknownObject, bytesMax?: number): void
-  /** Faults that `old` had already where nothing has changed are left out. */
-  validate(object: UnknownObject, old?: UnknownObject): Fault[]
+  /** Errors that `old` already had in unchanged fields are left out. */
+  validate(object: UnknownObject, old?: UnknownObject): FieldError[]
   /** The same of a write of the status alone: nothing else is looked at but lists with doubles. */
-  validateStatus(object: UnknownObject, old?: UnknownObject): Fault[]
+  validateStatus(object: UnknownObject, old?: UnknownObject): FieldError[]
   /** Its x-kubernetes-validations, evaluated on an object that is otherwise right; undefined: it has none. */
   readonly rules: SchemaRules | undefined
 }
@@ -68,7 +68,7 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
   const embeddedOf = (object: UnknownObject, old: UnknownObject | undefined) => {
     const faults = embedded()?.(object) ?? []
     if (!old || faults.length === 0) return faults
-    const isOwnerVersion = ({ path }: Fault) => path.endsWith('.ownerReferences.apiVersion')
+    const isOwnerVersion = ({ path }: FieldError) => path.endsWith('.ownerReferences.apiVersion')
     const stored = new Set((embedded()?.(old) ?? []).filter(isOwnerVersion).map(({ value }) => value))
     return faults.filter((fault) => !(stored.has(fault.value) && isOwnerVersion(fault)))
   }

@@ -6,7 +6,7 @@
 import { errorsMax } from '../error-limits.js'
 import { append } from '../lists.js'
 import { stringifyJson } from '../codec/exact-json.js'
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import type { Correlation } from './correlation.js'
 import { checkedFormat } from './formats.js'
@@ -20,7 +20,7 @@ import { type Context, fault, faultOfAll, formatCheck, numberCheck, type Pattern
  */
 type Validator = (value: unknown, before: Correlation | undefined, context: Context) => number
 
-export function validateWith(validator: Validator, object: unknown, before?: Correlation): Fault[] {
+export function validateWith(validator: Validator, object: unknown, before?: Correlation): FieldError[] {
   const context: Context = { path: [], faults: [] }
   ratcheted(validator, object, before, context)
   return toldOnce(context.faults)
@@ -30,8 +30,8 @@ export function validateWith(validator: Validator, object: unknown, before?: Cor
 const comparedMax = 1000
 
 /** Schemas that say a thing twice (a member that is required three times, say) find it twice. */
-function toldOnce(faults: readonly Fault[]): Fault[] {
-  const known = new Map<string, Fault>()
+function toldOnce(faults: readonly FieldError[]): FieldError[] {
+  const known = new Map<string, FieldError>()
   for (const fault of faults.slice(0, comparedMax)) {
     const key = JSON.stringify([fault.path, fault.reason, fault.detail])
     if (!known.has(key)) known.set(key, fault)
@@ -181,7 +181,7 @@ function memberChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Valid
 }
 
 interface Outcome {
-  readonly faults: readonly Fault[]
+  readonly faults: readonly FieldError[]
   readonly fitting: number
 }
 
@@ -193,7 +193,7 @@ function closest(outcomes: readonly Outcome[]): Outcome {
 function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validator[] {
   const compile = (schemas: readonly JSONSchemaProps[] = []) => schemas.map((each) => compileLazily(each, patterns))
   const run = (validator: Validator, value: unknown, before: Correlation | undefined, { path }: Context): Outcome => {
-    const faults: Fault[] = []
+    const faults: FieldError[] = []
     return { fitting: validator(value, before, { path, faults }), faults }
   }
   const checks: Validator[] = []

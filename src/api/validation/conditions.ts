@@ -1,6 +1,6 @@
 /** Conditions of the shared form (meta/v1, KEP-1623): complete, and of each type one. */
 import type { Condition } from '../types/meta-v1.js'
-import type { Faults } from './faults.js'
+import type { FieldErrors } from './field-errors.js'
 import { formDetail } from './name-errors.js'
 import { mustBeQualified, utf8Length } from './names.js'
 
@@ -15,7 +15,7 @@ const reasonDetail = formDetail(
 const reasonLengthMax = 1024
 const messageBytesMax = 32 * 1024
 
-export function conditionsFaults(faults: Faults, path: string, conditions: readonly Condition[] | undefined): void {
+export function conditionsFaults(faults: FieldErrors, path: string, conditions: readonly Condition[] | undefined): void {
   const types = new Set<string>()
   for (const [i, condition] of (conditions ?? []).entries()) {
     const at = `${path}[${i}]`

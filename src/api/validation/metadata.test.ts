@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import type { ObjectMeta } from '../types/meta-v1.js'
-import { Faults } from './faults.js'
+import { FieldErrors } from './field-errors.js'
 import { metadataFaults, type NamedKind } from './metadata.js'
 
 function faultsOf(kind: string, metadata: ObjectMeta, old?: ObjectMeta): string[] {
   const [group = '', resource = ''] = kind.split('/')
   const of: NamedKind = { group, resource }
-  const faults = new Faults()
+  const faults = new FieldErrors()
   metadataFaults(faults, of, { metadata }, old && { old: { metadata: old } })
   return faults.list.map(({ reason, path }) => `${reason} ${path}`)
 }

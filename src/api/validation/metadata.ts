@@ -2,7 +2,7 @@
 import { lazily } from '../../base/lazily.js'
 import type { ObjectMeta, OwnerReference } from '../types/meta-v1.js'
 import { type UnknownObject, versionKind } from '../object.js'
-import { Faults, immutable } from './faults.js'
+import { FieldErrors, immutable } from './field-errors.js'
 import { pathSegmentErrors } from './name-errors.js'
 import {
   mustBeAnnotations,
@@ -21,7 +21,7 @@ export interface NamedKind {
   readonly typeId?: 'custom'
 }
 
-type NameRule = (faults: Faults, path: string, name: string) => void
+type NameRule = (faults: FieldErrors, path: string, name: string) => void
 
 /** "signer:with:domain:name" of a ClusterTrustBundle has rules with its kind. */
 const nameRules: Readonly<Record<string, NameRule>> = {
@@ -120,7 +120,7 @@ export interface MetadataUpdate {
   readonly otherUid?: string | undefined
 }
 
-export function metadataFaults(faults: Faults, of: NamedKind, object: UnknownObject, update?: MetadataUpdate): void {
+export function metadataFaults(faults: FieldErrors, of: NamedKind, object: UnknownObject, update?: MetadataUpdate): void {
   const { metadata } = object
   const rule = nameRules[`${of.group}/${of.resource}`] ?? mustBeSubdomain
   if (!update) {
@@ -136,7 +136,7 @@ export function metadataFaults(faults: Faults, of: NamedKind, object: UnknownObj
   }
 }
 
-function newMetadataFaults(faults: Faults, of: NamedKind, metadata: ObjectMeta, rule: NameRule, old?: ObjectMeta): void {
+function newMetadataFaults(faults: FieldErrors, of: NamedKind, metadata: ObjectMeta, rule: NameRule, old?: ObjectMeta): void {
   const { name, generateName, finalizers } = metadata
   if (generateName && !prefixUnjudged.has(`${of.group}/${of.resource}`)) generatedNameFaults(faults, rule, generateName)
   if (!name) faults.required('metadata.name', 'name or generateName is required')
@@ -147,7 +147,7 @@ function newMetadataFaults(faults: Faults, of: NamedKind, metadata: ObjectMeta, 
   domainsFaults(faults, of, finalizers)
 }
 
-function changeFaults(faults: Faults, of: NamedKind, metadata: ObjectMeta, { old, otherUid }: MetadataUpdate): void {
+function changeFaults(faults: FieldErrors, of: NamedKind, metadata: ObjectMeta, { old, otherUid }: MetadataUpdate): void {
   if (old.metadata.deletionTimestamp) noNewFinalizers(faults, metadata.finalizers, old.metadata.finalizers)
   if (otherUid !== undefined) faults.invalid('metadata.uid', otherUid, immutable)
   deletionFaults(faults, metadata, old.metadata)
@@ -155,20 +155,20 @@ function changeFaults(faults: Faults, of: NamedKind, metadata: ObjectMeta, { old
   domainsFaults(faults, of, metadata.finalizers)
 }
 
-function commonFaults(faults: Faults, { labels, annotations, ownerReferences }: ObjectMeta, old: ObjectMeta | undefined): void {
+function commonFaults(faults: FieldErrors, { labels, annotations, ownerReferences }: ObjectMeta, old: ObjectMeta | undefined): void {
   mustBeLabels(faults, 'metadata.labels', labels)
   mustBeAnnotations(faults, 'metadata.annotations', annotations)
   if (ownerReferences) ownersFaults(faults, ownerReferences, old?.ownerReferences)
 }
 
 /** A prefix may end as a name may not: a dash at the end is judged as a letter would be, with what is before it left out. */
-function generatedNameFaults(faults: Faults, rule: NameRule, prefix: string): void {
+function generatedNameFaults(faults: FieldErrors, rule: NameRule, prefix: string): void {
   const path = 'metadata.generateName'
   if (rule === mustBePathSegment) {
     for (const error of pathSegmentErrors(prefix, true)) faults.invalid(path, prefix, error)
     return
   }
-  const judged = new Faults()
+  const judged = new FieldErrors()
   rule(judged, path, prefix.length > 1 && prefix.endsWith('-') ? `${prefix.slice(0, -2)}a` : prefix)
   for (const { detail } of judged.list) faults.invalid(path, prefix, detail)
 }
@@ -176,7 +176,7 @@ function generatedNameFaults(faults: Faults, rule: NameRule, prefix: string): vo
 /** "version" or "group/version". */
 const apiVersionForm = /^(?:[^/]*\/)?[^/]+$/
 
-function ownersFaults(faults: Faults, owners: readonly OwnerReference[], oldOwners: readonly OwnerReference[] = []): void {
+function ownersFaults(faults: FieldErrors, owners: readonly OwnerReference[], oldOwners: readonly OwnerReference[] = []): void {
   const path = 'metadata.ownerReferences'
   // A stored object may have a malformed reference. It must stay updatable, or its finalizers could never be removed.
   const identity = ({ apiVersion, uid }: OwnerReference) => `${uid} ${apiVersion}`
@@ -214,29 +214,29 @@ const laxGroups = new Set([
 /** Finalizers that came before names had domains. */
 const standardFinalizers = new Set(['foregroundDeletion', 'orphan', 'kubernetes'])
 
-function finalizersFaults(faults: Faults, finalizers: readonly string[]): void {
+function finalizersFaults(faults: FieldErrors, finalizers: readonly string[]): void {
   const path = 'metadata.finalizers'
   for (const finalizer of finalizers) mustBeQualified(faults, path, finalizer)
   if (finalizers.includes('orphan') && finalizers.includes('foregroundDeletion'))
     faults.invalid(path, finalizers, 'finalizer orphan and foregroundDeletion cannot be both set')
 }
 
-function domainsFaults(faults: Faults, of: NamedKind, finalizers: readonly string[] = []): void {
+function domainsFaults(faults: FieldErrors, of: NamedKind, finalizers: readonly string[] = []): void {
   if (of.typeId === 'custom' || laxGroups.has(of.group)) return
   for (const [i, finalizer] of finalizers.entries()) ownDomainFaults(faults, `metadata.finalizers[${i}]`, finalizer)
 }
 
-export function finalizerFaults(faults: Faults, path: string, finalizer: string): void {
+export function finalizerFaults(faults: FieldErrors, path: string, finalizer: string): void {
   mustBeQualified(faults, path, finalizer)
   ownDomainFaults(faults, path, finalizer)
 }
 
-function ownDomainFaults(faults: Faults, path: string, finalizer: string): void {
+function ownDomainFaults(faults: FieldErrors, path: string, finalizer: string): void {
   if (!finalizer.includes('/') && !standardFinalizers.has(finalizer))
     faults.invalid(path, finalizer, 'name is neither a standard finalizer name nor is it fully qualified')
 }
 
-function deletionFaults(faults: Faults, now: ObjectMeta, before: ObjectMeta): void {
+function deletionFaults(faults: FieldErrors, now: ObjectMeta, before: ObjectMeta): void {
   if (now.deletionTimestamp !== undefined && now.deletionTimestamp !== before.deletionTimestamp)
     faults.invalid('metadata.deletionTimestamp', now.deletionTimestamp, immutable)
   if (now.deletionGracePeriodSeconds !== undefined && now.deletionGracePeriodSeconds !== before.deletionGracePeriodSeconds)
@@ -244,7 +244,7 @@ function deletionFaults(faults: Faults, now: ObjectMeta, before: ObjectMeta): vo
 }
 
 /** While an object is being deleted its finalizers may go, none may come. */
-function noNewFinalizers(faults: Faults, now: readonly string[] = [], before: readonly string[] = []): void {
+function noNewFinalizers(faults: FieldErrors, now: readonly string[] = [], before: readonly string[] = []): void {
   const known = new Set(before)
   const added = now.filter((finalizer) => !known.has(finalizer))
   if (added.length > 0)

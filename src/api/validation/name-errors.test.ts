@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Faults } from './faults.js'
+import { FieldErrors } from './field-errors.js'
 import { configKeyErrors, labelErrors, pathSegmentErrors, portNameErrors, qualifiedErrors, subdomainErrors } from './name-errors.js'
 import { metadataFaults } from './metadata.js'
 
@@ -34,7 +34,7 @@ describe('names', () => {
 
 describe('generateName', () => {
   const faultsOf = (resource: string, generateName: string, isUpdate = false) => {
-    const faults = new Faults()
+    const faults = new FieldErrors()
     const object = { apiVersion: 'v1', kind: 'X', metadata: { name: 'a', generateName } }
     metadataFaults(faults, { group: '', resource } as never, object as never, isUpdate ? { old: object as never } : undefined)
     return faults.list.map(({ path }) => path)

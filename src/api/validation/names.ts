@@ -3,7 +3,7 @@
  * when it has not. Patterns are compiled once and are only tried on texts that are short enough.
  */
 import { formatIp, isMappedIp, parseCidr, parseIp, parseOldIp } from '../ip.js'
-import type { Faults } from './faults.js'
+import type { FieldErrors } from './field-errors.js'
 import {
   configKeyErrors,
   envNameDetail,
@@ -67,43 +67,43 @@ export function isDomainPrefixedPath(text: string): boolean {
 }
 
 /** One fault a broken rule of the form. */
-function refuse(faults: Faults, path: string, text: string, errors: readonly string[]): void {
+function refuse(faults: FieldErrors, path: string, text: string, errors: readonly string[]): void {
   for (const error of errors) faults.invalid(path, text, error)
 }
 
-export function mustBeLabel(faults: Faults, path: string, text: string): void {
+export function mustBeLabel(faults: FieldErrors, path: string, text: string): void {
   if (!isLabel(text)) refuse(faults, path, text, labelErrors(text))
 }
-export function mustBeLabel1035(faults: Faults, path: string, text: string): void {
+export function mustBeLabel1035(faults: FieldErrors, path: string, text: string): void {
   if (!isLabel1035(text)) refuse(faults, path, text, label1035Errors(text))
 }
-export function mustBeSubdomain(faults: Faults, path: string, text: string): void {
+export function mustBeSubdomain(faults: FieldErrors, path: string, text: string): void {
   if (!isSubdomain(text)) refuse(faults, path, text, subdomainErrors(text))
 }
 /** Search domains may have underscores (KEP-4427). */
-export function mustBeSearchDomain(faults: Faults, path: string, given: string): void {
+export function mustBeSearchDomain(faults: FieldErrors, path: string, given: string): void {
   if (given === '.') return
   refuse(faults, path, given, underscoredSubdomainErrors(given.endsWith('.') ? given.slice(0, -1) : given))
 }
-export function mustBeQualified(faults: Faults, path: string, text: string): void {
+export function mustBeQualified(faults: FieldErrors, path: string, text: string): void {
   if (!isQualifiedName(text)) refuse(faults, path, text, qualifiedErrors(text))
 }
-export function mustBeLabelValue(faults: Faults, path: string, text: string): void {
+export function mustBeLabelValue(faults: FieldErrors, path: string, text: string): void {
   if (!isLabelValue(text)) refuse(faults, path, text, labelValueErrors(text))
 }
-export function mustBeConfigKey(faults: Faults, path: string, text: string): void {
+export function mustBeConfigKey(faults: FieldErrors, path: string, text: string): void {
   if (!isConfigKey(text)) refuse(faults, path, text, configKeyErrors(text))
 }
-export function mustBeEnvName(faults: Faults, path: string, text: string): void {
+export function mustBeEnvName(faults: FieldErrors, path: string, text: string): void {
   if (!isEnvName(text)) faults.invalid(path, text, envNameDetail)
 }
-export function mustBePort(faults: Faults, path: string, port: number): void {
+export function mustBePort(faults: FieldErrors, path: string, port: number): void {
   if (!isPort(port)) faults.invalid(path, port, portDetail)
 }
-export function mustBePortName(faults: Faults, path: string, text: string): void {
+export function mustBePortName(faults: FieldErrors, path: string, text: string): void {
   if (!isPortName(text)) refuse(faults, path, text, portNameErrors(text))
 }
-export function mustBePortOrName(faults: Faults, path: string, port: number | string | undefined): void {
+export function mustBePortOrName(faults: FieldErrors, path: string, port: number | string | undefined): void {
   if (typeof port === 'string') mustBePortName(faults, path, port)
   else mustBePort(faults, path, port ?? 0)
 }
@@ -112,17 +112,17 @@ export function isIp(text: string): boolean {
   const ip = parseIp(text)
   return ip !== undefined && !isMappedIp(ip)
 }
-export function mustBeIp(faults: Faults, path: string, text: string): void {
+export function mustBeIp(faults: FieldErrors, path: string, text: string): void {
   if (!isIp(text)) faults.invalid(path, text, ipDetail)
 }
 /** An address as it is written in one way only. */
-export function mustBeCanonicalIp(faults: Faults, path: string, text: string): void {
+export function mustBeCanonicalIp(faults: FieldErrors, path: string, text: string): void {
   const ip = parseIp(text)
   if (!ip) faults.invalid(path, text, ipDetail)
   else if (formatIp(ip) !== text) faults.invalid(path, text, 'must be an IP address in canonical form')
 }
 /** KEP-4858: also nothing set beyond the prefix, which could mean the network or the one address. */
-export function mustBeCidr(faults: Faults, path: string, text: string): void {
+export function mustBeCidr(faults: FieldErrors, path: string, text: string): void {
   const [address = '', prefix = ''] = text.split('/', 2)
   const range = isIp(address) && /^(?:0|[1-9]\d*)$/.test(prefix) ? parseCidr(text) : undefined
   if (!range) faults.invalid(path, text, cidrDetail)
@@ -130,7 +130,7 @@ export function mustBeCidr(faults: Faults, path: string, text: string): void {
 }
 /** KEP-563: one of each family at most; a list of which something has no family is no such list. */
 export function mustDifferInFamily(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   of: 'CIDR' | 'IP',
   given: readonly unknown[],
@@ -144,12 +144,12 @@ export function mustDifferInFamily(
     faults.invalid(path, given, `may specify no more than one ${of} for each IP family`)
 }
 /** Names that stand in a URL's path: RBAC's, for one, have colons. */
-export function mustBePathSegment(faults: Faults, path: string, text: string): void {
+export function mustBePathSegment(faults: FieldErrors, path: string, text: string): void {
   refuse(faults, path, text, pathSegmentErrors(text))
 }
 
 /** Labels of a selector by equality, of a node selector: names and values of labels at one path. */
-export function mustBeLabels(faults: Faults, path: string, labels: Readonly<Record<string, string>> | undefined): void {
+export function mustBeLabels(faults: FieldErrors, path: string, labels: Readonly<Record<string, string>> | undefined): void {
   if (!labels) return
   for (const key in labels) {
     mustBeQualified(faults, path, key)
@@ -160,7 +160,7 @@ export function mustBeLabels(faults: Faults, path: string, labels: Readonly<Reco
 
 const annotationBytesMax = 256 * 1024
 
-export function mustBeAnnotations(faults: Faults, path: string, annotations: Readonly<Record<string, string>> | undefined): void {
+export function mustBeAnnotations(faults: FieldErrors, path: string, annotations: Readonly<Record<string, string>> | undefined): void {
   if (!annotations) return
   let bytes = 0
   for (const key in annotations) {
@@ -189,18 +189,18 @@ export function utf8Length(text: string): number {
   return bytes
 }
 
-export function mustBeRelativePath(faults: Faults, path: string, text: string): void {
+export function mustBeRelativePath(faults: FieldErrors, path: string, text: string): void {
   if (text.startsWith('/')) faults.invalid(path, text, 'must be a relative path')
   mustNotStepBack(faults, path, text)
 }
 export function stepsBack(text: string): boolean {
   return text.includes('..') && text.split('/').includes('..')
 }
-export function mustNotStepBack(faults: Faults, path: string, text: string): void {
+export function mustNotStepBack(faults: FieldErrors, path: string, text: string): void {
   if (stepsBack(text)) faults.invalid(path, text, "must not contain '..'")
 }
 /** A relative path whose first part does not begin with two dots: those names are the kubelet's own. */
-export function mustBeFreePath(faults: Faults, path: string, text: string): void {
+export function mustBeFreePath(faults: FieldErrors, path: string, text: string): void {
   mustBeRelativePath(faults, path, text)
   if (text.startsWith('..') && !text.startsWith('../') && text !== '..') faults.invalid(path, text, "must not start with '..'")
 }

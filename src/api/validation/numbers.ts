@@ -1,17 +1,17 @@
 /** Numbers that may be percentages (util/intstr). */
-import type { Faults } from './faults.js'
+import type { FieldErrors } from './field-errors.js'
 
 export type IntOrPercent = number | string | undefined
 
 const percent = /^\d+%$/
 
-export function intOrPercentFaults(faults: Faults, path: string, value: IntOrPercent): void {
+export function intOrPercentFaults(faults: FieldErrors, path: string, value: IntOrPercent): void {
   if (value === undefined) return
   if (typeof value === 'number') faults.nonNegative(path, value)
   else if (!percent.test(value)) faults.invalid(path, value, "must be an integer or percentage (e.g '5%%')")
 }
 
-export function atMostAll(faults: Faults, path: string, value: IntOrPercent): void {
+export function atMostAll(faults: FieldErrors, path: string, value: IntOrPercent): void {
   if (typeof value === 'string' && percent.test(value) && Number.parseInt(value, 10) > 100)
     faults.invalid(path, value, 'must not be greater than 100%')
 }

@@ -1,7 +1,7 @@
 /** Names and amounts of resources: requests, limits, capacities, quotas (core/v1: resource names, KEP-2837 for pod level). */
 import { amountOf } from '../resource-usage/amount.js'
 import type { ResourceRequirements } from '../types/core-v1.js'
-import type { Faults } from './faults.js'
+import type { FieldErrors } from './field-errors.js'
 import { isLabel, isQualifiedName, mustBeQualified } from './names.js'
 
 type Amounts = Readonly<Record<string, string>>
@@ -52,7 +52,7 @@ export const isExtendedResource = (name: string): boolean =>
 const mayOvercommit = (name: string) => isNativeResource(name) && !isHugePages(name)
 const isStandard = (name: string) => standardResources.has(name) || isHugePages(name) || name.startsWith('requests.hugepages-')
 
-export function resourceNameFaults(faults: Faults, path: string, name: string): boolean {
+export function resourceNameFaults(faults: FieldErrors, path: string, name: string): boolean {
   const before = faults.count
   mustBeQualified(faults, path, name)
   if (faults.count === before && !name.includes('/') && !isStandard(name))
@@ -60,7 +60,7 @@ export function resourceNameFaults(faults: Faults, path: string, name: string): 
   return faults.count === before
 }
 
-export function containerResourceNameFaults(faults: Faults, path: string, name: string): void {
+export function containerResourceNameFaults(faults: FieldErrors, path: string, name: string): void {
   if (containerResources.has(name)) return
   resourceNameFaults(faults, path, name)
   if (!name.includes('/')) {
@@ -72,38 +72,38 @@ export function containerResourceNameFaults(faults: Faults, path: string, name: 
 export const isQuotaResource = (name: string): boolean =>
   quotaResources.has(name) || isHugePages(name) || name.startsWith('requests.hugepages-')
 
-export function quotaResourceNameFaults(faults: Faults, path: string, name: string): void {
+export function quotaResourceNameFaults(faults: FieldErrors, path: string, name: string): void {
   resourceNameFaults(faults, path, name)
   if (!name.includes('/') && !isQuotaResource(name)) faults.invalid(path, name, 'must be a standard resource for quota')
 }
 
-function podResourceNameFaults(faults: Faults, path: string, name: string): void {
+function podResourceNameFaults(faults: FieldErrors, path: string, name: string): void {
   if (resourceNameFaults(faults, path, name) && !podResources.has(name) && !isHugePages(name))
     faults.notSupported(path, name, [...podResources, hugePages])
 }
 
 /** An amount must not be negative, and of countable things whole. */
-export function amountFaults(faults: Faults, path: string, name: string, value: string): void {
+export function amountFaults(faults: FieldErrors, path: string, name: string, value: string): void {
   const { nanos } = amountOf(value)
   if (nanos < 0n) faults.invalid(path, value, 'must be greater than or equal to 0')
   if ((wholeResources.has(name) || isExtendedResource(name)) && nanos % second !== 0n) faults.invalid(path, value, 'must be an integer')
 }
 
-export function nonNegativeAmount(faults: Faults, path: string, value: string): void {
+export function nonNegativeAmount(faults: FieldErrors, path: string, value: string): void {
   if (value.startsWith('-') && amountOf(value).nanos < 0n) faults.invalid(path, value, 'must be greater than or equal to 0')
 }
-export function positiveAmount(faults: Faults, path: string, value: string): void {
+export function positiveAmount(faults: FieldErrors, path: string, value: string): void {
   if (amountOf(value).nanos <= 0n) faults.invalid(path, value, 'must be greater than zero')
 }
 
 /** The pages that an amount is made of must be whole: "hugepages-2Mi". */
-function hugePageFaults(faults: Faults, path: string, name: string, value: string): void {
+function hugePageFaults(faults: FieldErrors, path: string, name: string, value: string): void {
   const size = amountOf(name.slice(hugePages.length)).nanos
   if (size <= 0n || size % second !== 0n || amountOf(value).nanos % size !== 0n)
     faults.invalid(path, value, `is not positive integer multiple of ${name.slice(hugePages.length)}`)
 }
 
-export type NameRule = (faults: Faults, path: string, name: string) => void
+export type NameRule = (faults: FieldErrors, path: string, name: string) => void
 
 export interface RequirementOptions {
   readonly claimNames?: ReadonlySet<string>
@@ -111,7 +111,7 @@ export interface RequirementOptions {
 }
 
 export function requirementsFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   requirements: ResourceRequirements | undefined,
   { claimNames, podLevel = false }: RequirementOptions = {},
@@ -146,7 +146,7 @@ export function requirementsFaults(
   if (claims) claimFaults(faults, `${path}.claims`, claims, claimNames ?? new Set())
 }
 
-function requestWithinLimit(faults: Faults, path: string, name: string, value: string, limits: Amounts | undefined): void {
+function requestWithinLimit(faults: FieldErrors, path: string, name: string, value: string, limits: Amounts | undefined): void {
   const limit = limits?.[name]
   if (limit === undefined) {
     if (!mayOvercommit(name)) faults.required(`${path}.limits`, 'Limit must be set for non overcommitable resources')
@@ -159,7 +159,7 @@ function requestWithinLimit(faults: Faults, path: string, name: string, value: s
 }
 
 function claimFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   claims: readonly { readonly name?: string; readonly request?: string }[],
   known: ReadonlySet<string>,

@@ -2,7 +2,7 @@
 import { repeatedIndexes } from '../lists.js'
 import type { LabelSelector } from '../types/meta-v1.js'
 import type { NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, TopologySelectorTerm } from '../types/core-v1.js'
-import type { Faults } from './faults.js'
+import type { FieldErrors } from './field-errors.js'
 import { isLabelValue, mustBeLabels, mustBeLabelValue, mustBeQualified, mustBeSubdomain } from './names.js'
 
 export interface SelectorOptions {
@@ -11,7 +11,7 @@ export interface SelectorOptions {
 }
 
 export function labelSelectorFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   selector: LabelSelector | undefined,
   options: SelectorOptions = {},
@@ -38,7 +38,7 @@ interface Requirement {
 }
 
 /** Whether there are values as the operator wants them; of operators that are not known nothing is said. */
-export function operatorFaults(faults: Faults, path: string, { operator, values = [] }: Requirement): void {
+export function operatorFaults(faults: FieldErrors, path: string, { operator, values = [] }: Requirement): void {
   if (operator === 'In' || operator === 'NotIn') {
     if (values.length === 0) faults.required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'")
   } else if (operator === 'Exists' || operator === 'DoesNotExist') {
@@ -47,7 +47,7 @@ export function operatorFaults(faults: Faults, path: string, { operator, values 
 }
 
 export function labelRequirementFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   { key = '', values = [] }: Requirement,
   { anyValue }: SelectorOptions = {},
@@ -65,13 +65,13 @@ export function hasOddValues(selector: LabelSelector | undefined): boolean {
   return selector?.matchExpressions?.some(({ values }) => values?.some((value) => !isLabelValue(value))) ?? false
 }
 
-export function nodeSelectorFaults(faults: Faults, path: string, selector: NodeSelector, options: SelectorOptions = {}): void {
+export function nodeSelectorFaults(faults: FieldErrors, path: string, selector: NodeSelector, options: SelectorOptions = {}): void {
   const terms = selector.nodeSelectorTerms ?? []
   if (terms.length === 0) faults.required(`${path}.nodeSelectorTerms`, 'must have at least one node selector term')
   for (let i = 0; i < terms.length; i++) nodeSelectorTermFaults(faults, `${path}.nodeSelectorTerms[${i}]`, terms[i] ?? {}, options)
 }
 
-export function nodeSelectorTermFaults(faults: Faults, path: string, term: NodeSelectorTerm, options: SelectorOptions = {}): void {
+export function nodeSelectorTermFaults(faults: FieldErrors, path: string, term: NodeSelectorTerm, options: SelectorOptions = {}): void {
   const { matchExpressions = [], matchFields = [] } = term
   for (let i = 0; i < matchExpressions.length; i++)
     requirementFaults(faults, `${path}.matchExpressions[${i}]`, matchExpressions[i] as NodeSelectorRequirement, options)
@@ -79,7 +79,7 @@ export function nodeSelectorTermFaults(faults: Faults, path: string, term: NodeS
     fieldRequirementFaults(faults, `${path}.matchFields[${i}]`, matchFields[i] as NodeSelectorRequirement)
 }
 
-function requirementFaults(faults: Faults, path: string, requirement: NodeSelectorRequirement, options: SelectorOptions): void {
+function requirementFaults(faults: FieldErrors, path: string, requirement: NodeSelectorRequirement, options: SelectorOptions): void {
   const { operator, values = [] } = requirement
   if (operator === 'Gt' || operator === 'Lt') {
     if (values.length !== 1) faults.required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'")
@@ -89,7 +89,7 @@ function requirementFaults(faults: Faults, path: string, requirement: NodeSelect
 }
 
 /** Of a node's fields only its name can be asked for. */
-function fieldRequirementFaults(faults: Faults, path: string, requirement: NodeSelectorRequirement): void {
+function fieldRequirementFaults(faults: FieldErrors, path: string, requirement: NodeSelectorRequirement): void {
   const { key, operator, values = [] } = requirement
   if (operator === 'In' || operator === 'NotIn') {
     if (values.length !== 1)
@@ -108,7 +108,7 @@ export function hasOddTermValues(selector: NodeSelector | undefined): boolean {
   )
 }
 
-export function topologyTermsFaults(faults: Faults, path: string, terms: readonly TopologySelectorTerm[] | undefined): void {
+export function topologyTermsFaults(faults: FieldErrors, path: string, terms: readonly TopologySelectorTerm[] | undefined): void {
   // A term that asks for nothing is refused as one that was there before.
   const seen = new Set(['[]'])
   for (const [i, { matchLabelExpressions = [] }] of (terms ?? []).entries()) {

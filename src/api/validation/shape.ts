@@ -6,13 +6,13 @@
  * As in Go, a struct that is no pointer is always there: an absent one is judged as an empty one, so that a Deployment without a
  * template is told that its containers are missing.
  */
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 import type { Field, Schema, StructSchema } from '../schema/schema.js'
 
 /** `old`: the object before an update; members that are its very own are not judged again. */
-export type ShapeValidator = (object: object, old?: object) => Fault[]
+export type ShapeValidator = (object: object, old?: object) => FieldError[]
 
-type Check = (value: unknown, path: string, faults: Fault[]) => void
+type Check = (value: unknown, path: string, faults: FieldError[]) => void
 
 /** Marked as required in the published schema only because Go prints them when empty; upstream accepts none. */
 const mayBeEmpty = new Set(['LimitRangeSpec.limits', 'CSINodeSpec.drivers'])
@@ -24,7 +24,7 @@ export function shapeValidatorOf(schema: StructSchema): ShapeValidator {
   const judged = schema.fields.filter(({ name }) => name !== 'status' && name !== 'metadata')
   const members = judged.flatMap((field) => checkOfField(schema, field) ?? [])
   return (object, old) => {
-    const faults: Fault[] = []
+    const faults: FieldError[] = []
     for (const { name, check } of members) {
       const value = (object as Record<string, unknown>)[name]
       if (!old || value !== (old as Record<string, unknown>)[name]) check(value, name, faults)
@@ -109,7 +109,7 @@ function required(schema: Schema, pointer: boolean): Check {
 /** An empty word is an absent one: whether it may be is another rule. */
 function oneOf(words: ReadonlySet<string>): Check {
   const detail = `supported values: ${[...words].map((word) => `"${word}"`).join(', ')}`
-  const judge = (value: unknown, path: string, faults: Fault[]) => {
+  const judge = (value: unknown, path: string, faults: FieldError[]) => {
     if (typeof value === 'string' && value !== '' && !words.has(value))
       faults.push({ path, reason: 'FieldValueNotSupported', value, detail })
   }

@@ -1,11 +1,11 @@
 import type { ObjectMeta } from '../types/meta-v1.js'
-import type { Faults } from './faults.js'
+import type { FieldErrors } from './field-errors.js'
 import { mustBeAnnotations, mustBeLabels } from './names.js'
 
 const copied = new Set(['annotations', 'labels'])
 
 /** Metadata in a template of a claim: labels and annotations are copied to each claim, all else is made anew for each. */
-export function templateMetadataFaults(faults: Faults, path: string, metadata: ObjectMeta = {}): void {
+export function templateMetadataFaults(faults: FieldErrors, path: string, metadata: ObjectMeta = {}): void {
   mustBeAnnotations(faults, `${path}.annotations`, metadata.annotations)
   mustBeLabels(faults, `${path}.labels`, metadata.labels)
   for (const [name, value] of Object.entries(metadata))

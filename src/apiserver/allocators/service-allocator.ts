@@ -1,8 +1,8 @@
 import { groupBy } from '../../api/lists.js'
-import { type Fault, internalError, invalid } from '../../api/status.js'
+import { type FieldError, internalError, invalid } from '../../api/status.js'
 import type { Service, ServiceSpec } from '../../api/types/core-v1.js'
 import { isHeadless, mayHaveNodePorts, needsClusterIp, needsHealthCheckPort, wantsNodePorts } from '../registry/core/service-fields.js'
-import { Faults } from '../../api/validation/faults.js'
+import { FieldErrors } from '../../api/validation/field-errors.js'
 import { AddressUnavailable, type ClusterIpAllocator, type Owner } from './cluster-ip.js'
 import type { IpFamily } from '../../api/ip.js'
 import { type NodePortAllocator, PortUnavailable } from './node-port.js'
@@ -26,7 +26,7 @@ export interface ServiceAllocator {
 export function serviceAllocator(addresses: ClusterIpAllocator, ports: NodePortAllocator): ServiceAllocator {
   return {
     settleFamilies(service, old) {
-      const faults = new Faults()
+      const faults = new FieldErrors()
       fillFamilies(faults, service, old, addresses.families)
       refuse(service, faults.list)
     },
@@ -67,7 +67,7 @@ export function serviceAllocator(addresses: ClusterIpAllocator, ports: NodePortA
   }
 }
 
-function refuse(service: Service, faults: readonly Fault[]): void {
+function refuse(service: Service, faults: readonly FieldError[]): void {
   if (faults.length > 0) throw invalid({ group: '', kind: 'Service' }, service.metadata.name ?? '', faults)
 }
 
@@ -94,7 +94,11 @@ interface AddressDeps {
   readonly undos: (() => Promise<void>)[]
 }
 
-async function allocateAddresses(service: Service, old: Service | undefined, { addresses, reserve, undos }: AddressDeps): Promise<Fault[]> {
+async function allocateAddresses(
+  service: Service,
+  old: Service | undefined,
+  { addresses, reserve, undos }: AddressDeps,
+): Promise<FieldError[]> {
   const spec = service.spec ?? {}
   if (!needsClusterIp(spec) || isHeadless(spec)) return []
   // A headless Service stays so: that is for validation to say.
@@ -102,7 +106,7 @@ async function allocateAddresses(service: Service, old: Service | undefined, { a
   // What it has it keeps: only what comes to it is taken.
   const had = addressesOf(old?.spec).length
   const owner = ownerOf(service)
-  const refused = (detail: string): Fault[] => [
+  const refused = (detail: string): FieldError[] => [
     { path: 'spec.clusterIPs', reason: 'FieldValueInvalid', value: spec.clusterIPs ?? [], detail },
   ]
   if (!owner.name && reserve) return refused('failed to allocate IP: the Service has no name')
@@ -142,7 +146,7 @@ interface PortDeps {
 const triedPortFirst = 32769
 const triedPort = ({ highest }: PortDeps['taken']) => (highest > 0 ? highest + 1 : triedPortFirst)
 
-async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, deps: PortDeps): Promise<Fault[]> {
+async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, deps: PortDeps): Promise<FieldError[]> {
   if (mayHaveNodePorts(spec)) {
     const fault = old ? await changePorts(spec, new Set(portsOf(old)), deps) : await firstPorts(spec, deps)
     if (fault) return [fault]
@@ -156,7 +160,7 @@ async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, de
 }
 
 /** A port of two protocols has one node port for both, as DNS wants it. */
-async function firstPorts(spec: ServiceSpec, deps: PortDeps): Promise<Fault | undefined> {
+async function firstPorts(spec: ServiceSpec, deps: PortDeps): Promise<FieldError | undefined> {
   const ports = spec.ports ?? []
   const nodePorts = new Map<number, number>()
   const requested = groupBy(
@@ -179,7 +183,7 @@ async function firstPorts(spec: ServiceSpec, deps: PortDeps): Promise<Fault | un
   return undefined
 }
 
-async function changePorts(spec: ServiceSpec, held: ReadonlySet<number>, deps: PortDeps): Promise<Fault | undefined> {
+async function changePorts(spec: ServiceSpec, held: ReadonlySet<number>, deps: PortDeps): Promise<FieldError | undefined> {
   for (const [index, port] of (spec.ports ?? []).entries()) {
     const asked = port.nodePort ?? 0
     if (asked === 0 ? !wantsNodePorts(spec) : held.has(asked) || deps.taken.ports.has(asked)) continue
@@ -205,7 +209,7 @@ async function takePort(asked: number, { ports, reserve, undos, taken }: PortDep
   }
 }
 
-const portFault = (path: string, value: number, error: PortUnavailable): Fault => ({
+const portFault = (path: string, value: number, error: PortUnavailable): FieldError => ({
   path,
   reason: 'FieldValueInvalid',
   value,

@@ -2,7 +2,7 @@ import type { IpFamily } from '../../api/ip.js'
 import { parseIp } from '../../api/ip.js'
 import type { Service, ServiceSpec } from '../../api/types/core-v1.js'
 import { clusterIpsFaults } from '../../api/validation/core/service-addresses.js'
-import { Faults } from '../../api/validation/faults.js'
+import { FieldErrors } from '../../api/validation/field-errors.js'
 import { needsClusterIp, sameList } from '../registry/core/service-fields.js'
 
 const policyPath = 'spec.ipFamilyPolicy'
@@ -12,7 +12,7 @@ const isSelectorless = (spec: ServiceSpec) => spec.clusterIP === 'None' && Objec
  * Fills ipFamilyPolicy and ipFamilies from what is given (KEP-563): policy, families, addresses, what there was before, and what
  * the server has. Adds faults for what this server cannot do. Pure but for the Service it fills. Not for ExternalName.
  */
-export function fillFamilies(faults: Faults, service: Service, old: Service | undefined, available: readonly IpFamily[]): void {
+export function fillFamilies(faults: FieldErrors, service: Service, old: Service | undefined, available: readonly IpFamily[]): void {
   const spec = (service.spec ??= {})
   if (!needsClusterIp(spec) || (old && isSettled(spec, old.spec ?? {}))) return
   spec.ipFamilyPolicy ??= old?.spec?.ipFamilyPolicy ?? (isSelectorless(spec) ? 'RequireDualStack' : 'SingleStack')
@@ -58,7 +58,7 @@ function isSettled(spec: ServiceSpec, old: ServiceSpec): boolean {
 }
 
 /** A second address or family goes by the policy SingleStack alone, not by being left out. */
-function shrink(faults: Faults, spec: ServiceSpec, old: ServiceSpec): void {
+function shrink(faults: FieldErrors, spec: ServiceSpec, old: ServiceSpec): void {
   if (spec.ipFamilyPolicy === 'SingleStack') {
     if (sameList(spec.clusterIPs, old.clusterIPs)) spec.clusterIPs?.splice(1)
     if (sameList(spec.ipFamilies, old.ipFamilies)) spec.ipFamilies?.splice(1)
@@ -69,7 +69,7 @@ function shrink(faults: Faults, spec: ServiceSpec, old: ServiceSpec): void {
     faults.invalid(policyPath, spec.ipFamilyPolicy, "must be 'SingleStack' to release what is secondary")
 }
 
-function mustBeAvailable(faults: Faults, spec: ServiceSpec, families: readonly IpFamily[], available: readonly IpFamily[]): void {
+function mustBeAvailable(faults: FieldErrors, spec: ServiceSpec, families: readonly IpFamily[], available: readonly IpFamily[]): void {
   if (faults.count > 0) return
   if (spec.ipFamilyPolicy === 'RequireDualStack' && available.length < 2)
     faults.invalid(policyPath, spec.ipFamilyPolicy, 'this cluster is not configured for dual-stack services')

@@ -1,5 +1,5 @@
 /** audit.k8s.io/v1 Policy: how much is kept of which request. The first rule that fits decides; without one nothing is kept. */
-import type { Faults } from '../../api/validation/faults.js'
+import type { FieldErrors } from '../../api/validation/field-errors.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import type { Attributes } from '../authz/authorizer.js'
 import { type ConfigKind, readConfigFile } from '../config-file/config-file.js'
@@ -96,7 +96,7 @@ function coversPath(url: string, path: string): boolean {
   return url === path || (url.endsWith('*') && path.startsWith(url.slice(0, -1)))
 }
 
-function ruleFaults(faults: Faults, path: string, rule: Rule): void {
+function ruleFaults(faults: FieldErrors, path: string, rule: Rule): void {
   faults.word(`${path}.level`, rule.level, new Set(auditLevels))
   for (const [index, url] of rule.nonResourceURLs.entries()) {
     const at = `${path}.nonResourceURLs[${index}]`
@@ -115,7 +115,7 @@ function ruleFaults(faults: Faults, path: string, rule: Rule): void {
     faults.invalid(`${path}.nonResourceURLs`, rule.nonResourceURLs, 'rules cannot apply to both regular resources and non-resource URLs')
 }
 
-function stageFaults(faults: Faults, path: string, stages: readonly string[]): void {
+function stageFaults(faults: FieldErrors, path: string, stages: readonly string[]): void {
   for (const [index, stage] of stages.entries())
     if (!(auditStages as readonly string[]).includes(stage)) faults.notSupported(`${path}[${index}]`, stage, auditStages)
 }

@@ -1,5 +1,5 @@
 /** apiserver.config.k8s.io/v1 AuthorizationConfiguration (KEP-3221): the chain of authorizers, with any number of webhooks in it. */
-import type { Faults } from '../../api/validation/faults.js'
+import type { FieldErrors } from '../../api/validation/field-errors.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import { type ConfigKind, readConfigFile } from '../config-file/config-file.js'
 import { durationMs, list, object, optional, type Reader, text, type ValueOf } from '../config-file/shape.js'
@@ -63,7 +63,7 @@ export function readAuthorizationConfiguration(textOfFile: string, source: strin
   return readConfigFile(textOfFile, source, kind)
 }
 
-function webhookFaults(faults: Faults, path: string, given: WebhookConfiguration): void {
+function webhookFaults(faults: FieldErrors, path: string, given: WebhookConfiguration): void {
   const {
     timeout,
     authorizedTTL,

@@ -1,7 +1,7 @@
 /** Configuration files of the API server (--audit-policy-file and the like): YAML or JSON of one kind, read strictly. */
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
-import { describeFault } from '../../api/status.js'
-import { Faults } from '../../api/validation/faults.js'
+import { describeFieldError } from '../../api/status.js'
+import { FieldErrors } from '../../api/validation/field-errors.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Reader } from './shape.js'
 
@@ -12,7 +12,7 @@ export interface ConfigKind<T> {
   /** Without apiVersion and kind, which are read before. */
   readonly read: Reader<T>
   /** What no shape says; only asked of what has its shape. */
-  readonly validate?: (value: T, faults: Faults) => void
+  readonly validate?: (value: T, faults: FieldErrors) => void
 }
 
 /**
@@ -32,9 +32,9 @@ export function readConfigFile<T>(textOfFile: string, source: string, { apiVersi
   const { apiVersion, kind: given, ...members } = document as Readonly<Record<string, unknown>>
   if (given !== kind || !apiVersions.includes(String(apiVersion)))
     throw fail(`no kind ${JSON.stringify(given ?? '')} is registered for version ${JSON.stringify(apiVersion ?? '')}`)
-  const faults = new Faults()
+  const faults = new FieldErrors()
   const value = read(members, '', faults)
   if (faults.count === 0) validate?.(value, faults)
-  if (faults.count > 0) throw fail(faults.list.map((fault) => describeFault(fault, true)).join('; '))
+  if (faults.count > 0) throw fail(faults.list.map((fault) => describeFieldError(fault, true)).join('; '))
   return value
 }

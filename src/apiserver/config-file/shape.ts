@@ -3,14 +3,14 @@
  * gives a value of its type in any case, so that one reading finds every fault. What is not given (or null) has its default.
  */
 import { parseDurationMs } from '../../base/duration.js'
-import type { Faults } from '../../api/validation/faults.js'
+import type { FieldErrors } from '../../api/validation/field-errors.js'
 
-export type Reader<T> = (value: unknown, path: string, faults: Faults) => T
+export type Reader<T> = (value: unknown, path: string, faults: FieldErrors) => T
 export type ValueOf<R> = R extends Reader<infer T> ? T : never
 
 type Fields = Readonly<Record<string, Reader<unknown>>>
 
-const wrongType = (faults: Faults, path: string, wanted: string): void =>
+const wrongType = (faults: FieldErrors, path: string, wanted: string): void =>
   faults.add({ path, reason: 'FieldValueTypeInvalid', detail: `must be ${wanted}` })
 
 const isAbsent = (value: unknown): value is undefined | null => value === undefined || value === null

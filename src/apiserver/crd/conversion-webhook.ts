@@ -5,7 +5,7 @@
 import { parseJson, stringifyJson } from '../../api/codec/exact-json.js'
 import type { UnknownObject } from '../../api/object.js'
 import { internalError, type StatusError } from '../../api/status.js'
-import { Faults } from '../../api/validation/faults.js'
+import { FieldErrors } from '../../api/validation/field-errors.js'
 import { mustBeAnnotations, mustBeLabels } from '../../api/validation/names.js'
 import type { WebhookConversion } from '../../api/types/apiextensions-v1.js'
 import { messageOf } from '../../base/errors.js'
@@ -76,7 +76,7 @@ function checked(answer: unknown, sent: UnknownObject, apiVersion: string, index
     if ((metadata[name] ?? '') !== (sent.metadata[name] ?? ''))
       throw refuse(`must have the same ${name}: ${sent.metadata[name] ?? ''} != ${metadata[name] ?? ''}`)
   const { labels, annotations } = metadata
-  const faults = new Faults()
+  const faults = new FieldErrors()
   mustBeLabels(faults, 'metadata.labels', labels)
   mustBeAnnotations(faults, 'metadata.annotations', annotations)
   const [fault] = faults.list

@@ -4,7 +4,7 @@ import { parseJsonPath } from '../../api/json-path.js'
 import { cloneJson } from '../../api/clone-json.js'
 import type { Column, ResourceInfo, Subresource } from '../../api/kinds.js'
 import { apiVersionOf, parseApiVersion, type UnknownObject } from '../../api/object.js'
-import { forbidden, type Fault } from '../../api/status.js'
+import { forbidden, type FieldError } from '../../api/status.js'
 import { goText, goType } from '../../api/structured-merge/go-values.js'
 import { compileStructural, type StructuralSchema } from '../../api/structural/structural-schema.js'
 import type { PatternCompiler } from '../../api/structural/scalar-checks.js'
@@ -174,8 +174,8 @@ function scaleRules({
   specReplicasPath,
   statusReplicasPath,
   labelSelectorPath,
-}: ScalePaths): (object: UnknownObject, status: boolean) => Fault[] {
-  const invalid = (path: string, value: unknown, detail: string): Fault[] => [{ path, reason: 'FieldValueInvalid', value, detail }]
+}: ScalePaths): (object: UnknownObject, status: boolean) => FieldError[] {
+  const invalid = (path: string, value: unknown, detail: string): FieldError[] => [{ path, reason: 'FieldValueInvalid', value, detail }]
   const countFaults = (object: UnknownObject, path: string) => {
     const { value = 0, misfit } = memberAt(object, path, 'int64')
     if (misfit) return invalid(path, 0, misfit)
@@ -209,14 +209,14 @@ function memberAt(object: unknown, path: string, wanted: 'int64' | 'string'): { 
 }
 
 /** Faults that leave a value which rules are not made for. */
-const blocking = new Set<Fault['reason']>([
+const blocking = new Set<FieldError['reason']>([
   'FieldValueNotSupported',
   'FieldValueRequired',
   'FieldValueTooLong',
   'FieldValueTooMany',
   'FieldValueTypeInvalid',
 ])
-const notChecked: Fault = {
+const notChecked: FieldError = {
   path: '<nil>',
   reason: 'FieldValueInvalid',
   value: null,

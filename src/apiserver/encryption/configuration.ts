@@ -1,5 +1,5 @@
 /** apiserver.config.k8s.io/v1 EncryptionConfiguration: which resources are encrypted, and by what. */
-import type { Faults } from '../../api/validation/faults.js'
+import type { FieldErrors } from '../../api/validation/field-errors.js'
 import { type ConfigKind, readConfigFile } from '../config-file/config-file.js'
 import { durationMs, list, object, optional, type Reader, text, type ValueOf, wholeNumber } from '../config-file/shape.js'
 
@@ -53,7 +53,7 @@ function groupOf(resource: string): string {
 
 const aesKeyBytes = [16, 24, 32]
 
-function validate({ resources }: EncryptionConfiguration, faults: Faults): void {
+function validate({ resources }: EncryptionConfiguration, faults: FieldErrors): void {
   if (resources.length === 0) faults.required('resources', 'at least one resources is required')
   const kmsNames = new Set<string>()
   const before: string[] = []
@@ -68,7 +68,7 @@ function validate({ resources }: EncryptionConfiguration, faults: Faults): void 
   }
 }
 
-function resourceFaults(faults: Faults, path: string, name: string, beside: readonly string[], before: readonly string[]): void {
+function resourceFaults(faults: FieldErrors, path: string, name: string, beside: readonly string[], before: readonly string[]): void {
   if (name === '*')
     return faults.invalid(path, name, "use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources")
   if (name === '' || name !== name.toLowerCase()) return faults.invalid(path, name, 'must be a resource in lower case, such as "secrets"')
@@ -84,7 +84,7 @@ function resourceFaults(faults: Faults, path: string, name: string, beside: read
   if (earlier) faults.invalid(path, name, `resource is masked by earlier rule ${JSON.stringify(earlier)}`)
 }
 
-function providerFaults(faults: Faults, path: string, provider: ProviderConfiguration, kmsNames: Set<string>): void {
+function providerFaults(faults: FieldErrors, path: string, provider: ProviderConfiguration, kmsNames: Set<string>): void {
   const given = Object.entries(provider).filter(([, value]) => value !== undefined)
   if (given.length !== 1) {
     const detail =
@@ -100,7 +100,7 @@ function providerFaults(faults: Faults, path: string, provider: ProviderConfigur
   if (kms) kmsFaults(faults, `${path}.kms`, kms, kmsNames)
 }
 
-function keyFaults(faults: Faults, path: string, given: ValueOf<typeof keys>['keys'], sizes: readonly number[]): void {
+function keyFaults(faults: FieldErrors, path: string, given: ValueOf<typeof keys>['keys'], sizes: readonly number[]): void {
   if (given.length === 0) faults.required(path, 'at least one keys is required')
   for (const [index, { name, secret }] of given.entries()) {
     const at = `${path}[${index}]`
@@ -123,7 +123,7 @@ export function keyBytes(secret: string): Uint8Array | undefined {
   return Uint8Array.from(atob(plain), (character) => character.charCodeAt(0))
 }
 
-function kmsFaults(faults: Faults, path: string, kms: NonNullable<ProviderConfiguration['kms']>, names: Set<string>): void {
+function kmsFaults(faults: FieldErrors, path: string, kms: NonNullable<ProviderConfiguration['kms']>, names: Set<string>): void {
   const { apiVersion, name, endpoint, timeout, cachesize } = kms
   if (apiVersion !== 'v2') {
     const detail =

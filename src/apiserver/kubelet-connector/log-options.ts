@@ -1,5 +1,5 @@
 import { timeOf } from '../../api/codec/decode.js'
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import { badRequest, invalid } from '../../api/status.js'
 import { isFlagSet } from '../rest/queries.js'
 
@@ -9,7 +9,7 @@ const flags = ['follow', 'previous', 'timestamps'] as const
 
 /** The kubelet's query ('' or "?...") for the options of a log request. Throws BadRequest for what cannot be read, Invalid for what may not be. */
 export function logQuery(pod: string, query: URLSearchParams): string {
-  const faults: Fault[] = []
+  const faults: FieldError[] = []
   const sent = new URLSearchParams()
   for (const name of flags) if (isFlagSet(query.get(name))) sent.set(name, 'true')
   for (const [name, least] of Object.entries(numbers)) {

@@ -7,7 +7,16 @@
  */
 import { keepNullGrpcServices } from '../../api/pods/grpc-probes.js'
 import { append } from '../../api/lists.js'
-import { invalid, conflict, alreadyExists, forbidden, generatedNameTaken, internalError, notFound, type Fault } from '../../api/status.js'
+import {
+  invalid,
+  conflict,
+  alreadyExists,
+  forbidden,
+  generatedNameTaken,
+  internalError,
+  notFound,
+  type FieldError,
+} from '../../api/status.js'
 import { cloneJson } from '../../api/clone-json.js'
 import { holdsEmptied } from '../../api/codec/emptied.js'
 import type { GroupVersionKind, UnknownObject } from '../../api/object.js'
@@ -37,7 +46,7 @@ import type { Pacer } from './pacer.js'
 import { objectKey, type ServedResource } from './resource.js'
 import { sameJson } from '../../api/same-json.js'
 import { kindCodec } from '../../api/scheme.js'
-import { Faults } from '../../api/validation/faults.js'
+import { FieldErrors } from '../../api/validation/field-errors.js'
 import { metadataFaults } from '../../api/validation/metadata.js'
 import { keepMetadata } from './status-writes.js'
 import type { StrategyContext } from './strategy.js'
@@ -351,10 +360,10 @@ export class ObjectStore {
     }
   }
 
-  #faultsOf(request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined, otherUid?: string): readonly Fault[] {
+  #faultsOf(request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined, otherUid?: string): readonly FieldError[] {
     const { served, subresource } = request
     const { strategy } = served.stored
-    return Faults.collect((faults) => {
+    return FieldErrors.collect((faults) => {
       metadataFaults(faults, served.info, object, old && { old, subresource, otherUid })
       this.#kindFaults(faults, request, object, old)
       if (!strategy.rules) faults.addAll(served.codec.validateShape?.(object, old, { ...request, known: faults.list }))
@@ -369,7 +378,7 @@ export class ObjectStore {
     })
   }
 
-  #kindFaults(faults: Faults, request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined): void {
+  #kindFaults(faults: FieldErrors, request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined): void {
     const { subresource } = request
     const { strategy } = request.served.stored
     const rules = request.served.rules ?? strategy.rules
@@ -380,7 +389,7 @@ export class ObjectStore {
     return (rules.subresources?.[subresource] ?? rules.update)(faults, object, old)
   }
 
-  #refuse(request: WriteRequest, object: UnknownObject, faults: readonly Fault[]): void {
+  #refuse(request: WriteRequest, object: UnknownObject, faults: readonly FieldError[]): void {
     // Events of both groups are judged, and told of, as those of the first.
     const { info } = request.served.stored
     if (faults.length > 0) throw invalid({ group: info.group, kind: info.kind }, object.metadata.name ?? '', faults)

@@ -2,7 +2,7 @@
 import type { ResourceInfo } from '../../api/kinds.js'
 import type { JsonValue, UnknownObject } from '../../api/object.js'
 import type { JSONSchemaProps } from '../../api/types/apiextensions-v1.js'
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import type { KindRules } from '../../api/validation/kind-rules.js'
 import type { Store } from '../../storage/store.js'
 import type { Cacher } from '../cacher/cacher.js'
@@ -16,7 +16,7 @@ export interface ObjectCodec {
   decodeApplied?(value: JsonValue): UnknownObject
   applyDefaults(object: UnknownObject): void
   /** Rules of shape that decoding does not check: required members, bounds, patterns. */
-  validateShape?(object: UnknownObject, old: UnknownObject | undefined, of?: ShapeRequest): Fault[]
+  validateShape?(object: UnknownObject, old: UnknownObject | undefined, of?: ShapeRequest): FieldError[]
 }
 
 export interface ShapeRequest {
@@ -24,7 +24,7 @@ export interface ShapeRequest {
   /** Gets what an update may keep although it would be refused in a new object. */
   readonly warnings: string[]
   /** What is known to be wrong with it already. */
-  readonly known?: readonly Fault[]
+  readonly known?: readonly FieldError[]
 }
 
 /** One resource as it lies in the store. */

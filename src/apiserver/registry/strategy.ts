@@ -1,5 +1,5 @@
 import type { GroupVersionResource, KubeObject, UnknownObject } from '../../api/object.js'
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import type { KindRules } from '../../api/validation/kind-rules.js'
 import type { Clock } from '../../base/clock.js'
 import type { Random } from '../../base/random.js'
@@ -18,10 +18,10 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
   /** What an object of the kind must be like: with them, its shape is not judged apart. */
   readonly rules?: KindRules<T>
   /** Every broken rule beyond `rules`, with its path. `old` is undefined on create. */
-  validate?(object: T, old: T | undefined, context: StrategyContext): Fault[]
+  validate?(object: T, old: T | undefined, context: StrategyContext): FieldError[]
   /** For /status: the spec has been put back already. */
   prepareForStatusUpdate?(object: T, old: T, context: StrategyContext): void
-  validateStatus?(object: T, old: T): Fault[]
+  validateStatus?(object: T, old: T): FieldError[]
   warnings?(object: T, old: T | undefined): string[]
   /** Field selectors beyond metadata.name and metadata.namespace: "spec.nodeName" → value ('' when unset). */
   selectableFields?: Readonly<Record<string, (object: T) => string>>
@@ -85,7 +85,7 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
 export interface SubresourceStrategy<T extends KubeObject> {
   /** Puts everything back that this subresource may not change. */
   prepareForUpdate(object: T, old: T, context: StrategyContext): void
-  validate?(object: T, old: T, context: StrategyContext): Fault[]
+  validate?(object: T, old: T, context: StrategyContext): FieldError[]
 }
 
 export interface StrategyContext {

@@ -2,7 +2,7 @@
 import { DecodeError } from '../../api/codec/decode.js'
 import type { JsonObject, JsonValue } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
-import { badRequest, type Fault } from '../../api/status.js'
+import { badRequest, type FieldError } from '../../api/status.js'
 import type { ApiRequest } from '../handler.js'
 import type { DeletionOptions } from '../registry/deletion.js'
 import { parseBody } from './body.js'
@@ -46,7 +46,7 @@ export async function deletionOptions(request: ApiRequest): Promise<GivenDeletio
 /** Throws Invalid for words that there are not, and for two on the same matter. */
 export function assertDeletionWords({ dryRun = [], orphanDependents, propagationPolicy: policy }: DeletionWords): void {
   const path = 'propagationPolicy'
-  const faults: Fault[] = []
+  const faults: FieldError[] = []
   if (policy !== undefined && orphanDependents !== undefined)
     faults.push({ path, reason: 'FieldValueInvalid', value: policy, detail: 'orphanDependents and deletionPropagation cannot be both set' })
   if (policy !== undefined && !policies.includes(policy)) {

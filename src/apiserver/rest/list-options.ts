@@ -1,5 +1,5 @@
 /** Which options of a list or watch go together (API concepts: resource versions; KEP-3157). */
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import { invalidQuery } from './queries.js'
 
 const matches: readonly string[] = ['Exact', 'NotOlderThan']
@@ -14,16 +14,16 @@ export function assertWatchOptions(query: URLSearchParams, sendsInitialEvents: b
   refuse(watchFaults(query, sendsInitialEvents))
 }
 
-function refuse(faults: readonly Fault[]): void {
+function refuse(faults: readonly FieldError[]): void {
   if (faults.length > 0) throw invalidQuery('ListOptions', ...faults)
 }
 
-const forbidden = (path: string, detail: string): Fault => ({ path, reason: 'FieldValueForbidden', detail })
+const forbidden = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueForbidden', detail })
 const path = 'resourceVersionMatch'
 
-function listFaults(query: URLSearchParams): Fault[] {
+function listFaults(query: URLSearchParams): FieldError[] {
   const [match, version] = [query.get(path), query.get('resourceVersion')]
-  const faults: Fault[] = []
+  const faults: FieldError[] = []
   if (match) {
     if (!version) faults.push(forbidden(path, `${path} is forbidden unless resourceVersion is provided`))
     if (query.get('continue')) faults.push(forbidden(path, `${path} is forbidden when continue is provided`))
@@ -40,10 +40,10 @@ export function impliesInitialEvents(query: URLSearchParams, sendsInitialEvents:
   return sendsInitialEvents && !query.has('sendInitialEvents') && !query.get(path) && (version === '' || version === '0')
 }
 
-function watchFaults(query: URLSearchParams, sendsInitialEvents: boolean): Fault[] {
+function watchFaults(query: URLSearchParams, sendsInitialEvents: boolean): FieldError[] {
   const isImplied = impliesInitialEvents(query, sendsInitialEvents)
   const match = isImplied ? 'NotOlderThan' : (query.get(path) ?? '')
-  const faults: Fault[] = []
+  const faults: FieldError[] = []
   if (isImplied || query.has('sendInitialEvents')) {
     if (match !== 'NotOlderThan') faults.push(forbidden(path, `sendInitialEvents requires setting ${path} to NotOlderThan`))
     const detail = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled'
@@ -54,7 +54,7 @@ function watchFaults(query: URLSearchParams, sendsInitialEvents: boolean): Fault
   return faults
 }
 
-function unsupported(value: string, supported: readonly string[]): Fault {
+function unsupported(value: string, supported: readonly string[]): FieldError {
   const detail = `supported values: ${supported.map((word) => JSON.stringify(word)).join(', ')}`
   return { path, reason: 'FieldValueNotSupported', value, detail }
 }

@@ -1,4 +1,4 @@
-import { type Fault, invalid, type StatusError } from '../../api/status.js'
+import { type FieldError, invalid, type StatusError } from '../../api/status.js'
 
 export type OptionsKind = 'CreateOptions' | 'UpdateOptions' | 'PatchOptions' | 'DeleteOptions' | 'ListOptions'
 
@@ -8,7 +8,7 @@ export function isFlagSet(value: string | null): boolean {
 }
 
 /** A query parameter that the options' own validation refuses (422 Invalid with a cause). */
-export function invalidQuery(kind: OptionsKind, ...faults: readonly Fault[]): StatusError {
+export function invalidQuery(kind: OptionsKind, ...faults: readonly FieldError[]): StatusError {
   return invalid({ group: 'meta.k8s.io', kind }, '', faults)
 }
 

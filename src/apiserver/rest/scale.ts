@@ -7,7 +7,7 @@ import { kindCodec } from '../../api/scheme.js'
 import { labelSelectorOf, selectorOfLabels } from '../../api/selectors/label.js'
 import { badRequest, internalError, invalid, methodNotSupported, notFound } from '../../api/status.js'
 import type { LabelSelector, ObjectMeta } from '../../api/types/meta-v1.js'
-import { Faults } from '../../api/validation/faults.js'
+import { FieldErrors } from '../../api/validation/field-errors.js'
 import { metadataFaults } from '../../api/validation/metadata.js'
 import { scaleVersion } from '../registry/field-ownership.js'
 import { setEntries, trackScale } from '../registry/field-tracking.js'
@@ -163,7 +163,7 @@ function withReplicas({ info, codec }: ServedResource, view: ScaleView, old: Unk
   const replicas = scale.spec?.replicas ?? 0
   // Custom resources have rules of their own for where they keep theirs.
   if (info.typeId !== 'custom') {
-    const faults = new Faults()
+    const faults = new FieldErrors()
     metadataFaults(faults, { group: scaleKind.group, resource: 'scales' }, scale, undefined)
     faults.nonNegative('spec.replicas', replicas)
     if (faults.count > 0) throw invalid(scaleKind, old.metadata.name ?? '', faults.list)

@@ -2,7 +2,7 @@
 import type { GroupVersionKind, UnknownObject } from '../../api/object.js'
 import { apiVersionOf } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
-import { badRequest, type Fault } from '../../api/status.js'
+import { badRequest, type FieldError } from '../../api/status.js'
 import { utf8Length } from '../../api/validation/names.js'
 import type { FieldWriter } from '../registry/field-tracking.js'
 import { bindNamespace } from '../registry/metadata.js'
@@ -68,7 +68,7 @@ function programOf(agent = ''): string {
 }
 
 function assertManager(given: string, verb: string): void {
-  const refuse = (fault: Omit<Fault, 'path'>) => invalidQuery(optionsKind(verb), { path: 'fieldManager', ...fault })
+  const refuse = (fault: Omit<FieldError, 'path'>) => invalidQuery(optionsKind(verb), { path: 'fieldManager', ...fault })
   if (given.length > managerLengthMax)
     throw refuse({ reason: 'FieldValueTooLong', detail: `may not be more than ${managerLengthMax} bytes` })
   const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(given)

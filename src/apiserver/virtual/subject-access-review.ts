@@ -7,7 +7,7 @@ import type {
   SubjectAccessReviewSpec,
   SubjectAccessReviewStatus,
 } from '../../api/types/authorization-v1.js'
-import { Faults } from '../../api/validation/faults.js'
+import { FieldErrors } from '../../api/validation/field-errors.js'
 import { labelRequirementFaults, operatorFaults } from '../../api/validation/selectors.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { Attributes, Authorizer } from '../authz/authorizer.js'
@@ -112,8 +112,8 @@ function selectorErrors({ fieldSelector, labelSelector }: ResourceAttributes = {
 }
 
 /** A review has no name and its kind goes unsaid in the refusal, as upstream has it. */
-function refuse(judge: (faults: Faults) => void): void {
-  const faults = new Faults()
+function refuse(judge: (faults: FieldErrors) => void): void {
+  const faults = new FieldErrors()
   judge(faults)
   if (faults.count === 0) return
   const { status } = invalid({ group, kind: '' }, '', faults.list)
@@ -122,17 +122,17 @@ function refuse(judge: (faults: Faults) => void): void {
 }
 
 /** A review is a question about somebody, no object with a name. */
-function metadataFaults(faults: Faults, { metadata }: UnknownObject, inNamespace = false): void {
+function metadataFaults(faults: FieldErrors, { metadata }: UnknownObject, inNamespace = false): void {
   const { managedFields: _, namespace, ...rest } = metadata
   const others = Object.values({ ...rest, ...(inNamespace ? {} : { namespace }) }).some((value) => value !== undefined)
   if (others) faults.invalid('metadata', metadata, inNamespace ? 'must be empty except for namespace' : 'must be empty')
 }
 
-function subjectFaults(faults: Faults, { user, groups }: SubjectAccessReviewSpec): void {
+function subjectFaults(faults: FieldErrors, { user, groups }: SubjectAccessReviewSpec): void {
   if (!user && !groups?.length) faults.invalid('spec.user', user ?? '', 'at least one of user or group must be specified')
 }
 
-function attributeFaults(faults: Faults, { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec): void {
+function attributeFaults(faults: FieldErrors, { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec): void {
   const path = 'spec.resourceAttributes'
   if (resourceAttributes && nonResourceAttributes)
     faults.invalid('spec.nonResourceAttributes', nonResourceAttributes, 'cannot be specified in combination with resourceAttributes')
@@ -148,7 +148,7 @@ type Requirement = NonNullable<SelectorAttributes['requirements']>[number]
 
 /** Operators that this server does not know are for a newer one to judge (KEP-4601). */
 function selectorFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   selector: SelectorAttributes | undefined,
   judge: (path: string, requirement: Requirement) => unknown,
@@ -165,7 +165,7 @@ function selectorFaults(
   }
 }
 
-function localFaults(faults: Faults, { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec, namespace: string): void {
+function localFaults(faults: FieldErrors, { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec, namespace: string): void {
   if (resourceAttributes && resourceAttributes.namespace !== namespace)
     faults.invalid('spec.resourceAttributes.namespace', resourceAttributes.namespace ?? '', 'must match metadata.namespace')
   if (nonResourceAttributes) faults.invalid('spec.nonResourceAttributes', nonResourceAttributes, 'disallowed on this kind of request')

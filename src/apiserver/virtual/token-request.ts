@@ -1,5 +1,5 @@
 import { type KubeObject, type UnknownObject, versionKind } from '../../api/object.js'
-import { badRequest, conflict, type Fault, invalid, notFound, StatusError } from '../../api/status.js'
+import { badRequest, conflict, type FieldError, invalid, notFound, StatusError } from '../../api/status.js'
 import type { BoundObjectReference, TokenRequestSpec } from '../../api/types/authentication-v1.js'
 import type { Node, Pod, Secret, ServiceAccount } from '../../api/types/core-v1.js'
 import { type Clock, timestamp } from '../../base/clock.js'
@@ -74,7 +74,7 @@ function checkNames({ metadata }: UnknownObject, namespace: string, name: string
   throw invalid(kind, name, [{ path: 'metadata.name', reason: 'FieldValueInvalid', value: metadata.name, detail }])
 }
 
-function expirationFaults(seconds: number): Fault[] {
+function expirationFaults(seconds: number): FieldError[] {
   const path = 'spec.expirationSeconds'
   if (seconds < secondsMin)
     return [{ path, reason: 'FieldValueInvalid', value: seconds, detail: 'may not specify a duration less than 10 minutes' }]
@@ -83,7 +83,7 @@ function expirationFaults(seconds: number): Fault[] {
   return []
 }
 
-function refuse(faults: readonly Fault[]): void {
+function refuse(faults: readonly FieldError[]): void {
   if (faults.length === 0) return
   const { status } = invalid(kind, '', faults)
   const { name: _, ...details } = status.details ?? {}

@@ -1,6 +1,6 @@
 /** x-kubernetes-validations on objects (KEP-2876, ratcheting and the rest of KEP-4008). */
 import { describe, expect, it } from 'vitest'
-import type { Fault } from '../../status.js'
+import type { FieldError } from '../../status.js'
 import type { JSONSchemaProps, ValidationRule } from '../../types/apiextensions-v1.js'
 import { ruleFieldPath } from './field-path.js'
 import { compileRules } from './rules.js'
@@ -10,7 +10,7 @@ const object = (properties: object, ...rules: Partial<ValidationRule>[]) =>
   schema({ type: 'object', properties, ...(rules.length > 0 ? { 'x-kubernetes-validations': rules } : {}) })
 
 function faults(of: JSONSchemaProps, value: unknown, old?: unknown): string[] {
-  return (compileRules(of, false)?.validate(value, old) ?? []).map(({ path, reason, detail }: Fault) => `${path} ${reason} ${detail}`)
+  return (compileRules(of, false)?.validate(value, old) ?? []).map(({ path, reason, detail }: FieldError) => `${path} ${reason} ${detail}`)
 }
 const int = { type: 'integer' }
 

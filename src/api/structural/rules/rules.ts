@@ -7,7 +7,7 @@ import type { Program } from '../../cel/environment.js'
 import { perCallCostLimit, runtimeCostBudget } from '../../cel/kubernetes/environment.js'
 import { type SchemaType, schemaType } from '../../cel/kubernetes/schema-type.js'
 import { CelError, CelOptional, type CelValue, noOptional } from '../../cel/values.js'
-import { describeFault, type Fault } from '../../status.js'
+import { describeFieldError, type FieldError } from '../../status.js'
 import type { JSONSchemaProps } from '../../types/apiextensions-v1.js'
 import { Correlation } from '../correlation.js'
 import { additionalOf, itemsOf, propertiesOf } from '../members.js'
@@ -16,7 +16,7 @@ import { ruleFieldPath } from './field-path.js'
 
 export interface SchemaRules {
   /** `path`: where the value lies. `warn` hears of what is wrong, but was so before. */
-  validate(value: unknown, old: unknown, path?: string, warn?: (message: string) => void): Fault[]
+  validate(value: unknown, old: unknown, path?: string, warn?: (message: string) => void): FieldError[]
 }
 
 /** undefined: the schema has no rules. */
@@ -56,7 +56,7 @@ interface Node {
 }
 
 interface Run {
-  readonly faults: Fault[]
+  readonly faults: FieldError[]
   /** ".name", "[0]", "[key]" */
   readonly steps: string[]
   /** Below zero: no further rule is looked at. */
@@ -159,7 +159,7 @@ function evaluateRules(node: Node, value: unknown, before: Before, run: Run): vo
     const isOld = !usesOldSelf && (before.own ?? before.around)?.isUnchanged() === true
     if (isOld && !run.warn) continue
     const broken = faultOf(run, node, { compiled, value }, messageOf(run, compiled, variables))
-    if (isOld) run.warn?.(describeFault(broken, true))
+    if (isOld) run.warn?.(describeFieldError(broken, true))
     else run.faults.push(broken)
   }
 }
@@ -200,7 +200,7 @@ function report(run: Run, node: Node, broken: Broken | undefined, detail: string
   run.faults.push(faultOf(run, node, broken, detail))
 }
 
-function faultOf({ steps }: Run, { schema }: Node, broken: Broken | undefined, detail: string): Fault {
+function faultOf({ steps }: Run, { schema }: Node, broken: Broken | undefined, detail: string): FieldError {
   const at = steps.join('').replace(/^\./, '')
   const { fieldPath, reason } = broken?.compiled.rule ?? {}
   const below = fieldPath ? ruleFieldPath(fieldPath, schema) : undefined
@@ -208,7 +208,7 @@ function faultOf({ steps }: Run, { schema }: Node, broken: Broken | undefined, d
   const isCompound = schema.type === 'object' || schema.type === 'array'
   return {
     path: path === '' ? '<nil>' : path,
-    reason: reason !== undefined && reasons.has(reason) ? (reason as Fault['reason']) : 'FieldValueInvalid',
+    reason: reason !== undefined && reasons.has(reason) ? (reason as FieldError['reason']) : 'FieldValueInvalid',
     // What is large is not repeated.
     value: broken ? (isCompound ? undefined : broken.value) : (schema.type ?? ''),
     detail,

@@ -1,6 +1,6 @@
 /** What a policy, a binding or a webhook is about (admissionregistration.k8s.io MatchResources, RuleWithOperations). */
 import type { MatchResources, NamedRuleWithOperations } from '../../types/admissionregistration-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { mustBePathSegment } from '../names.js'
 import { labelSelectorFaults } from '../selectors.js'
 
@@ -8,7 +8,7 @@ const matchPolicies = new Set(['Equivalent', 'Exact'])
 const operations = new Set(['*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE'])
 const scopes = new Set(['*', 'Cluster', 'Namespaced'])
 
-export function matchResourcesFaults(faults: Faults, path: string, match: MatchResources): void {
+export function matchResourcesFaults(faults: FieldErrors, path: string, match: MatchResources): void {
   if (match.matchPolicy === undefined) faults.required(`${path}.matchPolicy`)
   else faults.optionalWord(`${path}.matchPolicy`, match.matchPolicy, matchPolicies)
   if (match.namespaceSelector === undefined) faults.required(`${path}.namespaceSelector`)
@@ -19,7 +19,7 @@ export function matchResourcesFaults(faults: Faults, path: string, match: MatchR
   for (const [i, rule] of (match.excludeResourceRules ?? []).entries()) namedRuleFaults(faults, `${path}.excludeResourceRules[${i}]`, rule)
 }
 
-function namedRuleFaults(faults: Faults, path: string, rule: NamedRuleWithOperations): void {
+function namedRuleFaults(faults: FieldErrors, path: string, rule: NamedRuleWithOperations): void {
   const seen = new Set<string>()
   for (const [i, name] of (rule.resourceNames ?? []).entries()) {
     mustBePathSegment(faults, `${path}.resourceNames[${i}]`, name)
@@ -30,7 +30,7 @@ function namedRuleFaults(faults: Faults, path: string, rule: NamedRuleWithOperat
 }
 
 /** `allowSubresources`: of webhooks and policies, every rule may name them. */
-export function ruleFaults(faults: Faults, path: string, rule: NamedRuleWithOperations, allowSubresources: boolean): void {
+export function ruleFaults(faults: FieldErrors, path: string, rule: NamedRuleWithOperations, allowSubresources: boolean): void {
   const { operations: wanted = [], apiGroups = [], apiVersions = [], resources = [], scope } = rule
   if (wanted.length === 0) faults.required(`${path}.operations`)
   if (hasWildcardAmongOthers(wanted)) faults.invalid(`${path}.operations`, wanted, "if '*' is present, must not specify other operations")
@@ -52,7 +52,7 @@ function hasWildcardAmongOthers(values: readonly string[]): boolean {
 }
 
 /** Nothing may be said twice: "*" says all of "pods", "*\/scale" all of "deployments/scale". */
-function resourceFaults(faults: Faults, path: string, resources: readonly string[], allowSubresources: boolean): void {
+function resourceFaults(faults: FieldErrors, path: string, resources: readonly string[], allowSubresources: boolean): void {
   if (resources.length === 0) faults.required(path)
   const wholes = new Set<string>()
   const subresources = new Set<string>()

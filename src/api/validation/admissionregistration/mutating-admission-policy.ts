@@ -8,7 +8,7 @@ import type {
   MutatingAdmissionPolicyBinding,
   Mutation,
 } from '../../types/admissionregistration-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { reservedNameWarnings } from './reserved-name.js'
 import { bindingFaults, isSameSpec, policyFaults } from './policy-parts.js'
@@ -25,7 +25,7 @@ export function withMutations(environment: Environment): Environment {
 export const configurationType: Type = madeObjectType
 export const patchListType: Type = listOf(patchType)
 
-function create(faults: Faults, { spec }: MutatingAdmissionPolicy): void {
+function create(faults: FieldErrors, { spec }: MutatingAdmissionPolicy): void {
   const { mutations = [], reinvocationPolicy, ...rest } = spec ?? {}
   // Variables and conditions make no objects.
   const environment = withMutations(policyFaults(faults, rest).environment)
@@ -38,13 +38,13 @@ function create(faults: Faults, { spec }: MutatingAdmissionPolicy): void {
 }
 
 /** What is deleted cannot be changed. */
-function mutableFaults(faults: Faults, path: string, match: MatchResources | undefined): void {
+function mutableFaults(faults: FieldErrors, path: string, match: MatchResources | undefined): void {
   for (const { operations } of match?.resourceRules ?? [])
     for (const operation of operations ?? [])
       if (!mutable.has(operation)) faults.notSupported(`${path}.resourceRules.operations`, operation, mutable)
 }
 
-function mutationFaults(faults: Faults, path: string, mutation: Mutation, environment: Environment): void {
+function mutationFaults(faults: FieldErrors, path: string, mutation: Mutation, environment: Environment): void {
   const { patchType: kind, applyConfiguration, jsonPatch } = mutation
   const check = (at: string, given: { readonly expression?: string } | undefined, type: Type) => {
     if (!given) faults.required(`${path}.${at}`, `must be specified when patchType is ${kind}`)
@@ -74,7 +74,7 @@ export const mutatingAdmissionPolicyRules: KindRules<MutatingAdmissionPolicy> = 
   },
 }
 
-function bindingRules(faults: Faults, { spec }: MutatingAdmissionPolicyBinding): void {
+function bindingRules(faults: FieldErrors, { spec }: MutatingAdmissionPolicyBinding): void {
   bindingFaults(faults, spec ?? {})
   mutableFaults(faults, 'spec.matchResources', spec?.matchResources)
 }

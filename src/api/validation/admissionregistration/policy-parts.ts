@@ -5,7 +5,7 @@ import type { Environment } from '../../cel/environment.js'
 import { boolType } from '../../cel/types.js'
 import { sameJson } from '../../same-json.js'
 import type { MatchCondition, MatchResources, ParamKind, ParamRef, Variable } from '../../types/admissionregistration-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { isLabel1035, isQualifiedName, isSubdomain, mustBeSubdomain } from '../names.js'
 import { labelSelectorFaults } from '../selectors.js'
 import { matchResourcesFaults } from './match-resources.js'
@@ -33,7 +33,7 @@ export interface PolicyScope {
   ofMessages(): Environment
 }
 
-export function policyFaults(faults: Faults, spec: PolicySpec): PolicyScope {
+export function policyFaults(faults: FieldErrors, spec: PolicySpec): PolicyScope {
   if (spec.failurePolicy === undefined) faults.required('spec.failurePolicy')
   else if (!failurePolicies.has(spec.failurePolicy)) faults.notSupported('spec.failurePolicy', spec.failurePolicy, failurePolicies)
   if (spec.paramKind) paramKindFaults(faults, spec.paramKind)
@@ -57,7 +57,7 @@ export function policyFaults(faults: Faults, spec: PolicySpec): PolicyScope {
   }
 }
 
-function paramKindFaults(faults: Faults, { apiVersion = '', kind = '' }: ParamKind): void {
+function paramKindFaults(faults: FieldErrors, { apiVersion = '', kind = '' }: ParamKind): void {
   const [group, version] = apiVersion.includes('/') ? apiVersion.split(/\/(.*)/s) : ['', apiVersion]
   if (apiVersion === '') faults.required('spec.paramKind.apiVersion')
   else if (apiVersion.split('/').length > 2) faults.invalid('spec.paramKind.apiVersion', apiVersion, 'unexpected GroupVersion string')
@@ -68,7 +68,7 @@ function paramKindFaults(faults: Faults, { apiVersion = '', kind = '' }: ParamKi
     faults.invalid('spec.paramKind.kind', kind, 'may have mixed case, but should otherwise match a DNS-1035 label')
 }
 
-function variableFaults(faults: Faults, path: string, variable: Variable, variables: PolicyVariables, environment: Environment): void {
+function variableFaults(faults: FieldErrors, path: string, variable: Variable, variables: PolicyVariables, environment: Environment): void {
   const { name = '', expression = '' } = variable
   if (name.trim() === '') faults.required(`${path}.name`, 'name is not specified')
   else if (!identifier.test(name) || reserved.has(name)) faults.invalid(`${path}.name`, name, 'must be a valid CEL identifier')
@@ -81,7 +81,12 @@ function variableFaults(faults: Faults, path: string, variable: Variable, variab
 }
 
 /** Also of webhooks. */
-export function matchConditionFaults(faults: Faults, path: string, conditions: readonly MatchCondition[], environment: Environment): void {
+export function matchConditionFaults(
+  faults: FieldErrors,
+  path: string,
+  conditions: readonly MatchCondition[],
+  environment: Environment,
+): void {
   if (conditions.length > conditionsMax) faults.tooMany(path, conditions.length, conditionsMax)
   const seen = new Set<string>()
   for (const [i, { name = '', expression = '' }] of conditions.entries()) {
@@ -106,7 +111,7 @@ export interface BindingSpec {
   readonly matchResources?: MatchResources
 }
 
-export function bindingFaults(faults: Faults, { policyName = '', paramRef, matchResources }: BindingSpec): void {
+export function bindingFaults(faults: FieldErrors, { policyName = '', paramRef, matchResources }: BindingSpec): void {
   if (policyName === '') faults.required('spec.policyName')
   else mustBeSubdomain(faults, 'spec.policyName', policyName)
   if (paramRef) {

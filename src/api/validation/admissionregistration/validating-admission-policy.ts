@@ -4,7 +4,7 @@ import { compileExpression } from '../../cel/kubernetes/admission.js'
 import { boolType, nullType, stringType } from '../../cel/types.js'
 import type { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, Validation } from '../../types/admissionregistration-v1.js'
 import { conditionsFaults } from '../conditions.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { reservedNameWarnings } from './reserved-name.js'
 import { mustBeQualified } from '../names.js'
@@ -14,7 +14,7 @@ const reasons = new Set(['Forbidden', 'Invalid', 'RequestEntityTooLarge'])
 const annotationsMax = 20
 const expressionBytesMax = 5 * 1024
 
-function create(faults: Faults, { metadata, spec }: ValidatingAdmissionPolicy): void {
+function create(faults: FieldErrors, { metadata, spec }: ValidatingAdmissionPolicy): void {
   const { validations = [], auditAnnotations = [], ...rest } = spec ?? {}
   const scope = policyFaults(faults, rest)
   if (validations.length === 0 && auditAnnotations.length === 0) {
@@ -40,7 +40,7 @@ function create(faults: Faults, { metadata, spec }: ValidatingAdmissionPolicy): 
   }
 }
 
-function validationFaults(faults: Faults, path: string, validation: Validation, scope: PolicyScope): void {
+function validationFaults(faults: FieldErrors, path: string, validation: Validation, scope: PolicyScope): void {
   const { expression = '', message = '', messageExpression = '', reason } = validation
   const text = message.trim()
   const hasBreaks = (value: string) => /[\n\r]/.test(value)
@@ -89,7 +89,7 @@ export const validatingAdmissionPolicyRules: KindRules<ValidatingAdmissionPolicy
 
 const actions = new Set(['Audit', 'Deny', 'Warn'])
 
-function bindingRules(faults: Faults, { spec }: ValidatingAdmissionPolicyBinding): void {
+function bindingRules(faults: FieldErrors, { spec }: ValidatingAdmissionPolicyBinding): void {
   bindingFaults(faults, spec ?? {})
   const wanted = spec?.validationActions ?? []
   const path = 'spec.validationActions'

@@ -11,7 +11,7 @@ import type {
   ValidatingWebhookConfiguration,
   WebhookClientConfig,
 } from '../../types/admissionregistration-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { reservedNameWarnings } from './reserved-name.js'
 import { isFullyQualified, isLabel1035, isSubdomain } from '../names.js'
@@ -36,7 +36,7 @@ interface Leniency {
   readonly sameNames: boolean
 }
 
-function webhooksFaults(faults: Faults, webhooks: readonly Webhook[], leniency: Leniency): void {
+function webhooksFaults(faults: FieldErrors, webhooks: readonly Webhook[], leniency: Leniency): void {
   const seen = new Set<string>()
   for (const [i, webhook] of webhooks.entries()) {
     const path = `webhooks[${i}]`
@@ -50,7 +50,7 @@ function webhooksFaults(faults: Faults, webhooks: readonly Webhook[], leniency: 
   }
 }
 
-function webhookFaults(faults: Faults, path: string, webhook: Webhook, { anyEffects, anyReviews }: Leniency): void {
+function webhookFaults(faults: FieldErrors, path: string, webhook: Webhook, { anyEffects, anyReviews }: Leniency): void {
   for (const [i, rule] of (webhook.rules ?? []).entries()) ruleFaults(faults, `${path}.rules[${i}]`, rule, true)
   faults.optionalWord(`${path}.failurePolicy`, webhook.failurePolicy, failurePolicies)
   faults.optionalWord(`${path}.matchPolicy`, webhook.matchPolicy, matchPolicies)
@@ -73,7 +73,7 @@ function webhookFaults(faults: Faults, path: string, webhook: Webhook, { anyEffe
   reviewFaults(faults, `${path}.admissionReviewVersions`, webhook.admissionReviewVersions ?? [], anyReviews)
 }
 
-function reviewFaults(faults: Faults, path: string, versions: readonly string[], anyReviews: boolean): void {
+function reviewFaults(faults: FieldErrors, path: string, versions: readonly string[], anyReviews: boolean): void {
   if (versions.length === 0) {
     faults.required(path, 'must specify one of v1, v1beta1')
     return
@@ -88,7 +88,7 @@ function reviewFaults(faults: Faults, path: string, versions: readonly string[],
 }
 
 /** Also of conversion webhooks. */
-export function clientFaults(faults: Faults, path: string, config: WebhookClientConfig | undefined): void {
+export function clientFaults(faults: FieldErrors, path: string, config: WebhookClientConfig | undefined): void {
   const { url, service } = config ?? {}
   if ((url === undefined) === (service === undefined)) {
     faults.required(path, 'exactly one of url or service is required')
@@ -107,7 +107,7 @@ export function clientFaults(faults: Faults, path: string, config: WebhookClient
 const urlParts = /^(?:([A-Za-z][A-Za-z0-9+.-]*):)?(?:\/\/([^/?#]*))?[^?#]*(?:\?([^#]*))?(?:#(.*))?$/
 
 /** Each fault has the part that is wrong, not the whole URL. */
-function urlFaults(faults: Faults, path: string, url: string): void {
+function urlFaults(faults: FieldErrors, path: string, url: string): void {
   const form = '; desired format: https://host[/path]'
   const fault = urlFault(url)
   if (fault !== undefined) {
@@ -124,7 +124,7 @@ function urlFaults(faults: Faults, path: string, url: string): void {
   if (query !== '') faults.invalid(path, query, 'query parameters are not permitted in the URL')
 }
 
-function servicePathFaults(faults: Faults, path: string, text: string): void {
+function servicePathFaults(faults: FieldErrors, path: string, text: string): void {
   if (text === '/' || text === '') return
   if (!text.startsWith('/')) faults.invalid(path, text, 'must start with a /')
   else if (/[?#\s]/.test(text)) faults.invalid(path, text, 'must be a valid URL path')

@@ -1,6 +1,6 @@
 /** APIServices (apiregistration.k8s.io/v1): named after what they serve. */
 import type { APIService, APIServiceSpec } from '../../types/apiregistration-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel1035, mustBePort, mustBeSubdomain } from '../names.js'
 
@@ -8,7 +8,7 @@ const groupPriorityMax = 20_000
 const versionPriorityMax = 1000
 const statuses = new Set(['False', 'True', 'Unknown'])
 
-function serviceFaults(faults: Faults, { metadata, spec }: APIService): void {
+function serviceFaults(faults: FieldErrors, { metadata, spec }: APIService): void {
   const { group = '', version = '', groupPriorityMinimum = 0, versionPriority = 0 } = spec ?? ({} as APIServiceSpec)
   if (metadata.name && metadata.name !== `${version}.${group}`)
     faults.invalid('metadata.name', metadata.name, `must be \`spec.version+"."+spec.group\`: "${version}.${group}"`)
@@ -22,7 +22,7 @@ function serviceFaults(faults: Faults, { metadata, spec }: APIService): void {
   if (spec) connectionFaults(faults, spec)
 }
 
-function connectionFaults(faults: Faults, { service, caBundle, insecureSkipTLSVerify }: APIServiceSpec): void {
+function connectionFaults(faults: FieldErrors, { service, caBundle, insecureSkipTLSVerify }: APIServiceSpec): void {
   if (!service) {
     if (caBundle) faults.invalid('spec.caBundle', '<omitted>', 'local APIServices may not have a caBundle')
     if (insecureSkipTLSVerify)

@@ -1,10 +1,10 @@
 /** ControllerRevisions (apps/v1): what a set was once. */
 import type { ControllerRevision } from '../../types/apps-v1.js'
 import { immutableField } from '../core/workload-template.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 
-function revisionFaults(faults: Faults, { data, revision }: ControllerRevision): void {
+function revisionFaults(faults: FieldErrors, { data, revision }: ControllerRevision): void {
   faults.nonNegative('revision', revision)
   if (data === undefined || data === null) faults.required('data', 'data is mandatory')
   else if (typeof data !== 'object' || Array.isArray(data)) faults.required('data', 'data must be a valid JSON object')

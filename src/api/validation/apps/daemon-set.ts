@@ -4,12 +4,12 @@ import type { DaemonSet, DaemonSetUpdateStrategy } from '../../types/apps-v1.js'
 import { templateWarnings } from '../core/pod-warnings.js'
 import { immutableField, longRunningTemplateFaults, matchFaults, notDecremented, statusNumbers } from '../core/workload-template.js'
 import { ratchetOf } from '../core/pod-template.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { atMostAll, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
 import { isEmptySelector, labelSelectorFaults } from '../selectors.js'
 
-function daemonSetFaults(faults: Faults, { spec }: DaemonSet, old?: DaemonSet): void {
+function daemonSetFaults(faults: FieldErrors, { spec }: DaemonSet, old?: DaemonSet): void {
   const { selector, template, minReadySeconds, revisionHistoryLimit, updateStrategy } = spec ?? {}
   labelSelectorFaults(faults, 'spec.selector', selector)
   // Without a selector nothing matches.
@@ -21,7 +21,7 @@ function daemonSetFaults(faults: Faults, { spec }: DaemonSet, old?: DaemonSet): 
   faults.nonNegative('spec.revisionHistoryLimit', revisionHistoryLimit)
 }
 
-function updateStrategyFaults(faults: Faults, path: string, { type, rollingUpdate }: DaemonSetUpdateStrategy): void {
+function updateStrategyFaults(faults: FieldErrors, path: string, { type, rollingUpdate }: DaemonSetUpdateStrategy): void {
   if (type === 'OnDelete') return
   if (type !== 'RollingUpdate') return faults.notSupported(path, type ?? '', ['OnDelete', 'RollingUpdate'])
   if (!rollingUpdate) return faults.required(`${path}.rollingUpdate`)

@@ -11,11 +11,11 @@ import {
 import { ratchetOf } from '../core/pod-template.js'
 import { templateWarnings } from '../core/pod-warnings.js'
 import { sameJson } from '../../same-json.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { atMostAll, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
 
-function deploymentFaults(faults: Faults, { spec }: Deployment, old?: Deployment): void {
+function deploymentFaults(faults: FieldErrors, { spec }: Deployment, old?: Deployment): void {
   const { replicas, minReadySeconds = 0, revisionHistoryLimit, progressDeadlineSeconds, strategy } = spec ?? {}
   faults.nonNegative('spec.replicas', replicas)
   selectedTemplateFaults(faults, 'spec', spec ?? {}, { owner: 'ReplicaSet', ...ratchetOf(old?.spec?.template?.spec) })
@@ -28,7 +28,7 @@ function deploymentFaults(faults: Faults, { spec }: Deployment, old?: Deployment
     faults.invalid('spec.progressDeadlineSeconds', progressDeadlineSeconds, 'must be greater than minReadySeconds')
 }
 
-function strategyFaults(faults: Faults, path: string, { type, rollingUpdate }: DeploymentStrategy): void {
+function strategyFaults(faults: FieldErrors, path: string, { type, rollingUpdate }: DeploymentStrategy): void {
   if (type === 'Recreate') {
     if (rollingUpdate) faults.forbidden(`${path}.rollingUpdate`, "may not be specified when strategy `type` is 'Recreate'")
   } else if (type !== 'RollingUpdate') faults.notSupported(path, type ?? '', ['Recreate', 'RollingUpdate'])

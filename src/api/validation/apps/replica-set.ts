@@ -2,10 +2,10 @@
 import type { ReplicaSet } from '../../types/apps-v1.js'
 import { immutableField, notMoreThan, selectedTemplateFaults, statusNumbers, workloadWarnings } from '../core/workload-template.js'
 import { ratchetOf } from '../core/pod-template.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 
-function replicaSetFaults(faults: Faults, { spec }: ReplicaSet, old?: ReplicaSet): void {
+function replicaSetFaults(faults: FieldErrors, { spec }: ReplicaSet, old?: ReplicaSet): void {
   faults.nonNegative('spec.replicas', spec?.replicas)
   faults.nonNegative('spec.minReadySeconds', spec?.minReadySeconds)
   selectedTemplateFaults(faults, 'spec', spec ?? {}, { owner: 'ReplicaSet', ...ratchetOf(old?.spec?.template?.spec) })

@@ -4,7 +4,7 @@ import { notDecremented, notMoreThan, selectedTemplateFaults, statusNumbers, tem
 import { claimSpecFaults, claimWarnings } from '../core/persistent-volume-claim-spec.js'
 import { ratchetOf } from '../core/pod-template.js'
 import { sameJson } from '../../same-json.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel } from '../names.js'
 import { atMostAll, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
@@ -16,7 +16,7 @@ const mutable = [
   ...(['persistentVolumeClaimRetentionPolicy', 'minReadySeconds'] as const),
 ] as const
 
-function statefulSetFaults(faults: Faults, { spec }: StatefulSet, old?: StatefulSet): void {
+function statefulSetFaults(faults: FieldErrors, { spec }: StatefulSet, old?: StatefulSet): void {
   const { podManagementPolicy, updateStrategy, persistentVolumeClaimRetentionPolicy: retention } = spec ?? {}
   if (!podManagementPolicy) faults.required('spec.podManagementPolicy')
   else if (podManagementPolicy !== 'OrderedReady' && podManagementPolicy !== 'Parallel')
@@ -47,7 +47,7 @@ function asItsPods(spec: StatefulSetSpec | undefined): Partial<StatefulSetSpec> 
   return { ...spec, template: { ...spec.template, spec: { ...pod, ...(all.length > 0 ? { volumes: all } : {}) } } }
 }
 
-function updateStrategyFaults(faults: Faults, path: string, { type, rollingUpdate }: StatefulSetUpdateStrategy): void {
+function updateStrategyFaults(faults: FieldErrors, path: string, { type, rollingUpdate }: StatefulSetUpdateStrategy): void {
   if (!type) faults.required(path)
   else if (type === 'OnDelete') {
     if (rollingUpdate) faults.invalid(`${path}.rollingUpdate`, rollingUpdate, "only allowed for updateStrategy 'RollingUpdate'")

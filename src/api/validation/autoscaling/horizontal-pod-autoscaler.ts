@@ -1,7 +1,7 @@
 /** HorizontalPodAutoscalers, in the form of autoscaling/v2. */
 import type { HorizontalPodAutoscaler, HPAScalingRules, MetricIdentifier, MetricSpec, MetricTarget } from '../../types/autoscaling-v2.js'
 import { amountOf } from '../../resource-usage/amount.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBePathSegment } from '../names.js'
 
@@ -18,7 +18,7 @@ const sources = {
 } as const
 const targetTypes = new Set(['AverageValue', 'Utilization', 'Value'])
 
-function autoscalerFaults(faults: Faults, { spec }: HorizontalPodAutoscaler, old?: HorizontalPodAutoscaler): void {
+function autoscalerFaults(faults: FieldErrors, { spec }: HorizontalPodAutoscaler, old?: HorizontalPodAutoscaler): void {
   const { minReplicas, maxReplicas = 0, metrics = [], behavior } = spec ?? {}
   // What could once be scaled to zero still can (KEP-2021 is alpha).
   const least = old?.spec?.minReplicas === 0 ? 0 : 1
@@ -43,7 +43,7 @@ function autoscalerFaults(faults: Faults, { spec }: HorizontalPodAutoscaler, old
 type ApiVersionRule = 'any' | 'valid' | 'grouped'
 
 function referenceFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   ref: { kind?: string; name?: string; apiVersion?: string },
   rule: ApiVersionRule = 'valid',
@@ -57,12 +57,12 @@ function referenceFaults(
     faults.invalid(`${path}.apiVersion`, ref.apiVersion ?? '', 'must specify API group')
 }
 
-function segmentFaults(faults: Faults, path: string, text: string | undefined): void {
+function segmentFaults(faults: FieldErrors, path: string, text: string | undefined): void {
   if (!text) faults.required(path)
   else mustBePathSegment(faults, path, text)
 }
 
-function scalingFaults(faults: Faults, path: string, rules: HPAScalingRules): void {
+function scalingFaults(faults: FieldErrors, path: string, rules: HPAScalingRules): void {
   const { stabilizationWindowSeconds: window, selectPolicy, policies = [], tolerance } = rules
   faults.nonNegative(`${path}.stabilizationWindowSeconds`, window)
   if (window !== undefined && window > windowSecondsMax)
@@ -81,7 +81,7 @@ function scalingFaults(faults: Faults, path: string, rules: HPAScalingRules): vo
   }
 }
 
-function metricFaults(faults: Faults, path: string, metric: MetricSpec): void {
+function metricFaults(faults: FieldErrors, path: string, metric: MetricSpec): void {
   const { type = '' } = metric
   if (type === '') faults.required(`${path}.type`, 'must specify a metric source type')
   const own = Object.hasOwn(sources, type) ? sources[type as keyof typeof sources] : undefined
@@ -96,7 +96,7 @@ function metricFaults(faults: Faults, path: string, metric: MetricSpec): void {
     for (const name of present) if (name !== own) faults.forbidden(`${path}.${name}`, 'must populate the given metric source only')
 }
 
-function firstSourceFaults(faults: Faults, path: string, source: Partial<MetricSpec>): void {
+function firstSourceFaults(faults: FieldErrors, path: string, source: Partial<MetricSpec>): void {
   const { object, pods, resource, containerResource, external } = source
   if (object) {
     referenceFaults(faults, `${path}.object.describedObject`, object.describedObject ?? {})
@@ -121,12 +121,12 @@ function firstSourceFaults(faults: Faults, path: string, source: Partial<MetricS
   }
 }
 
-function sourceFaults(faults: Faults, path: string, { metric, target }: { metric?: MetricIdentifier; target?: MetricTarget }): void {
+function sourceFaults(faults: FieldErrors, path: string, { metric, target }: { metric?: MetricIdentifier; target?: MetricTarget }): void {
   segmentFaults(faults, `${path}.metric.name`, metric?.name)
   targetFaults(faults, `${path}.target`, target)
 }
 
-function targetFaults(faults: Faults, path: string, target: MetricTarget | undefined): void {
+function targetFaults(faults: FieldErrors, path: string, target: MetricTarget | undefined): void {
   const { type, value, averageValue, averageUtilization } = target ?? {}
   if (!type) faults.required(`${path}.type`, 'must specify a metric target type')
   if (!targetTypes.has(type ?? '')) faults.invalid(`${path}.type`, type ?? '', 'must be either Utilization, Value, or AverageValue')
@@ -137,7 +137,7 @@ function targetFaults(faults: Faults, path: string, target: MetricTarget | undef
     faults.invalid(`${path}.averageUtilization`, averageUtilization, 'must be greater than 0')
 }
 
-function eitherFaults(faults: Faults, path: string, target: MetricTarget | undefined, exclusive: boolean): void {
+function eitherFaults(faults: FieldErrors, path: string, target: MetricTarget | undefined, exclusive: boolean): void {
   if (target?.value === undefined && target?.averageValue === undefined)
     faults.required(
       `${path}.averageValue`,
@@ -147,7 +147,7 @@ function eitherFaults(faults: Faults, path: string, target: MetricTarget | undef
     faults.forbidden(`${path}.value`, 'may not set both a target value for metric and a per-pod target')
 }
 
-function resourceFaults(faults: Faults, path: string, { name, target }: { name?: string; target?: MetricTarget }): void {
+function resourceFaults(faults: FieldErrors, path: string, { name, target }: { name?: string; target?: MetricTarget }): void {
   if (!name) faults.required(`${path}.name`, 'must specify a resource name')
   targetFaults(faults, `${path}.target`, target)
   const { averageUtilization, averageValue } = target ?? {}

@@ -6,7 +6,7 @@ import { sameJson } from '../../same-json.js'
 import { ratchetOf } from '../core/pod-template.js'
 import { oddName } from '../core/pod-warnings.js'
 import { messageOf } from '../../../base/errors.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { jobSpecFaults, jobWarnings } from './job-spec.js'
 
@@ -14,7 +14,7 @@ const concurrencyPolicies = new Set(['Allow', 'Forbid', 'Replace'])
 /** Jobs are named after it, with eleven characters more. */
 const nameLengthMax = 52
 
-function cronJobFaults(faults: Faults, { spec }: CronJob, old?: CronJob): void {
+function cronJobFaults(faults: FieldErrors, { spec }: CronJob, old?: CronJob): void {
   const { schedule = '', timeZone, jobTemplate, concurrencyPolicy } = spec ?? ({} as CronJobSpec)
   scheduleFaults(faults, 'spec.schedule', schedule, timeZone, old?.spec?.schedule)
   faults.nonNegative('spec.startingDeadlineSeconds', spec?.startingDeadlineSeconds)
@@ -28,7 +28,7 @@ function cronJobFaults(faults: Faults, { spec }: CronJob, old?: CronJob): void {
   faults.nonNegative('spec.failedJobsHistoryLimit', spec?.failedJobsHistoryLimit)
 }
 
-function scheduleFaults(faults: Faults, path: string, schedule: string, timeZone: string | undefined, old: string | undefined): void {
+function scheduleFaults(faults: FieldErrors, path: string, schedule: string, timeZone: string | undefined, old: string | undefined): void {
   if (schedule === '') return faults.required(path)
   const error = parseError(schedule)
   if (error) faults.invalid(path, schedule, error)
@@ -48,7 +48,7 @@ function parseError(schedule: string): string | undefined {
   }
 }
 
-function timeZoneFaults(faults: Faults, path: string, timeZone: string | undefined): void {
+function timeZoneFaults(faults: FieldErrors, path: string, timeZone: string | undefined): void {
   if (timeZone === undefined) return
   if (timeZone === '') faults.invalid(path, timeZone, 'timeZone must be nil or non-empty string')
   else if (timeZone.toLowerCase() === 'local')

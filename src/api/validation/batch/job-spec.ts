@@ -4,7 +4,7 @@ import type { JobSpec, PodFailurePolicy, PodFailurePolicyRule, SuccessPolicy } f
 import { templateFaults } from '../core/pod-template.js'
 import { templateWarnings } from '../core/pod-warnings.js'
 import type { PodSpecOptions } from '../core/pod-spec.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { domainPrefixedPathErrors } from '../name-errors.js'
 import { isDomainPrefixedPath, mustBeQualified, utf8Length } from '../names.js'
 import { countIndexes } from './indexes.js'
@@ -25,7 +25,7 @@ const managedByLengthMax = 63
 
 export const isIndexed = (spec: JobSpec): boolean => spec.completionMode === 'Indexed'
 
-export function jobSpecFaults(faults: Faults, path: string, spec: JobSpec, options: PodSpecOptions = {}): void {
+export function jobSpecFaults(faults: FieldErrors, path: string, spec: JobSpec, options: PodSpecOptions = {}): void {
   for (const name of ['parallelism', 'completions', 'activeDeadlineSeconds', 'backoffLimit', 'ttlSecondsAfterFinished'] as const)
     faults.nonNegative(`${path}.${name}`, spec[name])
   perIndexFaults(faults, path, spec)
@@ -45,7 +45,7 @@ export function jobSpecFaults(faults: Faults, path: string, spec: JobSpec, optio
 }
 
 /** Pods of a Job end: one that is restarted for ever is none (that is the default, so it counts as none given). */
-function restartPolicyFaults(faults: Faults, path: string, { template, podFailurePolicy }: JobSpec): void {
+function restartPolicyFaults(faults: FieldErrors, path: string, { template, podFailurePolicy }: JobSpec): void {
   const policy = template?.spec?.restartPolicy ?? ''
   if (policy === '' || policy === 'Always') faults.required(path, 'valid values: "OnFailure", "Never"')
   else if (!podRestartPolicies.includes(policy)) faults.notSupported(path, policy, podRestartPolicies)
@@ -53,7 +53,7 @@ function restartPolicyFaults(faults: Faults, path: string, { template, podFailur
     faults.invalid(path, policy, 'only "Never" is supported when podFailurePolicy is specified')
 }
 
-function perIndexFaults(faults: Faults, path: string, spec: JobSpec): void {
+function perIndexFaults(faults: FieldErrors, path: string, spec: JobSpec): void {
   const { backoffLimitPerIndex, maxFailedIndexes, completions = Infinity } = spec
   faults.nonNegative(`${path}.backoffLimitPerIndex`, backoffLimitPerIndex)
   if (maxFailedIndexes !== undefined) {
@@ -69,7 +69,7 @@ function perIndexFaults(faults: Faults, path: string, spec: JobSpec): void {
     if (spec[name] !== undefined) faults.invalid(`${path}.${name}`, spec[name], 'requires indexed completion mode')
 }
 
-function completionFaults(faults: Faults, path: string, spec: JobSpec): void {
+function completionFaults(faults: FieldErrors, path: string, spec: JobSpec): void {
   const { completionMode, completions, parallelism = 0, backoffLimitPerIndex, maxFailedIndexes } = spec
   if (completionMode === undefined) return
   if (!completionModes.has(completionMode)) faults.notSupported(`${path}.completionMode`, completionMode, completionModes)
@@ -98,7 +98,7 @@ function completionFaults(faults: Faults, path: string, spec: JobSpec): void {
     )
 }
 
-function managedByFaults(faults: Faults, path: string, managedBy: string | undefined): void {
+function managedByFaults(faults: FieldErrors, path: string, managedBy: string | undefined): void {
   if (managedBy === undefined) return
   if (managedBy === '') return faults.required(path)
   for (const { value, detail } of isDomainPrefixedPath(managedBy) ? [] : domainPrefixedPathErrors(managedBy))
@@ -106,7 +106,7 @@ function managedByFaults(faults: Faults, path: string, managedBy: string | undef
   if (managedBy.length > managedByLengthMax) faults.tooLong(path, managedByLengthMax)
 }
 
-function successPolicyFaults(faults: Faults, path: string, policy: SuccessPolicy, completions: number): void {
+function successPolicyFaults(faults: FieldErrors, path: string, policy: SuccessPolicy, completions: number): void {
   const rules = policy.rules ?? []
   if (rules.length === 0) faults.required(`${path}.rules`, 'at least one rules must be specified when the successPolicy is specified')
   if (rules.length > rulesMax) faults.tooMany(`${path}.rules`, rules.length, rulesMax)
@@ -135,7 +135,7 @@ function successPolicyFaults(faults: Faults, path: string, policy: SuccessPolicy
   }
 }
 
-function failurePolicyFaults(faults: Faults, path: string, policy: PodFailurePolicy, spec: JobSpec): void {
+function failurePolicyFaults(faults: FieldErrors, path: string, policy: PodFailurePolicy, spec: JobSpec): void {
   const rules = policy.rules ?? []
   if (rules.length > rulesMax) faults.tooMany(`${path}.rules`, rules.length, rulesMax)
   const { containers, initContainers } = spec.template?.spec ?? { containers: [] }
@@ -143,7 +143,7 @@ function failurePolicyFaults(faults: Faults, path: string, policy: PodFailurePol
   for (const [i, rule] of rules.entries()) failureRuleFaults(faults, `${path}.rules[${i}]`, rule, spec, names)
 }
 
-function failureRuleFaults(faults: Faults, path: string, rule: PodFailurePolicyRule, spec: JobSpec, names: ReadonlySet<string>): void {
+function failureRuleFaults(faults: FieldErrors, path: string, rule: PodFailurePolicyRule, spec: JobSpec, names: ReadonlySet<string>): void {
   const { action, onExitCodes, onPodConditions = [] } = rule
   if (action === 'FailIndex' && spec.backoffLimitPerIndex === undefined)
     faults.invalid(`${path}.action`, action, 'requires the backoffLimitPerIndex to be set')
@@ -162,7 +162,7 @@ function failureRuleFaults(faults: Faults, path: string, rule: PodFailurePolicyR
 }
 
 function exitCodesFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   rule: NonNullable<PodFailurePolicyRule['onExitCodes']>,
   names: ReadonlySet<string>,

@@ -4,7 +4,7 @@
  */
 import type { Job, JobStatus } from '../../types/batch-v1.js'
 import { sameJson } from '../../same-json.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import { countIndexes, indexesOverlap } from './indexes.js'
 import { isIndexed } from './job-spec.js'
 
@@ -22,7 +22,7 @@ type Changed = (
   ...names: readonly (keyof JobStatus | 'Complete' | 'Failed' | 'FailureTarget' | 'SuccessCriteriaMet' | 'finished')[]
 ) => boolean
 
-export function jobStatusFaults(faults: Faults, job: Job, old: Job): void {
+export function jobStatusFaults(faults: FieldErrors, job: Job, old: Job): void {
   const status = job.status ?? {}
   const changed: Changed = (...names) =>
     names.some((name) => {
@@ -41,7 +41,7 @@ export function jobStatusFaults(faults: Faults, job: Job, old: Job): void {
   countersFaults(faults, job, old)
 }
 
-function uncountedFaults(faults: Faults, { uncountedTerminatedPods }: JobStatus): void {
+function uncountedFaults(faults: FieldErrors, { uncountedTerminatedPods }: JobStatus): void {
   const seen = new Set<string>()
   for (const kind of ['succeeded', 'failed'] as const)
     for (const [i, uid] of (uncountedTerminatedPods?.[kind] ?? []).entries()) {
@@ -53,7 +53,7 @@ function uncountedFaults(faults: Faults, { uncountedTerminatedPods }: JobStatus)
 }
 
 /** A Job ends in one way, of which it has been told before. */
-function outcomeFaults(faults: Faults, job: Job, old: Job, changed: Changed): void {
+function outcomeFaults(faults: FieldErrors, job: Job, old: Job, changed: Changed): void {
   const { conditions } = job.status ?? {}
   const fault = (detail: string) => faults.invalid('status.conditions', conditions, detail)
   const [complete, failed] = [isTrue(job, 'Complete'), isTrue(job, 'Failed')]
@@ -73,7 +73,7 @@ function outcomeFaults(faults: Faults, job: Job, old: Job, changed: Changed): vo
 }
 
 /** Of a Job that has ended nothing is left over. */
-function finishedFaults(faults: Faults, job: Job, changed: Changed): void {
+function finishedFaults(faults: FieldErrors, job: Job, changed: Changed): void {
   if (!isFinished(job)) return
   const { startTime, active = 0, terminating = 0, uncountedTerminatedPods } = job.status ?? {}
   if (active > 0 && changed('finished', 'active')) faults.invalid('status.active', active, 'active>0 is invalid for finished job')
@@ -87,7 +87,7 @@ function finishedFaults(faults: Faults, job: Job, changed: Changed): void {
     faults.invalid('status.uncountedTerminatedPods', uncountedTerminatedPods, 'must be empty for finished job')
 }
 
-function timesFaults(faults: Faults, job: Job, old: Job, changed: Changed): void {
+function timesFaults(faults: FieldErrors, job: Job, old: Job, changed: Changed): void {
   const { startTime, completionTime } = job.status ?? {}
   const before = old.status ?? {}
   const at = 'status.completionTime'
@@ -104,7 +104,7 @@ function timesFaults(faults: Faults, job: Job, old: Job, changed: Changed): void
     faults.invalid('status.startTime', startTime ?? null, 'field is immutable for unsuspended job once set')
 }
 
-function countersFaults(faults: Faults, { spec, status = {} }: Job, old: Job): void {
+function countersFaults(faults: FieldErrors, { spec, status = {} }: Job, old: Job): void {
   // An indexed Job that is made smaller forgets what its last indexes did.
   const mayShrink = spec !== undefined && isIndexed(spec) && spec.completions === spec.parallelism
   for (const name of mayShrink ? (['failed'] as const) : (['succeeded', 'failed'] as const))
@@ -112,7 +112,7 @@ function countersFaults(faults: Faults, { spec, status = {} }: Job, old: Job): v
       faults.invalid(`status.${name}`, status[name] ?? 0, `cannot decrease the ${name} counter`)
 }
 
-function indexesFaults(faults: Faults, { spec, status }: Job, changed: Changed): void {
+function indexesFaults(faults: FieldErrors, { spec, status }: Job, changed: Changed): void {
   const { completedIndexes = '', failedIndexes } = status ?? {}
   const { completions, backoffLimitPerIndex } = spec ?? {}
   const isOdd = (indexes: string) => completions !== undefined && countIndexes(indexes, completions) === undefined

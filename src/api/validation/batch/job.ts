@@ -6,7 +6,7 @@ import { oddName } from '../core/pod-warnings.js'
 import { ratchetOf } from '../core/pod-template.js'
 import { labelSelectorOf } from '../../selectors/label.js'
 import { sameJson } from '../../same-json.js'
-import { Faults } from '../faults.js'
+import { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isLabel } from '../names.js'
 import { isEmptySelector, labelSelectorFaults } from '../selectors.js'
@@ -15,10 +15,10 @@ import { jobStatusFaults, isTrue } from './job-status.js'
 
 const empty = { template: {} } as JobSpec
 
-function jobFaults(faults: Faults, job: Job, old?: Job): void {
+function jobFaults(faults: FieldErrors, job: Job, old?: Job): void {
   const { spec = empty } = job
   if (spec.manualSelector !== true && spec.selector) generatedSelectorFaults(faults, job, old)
-  const ofSpec = new Faults()
+  const ofSpec = new FieldErrors()
   wholeSpecFaults(ofSpec, spec, old)
   faults.addAll(ofSpec.list)
   hostNameFaults(faults, job)
@@ -26,7 +26,7 @@ function jobFaults(faults: Faults, job: Job, old?: Job): void {
   if (old) faults.addAll(ofSpec.list)
 }
 
-function wholeSpecFaults(faults: Faults, spec: JobSpec, old: Job | undefined): void {
+function wholeSpecFaults(faults: FieldErrors, spec: JobSpec, old: Job | undefined): void {
   const { selector } = spec
   jobSpecFaults(faults, 'spec', spec, ratchetOf(old?.spec?.template?.spec))
   if (!selector) faults.required('spec.selector')
@@ -35,14 +35,14 @@ function wholeSpecFaults(faults: Faults, spec: JobSpec, old: Job | undefined): v
 }
 
 /** The host name of its last pod must be one. */
-function hostNameFaults(faults: Faults, { metadata, spec = empty }: Job): void {
+function hostNameFaults(faults: FieldErrors, { metadata, spec = empty }: Job): void {
   const { completions = 0 } = spec
   if (isIndexed(spec) && completions > 0 && !isLabel(`${metadata.name}-${completions - 1}`))
     faults.invalid('metadata.name', metadata.name, 'will not able to create pod with invalid DNS label')
 }
 
 /** A selector that the server writes matches this Job's pods alone; one of the client's own is not what was asked for. */
-function generatedSelectorFaults(faults: Faults, { metadata, spec = empty }: Job, old: Job | undefined): void {
+function generatedSelectorFaults(faults: FieldErrors, { metadata, spec = empty }: Job, old: Job | undefined): void {
   const { uid = '', name = '' } = metadata
   const prefixed = { 'batch.kubernetes.io/controller-uid': uid, 'batch.kubernetes.io/job-name': name }
   // Jobs of before 1.27 have none with the prefix.
@@ -59,7 +59,7 @@ function generatedSelectorFaults(faults: Faults, { metadata, spec = empty }: Job
     faults.invalid('spec.selector', spec.selector, '`selector` not auto-generated')
 }
 
-function jobUpdateFaults(faults: Faults, job: Job, old: Job): void {
+function jobUpdateFaults(faults: FieldErrors, job: Job, old: Job): void {
   jobFaults(faults, job, old)
   const [spec, before] = [job.spec ?? empty, old.spec ?? empty]
   completionsUpdate(faults, spec, before)
@@ -70,7 +70,7 @@ function jobUpdateFaults(faults: Faults, job: Job, old: Job): void {
 }
 
 /** KEP-3715: an indexed Job is resized by completions and parallelism together. */
-function completionsUpdate(faults: Faults, spec: JobSpec, old: JobSpec): void {
+function completionsUpdate(faults: FieldErrors, spec: JobSpec, old: JobSpec): void {
   if (spec.completions === old.completions) return
   if (!isIndexed(spec)) return immutableField(faults, 'spec.completions', spec.completions, old.completions)
   if (spec.completions !== undefined && spec.completions !== spec.parallelism)
@@ -78,7 +78,7 @@ function completionsUpdate(faults: Faults, spec: JobSpec, old: JobSpec): void {
 }
 
 /** KEP-2926: of a Job that is suspended (its controller says so) where its pods go may change, and what they ask for. */
-function templateUpdate(faults: Faults, job: Job, old: Job): void {
+function templateUpdate(faults: FieldErrors, job: Job, old: Job): void {
   const [now, before] = [job.spec?.template, old.spec?.template]
   const suspended = old.spec?.suspend === true && isTrue(old, 'Suspended') && (old.status?.active ?? 0) === 0
   if (!suspended) return immutableField(faults, 'spec.template', now, before)

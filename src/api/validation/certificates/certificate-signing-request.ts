@@ -4,7 +4,7 @@
  */
 import { repeatedIndexes } from '../../lists.js'
 import type { CertificateSigningRequest } from '../../types/certificates-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { signerNameFaults } from './signer-name.js'
 
@@ -39,7 +39,7 @@ const final = new Set(['Approved', 'Denied', 'Failed'])
 const statuses = new Set(['False', 'True', 'Unknown'])
 const expirationSecondsMin = 600
 
-function createFaults(faults: Faults, { spec }: Request): void {
+function createFaults(faults: FieldErrors, { spec }: Request): void {
   const { signerName = '', expirationSeconds } = spec ?? {}
   const given = spec?.usages ?? []
   if (given.length === 0) faults.required('spec.usages')
@@ -55,7 +55,7 @@ function createFaults(faults: Faults, { spec }: Request): void {
     faults.invalid('spec.expirationSeconds', expirationSeconds, 'may not specify a duration less than 600 seconds (10 minutes)')
 }
 
-function conditionsFaults(faults: Faults, { status }: Request): void {
+function conditionsFaults(faults: FieldErrors, { status }: Request): void {
   const conditions = status?.conditions ?? []
   const seen = new Set<string>()
   for (const [i, { type = '', status: is = '' }] of conditions.entries()) {
@@ -70,7 +70,7 @@ function conditionsFaults(faults: Faults, { status }: Request): void {
 }
 
 /** What was decided stays; who may decide is the subresource's matter. */
-function decisionsUpdate(faults: Faults, request: Request, old: Request, mayDecide: boolean): void {
+function decisionsUpdate(faults: FieldErrors, request: Request, old: Request, mayDecide: boolean): void {
   conditionsFaults(faults, request)
   const types = (of: Request) => new Set((of.status?.conditions ?? []).map(({ type }) => type))
   const [now, before] = [types(request), types(old)]
@@ -81,7 +81,7 @@ function decisionsUpdate(faults: Faults, request: Request, old: Request, mayDeci
     if (now.has(type) && !before.has(type)) faults.forbidden('status.conditions', `updates may not add a condition of type "${type}"`)
 }
 
-function certificateUpdate(faults: Faults, request: Request, old: Request): void {
+function certificateUpdate(faults: FieldErrors, request: Request, old: Request): void {
   const { certificate } = request.status ?? {}
   if (certificate === old.status?.certificate) return
   if (old.status?.certificate) faults.forbidden('status.certificate', 'updates may not modify existing certificate content')

@@ -1,4 +1,4 @@
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { isLabel, isSubdomain, utf8Length } from '../names.js'
 
 const domainLengthMax = 253
@@ -6,7 +6,7 @@ const domainLengthMax = 253
 const lengthMax = 571
 
 /** "example.com/signer-name": who signs (KEP-1513). Of each side the first part that is wrong is named. */
-export function signerNameFaults(faults: Faults, path: string, name: string): void {
+export function signerNameFaults(faults: FieldErrors, path: string, name: string): void {
   if (name === '') return faults.required(path)
   const [domain = '', rest, ...more] = name.split('/')
   if (rest === undefined || more.length > 0)

@@ -1,9 +1,9 @@
 /** Leases (coordination.k8s.io/v1). */
 import type { Lease } from '../../types/coordination-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { sameRules } from '../kind-rules.js'
 
-function leaseFaults(faults: Faults, { spec = {} }: Lease): void {
+function leaseFaults(faults: FieldErrors, { spec = {} }: Lease): void {
   const { leaseDurationSeconds: duration, leaseTransitions } = spec
   if (duration !== undefined && duration <= 0) faults.invalid('spec.leaseDurationSeconds', duration, 'must be greater than 0')
   faults.nonNegative('spec.leaseTransitions', leaseTransitions)

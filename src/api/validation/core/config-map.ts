@@ -1,7 +1,7 @@
 /** ConfigMaps (core/v1). */
 import type { ConfigMap } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeConfigKey, utf8Length } from '../names.js'
 
@@ -13,7 +13,7 @@ export function decodedLength(base64: string): number {
   return Math.floor((base64.length * 3) / 4) - padding
 }
 
-function configMapFaults(faults: Faults, { data = {}, binaryData = {} }: ConfigMap): void {
+function configMapFaults(faults: FieldErrors, { data = {}, binaryData = {} }: ConfigMap): void {
   let bytes = 0
   for (const key in data) {
     mustBeConfigKey(faults, `data[${key}]`, key)

@@ -15,7 +15,7 @@ import type {
   SleepAction,
   TCPSocketAction,
 } from '../../types/core-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { headerNameDetail } from '../name-errors.js'
 import {
   isHeaderName,
@@ -61,7 +61,7 @@ const sizeDivisors = new Set(['1', ...['k', 'M', 'G', 'T', 'P', 'E', 'Ki', 'Mi',
 const cpuDivisors = new Set(['1m', '1'])
 const divided: Readonly<Record<string, string>> = { cpu: 'cpu', memory: 'memory', 'ephemeral-storage': 'local ephemeral storage' }
 
-export function portsFaults(faults: Faults, path: string, ports: readonly ContainerPort[] | undefined): void {
+export function portsFaults(faults: FieldErrors, path: string, ports: readonly ContainerPort[] | undefined): void {
   if (!ports) return
   const names = new Set<string>()
   for (let i = 0; i < ports.length; i++) {
@@ -79,7 +79,7 @@ export function portsFaults(faults: Faults, path: string, ports: readonly Contai
   }
 }
 
-export function envFaults(faults: Faults, path: string, variables: readonly EnvVar[] | undefined): void {
+export function envFaults(faults: FieldErrors, path: string, variables: readonly EnvVar[] | undefined): void {
   if (!variables) return
   for (let i = 0; i < variables.length; i++) {
     const { name, value, valueFrom } = variables[i] as EnvVar
@@ -89,7 +89,7 @@ export function envFaults(faults: Faults, path: string, variables: readonly EnvV
   }
 }
 
-function valueFromFaults(faults: Faults, path: string, source: EnvVarSource, value: string | undefined): void {
+function valueFromFaults(faults: FieldErrors, path: string, source: EnvVarSource, value: string | undefined): void {
   const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = source
   if (fieldRef) fieldRefFaults(faults, `${path}.fieldRef`, fieldRef, envFields)
   if (resourceFieldRef) resourceRefFaults(faults, `${path}.resourceFieldRef`, resourceFieldRef, false)
@@ -104,7 +104,7 @@ function valueFromFaults(faults: Faults, path: string, source: EnvVarSource, val
 }
 
 /** KEP-3721: a variable out of a file that an init container has written. */
-function fileRefFaults(faults: Faults, path: string, { volumeName, path: file, key }: FileKeySelector): void {
+function fileRefFaults(faults: FieldErrors, path: string, { volumeName, path: file, key }: FileKeySelector): void {
   if (!key) faults.required(`${path}.key`)
   else mustBeEnvName(faults, `${path}.key`, key)
   if (!volumeName) faults.required(`${path}.volumeName`)
@@ -113,13 +113,13 @@ function fileRefFaults(faults: Faults, path: string, { volumeName, path: file, k
   else mustNotStepBack(faults, `${path}.path`, file)
 }
 
-function keyRefFaults(faults: Faults, path: string, { name = '', key }: { name?: string; key?: string }): void {
+function keyRefFaults(faults: FieldErrors, path: string, { name = '', key }: { name?: string; key?: string }): void {
   mustBeSubdomain(faults, `${path}.name`, name)
   if (!key) faults.required(`${path}.key`)
   else mustBeConfigKey(faults, `${path}.key`, key)
 }
 
-export function fieldRefFaults(faults: Faults, path: string, ref: ObjectFieldSelector, allowed: ReadonlySet<string>): void {
+export function fieldRefFaults(faults: FieldErrors, path: string, ref: ObjectFieldSelector, allowed: ReadonlySet<string>): void {
   const { apiVersion = '', fieldPath = '' } = ref
   if (apiVersion === '') return faults.required(`${path}.apiVersion`)
   if (fieldPath === '') return faults.required(`${path}.fieldPath`)
@@ -131,7 +131,7 @@ export function fieldRefFaults(faults: Faults, path: string, ref: ObjectFieldSel
   else if (!allowed.has(of)) faults.notSupported(`${path}.fieldPath`, fieldPath, allowed)
 }
 
-export function resourceRefFaults(faults: Faults, path: string, ref: ResourceFieldSelector, inVolume: boolean): void {
+export function resourceRefFaults(faults: FieldErrors, path: string, ref: ResourceFieldSelector, inVolume: boolean): void {
   const { containerName, resource = '', divisor = '0' } = ref
   const isHugePages = resource.startsWith('limits.hugepages-') || resource.startsWith('requests.hugepages-')
   if (inVolume && !containerName) faults.required(`${path}.containerName`)
@@ -145,7 +145,7 @@ export function resourceRefFaults(faults: Faults, path: string, ref: ResourceFie
   faults.invalid(`${path}.divisor`, resource, `only divisor's values ${known} are supported with the ${kind} resource`)
 }
 
-export function envFromFaults(faults: Faults, path: string, sources: readonly EnvFromSource[] | undefined): void {
+export function envFromFaults(faults: FieldErrors, path: string, sources: readonly EnvFromSource[] | undefined): void {
   if (!sources) return
   for (const [i, { prefix, configMapRef, secretRef }] of sources.entries()) {
     if (prefix) mustBeEnvName(faults, `${path}[${i}].prefix`, prefix)
@@ -156,7 +156,7 @@ export function envFromFaults(faults: Faults, path: string, sources: readonly En
   }
 }
 
-function envSourceFaults(faults: Faults, path: string, { name }: { name?: string }): void {
+function envSourceFaults(faults: FieldErrors, path: string, { name }: { name?: string }): void {
   if (!name) faults.required(`${path}.name`)
   // Judged as a prefix of names, which may end in a dash.
   else mustBeSubdomain(faults, `${path}.name`, name.length > 1 && name.endsWith('-') ? `${name}a` : name)
@@ -165,7 +165,7 @@ function envSourceFaults(faults: Faults, path: string, { name }: { name?: string
 export type ProbeKind = 'liveness' | 'readiness' | 'startup'
 
 export function probeFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   probe: Probe | undefined,
   kind: ProbeKind,
@@ -185,7 +185,12 @@ export function probeFaults(
   } else if (successThreshold !== 1) faults.invalid(`${path}.successThreshold`, successThreshold, 'must be 1')
 }
 
-export function lifecycleFaults(faults: Faults, path: string, lifecycle: Lifecycle | undefined, graceSeconds: number | undefined): void {
+export function lifecycleFaults(
+  faults: FieldErrors,
+  path: string,
+  lifecycle: Lifecycle | undefined,
+  graceSeconds: number | undefined,
+): void {
   if (lifecycle?.postStart) handlerFaults(faults, `${path}.postStart`, lifecycle.postStart, graceSeconds)
   if (lifecycle?.preStop) handlerFaults(faults, `${path}.preStop`, lifecycle.preStop, graceSeconds)
 }
@@ -199,7 +204,7 @@ interface Handler {
 }
 
 /** Exactly one way; of several the first is judged and the others are refused. */
-function handlerFaults(faults: Faults, path: string, handler: Handler, graceSeconds: number | undefined): void {
+function handlerFaults(faults: FieldErrors, path: string, handler: Handler, graceSeconds: number | undefined): void {
   const { exec, httpGet, tcpSocket, grpc, sleep } = handler
   let found = false
   const isFirst = (name: keyof Handler) => {
@@ -220,7 +225,7 @@ function handlerFaults(faults: Faults, path: string, handler: Handler, graceSeco
   if (!found) faults.required(path, 'must specify a handler type')
 }
 
-function httpGetFaults(faults: Faults, path: string, { path: url, port, scheme, httpHeaders = [] }: HTTPGetAction): void {
+function httpGetFaults(faults: FieldErrors, path: string, { path: url, port, scheme, httpHeaders = [] }: HTTPGetAction): void {
   if (!url) faults.required(`${path}.path`)
   mustBePortOrName(faults, `${path}.port`, port)
   if (!schemes.has(scheme ?? '')) faults.notSupported(`${path}.scheme`, scheme, schemes)

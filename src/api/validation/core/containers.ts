@@ -8,7 +8,7 @@ import type {
   VolumeDevice,
   VolumeMount,
 } from '../../types/core-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { mustBeLabel, mustBeRelativePath, stepsBack } from '../names.js'
 import { requirementsFaults } from '../resources.js'
 import { envFaults, envFromFaults, lifecycleFaults, portsFaults, probeFaults } from './container-parts.js'
@@ -36,7 +36,7 @@ const restartRulesMax = 20
 
 type Common = Omit<Container, 'name'> & { readonly name?: string }
 
-export function containersFaults(faults: Faults, path: string, context: ContainersContext): void {
+export function containersFaults(faults: FieldErrors, path: string, context: ContainersContext): void {
   const { spec } = context
   const containers = spec.containers ?? []
   if (containers.length === 0) return faults.required(path)
@@ -54,7 +54,7 @@ export function containersFaults(faults: Faults, path: string, context: Containe
   hostPortFaults(faults, path, containers)
 }
 
-export function initContainersFaults(faults: Faults, path: string, context: ContainersContext): void {
+export function initContainersFaults(faults: FieldErrors, path: string, context: ContainersContext): void {
   const { spec } = context
   const { initContainers, containers } = spec
   if (!initContainers || initContainers.length === 0) return
@@ -73,7 +73,7 @@ export function initContainersFaults(faults: Faults, path: string, context: Cont
 }
 
 /** What runs once, before the others: nothing watches it, and nobody starts it again for more memory. */
-function shortLivedFaults(faults: Faults, path: string, container: Container): void {
+function shortLivedFaults(faults: FieldErrors, path: string, container: Container): void {
   for (const member of ['lifecycle', 'livenessProbe', 'readinessProbe', 'startupProbe'] as const)
     if (container[member]) faults.forbidden(`${path}.${member}`, 'may not be set for init containers without restartPolicy=Always')
   for (const [i, { restartPolicy }] of (container.resizePolicy ?? []).entries())
@@ -98,7 +98,7 @@ const notEphemeral = [
   'restartPolicyRules',
 ] as const
 
-export function ephemeralContainersFaults(faults: Faults, path: string, context: ContainersContext): void {
+export function ephemeralContainersFaults(faults: FieldErrors, path: string, context: ContainersContext): void {
   const { ephemeralContainers, containers, initContainers } = context.spec
   if (!ephemeralContainers || ephemeralContainers.length === 0) return
   const others = new Set([...(containers ?? []), ...(initContainers ?? [])].map(({ name }) => name))
@@ -129,25 +129,25 @@ function isSet(container: object, member: string): boolean {
 
 /** Images of pods (not of templates) are judged more strictly. */
 export function paddedImagesFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   containers: readonly (Container | EphemeralContainer)[] | undefined,
 ): void {
   for (let i = 0; i < (containers?.length ?? 0); i++) paddedImageFaults(faults, `${path}[${i}]`, containers?.[i]?.image)
 }
 
-function paddedImageFaults(faults: Faults, path: string, image: string | undefined): void {
+function paddedImageFaults(faults: FieldErrors, path: string, image: string | undefined): void {
   if (image && image !== image.trim()) faults.invalid(`${path}.image`, image, 'must not have leading or trailing whitespace')
 }
 
-function longLivedFaults(faults: Faults, path: string, container: Container, { terminationGracePeriodSeconds: grace }: PodSpec): void {
+function longLivedFaults(faults: FieldErrors, path: string, container: Container, { terminationGracePeriodSeconds: grace }: PodSpec): void {
   lifecycleFaults(faults, `${path}.lifecycle`, container.lifecycle, grace)
   probeFaults(faults, `${path}.livenessProbe`, container.livenessProbe, 'liveness', grace)
   probeFaults(faults, `${path}.readinessProbe`, container.readinessProbe, 'readiness', grace)
   probeFaults(faults, `${path}.startupProbe`, container.startupProbe, 'startup', grace)
 }
 
-function commonFaults(faults: Faults, path: string, container: Common, context: ContainersContext): void {
+function commonFaults(faults: FieldErrors, path: string, container: Common, context: ContainersContext): void {
   const { spec, volumes, claimNames, hostUsers } = context
   if (!container.name) faults.required(`${path}.name`)
   else mustBeLabel(faults, `${path}.name`, container.name)
@@ -165,7 +165,7 @@ function commonFaults(faults: Faults, path: string, container: Common, context: 
 }
 
 function resizePolicyFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   policies: readonly ContainerResizePolicy[] | undefined,
   podPolicy: string | undefined,
@@ -183,7 +183,7 @@ function resizePolicyFaults(
 }
 
 /** KEP-5307, KEP-5532: containers may have a restart policy of their own, with rules by exit code. */
-function restartRulesFaults(faults: Faults, path: string, container: Container): void {
+function restartRulesFaults(faults: FieldErrors, path: string, container: Container): void {
   const { restartPolicy, restartPolicyRules: rules = [] } = container
   if (restartPolicy !== undefined) faults.optionalWord(`${path}.restartPolicy`, restartPolicy, restartPolicies)
   else if (rules.length > 0) faults.required(`${path}.restartPolicy`, restartPolicyDetail)
@@ -203,7 +203,7 @@ function restartRulesFaults(faults: Faults, path: string, container: Container):
 }
 
 /** Ports of the host that two containers would both want. */
-function hostPortFaults(faults: Faults, path: string, containers: readonly Container[]): void {
+function hostPortFaults(faults: FieldErrors, path: string, containers: readonly Container[]): void {
   let taken: Set<string> | undefined
   for (let i = 0; i < containers.length; i++) {
     const ports = containers[i]?.ports
@@ -218,7 +218,7 @@ function hostPortFaults(faults: Faults, path: string, containers: readonly Conta
   }
 }
 
-function mountsFaults(faults: Faults, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
+function mountsFaults(faults: FieldErrors, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
   const mounts = container.volumeMounts
   if (!mounts) return
   const points = new Set<string>()
@@ -248,7 +248,7 @@ function mountsFaults(faults: Faults, path: string, container: Common, volumes: 
   }
 }
 
-function propagationFaults(faults: Faults, path: string, mount: VolumeMount, container: Common): void {
+function propagationFaults(faults: FieldErrors, path: string, mount: VolumeMount, container: Common): void {
   const { mountPropagation: propagation, recursiveReadOnly: recursion } = mount
   if (propagation !== undefined) {
     if (!propagations.has(propagation)) faults.notSupported(`${path}.mountPropagation`, propagation, propagations)
@@ -263,7 +263,7 @@ function propagationFaults(faults: Faults, path: string, mount: VolumeMount, con
     faults.forbidden(at, 'may only be specified when mountPropagation is None or not specified')
 }
 
-function devicesFaults(faults: Faults, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
+function devicesFaults(faults: FieldErrors, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
   const devices = container.volumeDevices
   if (!devices) return
   const mountNames = new Set(container.volumeMounts?.map(({ name }) => name))

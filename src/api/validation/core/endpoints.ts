@@ -1,14 +1,14 @@
 /** Endpoints (core/v1). */
 import type { EndpointAddress, EndpointPort, Endpoints } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isIp, mustBeIp, mustBeLabel, mustBePort, mustBeQualified, mustBeSubdomain } from '../names.js'
 import { protocols } from './container-parts.js'
 import { addressWarnings } from '../warnings.js'
 import { specialAddressFaults } from './special-address.js'
 
-function endpointsFaults(faults: Faults, { subsets = [] }: Endpoints): void {
+function endpointsFaults(faults: FieldErrors, { subsets = [] }: Endpoints): void {
   for (const [i, { addresses = [], notReadyAddresses = [], ports = [] }] of subsets.entries()) {
     const at = `subsets[${i}]`
     if (addresses.length === 0 && notReadyAddresses.length === 0) faults.required(at, 'must specify `addresses` or `notReadyAddresses`')
@@ -18,14 +18,14 @@ function endpointsFaults(faults: Faults, { subsets = [] }: Endpoints): void {
   }
 }
 
-function addressFaults(faults: Faults, path: string, { ip = '', hostname, nodeName }: EndpointAddress): void {
+function addressFaults(faults: FieldErrors, path: string, { ip = '', hostname, nodeName }: EndpointAddress): void {
   if (!isIp(ip)) mustBeIp(faults, `${path}.ip`, ip)
   if (hostname) mustBeLabel(faults, `${path}.hostname`, hostname)
   if (nodeName !== undefined) mustBeSubdomain(faults, `${path}.nodeName`, nodeName)
   specialAddressFaults(faults, `${path}.ip`, ip)
 }
 
-function portFaults(faults: Faults, path: string, { name, port = 0, protocol, appProtocol }: EndpointPort, needsName: boolean): void {
+function portFaults(faults: FieldErrors, path: string, { name, port = 0, protocol, appProtocol }: EndpointPort, needsName: boolean): void {
   if (name) mustBeLabel(faults, `${path}.name`, name)
   else if (needsName) faults.required(`${path}.name`)
   mustBePort(faults, `${path}.port`, port)

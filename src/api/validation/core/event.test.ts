@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Event } from '../../types/core-v1.js'
-import { Faults } from '../faults.js'
+import { FieldErrors } from '../field-errors.js'
 import { judge } from '../testdata/judge.js'
 import { newEventRules } from './event.js'
 
@@ -27,7 +27,7 @@ it('events of the old form need to be beside their object alone, those with a ti
 
 it('through events.k8s.io/v1 they are of the new form, and only their series goes on', () => {
   const faultsOf = (now: Event, old?: Event) => {
-    const faults = new Faults()
+    const faults = new FieldErrors()
     if (old) newEventRules.update(faults, now, old)
     else newEventRules.create(faults, now)
     return faults.list.map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)

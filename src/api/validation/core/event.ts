@@ -4,7 +4,7 @@
  */
 import type { Event } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isQualifiedName, mustBeQualified, utf8Length } from '../names.js'
 
@@ -13,7 +13,7 @@ const messageLengthMax = 1024
 const types = new Set(['Normal', 'Warning'])
 
 /** Events of cluster-scoped objects are in "default"; others beside their object. */
-function placeFaults(faults: Faults, { metadata: { namespace = '' }, involvedObject, eventTime }: Event): void {
+function placeFaults(faults: FieldErrors, { metadata: { namespace = '' }, involvedObject, eventTime }: Event): void {
   const about = involvedObject?.namespace ?? ''
   const isRight = eventTime
     ? about !== '' || namespace === 'default' || namespace === 'kube-system'
@@ -21,7 +21,7 @@ function placeFaults(faults: Faults, { metadata: { namespace = '' }, involvedObj
   if (!isRight) faults.invalid('involvedObject.namespace', about, 'does not match event.namespace')
 }
 
-function eventFaults(faults: Faults, event: Event, controllerPath: string): void {
+function eventFaults(faults: FieldErrors, event: Event, controllerPath: string): void {
   placeFaults(faults, event)
   if (!event.eventTime) return
   const { reportingComponent: controller = '', message = '' } = event
@@ -35,18 +35,18 @@ function eventFaults(faults: Faults, event: Event, controllerPath: string): void
   if (utf8Length(message) > messageLengthMax) faults.invalid('message', message, `can have at most ${messageLengthMax} characters`)
 }
 
-const coreFaults = (faults: Faults, event: Event) => eventFaults(faults, event, 'reportingComponent')
+const coreFaults = (faults: FieldErrors, event: Event) => eventFaults(faults, event, 'reportingComponent')
 
 export const eventRules: KindRules<Event> = { create: coreFaults, update: coreFaults }
 
-function seriesFaults(faults: Faults, { series }: Event): void {
+function seriesFaults(faults: FieldErrors, { series }: Event): void {
   if (!series) return
   if ((series.count ?? 0) < 2) faults.invalid('series.count', series.count ?? 0, 'should be at least 2')
   if (!series.lastObservedTime) faults.required('series.lastObservedTime')
 }
 
 /** What came of it before there was a series; the new form has no such members of its own. */
-function oldMembersFaults(faults: Faults, { firstTimestamp, lastTimestamp, count, source }: Event): void {
+function oldMembersFaults(faults: FieldErrors, { firstTimestamp, lastTimestamp, count, source }: Event): void {
   const unset = (path: string, value: unknown) => value && faults.invalid(path, value, 'needs to be unset')
   unset('firstTimestamp', firstTimestamp)
   unset('lastTimestamp', lastTimestamp)

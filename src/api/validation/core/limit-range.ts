@@ -1,7 +1,7 @@
 /** LimitRanges (core/v1): the bounds of each resource fit together. */
 import type { LimitRange, LimitRangeItem } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { sameRules } from '../kind-rules.js'
 import { isQualifiedName, mustBeQualified } from '../names.js'
 import { containerResourceNameFaults, isHugePages, isNativeResource, resourceNameFaults } from '../resources.js'
@@ -9,7 +9,7 @@ import { containerResourceNameFaults, isHugePages, isNativeResource, resourceNam
 const types = new Set(['Container', 'PersistentVolumeClaim', 'Pod'])
 const unit = 1_000_000_000n
 
-function limitRangeFaults(faults: Faults, { spec }: LimitRange): void {
+function limitRangeFaults(faults: FieldErrors, { spec }: LimitRange): void {
   const seen = new Set<string>()
   for (const [i, item] of (spec?.limits ?? []).entries()) {
     const at = `spec.limits[${i}]`
@@ -22,7 +22,7 @@ function limitRangeFaults(faults: Faults, { spec }: LimitRange): void {
   }
 }
 
-function itemFaults(faults: Faults, path: string, item: LimitRangeItem): void {
+function itemFaults(faults: FieldErrors, path: string, item: LimitRangeItem): void {
   const { type, min = {}, max = {}, maxLimitRequestRatio = {} } = item
   const isPod = type === 'Pod'
   const nameRule = isPod || type === 'Container' ? containerResourceNameFaults : resourceNameFaults
@@ -43,7 +43,7 @@ function itemFaults(faults: Faults, path: string, item: LimitRangeItem): void {
   for (const name of names) boundsFaults(faults, path, name, isPod ? { min, max, maxLimitRequestRatio } : item)
 }
 
-function boundsFaults(faults: Faults, path: string, name: string, item: Omit<LimitRangeItem, 'type'>): void {
+function boundsFaults(faults: FieldErrors, path: string, name: string, item: Omit<LimitRangeItem, 'type'>): void {
   const of = (kind: 'min' | 'max' | 'default' | 'defaultRequest' | 'maxLimitRequestRatio') => {
     const text = item[kind]?.[name]
     return text === undefined ? undefined : amountOf(text).nanos

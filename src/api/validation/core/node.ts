@@ -1,13 +1,13 @@
 /** Nodes (core/v1). */
 import type { Node } from '../../types/core-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeCidr, mustDifferInFamily } from '../names.js'
 import { amountFaults } from '../resources.js'
 import { rangeWarnings } from '../warnings.js'
 import { taintsFaults } from './scheduling-rules.js'
 
-function amountsFaults(faults: Faults, { status = {} }: Node): void {
+function amountsFaults(faults: FieldErrors, { status = {} }: Node): void {
   for (const kind of ['capacity', 'allocatable'] as const)
     for (const name in status[kind]) amountFaults(faults, `status.${kind}.${name}`, name, status[kind]?.[name] ?? '')
 }
@@ -15,7 +15,7 @@ function amountsFaults(faults: Faults, { status = {} }: Node): void {
 const declaredFeature = /^[A-Z][A-Za-z0-9]*(?:\/[A-Za-z0-9]+)*$/
 
 /** What a node says that it can do (KEP-5328): names in order, each once. */
-function declaredFeaturesFaults(faults: Faults, features: readonly string[] | undefined): void {
+function declaredFeaturesFaults(faults: FieldErrors, features: readonly string[] | undefined): void {
   for (const [i, feature] of (features ?? []).entries()) {
     const path = `status.declaredFeatures[${i}]`
     const before = features?.[i - 1]
@@ -32,7 +32,7 @@ function declaredFeaturesFaults(faults: Faults, features: readonly string[] | un
   }
 }
 
-function rangesFaults(faults: Faults, ranges: readonly string[] | undefined): void {
+function rangesFaults(faults: FieldErrors, ranges: readonly string[] | undefined): void {
   if (!ranges || ranges.length === 0) return
   const path = 'spec.podCIDRs'
   for (const [i, range] of ranges.entries()) mustBeCidr(faults, `${path}[${i}]`, range)

@@ -1,7 +1,7 @@
 /** What a PersistentVolumeClaim, or a template of one, asks for (core/v1). */
 import type { PersistentVolumeClaimSpec, TypedLocalObjectReference, TypedObjectReference } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { isSubdomain, mustBeLabel, mustBeSubdomain } from '../names.js'
 import { labelSelectorFaults } from '../selectors.js'
 import { fractionWarnings } from '../warnings.js'
@@ -16,7 +16,7 @@ export interface ClaimOptions {
   readonly anyApiGroup?: boolean
 }
 
-export function claimSpecFaults(faults: Faults, path: string, spec: PersistentVolumeClaimSpec, options: ClaimOptions = {}): void {
+export function claimSpecFaults(faults: FieldErrors, path: string, spec: PersistentVolumeClaimSpec, options: ClaimOptions = {}): void {
   if (!spec.accessModes?.length) faults.required(`${path}.accessModes`, 'at least 1 access mode is required')
   labelSelectorFaults(faults, `${path}.selector`, spec.selector, options.anySelectorValue ? { anyValue: true } : {})
   accessModesFaults(faults, `${path}.accessModes`, spec.accessModes)
@@ -29,7 +29,7 @@ export function claimSpecFaults(faults: Faults, path: string, spec: PersistentVo
   if (spec.volumeAttributesClassName) mustBeSubdomain(faults, `${path}.volumeAttributesClassName`, spec.volumeAttributesClassName)
 }
 
-export function accessModesFaults(faults: Faults, path: string, modes: readonly string[] | undefined): void {
+export function accessModesFaults(faults: FieldErrors, path: string, modes: readonly string[] | undefined): void {
   let single = false
   let others = false
   for (const mode of modes ?? []) {
@@ -40,7 +40,7 @@ export function accessModesFaults(faults: Faults, path: string, modes: readonly 
   if (single && others) faults.forbidden(path, 'may not use ReadWriteOncePod with other access modes')
 }
 
-function dataSourceFaults(faults: Faults, path: string, spec: PersistentVolumeClaimSpec, options: ClaimOptions): void {
+function dataSourceFaults(faults: FieldErrors, path: string, spec: PersistentVolumeClaimSpec, options: ClaimOptions): void {
   const { dataSource, dataSourceRef } = spec
   if (dataSource) sourceRefFaults(faults, `${path}.dataSource`, dataSource, options)
   if (dataSourceRef) sourceRefFaults(faults, `${path}.dataSourceRef`, dataSourceRef, options)
@@ -55,7 +55,7 @@ function dataSourceFaults(faults: Faults, path: string, spec: PersistentVolumeCl
 }
 
 function sourceRefFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   source: TypedLocalObjectReference | TypedObjectReference,
   { anyApiGroup }: ClaimOptions,
@@ -69,7 +69,7 @@ function sourceRefFaults(
   if ('namespace' in source && source.namespace) namespaceOfSource(faults, `${path}.namespace`, source.namespace)
 }
 
-function namespaceOfSource(faults: Faults, path: string, namespace: string): void {
+function namespaceOfSource(faults: FieldErrors, path: string, namespace: string): void {
   mustBeLabel(faults, path, namespace)
 }
 

@@ -2,7 +2,7 @@
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isQualifiedName, mustBeQualified } from '../names.js'
 import { isNativeResource, nonNegativeAmount } from '../resources.js'
@@ -18,7 +18,7 @@ const resizeStates = new Set([
   'NodeResizeInfeasible',
 ])
 
-function claimUpdate(faults: Faults, claim: PersistentVolumeClaim, old: PersistentVolumeClaim): void {
+function claimUpdate(faults: FieldErrors, claim: PersistentVolumeClaim, old: PersistentVolumeClaim): void {
   const [spec = {}, before = {}] = [claim.spec, old.spec]
   const anyApiGroup = [before.dataSource, before.dataSourceRef].some((source) => typeof source?.apiGroup === 'string')
   claimSpecFaults(faults, 'spec', spec, { anySelectorValue: hasOddValues(before.selector), anyApiGroup })
@@ -60,7 +60,7 @@ function masked(
   return copy
 }
 
-function statusFaults(faults: Faults, { status = {} }: PersistentVolumeClaim): void {
+function statusFaults(faults: FieldErrors, { status = {} }: PersistentVolumeClaim): void {
   for (const name in status.capacity) nonNegativeAmount(faults, `status.capacity[${name}]`, status.capacity[name] ?? '')
   for (const [name, state] of Object.entries(status.allocatedResourceStatuses ?? {})) {
     keyFaults(faults, 'status.allocatedResourceStatuses', name)
@@ -70,7 +70,7 @@ function statusFaults(faults: Faults, { status = {} }: PersistentVolumeClaim): v
     if (keyFaults(faults, 'status.allocatedResources', name)) nonNegativeAmount(faults, `status.allocatedResources[${name}]`, amount)
 }
 
-function keyFaults(faults: Faults, path: string, name: string): boolean {
+function keyFaults(faults: FieldErrors, path: string, name: string): boolean {
   if (!isQualifiedName(name)) mustBeQualified(faults, path, name)
   else if (isNativeResource(name) && name !== 'storage') faults.notSupported(path, name, ['storage'])
   else return true

@@ -3,7 +3,7 @@ import { append } from '../../lists.js'
 import { cloneJson } from '../../clone-json.js'
 import type { PersistentVolume, PersistentVolumeSpec, SecretReference } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
-import { Faults, immutable } from '../faults.js'
+import { FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBeSubdomain, mustNotStepBack } from '../names.js'
 import { positiveAmount } from '../resources.js'
@@ -84,7 +84,7 @@ const rules = {
 
 const sourceNames = Object.keys(rules) as (keyof typeof rules)[]
 
-function secretRefFaults(faults: Faults, path: string, ref: SecretReference | undefined): void {
+function secretRefFaults(faults: FieldErrors, path: string, ref: SecretReference | undefined): void {
   if (!ref) return
   if (ref.name) mustBeSubdomain(faults, `${path}.name`, ref.name)
   else faults.required(`${path}.name`)
@@ -92,7 +92,7 @@ function secretRefFaults(faults: Faults, path: string, ref: SecretReference | un
   else faults.required(`${path}.namespace`)
 }
 
-function volumeSpecFaults(faults: Faults, path: string, spec: PersistentVolumeSpec, name: string, old?: PersistentVolumeSpec): void {
+function volumeSpecFaults(faults: FieldErrors, path: string, spec: PersistentVolumeSpec, name: string, old?: PersistentVolumeSpec): void {
   accessFaults(faults, path, spec)
   capacityFaults(faults, `${path}.capacity`, spec.capacity ?? {})
   if (spec.persistentVolumeReclaimPolicy)
@@ -109,7 +109,7 @@ function volumeSpecFaults(faults: Faults, path: string, spec: PersistentVolumeSp
 }
 
 /** A volume that lies in another object (CSI migration): it has no claim, no class and no place of its own. */
-export function inlineVolumeFaults(faults: Faults, path: string, spec: PersistentVolumeSpec): void {
+export function inlineVolumeFaults(faults: FieldErrors, path: string, spec: PersistentVolumeSpec): void {
   const detail = 'may not be specified in the context of inline volumes'
   for (const name of ['claimRef', 'nodeAffinity'] as const) if (spec[name]) faults.forbidden(`${path}.${name}`, detail)
   if (Object.keys(spec.capacity ?? {}).length > 0) faults.forbidden(`${path}.capacity`, detail)
@@ -123,12 +123,12 @@ export function inlineVolumeFaults(faults: Faults, path: string, spec: Persisten
   commonFaults(faults, path, spec, '')
 }
 
-function accessFaults(faults: Faults, path: string, { accessModes }: PersistentVolumeSpec): void {
+function accessFaults(faults: FieldErrors, path: string, { accessModes }: PersistentVolumeSpec): void {
   if (!accessModes?.length) faults.required(`${path}.accessModes`)
   accessModesFaults(faults, `${path}.accessModes`, accessModes)
 }
 
-function commonFaults(faults: Faults, path: string, spec: PersistentVolumeSpec, name: string): void {
+function commonFaults(faults: FieldErrors, path: string, spec: PersistentVolumeSpec, name: string): void {
   sourceFaults(faults, path, spec, name)
   const isRoot = /^\/+(?:\.\/*)*$/.test(spec.hostPath?.path ?? '')
   if (isRoot && spec.persistentVolumeReclaimPolicy === 'Recycle')
@@ -140,14 +140,14 @@ function commonFaults(faults: Faults, path: string, spec: PersistentVolumeSpec, 
   if (!spec.csi) faults.required(`${path}.csi`, 'has to be specified when using volumeAttributesClassName')
 }
 
-function capacityFaults(faults: Faults, path: string, capacity: Readonly<Record<string, string>>): void {
+function capacityFaults(faults: FieldErrors, path: string, capacity: Readonly<Record<string, string>>): void {
   const names = Object.keys(capacity)
   if (names.length === 0) faults.required(path)
   if (!Object.hasOwn(capacity, 'storage') || names.length > 1) faults.notSupported(path, capacity, ['storage'])
   for (const name of names) positiveAmount(faults, `${path}[${name}]`, capacity[name] ?? '')
 }
 
-function sourceFaults(faults: Faults, path: string, spec: PersistentVolumeSpec, name: string): void {
+function sourceFaults(faults: FieldErrors, path: string, spec: PersistentVolumeSpec, name: string): void {
   let found = false
   for (const kind of sourceNames) {
     const source = spec[kind]
@@ -183,7 +183,7 @@ const mountedWithOptions = [
   ...(['azureFile', 'vsphereVolume', 'azureDisk', 'photonPersistentDisk'] as const),
 ]
 
-function mountOptionsFaults(faults: Faults, { metadata, spec = none }: PersistentVolume): void {
+function mountOptionsFaults(faults: FieldErrors, { metadata, spec = none }: PersistentVolume): void {
   if (metadata.annotations?.[oldMountOptions] !== undefined && !mountedWithOptions.some((kind) => spec[kind]))
     faults.forbidden(`metadata.annotations.${oldMountOptions}`, 'may not specify mount options for this volume type')
 }
@@ -209,7 +209,7 @@ export const persistentVolumeRules: KindRules<PersistentVolume> = {
   update(faults, volume, { spec: old = none }) {
     const { metadata, spec = none } = volume
     // Upstream's strategy judges the whole volume, and so does its rule of updates: what is wrong is told twice.
-    const found = new Faults()
+    const found = new FieldErrors()
     volumeSpecFaults(found, 'spec', spec, metadata.name ?? '', old)
     mountOptionsFaults(found, volume)
     faults.addAll([...found.list, ...found.list])

@@ -1,6 +1,6 @@
 /** Annotations that mean something to a pod: AppArmor and seccomp profiles of before they were fields, deletion cost. */
 import type { AppArmorProfile, PodSpec } from '../../types/core-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { mustBeRelativePath } from '../names.js'
 import { everyContainer } from './pod-spec.js'
 
@@ -31,7 +31,7 @@ export function namesProfiles(annotations: Annotations | undefined): annotations
 
 /** `before`: what a bad deletion cost was may stay. */
 export function podAnnotationFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   annotations: Annotations | undefined,
   spec: PodSpec,
@@ -52,7 +52,7 @@ export function podAnnotationFaults(
 }
 
 /** Annotations that decide who a pod is: they neither come nor go nor change. */
-export function podAnnotationUpdate(faults: Faults, path: string, now: Annotations = {}, before: Annotations = {}): void {
+export function podAnnotationUpdate(faults: FieldErrors, path: string, now: Annotations = {}, before: Annotations = {}): void {
   const kindOf = (key: string) => (key === mirror ? 'mirror pod annotation' : key.startsWith(appArmorPrefix) ? 'AppArmor annotations' : '')
   const refuse = (key: string, verb: string) => kindOf(key) && faults.forbidden(`${path}[${key}]`, `may not ${verb} ${kindOf(key)}`)
   for (const key in before) if (now[key] !== before[key]) refuse(key, 'remove or update')
@@ -60,7 +60,7 @@ export function podAnnotationUpdate(faults: Faults, path: string, now: Annotatio
 }
 
 /** What an annotation of old and its field say of a container must be the same, where both say something. */
-export function profileMatchFaults(faults: Faults, path: string, annotations: Annotations | undefined, spec: PodSpec): void {
+export function profileMatchFaults(faults: FieldErrors, path: string, annotations: Annotations | undefined, spec: PodSpec): void {
   if (!namesProfiles(annotations)) return
   const own = spec.securityContext
   const seccomp = (at: string, key: string, profile: Profile | undefined) =>
@@ -81,7 +81,7 @@ interface Profile {
 }
 
 function profileFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   annotation: string | undefined,
   profile: Profile | undefined,
@@ -107,13 +107,13 @@ function isCost(value: string): boolean {
   return /^(?:0|-?[1-9]\d*)$/.test(value) && Number(value) <= int32Max && Number(value) >= -int32Max - 1
 }
 
-function appArmorFaults(faults: Faults, path: string, container: string, value: string, containers: ReadonlySet<string>): void {
+function appArmorFaults(faults: FieldErrors, path: string, container: string, value: string, containers: ReadonlySet<string>): void {
   if (!containers.has(container)) faults.invalid(path, container, 'container not found')
   if (value !== '' && value !== 'runtime/default' && value !== 'unconfined' && !value.startsWith(local))
     faults.invalid(path, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`)
 }
 
-function seccompFaults(faults: Faults, path: string, value: string): void {
+function seccompFaults(faults: FieldErrors, path: string, value: string): void {
   if (value === 'runtime/default' || value === 'docker/default' || value === 'unconfined') return
   if (value.startsWith(local)) mustBeRelativePath(faults, path, value.slice(local.length))
   else faults.invalid(path, value, 'must be a valid seccomp profile')

@@ -3,14 +3,14 @@ import type { Container, Pod, ResourceRequirements } from '../../types/core-v1.j
 import { qosClassOf } from '../../pods/qos.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { mirror } from './pod-annotations.js'
 
 type Amounts = Readonly<Record<string, string>>
 const resizable = ['cpu', 'memory'] as const
 const whole = '[]'
 
-export function podResizeFaults(faults: Faults, pod: Pod, old: Pod): void {
+export function podResizeFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
   if (old.metadata.annotations?.[mirror] !== undefined) return faults.forbidden(whole, 'static pods cannot be resized')
   if (old.spec?.os?.name === 'windows') return faults.forbidden(whole, 'windows pods cannot be resized')
   if (qosClassOf(pod) !== (old.status?.qosClass ?? qosClassOf(old)))
@@ -34,7 +34,7 @@ export function podResizeFaults(faults: Faults, pod: Pod, old: Pod): void {
 }
 
 /** KEP-5419: what the pod asks for as a whole. */
-function podLevelFaults(faults: Faults, now: ResourceRequirements | undefined, before: ResourceRequirements | undefined): void {
+function podLevelFaults(faults: FieldErrors, now: ResourceRequirements | undefined, before: ResourceRequirements | undefined): void {
   if (before && !now) return faults.forbidden('spec.resources', 'pod-level resources cannot be removed')
   removedFaults(faults, 'spec.resources', now, before)
   const others = ({ requests, limits }: ResourceRequirements = {}) => [requests, limits].map(withoutResizable)
@@ -45,7 +45,7 @@ const withoutResizable = (amounts: Amounts | undefined) =>
   Object.fromEntries(Object.entries(amounts ?? {}).filter(([name]) => !resizable.includes(name as 'cpu')))
 
 /** Containers are compared one by one, so there must be the same ones. */
-function sameOrder(faults: Faults, pod: Pod, old: Pod): boolean {
+function sameOrder(faults: FieldErrors, pod: Pod, old: Pod): boolean {
   const before = faults.count
   for (const kind of ['containers', 'initContainers'] as const) {
     const [now = [], had = []] = [pod.spec?.[kind], old.spec?.[kind]]
@@ -58,7 +58,7 @@ function sameOrder(faults: Faults, pod: Pod, old: Pod): boolean {
 }
 
 function removedFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   now: ResourceRequirements | undefined,
   before: ResourceRequirements | undefined,

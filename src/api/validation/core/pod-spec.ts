@@ -3,7 +3,7 @@ import { groupBy, repeatedIndexes } from '../../lists.js'
 import { type AnyContainer, allContainers } from '../../pods/containers.js'
 import type { HostAlias, PodDNSConfig, PodResourceClaim, PodSpec } from '../../types/core-v1.js'
 import { addAmounts, amountOf, formatAmount, zero, type Amount } from '../../resource-usage/amount.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { mustBeIp, mustBeLabel, mustBeLabels, mustBeQualified, mustBeSearchDomain, mustBeSubdomain } from '../names.js'
 import { isHugePages, requirementsFaults } from '../resources.js'
 import { containersFaults, ephemeralContainersFaults, initContainersFaults } from './containers.js'
@@ -31,7 +31,7 @@ const int32Max = 2 ** 31 - 1
 const hostnameLengthMax = 64
 const noNames: ReadonlySet<string> = new Set()
 
-export function podSpecFaults(faults: Faults, path: string, spec: PodSpec, options: PodSpecOptions = {}): void {
+export function podSpecFaults(faults: FieldErrors, path: string, spec: PodSpec, options: PodSpecOptions = {}): void {
   if (spec.terminationGracePeriodSeconds === undefined) faults.required(`${path}.terminationGracePeriodSeconds`)
   const volumes = volumesFaults(faults, `${path}.volumes`, spec.volumes, options)
   const claimNames = resourceClaimsFaults(faults, `${path}.resourceClaims`, spec.resourceClaims)
@@ -67,7 +67,7 @@ export function podSpecFaults(faults: Faults, path: string, spec: PodSpec, optio
   fileVolumesFaults(faults, path, spec)
 }
 
-function placeFaults(faults: Faults, path: string, spec: PodSpec): void {
+function placeFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   if (spec.serviceAccountName) mustBeSubdomain(faults, `${path}.serviceAccountName`, spec.serviceAccountName)
   if (spec.nodeName) mustBeSubdomain(faults, `${path}.nodeName`, spec.nodeName)
   faults.between(`${path}.activeDeadlineSeconds`, spec.activeDeadlineSeconds, 1, int32Max)
@@ -76,7 +76,7 @@ function placeFaults(faults: Faults, path: string, spec: PodSpec): void {
 }
 
 /** KEP-4762: the override is the whole name, so nothing else may make one. */
-function hostnameFaults(faults: Faults, path: string, spec: PodSpec): void {
+function hostnameFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   const { hostnameOverride } = spec
   if (hostnameOverride === undefined) return
   const at = `${path}.hostnameOverride`
@@ -86,7 +86,7 @@ function hostnameFaults(faults: Faults, path: string, spec: PodSpec): void {
   mustBeSubdomain(faults, at, hostnameOverride)
 }
 
-function gatesFaults(faults: Faults, path: string, gates: PodSpec['schedulingGates']): void {
+function gatesFaults(faults: FieldErrors, path: string, gates: PodSpec['schedulingGates']): void {
   if (!gates) return
   const repeated = repeatedIndexes(gates.map(({ name = '' }) => name))
   for (const [i, { name = '' }] of gates.entries()) {
@@ -95,7 +95,7 @@ function gatesFaults(faults: Faults, path: string, gates: PodSpec['schedulingGat
   }
 }
 
-function resourceClaimsFaults(faults: Faults, path: string, claims: readonly PodResourceClaim[] | undefined): ReadonlySet<string> {
+function resourceClaimsFaults(faults: FieldErrors, path: string, claims: readonly PodResourceClaim[] | undefined): ReadonlySet<string> {
   if (!claims || claims.length === 0) return noNames
   const names = new Set<string>()
   for (const [i, claim] of claims.entries()) {
@@ -118,7 +118,7 @@ function resourceClaimsFaults(faults: Faults, path: string, claims: readonly Pod
 }
 
 /** KEP-2837: what the pod asks for as a whole covers what its containers ask for. */
-function podResourcesFaults(faults: Faults, path: string, spec: PodSpec, claimNames: ReadonlySet<string>): void {
+function podResourcesFaults(faults: FieldErrors, path: string, spec: PodSpec, claimNames: ReadonlySet<string>): void {
   const { resources } = spec
   if (!resources) return
   if (spec.os?.name === 'windows') return faults.forbidden(path, 'may not be set for a windows pod')
@@ -171,7 +171,7 @@ function containerAmounts(spec: PodSpec, side: 'limits' | 'requests'): Map<strin
 }
 
 /** In the host's network a container's port is the host's; a template may leave that to the defaults of its pods. */
-function hostNetworkFaults(faults: Faults, path: string, spec: PodSpec, isPod: boolean): void {
+function hostNetworkFaults(faults: FieldErrors, path: string, spec: PodSpec, isPod: boolean): void {
   if (!spec.hostNetwork) return
   for (const [i, { ports = [] }] of (spec.containers ?? []).entries())
     for (const [j, { hostPort = 0, containerPort = 0 }] of ports.entries())
@@ -183,7 +183,7 @@ const nameserversMax = 3
 const searchesMax = 32
 const searchCharactersMax = 2048
 
-function dnsConfigFaults(faults: Faults, path: string, config: PodDNSConfig | undefined, policy: string | undefined): void {
+function dnsConfigFaults(faults: FieldErrors, path: string, config: PodDNSConfig | undefined, policy: string | undefined): void {
   if (policy === 'None') {
     if (!config) return faults.required(path, 'must provide `dnsConfig` when `dnsPolicy` is None')
     if (!config.nameservers?.length)
@@ -205,7 +205,7 @@ function dnsConfigFaults(faults: Faults, path: string, config: PodDNSConfig | un
   for (const [i, { name }] of options.entries()) if (!name) faults.required(`${path}.options[${i}]`, 'must not be empty')
 }
 
-function hostAliasesFaults(faults: Faults, path: string, aliases: readonly HostAlias[]): void {
+function hostAliasesFaults(faults: FieldErrors, path: string, aliases: readonly HostAlias[]): void {
   for (const [i, { ip = '', hostnames = [] }] of aliases.entries()) {
     mustBeIp(faults, `${path}[${i}].ip`, ip)
     for (const [j, name] of hostnames.entries()) mustBeSubdomain(faults, `${path}[${i}].hostnames[${j}]`, name)
@@ -213,7 +213,7 @@ function hostAliasesFaults(faults: Faults, path: string, aliases: readonly HostA
 }
 
 /** User namespaces go with no other namespace of the host (KEP-127). The capitals are upstream's. */
-function hostUsersFaults(faults: Faults, path: string, spec: PodSpec): void {
+function hostUsersFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   if (spec.hostUsers !== false) return
   const detail = 'when `hostUsers` is false'
   if (spec.hostNetwork) faults.forbidden(`${path}.hostNetwork`, detail)
@@ -225,7 +225,7 @@ function hostUsersFaults(faults: Faults, path: string, spec: PodSpec): void {
 }
 
 /** Variables out of files (KEP-3721) come from what containers share, which is an emptyDir. */
-function fileVolumesFaults(faults: Faults, path: string, spec: PodSpec): void {
+function fileVolumesFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   if (!allContainers(spec).some(({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef))) return
   const volumes = groupBy(spec.volumes, ({ name }) => name)
   for (const [{ env = [] }, at] of everyContainer(path, spec))
@@ -249,7 +249,7 @@ export function everyContainer(path: string, spec: PodSpec): readonly (readonly 
 }
 
 /** KEP-1981: containers in the host's own processes are all or none, and in its network. */
-function hostProcessFaults(faults: Faults, path: string, spec: PodSpec): void {
+function hostProcessFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   const own = spec.securityContext?.windowsOptions?.hostProcess
   const uses = ({ securityContext }: AnyContainer) => securityContext?.windowsOptions?.hostProcess
   if (own === undefined && !allContainers(spec).some(uses)) return
@@ -299,7 +299,7 @@ const notInWindowsContainer = [
 ]
 
 /** KEP-2802: a pod that names its system has nothing of the other one. */
-function systemFaults(faults: Faults, path: string, spec: PodSpec): void {
+function systemFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   if (!spec.os) return
   const { name } = spec.os
   if (!name) return faults.required(`${path}.os.name`)

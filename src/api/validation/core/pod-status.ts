@@ -3,12 +3,12 @@ import { lazily } from '../../../base/lazily.js'
 import { groupBy } from '../../lists.js'
 import type { Container, ContainerStatus, Pod } from '../../types/core-v1.js'
 import { isRestarted, mayRestartAll } from '../../pods/restart.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { mustBeIp, mustBeLabel, mustBeQualified, mustBeSubdomain, mustDifferInFamily, utf8Length } from '../names.js'
 
 const systemConditions = new Set(['Initialized', 'PodScheduled', 'Ready'])
 
-export function podStatusFaults(faults: Faults, pod: Pod, old: Pod): void {
+export function podStatusFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
   const { status = {}, spec } = pod
   const before = old.status ?? {}
   for (const [i, { type, observedGeneration }] of (status.conditions ?? []).entries()) {
@@ -56,12 +56,12 @@ export function podStatusFaults(faults: Faults, pod: Pod, old: Pod): void {
   }
 }
 
-function generationFaults(faults: Faults, path: string, generation: number | undefined): void {
+function generationFaults(faults: FieldErrors, path: string, generation: number | undefined): void {
   if (generation !== undefined && generation < 0) faults.invalid(path, generation, 'must be a non-negative integer')
 }
 
 /** Where a pod may go once others have made room is a question only until it is bound (KEP-5278). */
-function nominationFaults(faults: Faults, nominated: string | undefined, { spec, status }: Pod): void {
+function nominationFaults(faults: FieldErrors, nominated: string | undefined, { spec, status }: Pod): void {
   if (!nominated || nominated === status?.nominatedNodeName) return
   mustBeSubdomain(faults, 'status.nominatedNodeName', nominated)
   if (spec?.nodeName) faults.forbidden('status.nominatedNodeName', 'may not be set on pods that are already bound to a node')
@@ -70,7 +70,7 @@ function nominationFaults(faults: Faults, nominated: string | undefined, { spec,
 const idMax = 2 ** 31 - 1
 
 /** Whom a container's first process runs as (KEP-3619). */
-function userFaults(faults: Faults, path: string, { user }: ContainerStatus, isWindows: boolean): void {
+function userFaults(faults: FieldErrors, path: string, { user }: ContainerStatus, isWindows: boolean): void {
   if (!user?.linux) return
   if (isWindows) return faults.forbidden(path, 'cannot be set for a windows pod')
   const { uid, gid, supplementalGroups = [] } = user.linux
@@ -94,7 +94,7 @@ function requestedNames(containers: readonly Container[] = []): Map<string, Read
 
 /** The health of devices that a container has (KEP-4680), by the resources that it asks for. */
 function deviceFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   { allocatedResourcesStatus = [] }: ContainerStatus,
   names: ReadonlySet<string> | undefined,
@@ -115,7 +115,7 @@ function deviceFaults(
 
 /** What has ended for good does not come back. */
 function transitions(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   now: readonly ContainerStatus[] | undefined,
   before: readonly ContainerStatus[] | undefined,
@@ -128,7 +128,7 @@ function transitions(
   }
 }
 
-function claimStatusFaults(faults: Faults, { status, spec }: Pod): void {
+function claimStatusFaults(faults: FieldErrors, { status, spec }: Pod): void {
   const known = new Set((spec?.resourceClaims ?? []).map(({ name }) => name))
   const seen = new Set<string>()
   for (const [i, { name, resourceClaimName }] of (status?.resourceClaimStatuses ?? []).entries()) {
@@ -142,7 +142,7 @@ function claimStatusFaults(faults: Faults, { status, spec }: Pod): void {
 }
 
 /** Extended resources that a claim stands for (KEP-5004): which request serves which container. */
-function extendedClaimFaults(faults: Faults, path: string, { status, spec }: Pod): void {
+function extendedClaimFaults(faults: FieldErrors, path: string, { status, spec }: Pod): void {
   const claim = status?.extendedResourceClaimStatus
   if (!claim) return
   const { resourceClaimName } = claim
@@ -177,7 +177,7 @@ function extendedClaimFaults(faults: Faults, path: string, { status, spec }: Pod
 }
 
 /** At most one of each family. */
-function addressesFaults(faults: Faults, path: string, addresses: readonly { readonly ip?: string }[] | undefined): void {
+function addressesFaults(faults: FieldErrors, path: string, addresses: readonly { readonly ip?: string }[] | undefined): void {
   if (!addresses) return
   const texts = addresses.map(({ ip = '' }) => ip)
   for (const [i, ip] of texts.entries()) mustBeIp(faults, `${path}[${i}]`, ip)

@@ -2,14 +2,19 @@
 import type { PodSpec, PodTemplate, PodTemplateSpec } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
 import type { KindRules } from '../kind-rules.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { mustBeAnnotations, mustBeLabels } from '../names.js'
 import { hasOddTermValues, hasOddValues } from '../selectors.js'
 import { podAnnotationFaults, profileMatchFaults } from './pod-annotations.js'
 import { templateWarnings } from './pod-warnings.js'
 import { podSpecFaults, type PodSpecOptions } from './pod-spec.js'
 
-export function templateFaults(faults: Faults, path: string, template: PodTemplateSpec | undefined, options: PodSpecOptions = {}): void {
+export function templateFaults(
+  faults: FieldErrors,
+  path: string,
+  template: PodTemplateSpec | undefined,
+  options: PodSpecOptions = {},
+): void {
   const { metadata = {}, spec = { containers: [] } } = template ?? {}
   mustBeLabels(faults, `${path}.labels`, metadata.labels)
   mustBeAnnotations(faults, `${path}.annotations`, metadata.annotations)

@@ -1,12 +1,12 @@
 /** What may change in a pod that exists: almost nothing (core/v1). */
 import type { Affinity, Container, NodeSelectorTerm, PodSpec, Toleration } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { tolerationsFaults } from './scheduling-rules.js'
 
 const int32Max = 2 ** 31 - 1
 
-export function podUpdateFaults(faults: Faults, spec: PodSpec, old: PodSpec): void {
+export function podUpdateFaults(faults: FieldErrors, spec: PodSpec, old: PodSpec): void {
   for (const kind of ['containers', 'initContainers'] as const)
     if (!containersUpdate(faults, `spec.${kind}`, spec[kind] ?? [], old[kind] ?? [])) return
   if (!deadlineUpdate(faults, spec.activeDeadlineSeconds, old.activeDeadlineSeconds)) return
@@ -25,7 +25,7 @@ export function podUpdateFaults(faults: Faults, spec: PodSpec, old: PodSpec): vo
 }
 
 /** False: with containers more or fewer nothing else can be compared. */
-function containersUpdate(faults: Faults, path: string, now: readonly Container[], before: readonly Container[]): boolean {
+function containersUpdate(faults: FieldErrors, path: string, now: readonly Container[], before: readonly Container[]): boolean {
   if (now.length !== before.length) {
     faults.forbidden(path, 'pod updates may not add or remove containers')
     return false
@@ -34,7 +34,7 @@ function containersUpdate(faults: Faults, path: string, now: readonly Container[
 }
 
 /** A deadline may be set or brought nearer, never put off or taken away. */
-function deadlineUpdate(faults: Faults, now: number | undefined, before: number | undefined): boolean {
+function deadlineUpdate(faults: FieldErrors, now: number | undefined, before: number | undefined): boolean {
   const path = 'spec.activeDeadlineSeconds'
   if (now === undefined) {
     if (before !== undefined) faults.invalid(path, null, 'must not update from a positive integer to nil value')
@@ -47,7 +47,7 @@ function deadlineUpdate(faults: Faults, now: number | undefined, before: number 
 }
 
 /** Tolerations may be added; of an old one only tolerationSeconds may change. */
-function tolerationsUpdate(faults: Faults, path: string, now: readonly Toleration[], before: readonly Toleration[]): void {
+function tolerationsUpdate(faults: FieldErrors, path: string, now: readonly Toleration[], before: readonly Toleration[]): void {
   const identity = ({ key, operator, value, effect }: Toleration) => JSON.stringify([key, operator, value, effect])
   const present = new Set(now.map(identity))
   const kept = before.every((old) => present.has(identity(old)))
@@ -56,7 +56,7 @@ function tolerationsUpdate(faults: Faults, path: string, now: readonly Toleratio
 }
 
 /** The new spec with every field that may change put back to what it was. */
-function maskMutable(faults: Faults, spec: PodSpec, old: PodSpec): PodSpec {
+function maskMutable(faults: FieldErrors, spec: PodSpec, old: PodSpec): PodSpec {
   const images = (containers: readonly Container[] | undefined, before: readonly Container[] | undefined) =>
     containers?.map((container, index) => ({ ...container, image: before?.[index]?.image }) as Container)
   const { activeDeadlineSeconds, tolerations, schedulingGates, terminationGracePeriodSeconds } = old
@@ -72,7 +72,7 @@ function maskMutable(faults: Faults, spec: PodSpec, old: PodSpec): PodSpec {
 }
 
 /** KEP-3838: while it is gated, where a pod may go can be narrowed. */
-function gatedMask(faults: Faults, spec: PodSpec, old: PodSpec): Partial<PodSpec> {
+function gatedMask(faults: FieldErrors, spec: PodSpec, old: PodSpec): Partial<PodSpec> {
   for (const [key, value] of Object.entries(old.nodeSelector ?? {}))
     if (spec.nodeSelector?.[key] !== value) {
       faults.invalid('spec.nodeSelector', spec.nodeSelector, 'only additions to spec.nodeSelector are allowed (no mutations or deletions)')

@@ -1,6 +1,6 @@
 /** Pods (core/v1): complete when they are made, nearly immutable then. */
 import type { Pod, PodSpec } from '../../types/core-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { paddedImagesFaults } from './containers.js'
 import { mirror, podAnnotationFaults, podAnnotationUpdate, profileMatchFaults } from './pod-annotations.js'
@@ -15,7 +15,7 @@ import { sameJson } from '../../same-json.js'
 
 const empty: PodSpec = { containers: [] }
 
-function podFaults(faults: Faults, pod: Pod, old?: Pod): void {
+function podFaults(faults: FieldErrors, pod: Pod, old?: Pod): void {
   const { metadata, spec = empty } = pod
   podAnnotationFaults(faults, 'metadata.annotations', metadata.annotations, spec, old?.metadata.annotations)
   podSpecFaults(faults, 'spec', spec, { isPod: true, ...(metadata.name ? { podName: metadata.name } : {}), ...ratchetOf(old?.spec) })
@@ -34,7 +34,7 @@ function podFaults(faults: Faults, pod: Pod, old?: Pod): void {
 }
 
 /** Existing ephemeral containers stay as they are; new ones may come (KEP-277). */
-function ephemeralUpdateFaults(faults: Faults, pod: Pod, old: Pod): void {
+function ephemeralUpdateFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
   if (old.metadata.annotations?.[mirror] !== undefined) return faults.forbidden('[]', 'static pods do not support ephemeral containers')
   podFaults(faults, pod, old)
   podAnnotationUpdate(faults, 'metadata.annotations', pod.metadata.annotations, old.metadata.annotations)

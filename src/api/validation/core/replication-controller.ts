@@ -1,11 +1,11 @@
 /** ReplicationControllers (core/v1): their selector is of labels alone. */
 import type { ReplicationController } from '../../types/core-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { ratchetOf } from './pod-template.js'
 import { longRunningTemplateFaults, notMoreThan, statusNumbers, templateChangeWarnings, workloadWarnings } from './workload-template.js'
 
-function controllerFaults(faults: Faults, { spec = {} }: ReplicationController, old?: ReplicationController): void {
+function controllerFaults(faults: FieldErrors, { spec = {} }: ReplicationController, old?: ReplicationController): void {
   faults.nonNegative('spec.minReadySeconds', spec.minReadySeconds)
   const selector = Object.entries(spec.selector ?? {})
   if (selector.length === 0) faults.required('spec.selector')

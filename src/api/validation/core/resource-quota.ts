@@ -2,7 +2,7 @@
 import { memoized } from '../../structured-merge/apply.js'
 import type { ResourceQuota, ResourceQuotaSpec } from '../../types/core-v1.js'
 import { amountOf, compareAmounts } from '../../resource-usage/amount.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { amountFaults, isQuotaResource, quotaResourceNameFaults } from '../resources.js'
 
@@ -31,14 +31,14 @@ function scopeCounts(scope: string, name: string): boolean {
   return podCompute.has(name)
 }
 
-function amountsFaults(faults: Faults, path: string, amounts: Amounts): void {
+function amountsFaults(faults: FieldErrors, path: string, amounts: Amounts): void {
   for (const name in amounts) {
     quotaResourceNameFaults(faults, `${path}[${name}]`, name)
     amountFaults(faults, `${path}[${name}]`, name, amounts[name] ?? '')
   }
 }
 
-function specFaults(faults: Faults, spec: ResourceQuotaSpec): void {
+function specFaults(faults: FieldErrors, spec: ResourceQuotaSpec): void {
   amountsFaults(faults, 'spec.hard', spec.hard)
   const names = Object.keys(spec.hard ?? {})
   // An unknown scope behaves like any other unknown one, so each answer is computed once.
@@ -71,7 +71,7 @@ function specFaults(faults: Faults, spec: ResourceQuotaSpec): void {
   )
 }
 
-function conflictFaults(faults: Faults, path: string, given: readonly string[]): void {
+function conflictFaults(faults: FieldErrors, path: string, given: readonly string[]): void {
   for (const pair of exclusive) if (pair.every((scope) => given.includes(scope))) faults.invalid(path, given, 'conflicting scopes')
 }
 

@@ -2,7 +2,7 @@
 import { repeatedIndexes } from '../../lists.js'
 import type { Affinity, PodAffinity, PodAffinityTerm, Taint, Toleration, TopologySpreadConstraint } from '../../types/core-v1.js'
 import type { LabelSelector } from '../../types/meta-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { labelValueErrors } from '../name-errors.js'
 import { isLabelValue, mustBeLabel, mustBeQualified } from '../names.js'
 import { labelSelectorFaults, nodeSelectorFaults, nodeSelectorTermFaults, type SelectorOptions } from '../selectors.js'
@@ -13,7 +13,7 @@ const comparisons = new Set(['Gt', 'Lt'])
 const scheduleActions = new Set(['DoNotSchedule', 'ScheduleAnyway'])
 const nodePolicies = new Set(['Honor', 'Ignore'])
 
-export function affinityFaults(faults: Faults, path: string, affinity: Affinity | undefined, options: SelectorOptions): void {
+export function affinityFaults(faults: FieldErrors, path: string, affinity: Affinity | undefined, options: SelectorOptions): void {
   if (!affinity) return
   const { nodeAffinity, podAffinity, podAntiAffinity } = affinity
   if (nodeAffinity) {
@@ -30,11 +30,11 @@ export function affinityFaults(faults: Faults, path: string, affinity: Affinity 
   if (podAntiAffinity) podAffinityFaults(faults, `${path}.podAntiAffinity`, podAntiAffinity, options)
 }
 
-function weightFaults(faults: Faults, path: string, weight: number): void {
+function weightFaults(faults: FieldErrors, path: string, weight: number): void {
   if (weight <= 0 || weight > 100) faults.invalid(path, weight, 'must be in the range 1-100')
 }
 
-function podAffinityFaults(faults: Faults, path: string, affinity: PodAffinity, options: SelectorOptions): void {
+function podAffinityFaults(faults: FieldErrors, path: string, affinity: PodAffinity, options: SelectorOptions): void {
   for (const [i, term] of (affinity.requiredDuringSchedulingIgnoredDuringExecution ?? []).entries())
     affinityTermFaults(faults, `${path}.requiredDuringSchedulingIgnoredDuringExecution[${i}]`, term, options)
   for (const [i, { weight = 0, podAffinityTerm }] of (affinity.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
@@ -44,7 +44,7 @@ function podAffinityFaults(faults: Faults, path: string, affinity: PodAffinity, 
   }
 }
 
-function affinityTermFaults(faults: Faults, path: string, term: PodAffinityTerm, options: SelectorOptions): void {
+function affinityTermFaults(faults: FieldErrors, path: string, term: PodAffinityTerm, options: SelectorOptions): void {
   const { labelSelector, namespaceSelector, namespaces = [], topologyKey = '', matchLabelKeys = [], mismatchLabelKeys = [] } = term
   labelSelectorFaults(faults, `${path}.labelSelector`, labelSelector, options)
   labelSelectorFaults(faults, `${path}.namespaceSelector`, namespaceSelector, options)
@@ -59,7 +59,7 @@ function affinityTermFaults(faults: Faults, path: string, term: PodAffinityTerm,
 }
 
 /** Of a key that the client's selector names too, upstream reports the place without the name of the list. */
-function matchKeysFaults(faults: Faults, path: string, keys: readonly string[], selector: LabelSelector | undefined): void {
+function matchKeysFaults(faults: FieldErrors, path: string, keys: readonly string[], selector: LabelSelector | undefined): void {
   labelKeysFaults(faults, `${path}.matchLabelKeys`, keys, selector)
   if (keys.length === 0) return
   const selectedTwice = repeatedKeys(selector)
@@ -67,13 +67,13 @@ function matchKeysFaults(faults: Faults, path: string, keys: readonly string[], 
     if (selectedTwice.has(key)) faults.invalid(`${path}[${i}]`, key, 'exists in both matchLabelKeys and labelSelector')
 }
 
-function labelKeysFaults(faults: Faults, path: string, keys: readonly string[], selector: LabelSelector | undefined): void {
+function labelKeysFaults(faults: FieldErrors, path: string, keys: readonly string[], selector: LabelSelector | undefined): void {
   if (keys.length === 0) return
   if (!selector) return faults.forbidden(path, 'must not be specified when labelSelector is not set')
   for (const [i, key] of keys.entries()) mustBeQualified(faults, `${path}[${i}]`, key)
 }
 
-export function tolerationsFaults(faults: Faults, path: string, tolerations: readonly Toleration[] | undefined): void {
+export function tolerationsFaults(faults: FieldErrors, path: string, tolerations: readonly Toleration[] | undefined): void {
   if (!tolerations) return
   for (let i = 0; i < tolerations.length; i++) {
     const { key = '', operator = '', value = '', effect = '', tolerationSeconds } = tolerations[i] as Toleration
@@ -93,7 +93,7 @@ export function tolerationsFaults(faults: Faults, path: string, tolerations: rea
   }
 }
 
-export function taintsFaults(faults: Faults, path: string, taints: readonly Taint[] | undefined): void {
+export function taintsFaults(faults: FieldErrors, path: string, taints: readonly Taint[] | undefined): void {
   const seen = new Set<string>()
   for (const [i, { key = '', value = '', effect = '' }] of (taints ?? []).entries()) {
     const at = `${path}[${i}]`
@@ -112,7 +112,7 @@ export function taintsFaults(faults: Faults, path: string, taints: readonly Tain
 }
 
 export function spreadFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   constraints: readonly TopologySpreadConstraint[] | undefined,
   { anySelector = false }: { readonly anySelector?: boolean } = {},

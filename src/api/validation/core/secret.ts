@@ -1,14 +1,14 @@
 /** Secrets (core/v1): some types want keys of their own. */
 import type { Secret } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeConfigKey } from '../names.js'
 import { dataBytesMax, decodedLength } from './config-map.js'
 
 const accountName = 'kubernetes.io/service-account.name'
 
-function secretFaults(faults: Faults, secret: Secret): void {
+function secretFaults(faults: FieldErrors, secret: Secret): void {
   const { data = {} } = secret
   let bytes = 0
   for (const key in data) {
@@ -19,7 +19,7 @@ function secretFaults(faults: Faults, secret: Secret): void {
   typeFaults(faults, secret, data)
 }
 
-function typeFaults(faults: Faults, { type, metadata }: Secret, data: Readonly<Record<string, string>>): void {
+function typeFaults(faults: FieldErrors, { type, metadata }: Secret, data: Readonly<Record<string, string>>): void {
   const has = (key: string) => Object.hasOwn(data, key)
   switch (type) {
     case 'kubernetes.io/service-account-token':
@@ -44,7 +44,7 @@ function typeFaults(faults: Faults, { type, metadata }: Secret, data: Readonly<R
   }
 }
 
-function jsonFaults(faults: Faults, key: string, data: Readonly<Record<string, string>>): void {
+function jsonFaults(faults: FieldErrors, key: string, data: Readonly<Record<string, string>>): void {
   if (!Object.hasOwn(data, key)) return faults.required(`data[${key}]`)
   if (!isJsonObject(data[key] ?? ''))
     faults.invalid(`data[${key}]`, '<secret contents redacted>', 'invalid character in the JSON of an object')

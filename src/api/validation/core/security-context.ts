@@ -7,7 +7,7 @@ import type {
   WindowsSecurityContextOptions,
 } from '../../types/core-v1.js'
 import { isNothing } from '../../codec/emptied.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { mustBeRelativePath, mustBeSubdomain, utf8Length } from '../names.js'
 
 const idMax = 2 ** 31 - 1
@@ -21,7 +21,7 @@ const sysctlForm = '([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[
 const sysctl = new RegExp(`^${sysctlForm}$`)
 
 /** `hostUsers`: whether the pod shares the users of its host. */
-export function containerSecurityFaults(faults: Faults, path: string, context: SecurityContext | undefined, hostUsers: boolean): void {
+export function containerSecurityFaults(faults: FieldErrors, path: string, context: SecurityContext | undefined, hostUsers: boolean): void {
   if (!context) return
   idFaults(faults, `${path}.runAsUser`, context.runAsUser)
   idFaults(faults, `${path}.runAsGroup`, context.runAsGroup)
@@ -47,7 +47,7 @@ export interface HostNamespaces {
   readonly shareProcessNamespace?: boolean
 }
 
-export function podSecurityFaults(faults: Faults, path: string, context: PodSecurityContext | undefined, host: HostNamespaces): void {
+export function podSecurityFaults(faults: FieldErrors, path: string, context: PodSecurityContext | undefined, host: HostNamespaces): void {
   // Defaulting gives every pod one that says nothing.
   if (isNothing(context) && !host.shareProcessNamespace) return
   idFaults(faults, `${path}.fsGroup`, context?.fsGroup)
@@ -66,12 +66,12 @@ export function podSecurityFaults(faults: Faults, path: string, context: PodSecu
   faults.optionalWord(`${path}.seLinuxChangePolicy`, context.seLinuxChangePolicy, labelPolicies)
 }
 
-function idFaults(faults: Faults, path: string, id: number | undefined): void {
+function idFaults(faults: FieldErrors, path: string, id: number | undefined): void {
   faults.between(path, id, 0, idMax)
 }
 
 function sysctlFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   sysctls: PodSecurityContext['sysctls'],
   { hostNetwork, hostIPC }: HostNamespaces,
@@ -97,12 +97,12 @@ function dottedSysctl(name: string): string {
   return first === '/' ? name.replace(/[./]/g, (mark) => (mark === '/' ? '.' : '/')) : name
 }
 
-function typeFaults(faults: Faults, path: string, type: string | undefined, of: string): void {
+function typeFaults(faults: FieldErrors, path: string, type: string | undefined, of: string): void {
   if (!type) faults.required(path, `type is required when ${of} is set`)
   else faults.word(path, type, profileTypes)
 }
 
-function seccompFaults(faults: Faults, path: string, profile: SeccompProfile | undefined): void {
+function seccompFaults(faults: FieldErrors, path: string, profile: SeccompProfile | undefined): void {
   if (!profile) return
   typeFaults(faults, `${path}.type`, profile.type, 'seccompProfile')
   const { localhostProfile } = profile
@@ -115,7 +115,7 @@ function seccompFaults(faults: Faults, path: string, profile: SeccompProfile | u
 
 const profileLengthMax = 4095
 
-function appArmorFaults(faults: Faults, path: string, profile: AppArmorProfile | undefined): void {
+function appArmorFaults(faults: FieldErrors, path: string, profile: AppArmorProfile | undefined): void {
   if (!profile) return
   typeFaults(faults, `${path}.type`, profile.type, 'appArmorProfile')
   const at = `${path}.localhostProfile`
@@ -141,7 +141,7 @@ const dnsDomain = /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9
 const foreignToUsers = /["/\\:;|=,+*?<>@[\]]/
 const dotsAndSpaces = /^[. ]+$/
 
-function windowsFaults(faults: Faults, path: string, options: WindowsSecurityContextOptions | undefined): void {
+function windowsFaults(faults: FieldErrors, path: string, options: WindowsSecurityContextOptions | undefined): void {
   if (!options) return
   const { gmsaCredentialSpecName, gmsaCredentialSpec, runAsUserName } = options
   if (gmsaCredentialSpecName !== undefined) mustBeSubdomain(faults, `${path}.gmsaCredentialSpecName`, gmsaCredentialSpecName)
@@ -155,7 +155,7 @@ function windowsFaults(faults: Faults, path: string, options: WindowsSecurityCon
 }
 
 /** "user", or "domain\user": the rules of Windows for account names. */
-function userNameFaults(faults: Faults, path: string, name: string): void {
+function userNameFaults(faults: FieldErrors, path: string, name: string): void {
   if (name === '') return faults.invalid(path, name, 'runAsUserName cannot be an empty string')
   if (controlCharacter.test(name)) return faults.invalid(path, name, 'runAsUserName cannot contain control characters')
   const parts = name.split('\\')

@@ -2,14 +2,14 @@
 import { repeatedIndexes } from '../../lists.js'
 import type { ServiceSpec } from '../../types/core-v1.js'
 import { parseIp } from '../../ip.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { isIp, mustBeIp } from '../names.js'
 
 const families = new Set(['IPv4', 'IPv6'])
 const policies = new Set(['PreferDualStack', 'RequireDualStack', 'SingleStack'])
 const isHeadless = ({ clusterIPs }: ServiceSpec) => clusterIPs?.length === 1 && clusterIPs[0] === 'None'
 
-export function clusterIpsFaults(faults: Faults, spec: ServiceSpec): void {
+export function clusterIpsFaults(faults: FieldErrors, spec: ServiceSpec): void {
   if (spec.type === 'ExternalName') return
   const { clusterIP = '', clusterIPs = [], ipFamilies = [] } = spec
   const path = 'spec.clusterIPs'
@@ -46,7 +46,7 @@ export function clusterIpsFaults(faults: Faults, spec: ServiceSpec): void {
 }
 
 /** A second address may come or go; the first stays, unless the type is or was another one. */
-export function clusterIpsUpdate(faults: Faults, spec: ServiceSpec, old: ServiceSpec): void {
+export function clusterIpsUpdate(faults: FieldErrors, spec: ServiceSpec, old: ServiceSpec): void {
   if (spec.type === 'ExternalName' || old.type === 'ExternalName') return
   const [now = [], before = []] = [spec.clusterIPs, old.clusterIPs]
   if (!(isHeadless(spec) && isHeadless(old))) listUpdate(faults, 'spec.clusterIPs', now, before, spec.ipFamilyPolicy, false)
@@ -55,7 +55,7 @@ export function clusterIpsUpdate(faults: Faults, spec: ServiceSpec, old: Service
 }
 
 function listUpdate(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   now: readonly string[],
   before: readonly string[],

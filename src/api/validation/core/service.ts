@@ -2,7 +2,7 @@
 import { append } from '../../lists.js'
 import type { LoadBalancerIngress, Service, ServicePort, ServiceSpec } from '../../types/core-v1.js'
 import { parseIp } from '../../ip.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { addressWarnings, balancerWarnings, rangeWarnings } from '../warnings.js'
 import {
@@ -32,7 +32,7 @@ const topologyMode = 'service.kubernetes.io/topology-mode'
 
 const isHeadless = ({ clusterIPs }: ServiceSpec) => clusterIPs?.length === 1 && clusterIPs[0] === 'None'
 
-function serviceFaults(faults: Faults, service: Service): void {
+function serviceFaults(faults: FieldErrors, service: Service): void {
   const { metadata, spec = {} } = service
   const hints = metadata.annotations?.[topologyHints]
   const mode = metadata.annotations?.[topologyMode]
@@ -51,7 +51,7 @@ function serviceFaults(faults: Faults, service: Service): void {
   trafficFaults(faults, spec)
 }
 
-function typeFaults(faults: Faults, spec: ServiceSpec): void {
+function typeFaults(faults: FieldErrors, spec: ServiceSpec): void {
   faults.word('spec.type', spec.type, types)
   if ((spec.type === 'LoadBalancer' || spec.type === 'NodePort') && isHeadless(spec))
     faults.invalid('spec.clusterIPs[0]', 'None', `may not be set to 'None' for ${spec.type} services`)
@@ -65,7 +65,7 @@ function typeFaults(faults: Faults, spec: ServiceSpec): void {
   else faults.required('spec.externalName')
 }
 
-function portsFaults(faults: Faults, { ports = [], type }: ServiceSpec): void {
+function portsFaults(faults: FieldErrors, { ports = [], type }: ServiceSpec): void {
   const names = new Set<string>()
   const nodePorts = new Set<string>()
   const numbers = new Set<string>()
@@ -83,7 +83,7 @@ function portsFaults(faults: Faults, { ports = [], type }: ServiceSpec): void {
   }
 }
 
-function portFaults(faults: Faults, path: string, port: ServicePort, needsName: boolean, names: Set<string>): void {
+function portFaults(faults: FieldErrors, path: string, port: ServicePort, needsName: boolean, names: Set<string>): void {
   const { name = '', port: number = 0, protocol, targetPort, appProtocol } = port
   if (name === '') {
     if (needsName) faults.required(`${path}.name`)
@@ -98,7 +98,7 @@ function portFaults(faults: Faults, path: string, port: ServicePort, needsName: 
   if (appProtocol !== undefined) mustBeQualified(faults, `${path}.appProtocol`, appProtocol)
 }
 
-function affinityFaults(faults: Faults, { sessionAffinity, sessionAffinityConfig }: ServiceSpec): void {
+function affinityFaults(faults: FieldErrors, { sessionAffinity, sessionAffinityConfig }: ServiceSpec): void {
   const path = 'spec.sessionAffinityConfig'
   faults.word('spec.sessionAffinity', sessionAffinity, affinities)
   if (sessionAffinity === 'None' && sessionAffinityConfig) faults.forbidden(path, 'must not be set when session affinity is None')
@@ -112,7 +112,7 @@ function affinityFaults(faults: Faults, { sessionAffinity, sessionAffinityConfig
     faults.invalid(`${path}.clientIP.timeoutSeconds`, seconds, `must be greater than 0 and less than ${affinitySecondsMax}`)
 }
 
-function balancerFaults(faults: Faults, { metadata, spec = {} }: Service): void {
+function balancerFaults(faults: FieldErrors, { metadata, spec = {} }: Service): void {
   const isBalanced = spec.type === 'LoadBalancer'
   const only = "may only be used when `type` is 'LoadBalancer'"
   const annotation = metadata.annotations?.[sourceRanges]
@@ -132,7 +132,7 @@ function balancerFaults(faults: Faults, { metadata, spec = {} }: Service): void 
   else faults.forbidden('spec.loadBalancerClass', only)
 }
 
-function trafficFaults(faults: Faults, spec: ServiceSpec): void {
+function trafficFaults(faults: FieldErrors, spec: ServiceSpec): void {
   const { type, externalTrafficPolicy: external, internalTrafficPolicy: internal, healthCheckNodePort = 0 } = spec
   const accessible = type === 'NodePort' || type === 'LoadBalancer' || (type === 'ClusterIP' && (spec.externalIPs?.length ?? 0) > 0)
   if (accessible) faults.word('spec.externalTrafficPolicy', external, trafficPolicies)
@@ -152,7 +152,7 @@ function trafficFaults(faults: Faults, spec: ServiceSpec): void {
   faults.optionalWord('spec.trafficDistribution', spec.trafficDistribution, distributions)
 }
 
-function ingressFaults(faults: Faults, path: string, { ip = '', hostname = '', ipMode }: LoadBalancerIngress): void {
+function ingressFaults(faults: FieldErrors, path: string, { ip = '', hostname = '', ipMode }: LoadBalancerIngress): void {
   if (ip) mustBeIp(faults, `${path}.ip`, ip)
   if (ipMode === undefined) {
     if (ip) faults.required(`${path}.ipMode`, 'must be specified when `ip` is set')
@@ -164,7 +164,7 @@ function ingressFaults(faults: Faults, path: string, { ip = '', hostname = '', i
 }
 
 /** Addresses are judged first and alone: nothing else is looked at while they are wrong. */
-function firstAddresses(faults: Faults, service: Service): boolean {
+function firstAddresses(faults: FieldErrors, service: Service): boolean {
   const before = faults.count
   clusterIpsFaults(faults, service.spec ?? {})
   return faults.count === before

@@ -1,6 +1,6 @@
 /** Addresses that only mean something to one machine or one link cannot be endpoints. */
 import { contains, parseCidr, parseIp } from '../../ip.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 
 const special = (
   [
@@ -15,7 +15,7 @@ const special = (
   ] as const
 ).map(([range, detail]) => ({ range: parseCidr(range), detail }))
 
-export function specialAddressFaults(faults: Faults, path: string, text: string): void {
+export function specialAddressFaults(faults: FieldErrors, path: string, text: string): void {
   const ip = parseIp(text)
   if (!ip) return faults.invalid(path, text, 'must be a valid IP address')
   for (const { range, detail } of special) if (range && contains(range, ip)) faults.invalid(path, text, detail)

@@ -9,12 +9,12 @@ import type {
   NFSVolumeSource,
   QuobyteVolumeSource,
 } from '../../types/core-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { subdomainErrors } from '../name-errors.js'
 import { isSubdomain, mustBeLabel, mustNotStepBack } from '../names.js'
 
 /** Judges one source; `path` is that of its field. */
-export type SourceRule<T> = (faults: Faults, path: string, source: T, of: SourceOwner) => void
+export type SourceRule<T> = (faults: FieldErrors, path: string, source: T, of: SourceOwner) => void
 
 export interface SourceOwner {
   /** Of the volume. */
@@ -34,36 +34,36 @@ const eui = /^eui.[0-9A-Za-z]{16}$/
 const naa = /^naa.[0-9A-Za-z]{32}$/
 const iscsiNameLengthMax = 64
 
-export function hostPathFaults(faults: Faults, path: string, { path: file, type }: HostPathVolumeSource): void {
+export function hostPathFaults(faults: FieldErrors, path: string, { path: file, type }: HostPathVolumeSource): void {
   if (!file) return faults.required(`${path}.path`)
   mustNotStepBack(faults, `${path}.path`, file)
   faults.optionalWord(`${path}.type`, type, hostPathTypes)
 }
 
-export function gcePersistentDiskFaults(faults: Faults, path: string, { pdName, partition }: GCEPersistentDiskVolumeSource): void {
+export function gcePersistentDiskFaults(faults: FieldErrors, path: string, { pdName, partition }: GCEPersistentDiskVolumeSource): void {
   // Upstream spells this path without the provider.
   const at = path.replace(/gcePersistentDisk$/, 'persistentDisk')
   faults.text(`${at}.pdName`, pdName)
   partitionFaults(faults, `${at}.partition`, partition)
 }
 
-export function awsElasticBlockStoreFaults(faults: Faults, path: string, source: AWSElasticBlockStoreVolumeSource): void {
+export function awsElasticBlockStoreFaults(faults: FieldErrors, path: string, source: AWSElasticBlockStoreVolumeSource): void {
   faults.text(`${path}.volumeID`, source.volumeID)
   partitionFaults(faults, `${path}.partition`, source.partition)
 }
 
 /** 0 means the disk as a whole, of which the message says nothing. */
-function partitionFaults(faults: Faults, path: string, partition: number | undefined): void {
+function partitionFaults(faults: FieldErrors, path: string, partition: number | undefined): void {
   if (partition !== undefined && (partition < 0 || partition > 255)) faults.invalid(path, partition, 'must be between 1 and 255, inclusive')
 }
 
-export function nfsFaults(faults: Faults, path: string, { server, path: folder = '' }: NFSVolumeSource): void {
+export function nfsFaults(faults: FieldErrors, path: string, { server, path: folder = '' }: NFSVolumeSource): void {
   faults.text(`${path}.server`, server)
   faults.text(`${path}.path`, folder)
   if (!folder.startsWith('/')) faults.invalid(`${path}.path`, folder, 'must be an absolute path')
 }
 
-export function quobyteFaults(faults: Faults, path: string, { registry, tenant, volume }: QuobyteVolumeSource): void {
+export function quobyteFaults(faults: FieldErrors, path: string, { registry, tenant, volume }: QuobyteVolumeSource): void {
   const detail = 'must be a host:port pair or multiple pairs separated by commas'
   if (!registry) faults.required(`${path}.registry`, detail)
   else if ((tenant?.length ?? 0) >= 65) faults.required(`${path}.tenant`, 'must be a UUID and may not exceed a length of 64 characters')
@@ -72,13 +72,13 @@ export function quobyteFaults(faults: Faults, path: string, { registry, tenant, 
   faults.text(`${path}.volume`, volume)
 }
 
-export function flockerFaults(faults: Faults, path: string, { datasetName = '', datasetUUID = '' }: FlockerVolumeSource): void {
+export function flockerFaults(faults: FieldErrors, path: string, { datasetName = '', datasetUUID = '' }: FlockerVolumeSource): void {
   if (!datasetName && !datasetUUID) faults.required(path, 'one of datasetName and datasetUUID is required')
   if (datasetName && datasetUUID) faults.invalid(path, 'resource', 'datasetName and datasetUUID can not be specified simultaneously')
   if (datasetName.includes('/')) faults.invalid(`${path}.datasetName`, datasetName, "must not contain '/'")
 }
 
-export function fcFaults(faults: Faults, path: string, { targetWWNs = [], wwids = [], lun }: FCVolumeSource): void {
+export function fcFaults(faults: FieldErrors, path: string, { targetWWNs = [], wwids = [], lun }: FCVolumeSource): void {
   const at = `${path}.targetWWNs`
   if (targetWWNs.length === 0 && wwids.length === 0) faults.required(at, 'must specify either targetWWNs or wwids, but not both')
   if (targetWWNs.length > 0 && wwids.length > 0) faults.invalid(at, targetWWNs, 'targetWWNs and wwids can not be specified simultaneously')
@@ -97,7 +97,7 @@ interface Iscsi {
   readonly initiatorName?: string
 }
 
-export function iscsiFaults(faults: Faults, path: string, source: Iscsi, of: SourceOwner): void {
+export function iscsiFaults(faults: FieldErrors, path: string, source: Iscsi, of: SourceOwner): void {
   const { targetPortal = '', iqn: name = '', initiatorName, secretRef } = source
   faults.text(`${path}.targetPortal`, targetPortal)
   if (name === '') faults.required(`${path}.iqn`)
@@ -116,7 +116,7 @@ export function iscsiFaults(faults: Faults, path: string, source: Iscsi, of: Sou
 
 const isIscsiName = (name: string) => (name.startsWith('iqn') && iqn.test(name)) || eui.test(name) || naa.test(name)
 
-export function azureDiskFaults(faults: Faults, path: string, source: AzureDiskVolumeSource): void {
+export function azureDiskFaults(faults: FieldErrors, path: string, source: AzureDiskVolumeSource): void {
   const { diskURI = '', kind } = source
   faults.text(`${path}.diskName`, source.diskName)
   faults.text(`${path}.diskURI`, diskURI)
@@ -138,7 +138,7 @@ export function textsOf<T extends object>(...members: readonly (keyof T & string
 }
 
 export function secretNamed(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   ref: { name?: string; namespace?: string } | undefined,
   withNamespace = false,
@@ -148,7 +148,7 @@ export function secretNamed(
   if (withNamespace) faults.text(`${path}.namespace`, ref.namespace)
 }
 
-export function flexOptionsFaults(faults: Faults, path: string, source: { driver?: string; options?: Record<string, string> }): void {
+export function flexOptionsFaults(faults: FieldErrors, path: string, source: { driver?: string; options?: Record<string, string> }): void {
   faults.text(`${path}.driver`, source.driver)
   for (const key of Object.keys(source.options ?? {})) {
     const domain = `.${(key.includes('/') ? key.slice(0, key.indexOf('/')) : key).toLowerCase()}`
@@ -157,13 +157,13 @@ export function flexOptionsFaults(faults: Faults, path: string, source: { driver
   }
 }
 
-export function storageOsFaults(faults: Faults, path: string, source: { volumeName?: string; volumeNamespace?: string }): void {
+export function storageOsFaults(faults: FieldErrors, path: string, source: { volumeName?: string; volumeNamespace?: string }): void {
   if (!source.volumeName) faults.required(`${path}.volumeName`)
   else mustBeLabel(faults, `${path}.volumeName`, source.volumeName)
   if (source.volumeNamespace) mustBeLabel(faults, `${path}.volumeNamespace`, source.volumeNamespace)
 }
 
-export function csiDriverNameFaults(faults: Faults, path: string, name: string | undefined): void {
+export function csiDriverNameFaults(faults: FieldErrors, path: string, name: string | undefined): void {
   if (!name) return faults.required(path)
   if (name.length > 63) faults.tooLong(path, 63)
   for (const error of isSubdomain(name.toLowerCase()) ? [] : subdomainErrors(name.toLowerCase())) faults.invalid(path, name, error)

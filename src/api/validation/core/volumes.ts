@@ -16,7 +16,7 @@ import type {
 import { amountOf } from '../../resource-usage/amount.js'
 import { signerNameFaults } from '../certificates/signer-name.js'
 import { lazily } from '../../../base/lazily.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { subdomainErrors } from '../name-errors.js'
 import { isSubdomain, mustBeFreePath, mustBeLabel, mustBeRelativePath, mustBeSubdomain } from '../names.js'
 import { templateMetadataFaults } from '../template-metadata.js'
@@ -121,7 +121,7 @@ const sourceNames = Object.keys(rules) as (keyof Sources)[]
  * `podName`: of a pod, whose claims will be named after it. Returns the volumes without fault, by name: only these can be mounted.
  */
 export function volumesFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   volumes: readonly Volume[] | undefined,
   { podName, isPod = false }: { readonly podName?: string; readonly isPod?: boolean },
@@ -149,7 +149,7 @@ export function volumesFaults(
 const noVolumes: ReadonlyMap<string, Volume> = new Map()
 
 function sourceFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   volume: Volume,
   { podName, isPod }: { readonly podName: string | undefined; readonly isPod: boolean },
@@ -171,31 +171,31 @@ function sourceFaults(
 }
 
 /** The claim of an ephemeral volume is named after the pod and the volume. */
-function ownClaimFaults(faults: Faults, path: string, volume: string, claim: string): void {
+function ownClaimFaults(faults: FieldErrors, path: string, volume: string, claim: string): void {
   if (isSubdomain(claim)) return
   for (const error of subdomainErrors(claim)) faults.invalid(path, volume, `PVC name "${claim}": ${error}`)
 }
 
 const modeMax = 0o777
 
-function modeFaults(faults: Faults, path: string, mode: number | undefined): void {
+function modeFaults(faults: FieldErrors, path: string, mode: number | undefined): void {
   if (mode !== undefined && (mode < 0 || mode > modeMax))
     faults.invalid(path, mode, 'must be a number between 0 and 0777 (octal), both inclusive')
 }
 
-function filesFaults(faults: Faults, path: string, { defaultMode, items }: { defaultMode?: number; items?: KeyToPath[] }): void {
+function filesFaults(faults: FieldErrors, path: string, { defaultMode, items }: { defaultMode?: number; items?: KeyToPath[] }): void {
   modeFaults(faults, `${path}.defaultMode`, defaultMode)
   for (const [i, item] of (items ?? []).entries()) keyToPathFaults(faults, `${path}.items[${i}]`, item)
 }
 
-function keyToPathFaults(faults: Faults, path: string, { key, path: file = '', mode }: KeyToPath): void {
+function keyToPathFaults(faults: FieldErrors, path: string, { key, path: file = '', mode }: KeyToPath): void {
   faults.text(`${path}.key`, key)
   faults.text(`${path}.path`, file)
   mustBeFreePath(faults, `${path}.path`, file)
   modeFaults(faults, `${path}.mode`, mode)
 }
 
-function fileOfApiFaults(faults: Faults, path: string, file: DownwardAPIVolumeFile): void {
+function fileOfApiFaults(faults: FieldErrors, path: string, file: DownwardAPIVolumeFile): void {
   faults.text(`${path}.path`, file.path)
   mustBeFreePath(faults, `${path}.path`, file.path ?? '')
   if (file.fieldRef) {
@@ -206,7 +206,7 @@ function fileOfApiFaults(faults: Faults, path: string, file: DownwardAPIVolumeFi
   modeFaults(faults, `${path}.mode`, file.mode)
 }
 
-function projectedFaults(faults: Faults, path: string, { defaultMode, sources }: ProjectedVolumeSource): void {
+function projectedFaults(faults: FieldErrors, path: string, { defaultMode, sources }: ProjectedVolumeSource): void {
   modeFaults(faults, `${path}.defaultMode`, defaultMode)
   const taken = new Set<string>()
   const take = (file: string | undefined, value: unknown) => {
@@ -218,7 +218,7 @@ function projectedFaults(faults: Faults, path: string, { defaultMode, sources }:
 }
 
 function projectionFaults(
-  faults: Faults,
+  faults: FieldErrors,
   volumePath: string,
   path: string,
   source: VolumeProjection,
@@ -261,7 +261,7 @@ function projectionFaults(
   if (found > 1) faults.forbidden(path, 'may not specify more than 1 volume type per source')
 }
 
-function trustBundleFaults(faults: Faults, path: string, bundle: NonNullable<VolumeProjection['clusterTrustBundle']>): void {
+function trustBundleFaults(faults: FieldErrors, path: string, bundle: NonNullable<VolumeProjection['clusterTrustBundle']>): void {
   const { name, signerName, labelSelector, path: file } = bundle
   if (name !== undefined && signerName !== undefined) faults.invalid(path, bundle, 'only one of name and signerName may be used')
   else if (name !== undefined) {
@@ -278,7 +278,7 @@ function trustBundleFaults(faults: Faults, path: string, bundle: NonNullable<Vol
   mustBeFreePath(faults, `${path}.path`, file ?? '')
 }
 
-function ephemeralFaults(faults: Faults, path: string, { volumeClaimTemplate }: EphemeralVolumeSource): void {
+function ephemeralFaults(faults: FieldErrors, path: string, { volumeClaimTemplate }: EphemeralVolumeSource): void {
   const at = `${path}.volumeClaimTemplate`
   if (!volumeClaimTemplate) return faults.required(at)
   templateMetadataFaults(faults, `${at}.metadata`, volumeClaimTemplate.metadata)

@@ -3,7 +3,7 @@ import type { LabelSelector } from '../../types/meta-v1.js'
 import type { PodSpec, PodTemplateSpec } from '../../types/core-v1.js'
 import { labelSelectorOf } from '../../selectors/label.js'
 import { sameJson } from '../../same-json.js'
-import { Faults, immutable } from '../faults.js'
+import { FieldErrors, immutable } from '../field-errors.js'
 import { isEmptySelector, labelSelectorFaults } from '../selectors.js'
 import type { PodSpecOptions } from './pod-spec.js'
 import { templateFaults } from './pod-template.js'
@@ -16,7 +16,7 @@ export interface WorkloadOptions extends PodSpecOptions {
 
 /** A selector that must be there and select something, and the template that it must select. */
 export function selectedTemplateFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   { selector, template }: { readonly selector?: LabelSelector; readonly template?: PodTemplateSpec },
   options: WorkloadOptions,
@@ -32,7 +32,7 @@ export function selectedTemplateFaults(
   if (options.owner === 'StatefulSet') endlessFaults(faults, `${path}.template.spec`, template?.spec, options.owner)
 }
 
-function requiredSelectorFaults(faults: Faults, path: string, selector: LabelSelector | undefined, owner: string): void {
+function requiredSelectorFaults(faults: FieldErrors, path: string, selector: LabelSelector | undefined, owner: string): void {
   if (!selector) return faults.required(path)
   labelSelectorFaults(faults, path, selector)
   if (isEmptySelector(selector))
@@ -41,14 +41,14 @@ function requiredSelectorFaults(faults: Faults, path: string, selector: LabelSel
 
 /** A selector with faults selects nothing that could be compared. */
 export function isReadable(selector: LabelSelector | undefined): boolean {
-  const trial = new Faults()
+  const trial = new FieldErrors()
   labelSelectorFaults(trial, '', selector)
   return trial.count === 0
 }
 
 /** A selector with faults of its own is compared with nothing. */
 export function matchFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   selector: LabelSelector | undefined,
   template: PodTemplateSpec | undefined,
@@ -59,7 +59,7 @@ export function matchFaults(
 }
 
 export function longRunningTemplateFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   template: PodTemplateSpec | undefined,
   { owner, ...options }: WorkloadOptions,
@@ -68,24 +68,24 @@ export function longRunningTemplateFaults(
   endlessFaults(faults, `${path}.spec`, template?.spec, owner)
 }
 
-function endlessFaults(faults: Faults, path: string, spec: PodSpec | undefined, owner: string): void {
+function endlessFaults(faults: FieldErrors, path: string, spec: PodSpec | undefined, owner: string): void {
   const { restartPolicy, activeDeadlineSeconds } = spec ?? {}
   if (restartPolicy !== 'Always') faults.notSupported(`${path}.restartPolicy`, restartPolicy ?? '', ['Always'])
   if (activeDeadlineSeconds !== undefined)
     faults.forbidden(`${path}.activeDeadlineSeconds`, `activeDeadlineSeconds in ${owner} is not Supported`)
 }
 
-export function immutableField(faults: Faults, path: string, now: unknown, before: unknown): void {
+export function immutableField(faults: FieldErrors, path: string, now: unknown, before: unknown): void {
   if (!sameJson(now, before)) faults.invalid(path, now ?? null, immutable)
 }
 
 /** No number of a status is negative. */
-export function statusNumbers<T extends object>(faults: Faults, status: T, ...names: readonly (keyof T & string)[]): void {
+export function statusNumbers<T extends object>(faults: FieldErrors, status: T, ...names: readonly (keyof T & string)[]): void {
   for (const name of names) faults.nonNegative(`status.${name}`, status[name] as number | undefined)
 }
 
 export function notMoreThan<T extends object>(
-  faults: Faults,
+  faults: FieldErrors,
   status: T,
   most: keyof T & string,
   ...names: readonly (keyof T & string)[]
@@ -97,7 +97,7 @@ export function notMoreThan<T extends object>(
   }
 }
 
-export function notDecremented(faults: Faults, path: string, now: number | undefined, before: number | undefined): void {
+export function notDecremented(faults: FieldErrors, path: string, now: number | undefined, before: number | undefined): void {
   if (before !== undefined && (now === undefined || now < before)) faults.invalid(path, now ?? null, 'cannot be decremented')
 }
 

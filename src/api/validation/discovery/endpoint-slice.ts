@@ -4,7 +4,7 @@ import { formatIp, parseIp } from '../../ip.js'
 import { sameJson } from '../../same-json.js'
 import { protocols } from '../core/container-parts.js'
 import { specialAddressFaults } from '../core/special-address.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isFullyQualified, isIp, isLabel, mustBeIp, mustBeLabel, mustBeLabelValue, mustBeQualified, mustBeSubdomain } from '../names.js'
 import { addressWarnings } from '../warnings.js'
@@ -19,7 +19,7 @@ const nodesMax = 8
 /** They write addresses as they should be. */
 const controllers = new Set(['endpointslice-controller.k8s.io', 'endpointslicemirroring-controller.k8s.io'])
 
-function sliceFaults(faults: Faults, slice: EndpointSlice, old?: EndpointSlice): void {
+function sliceFaults(faults: FieldErrors, slice: EndpointSlice, old?: EndpointSlice): void {
   const { addressType } = slice
   const endpoints = slice.endpoints ?? []
   const ports = slice.ports ?? []
@@ -33,7 +33,7 @@ function sliceFaults(faults: Faults, slice: EndpointSlice, old?: EndpointSlice):
   for (const [i, port] of ports.entries()) portFaults(faults, `ports[${i}]`, port, names)
 }
 
-function endpointFaults(faults: Faults, path: string, endpoint: Endpoint, addressType: string): void {
+function endpointFaults(faults: FieldErrors, path: string, endpoint: Endpoint, addressType: string): void {
   const { nodeName, hostname, hints, deprecatedTopology = {} } = endpoint
   const addresses = endpoint.addresses ?? []
   if (addresses.length === 0) faults.required(`${path}.addresses`, 'must contain at least 1 address')
@@ -66,14 +66,14 @@ function canonical(address: string): string | undefined {
 }
 
 /** At least two labels; a dot at the end makes it no other name. */
-function domainFaults(faults: Faults, path: string, domain: string): void {
+function domainFaults(faults: FieldErrors, path: string, domain: string): void {
   const name = domain.endsWith('.') ? domain.slice(0, -1) : domain
   if (domain === '') faults.required(path)
   else if (!isFullyQualified(name, 2)) faults.invalid(path, domain, 'should be a domain with at least two segments separated by dots')
   else for (const label of name.split('.')) if (!isLabel(label)) mustBeLabel(faults, path, label)
 }
 
-function hintsFaults(faults: Faults, path: string, { forZones = [], forNodes = [] }: NonNullable<Endpoint['hints']>): void {
+function hintsFaults(faults: FieldErrors, path: string, { forZones = [], forNodes = [] }: NonNullable<Endpoint['hints']>): void {
   for (const [kind, list, max] of [['forZones', forZones, zonesMax] as const, ['forNodes', forNodes, nodesMax] as const]) {
     if (list.length > max) return faults.tooMany(`${path}.${kind}`, list.length, max)
     for (const [i, { name = '' }] of list.entries()) {
@@ -85,7 +85,7 @@ function hintsFaults(faults: Faults, path: string, { forZones = [], forNodes = [
   }
 }
 
-function portFaults(faults: Faults, path: string, { name = '', protocol, appProtocol }: EndpointPort, names: Set<string>): void {
+function portFaults(faults: FieldErrors, path: string, { name = '', protocol, appProtocol }: EndpointPort, names: Set<string>): void {
   if (name !== '' && !isLabel(name)) mustBeLabel(faults, `${path}.name`, name)
   if (names.has(name)) faults.duplicate(`${path}.name`, name)
   names.add(name)

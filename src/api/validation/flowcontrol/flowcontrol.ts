@@ -10,7 +10,7 @@ import type {
   Subject,
 } from '../../types/flowcontrol-v1.js'
 import { sameJson } from '../../same-json.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { type KindRules, sameRules } from '../kind-rules.js'
 import { mustBeLabel, mustBeSubdomain } from '../names.js'
 
@@ -49,7 +49,7 @@ const catchAllLevel: PriorityLevelConfigurationSpec = {
   limited: { nominalConcurrencyShares: 5, limitResponse: { type: 'Reject' }, lendablePercent: 0 },
 }
 
-function schemaFaults(faults: Faults, { metadata, spec }: FlowSchema): void {
+function schemaFaults(faults: FieldErrors, { metadata, spec }: FlowSchema): void {
   const name = metadata.name ?? ''
   const { priorityLevelConfiguration, matchingPrecedence = 0, distinguisherMethod, rules } = spec ?? {}
   const mandatory = Object.hasOwn(mandatorySchemas, name) ? mandatorySchemas[name] : undefined
@@ -66,7 +66,11 @@ function schemaFaults(faults: Faults, { metadata, spec }: FlowSchema): void {
   for (const [i, rule] of (rules ?? []).entries()) ruleFaults(faults, `spec.rules[${i}]`, rule)
 }
 
-function ruleFaults(faults: Faults, path: string, { subjects, resourceRules = [], nonResourceRules = [] }: PolicyRulesWithSubjects): void {
+function ruleFaults(
+  faults: FieldErrors,
+  path: string,
+  { subjects, resourceRules = [], nonResourceRules = [] }: PolicyRulesWithSubjects,
+): void {
   if (!subjects?.length) faults.required(`${path}.subjects`, 'subjects must contain at least one value')
   for (const [i, subject] of (subjects ?? []).entries()) subjectFaults(faults, `${path}.subjects[${i}]`, subject)
   if (resourceRules.length === 0 && nonResourceRules.length === 0)
@@ -98,12 +102,12 @@ function ruleFaults(faults: Faults, path: string, { subjects, resourceRules = []
 }
 
 /** Something must be named; '*' names all there is of `others`. */
-function listFaults(faults: Faults, path: string, list: readonly string[] | undefined, whenNone: string, others: string): void {
+function listFaults(faults: FieldErrors, path: string, list: readonly string[] | undefined, whenNone: string, others: string): void {
   if (!list?.length) faults.required(path, whenNone)
   else if (list.length > 1 && list.includes('*')) faults.invalid(path, list, `if '*' is present, must not specify other ${others}`)
 }
 
-function verbsFaults(faults: Faults, path: string, list: readonly string[] | undefined): void {
+function verbsFaults(faults: FieldErrors, path: string, list: readonly string[] | undefined): void {
   listFaults(faults, path, list, 'verbs must contain at least one value', 'verbs')
   if (list && !list.includes('*') && list.some((verb) => !verbs.has(verb))) faults.notSupported(path, list, verbs)
 }
@@ -116,7 +120,7 @@ function urlFault(url: string): string | undefined {
   return /\*./.test(url) || /[^/]\*$/.test(url) ? 'wildcard can only do suffix matching' : undefined
 }
 
-function subjectFaults(faults: Faults, path: string, { kind, user, group, serviceAccount }: Subject): void {
+function subjectFaults(faults: FieldErrors, path: string, { kind, user, group, serviceAccount }: Subject): void {
   if (!subjectKinds.has(kind)) return faults.notSupported(`${path}.kind`, kind, subjectKinds)
   const given = { Group: group, User: user, ServiceAccount: serviceAccount }
   const names = { Group: 'group', User: 'user', ServiceAccount: 'serviceAccount' } as const
@@ -136,7 +140,7 @@ function subjectFaults(faults: Faults, path: string, { kind, user, group, servic
   else faults.required(`${path}.serviceAccount.namespace`, 'must specify namespace for service account')
 }
 
-function conditionsFaults(faults: Faults, { status }: FlowSchema | PriorityLevelConfiguration): void {
+function conditionsFaults(faults: FieldErrors, { status }: FlowSchema | PriorityLevelConfiguration): void {
   const types = (status?.conditions ?? []).map(({ type = '' }) => type)
   const repeated = repeatedIndexes(types)
   for (const [i, type] of types.entries()) {
@@ -147,7 +151,7 @@ function conditionsFaults(faults: Faults, { status }: FlowSchema | PriorityLevel
 
 export const flowSchemaRules: KindRules<FlowSchema> = { ...sameRules(schemaFaults), status: conditionsFaults }
 
-function levelFaults(faults: Faults, { metadata, spec }: PriorityLevelConfiguration): void {
+function levelFaults(faults: FieldErrors, { metadata, spec }: PriorityLevelConfiguration): void {
   const name = metadata.name ?? ''
   const { type, limited, exempt } = spec ?? { type: '' }
   if (name === 'catch-all' && !sameJson(spec, catchAllLevel)) faults.invalid('spec', spec, "spec of 'catch-all' must equal the fixed value")
@@ -166,7 +170,7 @@ function levelFaults(faults: Faults, { metadata, spec }: PriorityLevelConfigurat
   } else faults.notSupported('spec.type', type, ['Exempt', 'Limited'])
 }
 
-function limitedFaults(faults: Faults, path: string, limited: LimitedPriorityLevelConfiguration): void {
+function limitedFaults(faults: FieldErrors, path: string, limited: LimitedPriorityLevelConfiguration): void {
   const { nominalConcurrencyShares, limitResponse, lendablePercent, borrowingLimitPercent } = limited
   faults.nonNegative(`${path}.nominalConcurrencyShares`, nominalConcurrencyShares)
   const at = `${path}.limitResponse`

@@ -2,11 +2,11 @@
 import type { IPAddress, ServiceCIDR } from '../../types/networking-v1.js'
 import { formatIp, parseCidr } from '../../ip.js'
 import { sameJson } from '../../same-json.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeCidr, mustBePathSegment, mustBeSubdomain } from '../names.js'
 
-function addressFaults(faults: Faults, { spec }: IPAddress): void {
+function addressFaults(faults: FieldErrors, { spec }: IPAddress): void {
   const parent = spec?.parentRef
   if (!parent) return faults.required('spec.parentRef')
   const { group, resource, namespace, name: of } = parent
@@ -26,7 +26,7 @@ export const ipAddressRules: KindRules<IPAddress> = {
   },
 }
 
-function rangesFaults(faults: Faults, { spec }: ServiceCIDR): void {
+function rangesFaults(faults: FieldErrors, { spec }: ServiceCIDR): void {
   const cidrs = spec?.cidrs ?? []
   if (cidrs.length === 0) return faults.required('spec.cidrs', 'at least one CIDR required')
   if (cidrs.length > 2) return faults.invalid('spec.cidrs', cidrs, 'may only hold up to 2 values')
@@ -35,7 +35,7 @@ function rangesFaults(faults: Faults, { spec }: ServiceCIDR): void {
   if (first && first === second) faults.invalid('spec.cidrs', cidrs, 'may specify no more than one CIDR for each IP family')
 }
 
-function canonicalRangeFaults(faults: Faults, path: string, cidr: string): void {
+function canonicalRangeFaults(faults: FieldErrors, path: string, cidr: string): void {
   const range = parseCidr(cidr)
   if (!range) mustBeCidr(faults, path, cidr)
   else if (`${formatIp({ family: range.family, value: range.first })}/${range.prefix}` !== cidr)

@@ -10,7 +10,7 @@ import type {
 } from '../../types/networking-v1.js'
 import { parseIp } from '../../ip.js'
 import { sameJson } from '../../same-json.js'
-import { Faults, immutable } from '../faults.js'
+import { FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import {
   isDomainPrefixedPath,
@@ -32,7 +32,7 @@ const oddEndings = ['/..', '/.']
 const classAnnotation = 'kubernetes.io/ingress.class'
 const controllerLengthMax = 250
 
-function hostFaults(faults: Faults, path: string, host: string, mayBeIp = false): void {
+function hostFaults(faults: FieldErrors, path: string, host: string, mayBeIp = false): void {
   if (!mayBeIp && parseIp(host)) faults.invalid(path, host, 'must be a DNS name, not an IP address')
   if (host.includes('*')) {
     if (!isWildcardSubdomain(host))
@@ -40,7 +40,7 @@ function hostFaults(faults: Faults, path: string, host: string, mayBeIp = false)
   } else if (!isSubdomain(host)) mustBeSubdomain(faults, path, host)
 }
 
-function ingressFaults(faults: Faults, { metadata, spec = {} }: Ingress, old?: Ingress): void {
+function ingressFaults(faults: FieldErrors, { metadata, spec = {} }: Ingress, old?: Ingress): void {
   const { rules = [], defaultBackend, tls = [], ingressClassName } = spec
   if (rules.length === 0 && !defaultBackend) faults.invalid('spec', rules, 'either `defaultBackend` or `rules` must be specified')
   if (defaultBackend) backendFaults(faults, 'spec.defaultBackend', defaultBackend)
@@ -61,7 +61,7 @@ function ingressFaults(faults: Faults, { metadata, spec = {} }: Ingress, old?: I
     faults.invalid(`annotations.${classAnnotation}`, annotation, 'must match `ingressClassName` when both are specified')
 }
 
-function pathsFaults(faults: Faults, path: string, { paths }: HTTPIngressRuleValue): void {
+function pathsFaults(faults: FieldErrors, path: string, { paths }: HTTPIngressRuleValue): void {
   if (!paths?.length) faults.required(`${path}.paths`)
   for (const [i, one] of (paths ?? []).entries()) pathFaults(faults, `${path}.paths[${i}]`, one)
 }
@@ -69,12 +69,12 @@ function pathsFaults(faults: Faults, path: string, { paths }: HTTPIngressRuleVal
 /** Older servers did not look at the paths of wildcard hosts: an Ingress that has bad ones may keep them. */
 function hasOldWildcardPaths({ host, http }: IngressRule): boolean {
   if (!http || !host?.includes('*')) return false
-  const faults = new Faults()
+  const faults = new FieldErrors()
   pathsFaults(faults, '', http)
   return faults.count > 0
 }
 
-function pathFaults(faults: Faults, path: string, { path: given = '', pathType, backend }: HTTPIngressPath): void {
+function pathFaults(faults: FieldErrors, path: string, { path: given = '', pathType, backend }: HTTPIngressPath): void {
   // Go prints a pointer that is nil as null.
   if ((pathType ?? undefined) === undefined) return faults.required(`${path}.pathType`, 'pathType must be specified')
   if (pathType === 'Exact' || pathType === 'Prefix') {
@@ -89,7 +89,7 @@ function pathFaults(faults: Faults, path: string, { path: given = '', pathType, 
   backendFaults(faults, `${path}.backend`, backend ?? {})
 }
 
-function backendFaults(faults: Faults, path: string, { service, resource }: IngressBackend): void {
+function backendFaults(faults: FieldErrors, path: string, { service, resource }: IngressBackend): void {
   if (service && resource) return faults.invalid(path, '', 'cannot set both resource and service backends')
   if (resource) {
     if (typeof resource.apiGroup === 'string') mustBeSubdomain(faults, `${path}.resource.apiGroup`, resource.apiGroup)
@@ -107,12 +107,12 @@ function backendFaults(faults: Faults, path: string, { service, resource }: Ingr
   else faults.required(path, 'port name or number is required')
 }
 
-function segmentFaults(faults: Faults, path: string, text: string | undefined): void {
+function segmentFaults(faults: FieldErrors, path: string, text: string | undefined): void {
   if (!text) faults.required(path)
   else mustBePathSegment(faults, path, text)
 }
 
-function statusFaults(faults: Faults, path: string, { ip, hostname }: IngressLoadBalancerIngress): void {
+function statusFaults(faults: FieldErrors, path: string, { ip, hostname }: IngressLoadBalancerIngress): void {
   if (ip) mustBeIp(faults, `${path}.ip`, ip)
   if (!hostname) return
   mustBeSubdomain(faults, `${path}.hostname`, hostname)
@@ -134,7 +134,7 @@ export const ingressRules: KindRules<Ingress> = {
   },
 }
 
-function classFaults(faults: Faults, { spec }: IngressClass): void {
+function classFaults(faults: FieldErrors, { spec }: IngressClass): void {
   const { controller = '', parameters } = spec ?? {}
   if (controller.length > controllerLengthMax) faults.tooLong('spec.controller', controllerLengthMax)
   if (controller === '') faults.required('spec.controller')

@@ -2,7 +2,7 @@
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../types/networking-v1.js'
 import { parseCidr } from '../../ip.js'
 import { protocols } from '../core/container-parts.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isPort, mustBeCidr, mustBePortOrName } from '../names.js'
 import { rangeWarnings } from '../warnings.js'
@@ -15,7 +15,7 @@ interface PolicyOptions extends SelectorOptions {
   readonly ranges?: ReadonlySet<string>
 }
 
-function policyFaults(faults: Faults, { spec }: NetworkPolicy, old?: NetworkPolicy): void {
+function policyFaults(faults: FieldErrors, { spec }: NetworkPolicy, old?: NetworkPolicy): void {
   const { podSelector, ingress = [], egress = [], policyTypes = [] } = spec ?? {}
   const ranges = new Set(blocksOf(old).flatMap(({ cidr, except = [] }) => [cidr, ...except]))
   const options = { ranges, ...(hasOdd(old) ? { anyValue: true } : {}) }
@@ -43,7 +43,7 @@ function hasOdd(policy: NetworkPolicy | undefined): boolean {
   return hasOddValues(policy?.spec?.podSelector) || peersOf(policy).some(hasOddSelector)
 }
 
-function portFaults(faults: Faults, path: string, { protocol, port, endPort }: NetworkPolicyPort): void {
+function portFaults(faults: FieldErrors, path: string, { protocol, port, endPort }: NetworkPolicyPort): void {
   if (protocol !== undefined) faults.optionalWord(`${path}.protocol`, protocol, protocols)
   const misplaced = port === undefined ? 'not specified' : typeof port === 'number' ? undefined : 'non-numeric'
   if (endPort !== undefined && misplaced) faults.invalid(`${path}.endPort`, endPort, `may not be specified when \`port\` is ${misplaced}`)
@@ -53,7 +53,7 @@ function portFaults(faults: Faults, path: string, { protocol, port, endPort }: N
   if (!isPort(endPort)) faults.invalid(`${path}.endPort`, endPort, 'must be between 1 and 65535, inclusive')
 }
 
-function peerFaults(faults: Faults, path: string, peer: NetworkPolicyPeer, options: PolicyOptions): void {
+function peerFaults(faults: FieldErrors, path: string, peer: NetworkPolicyPeer, options: PolicyOptions): void {
   const { podSelector, namespaceSelector, ipBlock } = peer
   labelSelectorFaults(faults, `${path}.podSelector`, podSelector, options)
   labelSelectorFaults(faults, `${path}.namespaceSelector`, namespaceSelector, options)
@@ -62,7 +62,7 @@ function peerFaults(faults: Faults, path: string, peer: NetworkPolicyPeer, optio
   else if (ipBlock && (podSelector || namespaceSelector)) faults.forbidden(path, 'may not specify both ipBlock and another peer')
 }
 
-function blockFaults(faults: Faults, path: string, { cidr, except = [] }: IPBlock, known: ReadonlySet<string> | undefined): void {
+function blockFaults(faults: FieldErrors, path: string, { cidr, except = [] }: IPBlock, known: ReadonlySet<string> | undefined): void {
   if (!cidr) return faults.required(`${path}.cidr`)
   if (!known?.has(cidr)) mustBeCidr(faults, `${path}.cidr`, cidr)
   const whole = parseCidr(cidr)

@@ -2,13 +2,13 @@
 import { repeatedIndexes } from '../../lists.js'
 import type { RuntimeClass } from '../../types/node-v1.js'
 import { tolerationsFaults } from '../core/scheduling-rules.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBeLabels } from '../names.js'
 import { requirementsFaults } from '../resources.js'
 import { labelAdvice } from '../warnings.js'
 
-function classFaults(faults: Faults, { handler = '', overhead, scheduling }: RuntimeClass): void {
+function classFaults(faults: FieldErrors, { handler = '', overhead, scheduling }: RuntimeClass): void {
   if (handler === '') faults.required('handler')
   else mustBeLabel(faults, 'handler', handler)
   if (overhead?.podFixed) requirementsFaults(faults, 'overhead', { limits: overhead.podFixed })

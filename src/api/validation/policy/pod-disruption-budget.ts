@@ -2,14 +2,14 @@
 import type { PodDisruptionBudget } from '../../types/policy-v1.js'
 import { statusNumbers } from '../core/workload-template.js'
 import { conditionsFaults } from '../conditions.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { atMostAll, intOrPercentFaults } from '../numbers.js'
 import { hasOddValues, labelSelectorFaults } from '../selectors.js'
 
 const policies = new Set(['AlwaysAllow', 'IfHealthyBudget'])
 
-function budgetFaults(faults: Faults, { spec = {} }: PodDisruptionBudget, old?: PodDisruptionBudget): void {
+function budgetFaults(faults: FieldErrors, { spec = {} }: PodDisruptionBudget, old?: PodDisruptionBudget): void {
   const { minAvailable, maxUnavailable, selector, unhealthyPodEvictionPolicy } = spec
   if (minAvailable !== undefined && maxUnavailable !== undefined)
     faults.invalid('spec', spec, 'minAvailable and maxUnavailable cannot be both set')

@@ -1,14 +1,14 @@
 /** Roles and their bindings (rbac.authorization.k8s.io/v1). */
 import type { ClusterRole, ClusterRoleBinding, PolicyRule, Role, RoleBinding, Subject } from '../../types/rbac-v1.js'
 import { sameJson } from '../../same-json.js'
-import { Faults } from '../faults.js'
+import { FieldErrors } from '../field-errors.js'
 import { type KindRules, sameRules } from '../kind-rules.js'
 import { mustBePathSegment, mustBeSubdomain } from '../names.js'
 import { labelSelectorFaults } from '../selectors.js'
 
 const group = 'rbac.authorization.k8s.io'
 
-function rulesFaults(faults: Faults, rules: readonly PolicyRule[] | null | undefined, namespaced: boolean): void {
+function rulesFaults(faults: FieldErrors, rules: readonly PolicyRule[] | null | undefined, namespaced: boolean): void {
   for (const [i, rule] of (rules ?? []).entries()) {
     const at = `rules[${i}]`
     const { verbs, apiGroups, resources, resourceNames, nonResourceURLs } = rule
@@ -33,14 +33,14 @@ export const clusterRoleRules: KindRules<ClusterRole> = sameRules((faults, { rul
   const selectors = aggregationRule.clusterRoleSelectors ?? []
   if (selectors.length === 0) faults.required(path, 'at least one clusterRoleSelector required if aggregationRule is non-nil')
   for (const [i, selector] of selectors.entries()) {
-    const trial = new Faults()
+    const trial = new FieldErrors()
     labelSelectorFaults(trial, `${path}[${i}]`, selector)
     faults.addAll(trial.list)
     if (trial.count > 0) faults.invalid(`${path}[${i}]`, selector, 'invalid label selector')
   }
 })
 
-function subjectFaults(faults: Faults, path: string, subject: Subject, namespaced: boolean): void {
+function subjectFaults(faults: FieldErrors, path: string, subject: Subject, namespaced: boolean): void {
   const { kind, name = '', apiGroup = '', namespace = '' } = subject
   if (name === '') faults.required(`${path}.name`)
   if (kind === 'ServiceAccount') {
@@ -52,7 +52,7 @@ function subjectFaults(faults: Faults, path: string, subject: Subject, namespace
   } else faults.notSupported(`${path}.kind`, kind, ['ServiceAccount', 'User', 'Group'])
 }
 
-function bindingFaults(faults: Faults, { roleRef, subjects }: RoleBinding | ClusterRoleBinding, namespaced: boolean): void {
+function bindingFaults(faults: FieldErrors, { roleRef, subjects }: RoleBinding | ClusterRoleBinding, namespaced: boolean): void {
   const { apiGroup = '', kind = '', name = '' } = roleRef ?? {}
   if (apiGroup !== group) faults.notSupported('roleRef.apiGroup', apiGroup, [group])
   const kinds = namespaced ? ['Role', 'ClusterRole'] : ['ClusterRole']

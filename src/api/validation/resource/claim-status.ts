@@ -3,7 +3,7 @@ import type { AllocatedDeviceStatus, AllocationResult, ResourceClaim } from '../
 import { parseCidr } from '../../ip.js'
 import { sameJson } from '../../same-json.js'
 import { conditionsFaults } from '../conditions.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import { utf8Length } from '../names.js'
 import { nodeSelectorFaults } from '../selectors.js'
 import {
@@ -38,7 +38,7 @@ interface DeviceId {
 }
 const idOf = ({ driver, pool, device, shareID = '' }: DeviceId) => JSON.stringify([driver, pool, device, shareID])
 
-export function claimStatusFaults(faults: Faults, { metadata, spec, status = {} }: ResourceClaim, old: ResourceClaim): void {
+export function claimStatusFaults(faults: FieldErrors, { metadata, spec, status = {} }: ResourceClaim, old: ResourceClaim): void {
   const { reservedFor = [], allocation, devices = [] } = status
   const before = old.status?.allocation
   boundedList(faults, 'status.reservedFor', reservedFor, consumersMax, (at, { resource, name, uid }) => {
@@ -62,7 +62,7 @@ export function claimStatusFaults(faults: Faults, { metadata, spec, status = {} 
 }
 
 function allocationFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   { devices = {}, nodeSelector }: AllocationResult,
   known: ReadonlySet<string>,
@@ -85,7 +85,7 @@ function allocationFaults(
   if (nodeSelector) nodeSelectorFaults(faults, `${path}.nodeSelector`, nodeSelector)
 }
 
-function deviceStatusFaults(faults: Faults, path: string, device: AllocatedDeviceStatus, allocated: ReadonlySet<string>): void {
+function deviceStatusFaults(faults: FieldErrors, path: string, device: AllocatedDeviceStatus, allocated: ReadonlySet<string>): void {
   const { data, networkData } = device
   const conditions = device.conditions ?? []
   driverNameFaults(faults, `${path}.driver`, device.driver)

@@ -1,11 +1,11 @@
 import { compileDeviceExpression } from '../../cel/kubernetes/device.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { utf8Length } from '../names.js'
 
 const expressionBytesMax = 10 * 1024
 
 /** An expression that selects devices must be one, and say yes or no. */
-export function deviceExpressionFaults(faults: Faults, path: string, expression: string): void {
+export function deviceExpressionFaults(faults: FieldErrors, path: string, expression: string): void {
   if (utf8Length(expression) > expressionBytesMax) return faults.tooLong(path, expressionBytesMax)
   const compiled = compileDeviceExpression(expression)
   if ('fault' in compiled) faults.invalid(path, expression, compiled.fault)

@@ -2,7 +2,7 @@
 import { repeatedIndexes } from '../../lists.js'
 import type { DeviceClaim, DeviceClassConfiguration, DeviceSelector, DeviceTaint, DeviceToleration } from '../../types/resource-v1.js'
 import { csiDriverNameFaults } from '../core/volume-sources.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import { isIdentifier, mustBeLabel, mustBeLabelValue, mustBeQualified, mustBeSubdomain, utf8Length } from '../names.js'
 import { deviceExpressionFaults } from './device-expression.js'
 
@@ -17,18 +17,18 @@ const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 /** Drivers are named as those of volumes are. */
 export const driverNameFaults = csiDriverNameFaults
 
-export function poolNameFaults(faults: Faults, path: string, name = ''): void {
+export function poolNameFaults(faults: FieldErrors, path: string, name = ''): void {
   if (name === '') return faults.required(path)
   if (name.length > poolNameLengthMax) faults.tooLong(path, poolNameLengthMax)
   for (const part of name.split('/')) mustBeSubdomain(faults, path, part)
 }
 
-export function shareFaults(faults: Faults, path: string, id: string | undefined): void {
+export function shareFaults(faults: FieldErrors, path: string, id: string | undefined): void {
   if (id !== undefined && !uuid.test(id)) faults.invalid(path, id, 'uid must be in RFC 4122 normalized form')
 }
 
 /** "name" or "domain/name": attributes and capacities. */
-export function attributeNameFaults(faults: Faults, path: string, name: string, needsDomain = false): void {
+export function attributeNameFaults(faults: FieldErrors, path: string, name: string, needsDomain = false): void {
   const parts = name.split('/')
   if (needsDomain && parts.length === 1)
     faults.invalid(path, name, 'a fully qualified name must be a domain and a name separated by a slash')
@@ -45,7 +45,7 @@ export function attributeNameFaults(faults: Faults, path: string, name: string, 
 
 /** No more than so many; of more the first is not looked at either. */
 export function boundedList<T>(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   list: readonly T[] | undefined,
   max: number,
@@ -55,36 +55,36 @@ export function boundedList<T>(
   for (const [i, item] of (list ?? []).entries()) judge(`${path}[${i}]`, item)
 }
 
-export function uniqueFaults(faults: Faults, path: string, keys: readonly string[]): void {
+export function uniqueFaults(faults: FieldErrors, path: string, keys: readonly string[]): void {
   for (const i of repeatedIndexes(keys)) faults.duplicate(`${path}[${i}]`, keys[i])
 }
 
-export function selectorsFaults(faults: Faults, path: string, selectors: readonly DeviceSelector[] | undefined): void {
+export function selectorsFaults(faults: FieldErrors, path: string, selectors: readonly DeviceSelector[] | undefined): void {
   boundedList(faults, path, selectors, listMax, (at, { cel }) => {
     if (cel) deviceExpressionFaults(faults, `${at}.cel.expression`, cel.expression ?? '')
     else faults.required(`${at}.cel`)
   })
 }
 
-export function configurationFaults(faults: Faults, path: string, { opaque }: DeviceClassConfiguration): void {
+export function configurationFaults(faults: FieldErrors, path: string, { opaque }: DeviceClassConfiguration): void {
   if (!opaque) return faults.required(`${path}.opaque`)
   driverNameFaults(faults, `${path}.opaque.driver`, opaque.driver)
   rawObjectFaults(faults, `${path}.opaque.parameters`, opaque.parameters)
 }
 
-export function rawObjectFaults(faults: Faults, path: string, raw: unknown): void {
+export function rawObjectFaults(faults: FieldErrors, path: string, raw: unknown): void {
   if (raw === undefined || raw === null) faults.required(path)
   else if (utf8Length(JSON.stringify(raw)) > parametersBytesMax) faults.tooLong(path, parametersBytesMax)
   else if (typeof raw !== 'object' || Array.isArray(raw)) faults.invalid(path, '<value omitted>', 'must be a valid JSON object')
 }
 
-export function taintFaults(faults: Faults, path: string, { key = '', value, effect }: DeviceTaint): void {
+export function taintFaults(faults: FieldErrors, path: string, { key = '', value, effect }: DeviceTaint): void {
   mustBeQualified(faults, `${path}.key`, key)
   if (value) mustBeLabelValue(faults, `${path}.value`, value)
   faults.word(`${path}.effect`, effect, effects)
 }
 
-export function deviceTolerationFaults(faults: Faults, path: string, { key, operator, value = '', effect }: DeviceToleration): void {
+export function deviceTolerationFaults(faults: FieldErrors, path: string, { key, operator, value = '', effect }: DeviceToleration): void {
   if (key) mustBeQualified(faults, `${path}.key`, key)
   faults.word(`${path}.operator`, operator, new Set(['Equal', 'Exists']))
   if (operator === 'Exists' && value) faults.invalid(`${path}.value`, value, 'must be empty for operator `Exists`')
@@ -99,7 +99,7 @@ interface Binding {
 
 /** KEP-5007: what a device waits for before a pod is bound, and what says that it will not come. */
 export function bindingFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   { bindingConditions: good = [], bindingFailureConditions: bad = [] }: Binding,
 ): void {
@@ -121,7 +121,7 @@ export function bindingFaults(
     faults.invalid(`${path}.bindingFailureConditions`, bad, 'bindingFailureConditions are required to use bindingConditions')
 }
 
-export function deviceNameFaults(faults: Faults, path: string, name = ''): void {
+export function deviceNameFaults(faults: FieldErrors, path: string, name = ''): void {
   mustBeLabel(faults, path, name)
 }
 
@@ -132,14 +132,19 @@ export function requestNames({ requests }: DeviceClaim): ReadonlySet<string> {
   return new Set([...alternatives].flatMap(([name, all]) => [name, ...all.map((one) => `${name}/${one.name}`)]))
 }
 
-export function requestReferenceFaults(faults: Faults, path: string, name = '', known: ReadonlySet<string>): void {
+export function requestReferenceFaults(faults: FieldErrors, path: string, name = '', known: ReadonlySet<string>): void {
   const parts = name.split('/')
   if (parts.length <= 2) for (const part of parts) mustBeLabel(faults, path, part)
   if (!known.has(name))
     faults.invalid(path, name, "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'")
 }
 
-export function requestReferencesFaults(faults: Faults, path: string, given: readonly string[] = [], known: ReadonlySet<string>): void {
+export function requestReferencesFaults(
+  faults: FieldErrors,
+  path: string,
+  given: readonly string[] = [],
+  known: ReadonlySet<string>,
+): void {
   boundedList(faults, path, given, listMax, (at, name) => requestReferenceFaults(faults, at, name, known))
   uniqueFaults(faults, path, given)
 }

@@ -8,7 +8,7 @@ import type {
   ResourceClaimTemplate,
 } from '../../types/resource-v1.js'
 import { sameJson } from '../../same-json.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBeSubdomain } from '../names.js'
 import { isExtendedResource } from '../resources.js'
@@ -29,7 +29,7 @@ import {
 const allocationModes = new Set(['All', 'ExactCount'])
 const alternativesMax = 8
 
-function claimFaults(faults: Faults, path: string, claim: DeviceClaim): void {
+function claimFaults(faults: FieldErrors, path: string, claim: DeviceClaim): void {
   const known = requestNames(claim)
   boundedList(faults, `${path}.requests`, claim.requests, listMax, (at, request) => requestFaults(faults, at, request))
   uniqueFaults(
@@ -49,7 +49,7 @@ function claimFaults(faults: Faults, path: string, claim: DeviceClaim): void {
   })
 }
 
-function requestFaults(faults: Faults, path: string, { name, exactly, firstAvailable = [] }: DeviceRequest): void {
+function requestFaults(faults: FieldErrors, path: string, { name, exactly, firstAvailable = [] }: DeviceRequest): void {
   mustBeLabel(faults, `${path}.name`, name)
   const detail = 'exactly one of `exactly` or `firstAvailable` is required'
   if (exactly && firstAvailable.length > 0) return faults.invalid(path, undefined, `${detail}, but multiple fields are set`)
@@ -66,7 +66,7 @@ function requestFaults(faults: Faults, path: string, { name, exactly, firstAvail
   )
 }
 
-function deviceFaults(faults: Faults, path: string, request: Omit<ExactDeviceRequest, 'adminAccess'>): void {
+function deviceFaults(faults: FieldErrors, path: string, request: Omit<ExactDeviceRequest, 'adminAccess'>): void {
   const { deviceClassName, selectors, allocationMode, count = 0, tolerations } = request
   if (!deviceClassName) faults.required(`${path}.deviceClassName`)
   else mustBeSubdomain(faults, `${path}.deviceClassName`, deviceClassName)
@@ -87,7 +87,7 @@ export const resourceClaimRules: KindRules<ResourceClaim> = {
   status: claimStatusFaults,
 }
 
-function templateFaults(faults: Faults, { spec }: ResourceClaimTemplate): void {
+function templateFaults(faults: FieldErrors, { spec }: ResourceClaimTemplate): void {
   templateMetadataFaults(faults, 'spec.metadata', spec?.metadata)
   claimFaults(faults, 'spec.spec.devices', spec?.spec?.devices ?? {})
 }
@@ -100,7 +100,7 @@ export const resourceClaimTemplateRules: KindRules<ResourceClaimTemplate> = {
   },
 }
 
-function classFaults(faults: Faults, { spec }: DeviceClass, old?: DeviceClass): void {
+function classFaults(faults: FieldErrors, { spec }: DeviceClass, old?: DeviceClass): void {
   const { selectors, config, extendedResourceName } = spec ?? {}
   // What is stored has been compiled before.
   if (!old || !sameJson(selectors, old.spec?.selectors)) selectorsFaults(faults, 'spec.selectors', selectors)

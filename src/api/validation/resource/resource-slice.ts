@@ -10,7 +10,7 @@ import type {
 } from '../../types/resource-v1.js'
 import { amountOf, compareAmounts } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBeSubdomain, utf8Length } from '../names.js'
 import { nodeSelectorFaults } from '../selectors.js'
@@ -48,7 +48,7 @@ interface Placed {
 }
 
 /** How many ways of saying where it is were used; each is judged. */
-function placeFaults(faults: Faults, path: string, { nodeName, nodeSelector, allNodes }: Placed): number {
+function placeFaults(faults: FieldErrors, path: string, { nodeName, nodeSelector, allNodes }: Placed): number {
   if (nodeName === '') faults.invalid(`${path}.nodeName`, nodeName, 'must be either unset or set to a non-empty string')
   else if (nodeName !== undefined) mustBeSubdomain(faults, `${path}.nodeName`, nodeName)
   if (nodeSelector) nodeSelectorFaults(faults, `${path}.nodeSelector`, nodeSelector)
@@ -56,7 +56,7 @@ function placeFaults(faults: Faults, path: string, { nodeName, nodeSelector, all
   return [nodeName, nodeSelector, allNodes].filter(Boolean).length
 }
 
-function sliceFaults(faults: Faults, { spec }: ResourceSlice, old?: ResourceSlice): void {
+function sliceFaults(faults: FieldErrors, { spec }: ResourceSlice, old?: ResourceSlice): void {
   const { driver, pool, nodeSelector, perDeviceNodeSelection, devices, sharedCounters } = spec ?? ({} as ResourceSliceSpec)
   driverNameFaults(faults, 'spec.driver', driver)
   poolNameFaults(faults, 'spec.pool.name', pool?.name)
@@ -93,7 +93,7 @@ function sliceFaults(faults: Faults, { spec }: ResourceSlice, old?: ResourceSlic
   )
 }
 
-function deviceFaults(faults: Faults, path: string, device: Device, old: Device | undefined, isPlacedAlone: boolean): void {
+function deviceFaults(faults: FieldErrors, path: string, device: Device, old: Device | undefined, isPlacedAlone: boolean): void {
   const { attributes = {}, capacity = {}, taints, consumesCounters } = device
   deviceNameFaults(faults, `${path}.name`, device.name)
   const properties = Object.keys(attributes).length + Object.keys(capacity).length
@@ -129,7 +129,7 @@ function deviceFaults(faults: Faults, path: string, device: Device, old: Device 
   bindingFaults(faults, path, device)
 }
 
-function attributeFaults(faults: Faults, path: string, { bool, int, string, version: release }: DeviceAttribute): void {
+function attributeFaults(faults: FieldErrors, path: string, { bool, int, string, version: release }: DeviceAttribute): void {
   if ([bool, int, string, release].filter((value) => value !== undefined).length !== 1)
     faults.invalid(path, '', 'exactly one value must be specified')
   for (const [member, text] of [['string', string] as const, ['version', release] as const])
@@ -139,7 +139,7 @@ function attributeFaults(faults: Faults, path: string, { bool, int, string, vers
 }
 
 function countersFaults(
-  faults: Faults,
+  faults: FieldErrors,
   path: string,
   member: 'name' | 'counterSet',
   name: string | undefined,
@@ -153,7 +153,7 @@ function countersFaults(
   else for (const counter of names) mustBeLabel(faults, `${path}.counters`, counter)
 }
 
-function capacityFaults(faults: Faults, path: string, { value, requestPolicy }: DeviceCapacity, isShared: boolean): void {
+function capacityFaults(faults: FieldErrors, path: string, { value, requestPolicy }: DeviceCapacity, isShared: boolean): void {
   if (!requestPolicy) return
   const at = `${path}.requestPolicy`
   if (!isShared) return faults.forbidden(at, 'allowMultipleAllocations must be true')
@@ -169,7 +169,7 @@ function capacityFaults(faults: Faults, path: string, { value, requestPolicy }: 
 
 const isMore = (a: string, b: string) => compareAmounts(amountOf(a), amountOf(b)) > 0
 
-function valuesFaults(faults: Faults, path: string, values: readonly string[], byDefault: string, most: string): void {
+function valuesFaults(faults: FieldErrors, path: string, values: readonly string[], byDefault: string, most: string): void {
   for (const [i, value] of values.entries())
     if (i > 0 && isMore(values[i - 1] ?? '', value)) faults.invalid(`${path}[${i}]`, value, 'values must be sorted in ascending order')
   boundedList(faults, path, values, optionsMax, (at, value) => {
@@ -186,7 +186,7 @@ function valuesFaults(faults: Faults, path: string, values: readonly string[], b
 
 type ValidRange = NonNullable<CapacityRequestPolicy['validRange']>
 
-function rangeFaults(faults: Faults, path: string, { min, max, step }: ValidRange, byDefault: string, most: string): void {
+function rangeFaults(faults: FieldErrors, path: string, { min, max, step }: ValidRange, byDefault: string, most: string): void {
   if (min === undefined) return faults.required(`${path}.min`, 'required when validRange is defined')
   if (isMore(min, most)) faults.invalid(`${path}.min`, min, `min is larger than capacity value: ${most}`)
   if (isMore(min, byDefault)) faults.invalid(`${path}.min`, byDefault, `default is less than min: ${min}`)

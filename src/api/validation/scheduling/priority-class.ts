@@ -1,6 +1,6 @@
 /** PriorityClasses (scheduling.k8s.io/v1). */
 import type { PriorityClass } from '../../types/scheduling-v1.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 
 const policies = new Set(['Never', 'PreemptLowerPriority'])
@@ -16,7 +16,7 @@ function systemFault(name: string, value: number, globalDefault: boolean): strin
 }
 
 export const priorityClassRules: KindRules<PriorityClass> = {
-  create(faults: Faults, { metadata, value = 0, globalDefault = false, preemptionPolicy }) {
+  create(faults: FieldErrors, { metadata, value = 0, globalDefault = false, preemptionPolicy }) {
     const name = metadata.name ?? ''
     if (name.startsWith('system-')) {
       const fault = systemFault(name, value, globalDefault)

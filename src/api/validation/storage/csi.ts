@@ -4,7 +4,7 @@ import type { CSIDriver, CSINode, CSIStorageCapacity, TokenRequest, VolumeAttach
 import { csiDriverNameFaults } from '../core/volume-sources.js'
 import { inlineVolumeFaults } from '../core/persistent-volume.js'
 import { sameJson } from '../../same-json.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeQualified, mustBeSubdomain, utf8Length } from '../names.js'
 import { nonNegativeAmount } from '../resources.js'
@@ -19,7 +19,7 @@ const nodeIdLengthMax = 256
 const metadataBytesMax = 256 * 1024
 const messageBytesMax = 1024
 
-function driverFaults(faults: Faults, { spec = {} }: CSIDriver): void {
+function driverFaults(faults: FieldErrors, { spec = {} }: CSIDriver): void {
   faults.optionalWord('spec.fsGroupPolicy', spec.fsGroupPolicy, fsGroupPolicies)
   tokensFaults(faults, 'spec.tokenRequests', spec.tokenRequests ?? [])
   for (const mode of spec.volumeLifecycleModes ?? [])
@@ -31,7 +31,7 @@ function driverFaults(faults: Faults, { spec = {} }: CSIDriver): void {
     faults.invalid('spec.nodeAllocatableUpdatePeriodSeconds', period, 'must be greater than or equal to 10 seconds')
 }
 
-function tokensFaults(faults: Faults, path: string, requests: readonly TokenRequest[]): void {
+function tokensFaults(faults: FieldErrors, path: string, requests: readonly TokenRequest[]): void {
   const seen = new Set<string>()
   for (const [i, { audience = '', expirationSeconds }] of requests.entries()) {
     const at = `${path}[${i}]`
@@ -71,7 +71,7 @@ export const csiDriverRules: KindRules<CSIDriver> = {
 
 type NodeDriver = CSINode['spec']['drivers'][number]
 
-function nodeDriverFaults(faults: Faults, path: string, driver: NodeDriver): void {
+function nodeDriverFaults(faults: FieldErrors, path: string, driver: NodeDriver): void {
   const { name, nodeID = '', allocatable } = driver
   const topologyKeys = driver.topologyKeys ?? []
   csiDriverNameFaults(faults, `${path}.name`, name)
@@ -86,7 +86,7 @@ function nodeDriverFaults(faults: Faults, path: string, driver: NodeDriver): voi
   }
 }
 
-function csiNodeFaults(faults: Faults, { spec }: CSINode): void {
+function csiNodeFaults(faults: FieldErrors, { spec }: CSINode): void {
   const seen = new Set<string>()
   for (const [i, driver] of (spec?.drivers ?? []).entries()) {
     nodeDriverFaults(faults, `spec.drivers[${i}]`, driver)
@@ -109,7 +109,7 @@ export const csiNodeRules: KindRules<CSINode> = {
   },
 }
 
-function capacityFaults(faults: Faults, { storageClassName = '', nodeTopology, capacity }: CSIStorageCapacity): void {
+function capacityFaults(faults: FieldErrors, { storageClassName = '', nodeTopology, capacity }: CSIStorageCapacity): void {
   labelSelectorFaults(faults, 'nodeTopology', nodeTopology)
   mustBeSubdomain(faults, 'storageClassName', storageClassName)
   if (capacity !== undefined) nonNegativeAmount(faults, 'capacity', capacity)
@@ -128,7 +128,7 @@ export const csiStorageCapacityRules: KindRules<CSIStorageCapacity> = {
   ],
 }
 
-function attachmentFaults(faults: Faults, { spec, status }: VolumeAttachment): void {
+function attachmentFaults(faults: FieldErrors, { spec, status }: VolumeAttachment): void {
   csiDriverNameFaults(faults, 'spec.attacher', spec?.attacher)
   const { persistentVolumeName, inlineVolumeSpec } = spec?.source ?? {}
   const path = 'spec.source'
@@ -149,7 +149,7 @@ function attachmentFaults(faults: Faults, { spec, status }: VolumeAttachment): v
   }
 }
 
-function attachmentUpdate(faults: Faults, attachment: VolumeAttachment, old: VolumeAttachment): void {
+function attachmentUpdate(faults: FieldErrors, attachment: VolumeAttachment, old: VolumeAttachment): void {
   attachmentFaults(faults, attachment)
   if (!sameJson(attachment.spec, old.spec)) faults.invalid('spec', attachment.spec, immutable)
 }

@@ -1,7 +1,7 @@
 /** StorageClasses and VolumeAttributesClasses (storage.k8s.io/v1): what they stand for does not change. */
 import type { StorageClass, VolumeAttributesClass } from '../../types/storage-v1.js'
 import { sameJson } from '../../same-json.js'
-import { type Faults, immutable } from '../faults.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeQualified, utf8Length } from '../names.js'
 import { topologyTermsFaults } from '../selectors.js'
@@ -12,7 +12,7 @@ const bindingModes = new Set(['Immediate', 'WaitForFirstConsumer'])
 const parametersMax = 512
 const parametersBytesMax = 256 * 1024
 
-function classFaults(faults: Faults, one: StorageClass): void {
+function classFaults(faults: FieldErrors, one: StorageClass): void {
   const { provisioner = '', parameters, reclaimPolicy, volumeBindingMode, allowedTopologies } = one
   provisionerFaults(faults, 'provisioner', provisioner)
   parametersFaults(faults, parameters, false)
@@ -22,12 +22,12 @@ function classFaults(faults: Faults, one: StorageClass): void {
   topologyTermsFaults(faults, 'allowedTopologies', allowedTopologies)
 }
 
-function provisionerFaults(faults: Faults, path: string, name = ''): void {
+function provisionerFaults(faults: FieldErrors, path: string, name = ''): void {
   if (name === '') faults.required(path)
   else mustBeQualified(faults, path, name.toLowerCase())
 }
 
-function parametersFaults(faults: Faults, parameters: Readonly<Record<string, string>> | undefined, mustBeThere: boolean): void {
+function parametersFaults(faults: FieldErrors, parameters: Readonly<Record<string, string>> | undefined, mustBeThere: boolean): void {
   const entries = Object.entries(parameters ?? {})
   if (entries.length > parametersMax) return faults.tooLong('parameters', parametersMax)
   let bytes = 0
@@ -54,7 +54,7 @@ export const storageClassRules: KindRules<StorageClass> = {
   },
 }
 
-function attributesFaults(faults: Faults, { driverName, parameters }: VolumeAttributesClass): void {
+function attributesFaults(faults: FieldErrors, { driverName, parameters }: VolumeAttributesClass): void {
   provisionerFaults(faults, 'driverName', driverName)
   parametersFaults(faults, parameters, true)
 }

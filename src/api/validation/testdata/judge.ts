@@ -1,15 +1,15 @@
 import type { UnknownObject } from '../../object.js'
 import { builtinResources } from '../../registry.js'
 import { kindCodec } from '../../scheme.js'
-import { Faults } from '../faults.js'
+import { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { kindRules } from '../kinds.js'
 
-/** Objects as a client would give them: decoded and defaulted, then judged. Faults read "Invalid spec.replicas". */
+/** Decodes, defaults and validates objects as if a client had sent them. Errors read "Invalid spec.replicas". */
 export function judge(key: string, object: object, old?: object, subresource = ''): string[] {
   const rules = kindRules[key] as KindRules<UnknownObject> | undefined
   if (!rules) throw new Error(`no rules of ${key}`)
-  const faults = new Faults()
+  const faults = new FieldErrors()
   const [now, before] = [complete(key, object), old && complete(key, old)]
   if (!before) rules.create(faults, now)
   else if (subresource === '') rules.update(faults, now, before)

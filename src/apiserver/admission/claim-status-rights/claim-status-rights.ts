@@ -1,7 +1,7 @@
 import type { AllocatedDeviceStatus, ResourceClaim, ResourceClaimStatus } from '../../../api/types/resource-v1.js'
 import { jsonKey, sameJson } from '../../../api/same-json.js'
 import { invalid } from '../../../api/status.js'
-import { Faults } from '../../../api/validation/faults.js'
+import { FieldErrors } from '../../../api/validation/field-errors.js'
 import type { UserInfo } from '../../authn/authenticator.js'
 import { boundNode } from '../../authn/service-account/claims.js'
 import type { Authorizer } from '../../authz/authorizer.js'
@@ -25,7 +25,7 @@ export function claimStatusRights(authorizer: Authorizer): AdmissionPlugin {
       const isAllowed = async (asked: string, of: { subresource: string; namespace: string; name: string }) =>
         (await authorizer.authorize({ user, verb: asked, resource: { group, version: 'v1', resource: 'resourceclaims', ...of } }))
           .verdict === 'allow'
-      const faults = new Faults()
+      const faults = new FieldErrors()
       const isBound = !sameJson(now.allocation, before.allocation) || !sameJson(now.reservedFor, before.reservedFor)
       if (isBound && !(await isAllowed(verb, { subresource: 'binding', namespace: '', name: '' })))
         faults.forbidden(

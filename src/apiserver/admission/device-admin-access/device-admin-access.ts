@@ -1,6 +1,6 @@
 import type { ResourceClaim, ResourceClaimTemplate } from '../../../api/types/resource-v1.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
-import { type Fault, invalid } from '../../../api/status.js'
+import { type FieldError, invalid } from '../../../api/status.js'
 import { resources } from '../../../client/resources.js'
 import type { ServerAccess } from '../../access.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
@@ -26,7 +26,7 @@ export function deviceAdminAccess(access: ServerAccess): AdmissionPlugin {
       const { metadata } = await namespaces.get('', request.namespace)
       if (metadata.labels?.[label] === 'true') return
       const detail = `admin access to devices requires the \`${label}: true\` label on the containing namespace`
-      const fault: Fault = { reason: 'FieldValueForbidden', path: field, detail }
+      const fault: FieldError = { reason: 'FieldValueForbidden', path: field, detail }
       throw invalid(request.kind, nameOf(request), [fault])
     },
   }

@@ -1,5 +1,5 @@
 /** pod-security.admission.config.k8s.io/v1 PodSecurityConfiguration: what holds in namespaces that say nothing, and for whom nothing holds. */
-import type { Faults } from '../../../api/validation/faults.js'
+import type { FieldErrors } from '../../../api/validation/field-errors.js'
 import type { ConfigKind } from '../../config-file/config-file.js'
 import { list, object, optional, text, type ValueOf } from '../../config-file/shape.js'
 
@@ -33,7 +33,7 @@ export const podSecurityKind: ConfigKind<PodSecurityConfiguration> = {
   },
 }
 
-function entryFaults(faults: Faults, path: string, values: readonly string[]): void {
+function entryFaults(faults: FieldErrors, path: string, values: readonly string[]): void {
   for (const [index, value] of values.entries()) {
     if (value === '') faults.required(`${path}[${index}]`)
     else if (values.indexOf(value) !== index) faults.duplicate(`${path}[${index}]`, value)

@@ -1,4 +1,4 @@
-import { invalid, type Fault } from '../../../api/status.js'
+import { invalid, type FieldError } from '../../../api/status.js'
 import type { Namespace, Pod, PodTemplateSpec } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import { sameJson } from '../../../api/same-json.js'
@@ -198,8 +198,8 @@ function checkLabels(request: AdmissionRequest): void {
   if (added.length > 0) throw invalid({ group: '', kind: 'Namespace' }, metadata.name ?? '', added)
 }
 
-function labelFaults(labels: Labels, mode: string): Fault[] {
-  const fault = (key: string, detail: string): Fault => ({
+function labelFaults(labels: Labels, mode: string): FieldError[] {
+  const fault = (key: string, detail: string): FieldError => ({
     path: `metadata.labels[${key}]`,
     reason: 'FieldValueInvalid',
     value: labels[key],

@@ -2,7 +2,7 @@
  * apiserver.config.k8s.io/v1 AuthenticationConfiguration (KEP-3331): which issuers of tokens are believed, and how their claims
  * become users. Expressions are compiled where the file is judged.
  */
-import type { Faults } from '../../../api/validation/faults.js'
+import type { FieldErrors } from '../../../api/validation/field-errors.js'
 import { isSubdomain } from '../../../api/validation/names.js'
 import { type ConfigKind, readConfigFile } from '../../config-file/config-file.js'
 import { flag, list, object, optional, text, type ValueOf } from '../../config-file/shape.js'
@@ -55,7 +55,7 @@ export function readAuthenticationConfiguration(
   return readConfigFile(textOfFile, source, kind)
 }
 
-function validate({ jwt, anonymous }: AuthenticationConfiguration, faults: Faults, ownIssuers: readonly string[]): void {
+function validate({ jwt, anonymous }: AuthenticationConfiguration, faults: FieldErrors, ownIssuers: readonly string[]): void {
   if (jwt.length > issuersMax) return faults.tooMany('jwt', jwt.length, issuersMax)
   const urls = new Unique(faults)
   const discoveryUrls = new Unique(faults)
@@ -79,9 +79,9 @@ function validate({ jwt, anonymous }: AuthenticationConfiguration, faults: Fault
 
 /** Texts that must not come twice; empty ones may. */
 class Unique {
-  readonly #faults: Faults
+  readonly #faults: FieldErrors
   readonly #seen = new Set<string>()
-  constructor(faults: Faults) {
+  constructor(faults: FieldErrors) {
     this.#faults = faults
   }
   add(path: string, value: string): boolean {
@@ -95,7 +95,7 @@ class Unique {
   }
 }
 
-function issuerFaults(faults: Faults, path: string, issuer: JwtConfiguration['issuer'], ownIssuers: readonly string[]): void {
+function issuerFaults(faults: FieldErrors, path: string, issuer: JwtConfiguration['issuer'], ownIssuers: readonly string[]): void {
   const { url, discoveryURL, audiences, audienceMatchPolicy, certificateAuthority, egressSelectorType } = issuer
   if (url === '') faults.required(`${path}.url`)
   else urlFaults(faults, `${path}.url`, url)
@@ -120,7 +120,7 @@ function issuerFaults(faults: Faults, path: string, issuer: JwtConfiguration['is
   if (egressSelectorType !== '') faults.forbidden(`${path}.egressSelectorType`, 'egress selectors are not implemented by Quorate')
 }
 
-function urlFaults(faults: Faults, path: string, value: string): void {
+function urlFaults(faults: FieldErrors, path: string, value: string): void {
   if (!URL.canParse(value)) return faults.invalid(path, value, 'must be a URL')
   const { protocol, username, password, search, hash } = new URL(value)
   if (protocol !== 'https:') faults.invalid(path, value, 'URL scheme must be https')
@@ -129,7 +129,7 @@ function urlFaults(faults: Faults, path: string, value: string): void {
   if (hash !== '') faults.invalid(path, value, 'URL must not contain a fragment')
 }
 
-function claimRuleFaults(faults: Faults, path: string, rules: JwtConfiguration['claimValidationRules']): void {
+function claimRuleFaults(faults: FieldErrors, path: string, rules: JwtConfiguration['claimValidationRules']): void {
   const claims = new Unique(faults)
   const expressions = new Unique(faults)
   for (const [index, { claim, requiredValue, expression, message }] of rules.entries()) {
@@ -146,7 +146,7 @@ function claimRuleFaults(faults: Faults, path: string, rules: JwtConfiguration['
   }
 }
 
-function mappingFaults(faults: Faults, path: string, { claimMappings, claimValidationRules }: JwtConfiguration): void {
+function mappingFaults(faults: FieldErrors, path: string, { claimMappings, claimValidationRules }: JwtConfiguration): void {
   const { username, groups, uid, extra } = claimMappings
   if (username.claim === '' && username.expression === '') faults.required(`${path}.username`, 'claim or expression is required')
   for (const [name, mapping] of Object.entries({ username, groups })) mappingFault(faults, `${path}.${name}`, mapping)
@@ -173,7 +173,7 @@ function mappingFaults(faults: Faults, path: string, { claimMappings, claimValid
     )
 }
 
-function mappingFault(faults: Faults, path: string, { claim, prefix, expression }: Mapping): void {
+function mappingFault(faults: FieldErrors, path: string, { claim, prefix, expression }: Mapping): void {
   if (claim !== '' && expression !== '') return faults.invalid(path, '', "claim and expression can't both be set")
   if (claim !== '' && prefix === undefined)
     faults.required(`${path}.prefix`, 'prefix is required when claim is set. It can be set to an empty string to disable prefixing')
@@ -182,7 +182,7 @@ function mappingFault(faults: Faults, path: string, { claim, prefix, expression 
   compiled(faults, `${path}.expression`, expression, compileMapping)
 }
 
-function extraKeyFaults(faults: Faults, path: string, key: string): void {
+function extraKeyFaults(faults: FieldErrors, path: string, key: string): void {
   const slash = key.indexOf('/')
   const domain = key.slice(0, Math.max(slash, 0))
   if (slash < 1 || !isSubdomain(domain) || !/^[\w.~!$&'()*+,;=:@%/-]+$/.test(key.slice(slash + 1)))
@@ -192,7 +192,7 @@ function extraKeyFaults(faults: Faults, path: string, key: string): void {
     faults.invalid(path, key, 'k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use')
 }
 
-function compiled(faults: Faults, path: string, expression: string, compile: (source: string) => object): void {
+function compiled(faults: FieldErrors, path: string, expression: string, compile: (source: string) => object): void {
   const outcome = compile(expression)
   if ('fault' in outcome) faults.invalid(path, expression, String(outcome.fault))
 }

@@ -11,8 +11,8 @@ import { legacyUse } from './legacy-use.js'
 export const leewaySeconds = 60
 
 /** Why a token is no longer good; undefined: it is. */
-type Fault = string | undefined
-type Check = () => Fault | Promise<Fault>
+type Rejection = string | undefined
+type Check = () => Rejection | Promise<Rejection>
 
 const invalidated = 'service account token has been invalidated'
 
@@ -20,7 +20,7 @@ const invalidated = 'service account token has been invalidated'
 export function tokenLiveness(deps: {
   readonly access: ServerAccess
   readonly clock: Clock
-}): (claims: TokenClaims, token: string) => Fault | Promise<Fault> {
+}): (claims: TokenClaims, token: string) => Rejection | Promise<Rejection> {
   const { access, clock } = deps
   const account = liveObject(access, resources.serviceAccounts)
   const pod = liveObject(access, resources.pods)
@@ -30,18 +30,18 @@ export function tokenLiveness(deps: {
 
   const isDeleted = ({ metadata: { deletionTimestamp } }: KubeObject) =>
     deletionTimestamp !== undefined && Date.parse(deletionTimestamp) + leewaySeconds * 1000 <= clock.now()
-  const ofAccount = ({ namespace, account: { name, uid } }: TokenClaims, found: KubeObject | undefined): Fault => {
+  const ofAccount = ({ namespace, account: { name, uid } }: TokenClaims, found: KubeObject | undefined): Rejection => {
     if (!found) return `serviceaccounts ${JSON.stringify(name)} not found`
     if (found.metadata.uid !== uid) return `service account UID (${found.metadata.uid}) does not match claim (${uid})`
     return isDeleted(found) ? `service account ${namespace}/${name} has been deleted` : undefined
   }
-  const ofBound = (kind: string, uid: string | undefined, found: KubeObject | undefined): Fault => {
+  const ofBound = (kind: string, uid: string | undefined, found: KubeObject | undefined): Rejection => {
     if (!found) return invalidated
     if (uid !== undefined && found.metadata.uid !== uid)
       return `${kind} UID (${found.metadata.uid}) does not match service account ${kind} ref claim (${uid})`
     return isDeleted(found) ? invalidated : undefined
   }
-  const ofHolder = (token: string, found: Secret | undefined): Fault => {
+  const ofHolder = (token: string, found: Secret | undefined): Rejection => {
     if (!found || found.metadata.deletionTimestamp) return 'Token has been invalidated'
     if (found.data?.['token'] !== Buffer.from(token).toString('base64')) return "Token does not match server's copy"
     const { namespace, name } = found.metadata
@@ -59,19 +59,19 @@ export function tokenLiveness(deps: {
     // A pod's token dies with the pod; its node is only checked for tokens bound to the node itself.
     if (ofPod) checks.push(() => when(pod(namespace, ofPod.name), (found) => ofBound('pod', ofPod.uid, found)))
     else if (ofNode) checks.push(() => when(node('', ofNode.name), (found) => ofBound('node', ofNode.uid, found)))
-    return firstFault(checks)
+    return firstRejection(checks)
   }
 }
 
-function when<T>(value: T | Promise<T>, fn: (value: T) => Fault): Fault | Promise<Fault> {
+function when<T>(value: T | Promise<T>, fn: (value: T) => Rejection): Rejection | Promise<Rejection> {
   return value instanceof Promise ? value.then(fn) : fn(value)
 }
 
 /** In order, stopping at the first fault; synchronous as long as the checks are. */
-function firstFault(checks: readonly Check[], from = 0): Fault | Promise<Fault> {
+function firstRejection(checks: readonly Check[], from = 0): Rejection | Promise<Rejection> {
   for (let at = from; at < checks.length; at++) {
     const fault = checks[at]?.()
-    if (fault instanceof Promise) return fault.then((settled) => settled ?? firstFault(checks, at + 1))
+    if (fault instanceof Promise) return fault.then((settled) => settled ?? firstRejection(checks, at + 1))
     if (fault !== undefined) return fault
   }
   return undefined

@@ -1,7 +1,7 @@
 /** ABAC (--authorization-policy-file): a policy a line, the first that fits allows. Read once; a change needs a restart, as upstream. */
 import { messageOf, QuorateError } from '../../../base/errors.js'
-import { Faults } from '../../../api/validation/faults.js'
-import { describeFault } from '../../../api/status.js'
+import { FieldErrors } from '../../../api/validation/field-errors.js'
+import { describeFieldError } from '../../../api/status.js'
 import type { UserInfo } from '../../authn/authenticator.js'
 import { flag, object, text, type ValueOf } from '../../config-file/shape.js'
 import type { Attributes, Authorizer } from '../authorizer.js'
@@ -57,9 +57,9 @@ function readPolicy(line: string, source: string): Policy {
   }
   if (document.apiVersion !== apiVersion || document.kind !== 'Policy')
     throw fail(`no kind ${JSON.stringify(document.kind ?? '')} is registered for version ${JSON.stringify(document.apiVersion ?? '')}`)
-  const faults = new Faults()
+  const faults = new FieldErrors()
   const policy = policyShape(document.spec, 'spec', faults)
-  if (faults.count > 0) throw fail(faults.list.map((fault) => describeFault(fault, true)).join('; '))
+  if (faults.count > 0) throw fail(faults.list.map((fault) => describeFieldError(fault, true)).join('; '))
   return policy
 }
 

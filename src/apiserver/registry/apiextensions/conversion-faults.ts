@@ -1,6 +1,6 @@
 import type { CustomResourceDefinition } from '../../../api/types/apiextensions-v1.js'
 import { clientFaults } from '../../../api/validation/admissionregistration/webhook-configuration.js'
-import type { Faults } from '../../../api/validation/faults.js'
+import type { FieldErrors } from '../../../api/validation/field-errors.js'
 import { mustBeLabel1035 } from '../../../api/validation/names.js'
 
 type Definition = CustomResourceDefinition
@@ -10,7 +10,7 @@ const strategies = new Set(['None', 'Webhook'])
 const knownReviews = ['v1', 'v1beta1']
 
 export function conversionFaults(
-  faults: Faults,
+  faults: FieldErrors,
   { conversion, preserveUnknownFields }: Definition['spec'],
   old: Definition | undefined,
 ): void {
@@ -31,7 +31,7 @@ export function conversionFaults(
   if (reviews?.length) faults.forbidden(`${path}.conversionReviewVersions`, detail)
 }
 
-function reviewFaults(faults: Faults, versions: readonly string[], old: Definition | undefined): void {
+function reviewFaults(faults: FieldErrors, versions: readonly string[], old: Definition | undefined): void {
   const at = `${path}.conversionReviewVersions`
   if (versions.length === 0) return faults.required(at)
   const isKnown = (version: string) => knownReviews.includes(version)

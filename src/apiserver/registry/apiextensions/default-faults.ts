@@ -10,7 +10,7 @@ import { compileRules } from '../../../api/structural/rules/rules.js'
 import { compileWalk } from '../../../api/structural/schema-walk.js'
 import type { PatternCompiler } from '../../../api/structural/scalar-checks.js'
 import { compileValidator, validateWith } from '../../../api/structural/validate.js'
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 
 type Schema = JSONSchemaProps
@@ -30,12 +30,12 @@ interface Resource {
 const typeMembers = new Set(['apiVersion', 'kind', 'metadata'])
 
 /** Defaults below additionalProperties are refused elsewhere. */
-export function defaultFaults(schema: Schema, path: string): Fault[] {
+export function defaultFaults(schema: Schema, path: string): FieldError[] {
   // The whole is a resource like those within it.
   return faultsBelow({ ...schema, 'x-kubernetes-embedded-resource': true }, path, { isRoot: true })
 }
 
-function faultsBelow(schema: Schema, path: string, { isRoot = false, within }: { isRoot?: boolean; within?: Resource }): Fault[] {
+function faultsBelow(schema: Schema, path: string, { isRoot = false, within }: { isRoot?: boolean; within?: Resource }): FieldError[] {
   const own = schema.default
   const items = itemsOf(schema)
   const isEmbedded = schema['x-kubernetes-embedded-resource'] === true
@@ -54,8 +54,8 @@ function faultsBelow(schema: Schema, path: string, { isRoot = false, within }: {
 /** Stands in for a type that is not what is looked at. */
 const anyType = { apiVersion: 'validation/v1', kind: 'Validation' }
 
-function valueFaults(schema: Schema, value: unknown, path: string, isRoot: boolean, within: Resource | undefined): Fault[] {
-  const invalid = (detail: string): Fault => ({ path, reason: 'FieldValueInvalid', value, detail })
+function valueFaults(schema: Schema, value: unknown, path: string, isRoot: boolean, within: Resource | undefined): FieldError[] {
+  const invalid = (detail: string): FieldError => ({ path, reason: 'FieldValueInvalid', value, detail })
   if (within) {
     const [first] = embeddedFaults(within.schema, within.around(value))
     if (first) return [invalid(`must result in valid metadata: ${first.path}: ${first.detail ?? ''}`)]
@@ -67,7 +67,7 @@ function valueFaults(schema: Schema, value: unknown, path: string, isRoot: boole
 }
 
 /** What is wrong with the value as a part of an object. */
-function usedFaults(schema: Schema, value: unknown, path: string, isRoot: boolean): Fault[] {
+function usedFaults(schema: Schema, value: unknown, path: string, isRoot: boolean): FieldError[] {
   // An int-or-string is one here by what its schema says in plain OpenAPI alone.
   const { default: _, 'x-kubernetes-int-or-string': __, ...rest } = schema
   const shape = validateWith(compileValidator(rest, patterns), value).map((fault) => ({ ...fault, path: below(path, fault.path) }))
@@ -94,7 +94,7 @@ function withoutMetadata(schema: Schema) {
   )
 }
 
-function embeddedFaults(schema: Schema, value: unknown): readonly Fault[] {
+function embeddedFaults(schema: Schema, value: unknown): readonly FieldError[] {
   if (typeof value !== 'object' || value === null) return []
   const malformed = compileMalformed(schema)?.(value) ?? []
   // The first is told alone.
@@ -110,7 +110,7 @@ function below(path: string, inner: string): string {
 }
 
 /** A default must be right when it has been there before, and when it is there from the start. */
-function brokenRules(schema: Schema, value: unknown, path: string, root: boolean): Fault[] {
+function brokenRules(schema: Schema, value: unknown, path: string, root: boolean): FieldError[] {
   const rules = compileRules(schema, root)
   const unchanged = rules?.validate(value, value, path) ?? []
   // What is unchanged is forgiven, so a rule is asked of a new value as well.

@@ -3,10 +3,10 @@
  * versions share (schema, columns, subresources, selectable fields) stands at the top of spec.
  */
 import { sameJson } from '../../../api/same-json.js'
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import { innerSchemas } from '../../../api/structural/members.js'
 import type { CustomResourceDefinition, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
-import { Faults, immutable } from '../../../api/validation/faults.js'
+import { FieldErrors, immutable } from '../../../api/validation/field-errors.js'
 import { isSubdomain, mustBeLabel1035, mustBeSubdomain } from '../../../api/validation/names.js'
 import { approvalAnnotation, approvalOf, isProtectedGroup } from './approval.js'
 import { conversionFaults } from './conversion-faults.js'
@@ -18,12 +18,12 @@ type Spec = Definition['spec']
 
 const scopes = new Set(['Cluster', 'Namespaced'])
 
-export function definitionFaults(given: Definition, old: Definition | undefined): Fault[] {
+export function definitionFaults(given: Definition, old: Definition | undefined): FieldError[] {
   // What a client leaves out is null here.
   const versions = (given.spec.versions as Spec['versions'] | null) ?? []
   const definition = { ...given, spec: { ...given.spec, versions } }
   const { metadata, spec, status } = definition
-  const faults = new Faults()
+  const faults = new FieldErrors()
   if (!old)
     for (const member of ['name', 'generateName'] as const)
       if (metadata[member] && metadata[member] !== `${spec.names?.plural ?? ''}.${spec.group ?? ''}`)
@@ -41,13 +41,13 @@ export function definitionFaults(given: Definition, old: Definition | undefined)
 }
 
 /** Of /status: the rest is as it was. */
-export function definitionStatusFaults({ status }: Definition): Fault[] {
-  const faults = new Faults()
+export function definitionStatusFaults({ status }: Definition): FieldError[] {
+  const faults = new FieldErrors()
   namesFaults(faults, 'status.acceptedNames', status?.acceptedNames)
   return [...faults.list]
 }
 
-function specFaults(faults: Faults, { spec }: Definition, old: Definition | undefined): void {
+function specFaults(faults: FieldErrors, { spec }: Definition, old: Definition | undefined): void {
   if (!spec.group) faults.required('spec.group')
   else if (!isSubdomain(spec.group)) mustBeSubdomain(faults, 'spec.group', spec.group)
   else if (!spec.group.includes('.')) faults.invalid('spec.group', spec.group, 'should be a domain with at least one dot')
@@ -86,7 +86,7 @@ function sharedParts({ versions }: Spec): { readonly each: readonly Versioned[];
   return { each, shared }
 }
 
-function versionFaults(faults: Faults, { versions }: Spec, parts: readonly Versioned[], old: Definition | undefined): void {
+function versionFaults(faults: FieldErrors, { versions }: Spec, parts: readonly Versioned[], old: Definition | undefined): void {
   for (const [i, version] of versions.entries()) {
     const path = `spec.versions[${i}]`
     mustBeLabel1035(faults, `${path}.name`, version.name ?? '')
@@ -109,7 +109,7 @@ function schemasOf(old: Definition | undefined): Versioned['schema'][] {
 const warningBytesMax = 256
 const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u
 
-function deprecationFaults(faults: Faults, path: string, deprecated = false, warning: string | undefined): void {
+function deprecationFaults(faults: FieldErrors, path: string, deprecated = false, warning: string | undefined): void {
   if (warning === undefined) return
   if (!deprecated) return faults.invalid(path, warning, 'can only be set for deprecated versions')
   const size = (text: string) => new TextEncoder().encode(text).length
@@ -123,7 +123,7 @@ function deprecationFaults(faults: Faults, path: string, deprecated = false, war
 }
 
 /** Where objects lie is told by the group, the plural name and, once there may be some, the scope; what they are, by the kind. */
-function immutableFaults(faults: Faults, { spec }: Definition, { spec: before, status }: Definition): void {
+function immutableFaults(faults: FieldErrors, { spec }: Definition, { spec: before, status }: Definition): void {
   const keep = (path: string, value: unknown, was: unknown) => {
     if (value !== was) faults.invalid(path, value, immutable)
   }
@@ -135,7 +135,7 @@ function immutableFaults(faults: Faults, { spec }: Definition, { spec: before, s
   keep('spec.names.plural', spec.names.plural, before.names.plural)
 }
 
-function storedVersionFaults(faults: Faults, { spec, status }: Definition): void {
+function storedVersionFaults(faults: FieldErrors, { spec, status }: Definition): void {
   const path = 'status.storedVersions'
   const stored = status?.storedVersions ?? []
   const versions = spec.versions
@@ -151,7 +151,7 @@ function storedVersionFaults(faults: Faults, { spec, status }: Definition): void
   }
 }
 
-function approvalFaults(faults: Faults, { metadata, spec }: Definition, old: Definition | undefined): void {
+function approvalFaults(faults: FieldErrors, { metadata, spec }: Definition, old: Definition | undefined): void {
   if (!isProtectedGroup(spec.group ?? '')) return
   const { state, reason } = approvalOf(metadata)
   // Whoever changes something else is not asked for it.

@@ -1,17 +1,17 @@
 import type { CustomResourceDefinitionNames } from '../../../api/types/apiextensions-v1.js'
-import { Faults } from '../../../api/validation/faults.js'
+import { FieldErrors } from '../../../api/validation/field-errors.js'
 import { mustBeLabel1035 } from '../../../api/validation/names.js'
 
 type Names = Partial<CustomResourceDefinitionNames>
 
 const required = ['plural', 'singular', 'kind', 'listKind'] as const
 
-export function requiredNames(faults: Faults, path: string, names: Names = {}): void {
+export function requiredNames(faults: FieldErrors, path: string, names: Names = {}): void {
   for (const name of required) if (!names[name]) faults.required(`${path}.${name}`)
 }
 
 /** The names of a resource, wanted or accepted: each is a label where it is given. */
-export function namesFaults(faults: Faults, path: string, names: Names = {}): void {
+export function namesFaults(faults: FieldErrors, path: string, names: Names = {}): void {
   const { plural, singular, kind, listKind, shortNames, categories } = names
   if (plural) mustBeLabel1035(faults, `${path}.plural`, plural)
   if (singular) mustBeLabel1035(faults, `${path}.singular`, singular)
@@ -22,9 +22,9 @@ export function namesFaults(faults: Faults, path: string, names: Names = {}): vo
   for (const [i, name] of (categories ?? []).entries()) mustBeLabel1035(faults, `${path}.categories[${i}]`, name)
 }
 
-function kindFaults(faults: Faults, path: string, kind: string | undefined): void {
+function kindFaults(faults: FieldErrors, path: string, kind: string | undefined): void {
   if (!kind) return
-  const inner = new Faults()
+  const inner = new FieldErrors()
   mustBeLabel1035(inner, path, kind.toLowerCase())
   if (inner.count === 0) return
   const why = inner.list.map(({ detail }) => detail).join(',')

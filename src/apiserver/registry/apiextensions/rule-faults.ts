@@ -8,16 +8,16 @@ import { requestBytesMax, type SchemaType, schemaType, sizeHint } from '../../..
 import { type CompiledRule, compileRule, ruleEnvironments } from '../../../api/structural/rules/compile-rule.js'
 import { hasRules } from '../../../api/structural/rules/rules.js'
 import { additionalOf, itemsOf, propertiesOf } from '../../../api/structural/members.js'
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps, ValidationRule } from '../../../api/types/apiextensions-v1.js'
 
 type Schema = JSONSchemaProps
 
-const invalid = (path: string, value: unknown, detail: string): Fault => ({ path, reason: 'FieldValueInvalid', value, detail })
-const forbidden = (path: string, detail: string): Fault => ({ path, reason: 'FieldValueForbidden', detail })
+const invalid = (path: string, value: unknown, detail: string): FieldError => ({ path, reason: 'FieldValueInvalid', value, detail })
+const forbidden = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueForbidden', detail })
 
 /** `isReadable`: whether the schema at a path is sound enough to read rules about it. */
-export function ruleFaults(schema: Schema, path: string, isReadable: (path: string) => boolean): Fault[] {
+export function ruleFaults(schema: Schema, path: string, isReadable: (path: string) => boolean): FieldError[] {
   if (!hasRules(schema)) return []
   const total: Total = { cost: 0, expensive: [] }
   const place: Place = { path, type: undefined, cardinality: 1, uncorrelated: undefined, root: true, total }
@@ -42,7 +42,7 @@ interface Place {
 }
 
 /** The faults of what the rules of a schema and of all below it say. */
-function check(schema: Schema, place: Place, isReadable: (path: string) => boolean): Fault[] {
+function check(schema: Schema, place: Place, isReadable: (path: string) => boolean): FieldError[] {
   const own = schema['x-kubernetes-validations'] ?? []
   const type = place.type ?? (own.length > 0 ? schemaType(schema, 'selfType', place.root) : undefined)
   const faults = childrenOf(schema, { ...place, type }).flatMap(([child, at]) => check(child, at, isReadable))
@@ -78,7 +78,7 @@ function elementsMax({ type, additionalProperties, maxProperties, maxItems }: Sc
   return maxProperties === undefined ? undefined : Math.max(0, maxProperties)
 }
 
-function expressionFaults(rules: readonly ValidationRule[], type: SchemaType | undefined, place: Place): Fault[] {
+function expressionFaults(rules: readonly ValidationRule[], type: SchemaType | undefined, place: Place): FieldError[] {
   const base = `${place.path}.x-kubernetes-validations`
   if (!type)
     return [{ path: base, reason: 'InternalError', detail: 'failed to construct type information for x-kubernetes-validations rules' }]
@@ -86,9 +86,9 @@ function expressionFaults(rules: readonly ValidationRule[], type: SchemaType | u
   return rules.flatMap((rule, i) => oneFaults(compileRule(rule, environments), type, place, `${base}[${i}]`))
 }
 
-function oneFaults(compiled: CompiledRule, type: SchemaType, place: Place, path: string): Fault[] {
+function oneFaults(compiled: CompiledRule, type: SchemaType, place: Place, path: string): FieldError[] {
   const { rule, program, fault, message, messageFault, usesOldSelf } = compiled
-  const faults: Fault[] = []
+  const faults: FieldError[] = []
   const hint = sizeHint(type)
   if (program) {
     const often = place.cardinality ?? Math.floor(requestBytesMax / (type.minBytes + 1))
@@ -134,7 +134,7 @@ function observe(total: Total, path: string, cost: number): void {
   if (cost >= estimatedTotalCostLimit / 100) total.expensive.push({ path, cost })
 }
 
-function totalFaults({ cost, expensive }: Total, path: string): Fault[] {
+function totalFaults({ cost, expensive }: Total, path: string): FieldError[] {
   if (cost <= estimatedTotalCostLimit) return []
   const named = [...expensive].sort((a, b) => b.cost - a.cost).slice(0, namedMax)
   return [

@@ -1,16 +1,16 @@
 /** What is wrong with the form of an x-kubernetes-validations rule (KEP-2876), wherever in a schema it stands. */
 import { ruleFieldPath } from '../../../api/structural/rules/field-path.js'
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps, ValidationRule } from '../../../api/types/apiextensions-v1.js'
 
-const invalid = (path: string, value: unknown, detail: string): Fault => ({ path, reason: 'FieldValueInvalid', value, detail })
-const required = (path: string, detail: string): Fault => ({ path, reason: 'FieldValueRequired', detail })
+const invalid = (path: string, value: unknown, detail: string): FieldError => ({ path, reason: 'FieldValueInvalid', value, detail })
+const required = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueRequired', detail })
 
 const reasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired']
 
 /** Where something in the form of a rule is wrong, nobody reads what it says. */
-export function ruleFormFaults(rule: ValidationRule, schema: JSONSchemaProps, path: string): Fault[] {
-  const faults: Fault[] = []
+export function ruleFormFaults(rule: ValidationRule, schema: JSONSchemaProps, path: string): FieldError[] {
+  const faults: FieldError[] = []
   const text = (rule.rule ?? '').trim()
   const message = (rule.message ?? '').trim()
   const hasBreaks = (value: string) => /[\n\r]/.test(value)

@@ -2,16 +2,16 @@
 import { append, repeatedIndexes } from '../../../api/lists.js'
 import { checkedFormat } from '../../../api/structural/formats.js'
 import { additionalOf, innerSchemas, itemsOf, propertiesOf } from '../../../api/structural/members.js'
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 import { ruleFormFaults } from './rule-form-faults.js'
 
 type Schema = JSONSchemaProps
 
-const invalid = (path: string, value: unknown, detail: string): Fault => ({ path, reason: 'FieldValueInvalid', value, detail })
-const required = (path: string, detail: string): Fault => ({ path, reason: 'FieldValueRequired', detail })
-const forbidden = (path: string, detail: string): Fault => ({ path, reason: 'FieldValueForbidden', detail })
-const unsupported = (path: string, value: unknown, supported: readonly string[]): Fault => ({
+const invalid = (path: string, value: unknown, detail: string): FieldError => ({ path, reason: 'FieldValueInvalid', value, detail })
+const required = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueRequired', detail })
+const forbidden = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueForbidden', detail })
+const unsupported = (path: string, value: unknown, supported: readonly string[]): FieldError => ({
   path,
   reason: 'FieldValueNotSupported',
   value,
@@ -31,12 +31,12 @@ interface Place {
   readonly inMetadata?: boolean
 }
 
-export function schemaFaults(schema: Schema, path: string): Fault[] {
+export function schemaFaults(schema: Schema, path: string): FieldError[] {
   const nullable = schema.nullable ? [forbidden(`${path}.nullable`, 'nullable cannot be true at the root')] : []
   return [...nullable, ...faultsOf(schema, path, { root: true })]
 }
 
-function faultsOf(schema: Schema, path: string, place: Place): Fault[] {
+function faultsOf(schema: Schema, path: string, place: Place): FieldError[] {
   const faults = wordFaults(schema, path, place)
   const { additionalProperties, properties } = schema
   if (additionalProperties !== undefined && properties && Object.keys(properties).length > 0 && additionalProperties !== true)
@@ -52,7 +52,7 @@ function faultsOf(schema: Schema, path: string, place: Place): Fault[] {
 
 const unserved = ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'] as const
 
-function wordFaults(schema: Schema, path: string, { noDefaults, inMetadata }: Place): Fault[] {
+function wordFaults(schema: Schema, path: string, { noDefaults, inMetadata }: Place): FieldError[] {
   const { type } = schema
   const faults = unserved
     .filter((word) => isSet(word, schema[word]))
@@ -130,7 +130,7 @@ function foreignChildren({ definitions = {}, dependencies = {}, items }: Schema,
   ]
 }
 
-function mapTypeFaults({ type, 'x-kubernetes-map-type': mapType }: Schema, path: string): Fault[] {
+function mapTypeFaults({ type, 'x-kubernetes-map-type': mapType }: Schema, path: string): FieldError[] {
   if (mapType === undefined) return []
   const detail = 'must be object if x-kubernetes-map-type is specified'
   const misplaced = type ? invalid(`${path}.type`, type, detail) : required(`${path}.type`, detail)
@@ -143,11 +143,11 @@ function mapTypeFaults({ type, 'x-kubernetes-map-type': mapType }: Schema, path:
 
 const listTypes = ['atomic', 'set', 'map']
 
-function listTypeFaults(schema: Schema, path: string): Fault[] {
+function listTypeFaults(schema: Schema, path: string): FieldError[] {
   const { type } = schema
   const listType = schema['x-kubernetes-list-type']
   const keys = schema['x-kubernetes-list-map-keys'] ?? []
-  const faults: Fault[] = []
+  const faults: FieldError[] = []
   if (listType !== undefined && type !== 'array') {
     const detail = 'must be array if x-kubernetes-list-type is specified'
     faults.push(type ? invalid(`${path}.type`, type, detail) : required(`${path}.type`, detail))
@@ -163,7 +163,7 @@ function listTypeFaults(schema: Schema, path: string): Fault[] {
 }
 
 /** Items of a set are told apart by all that they are: nobody may own a part of one. */
-function setItemFaults(items: Schema | undefined, path: string): Fault[] {
+function setItemFaults(items: Schema | undefined, path: string): FieldError[] {
   const detail = 'must be atomic as item of a list with x-kubernetes-list-type=set'
   const check = (word: 'x-kubernetes-list-type' | 'x-kubernetes-map-type', standard: string) => {
     const value = items?.[word]
@@ -173,7 +173,7 @@ function setItemFaults(items: Schema | undefined, path: string): Fault[] {
   return items?.type === 'object' ? check('x-kubernetes-map-type', 'granular') : []
 }
 
-function mapListFaults(schema: Schema, keys: readonly string[], path: string): Fault[] {
+function mapListFaults(schema: Schema, keys: readonly string[], path: string): FieldError[] {
   const keysPath = `${path}.x-kubernetes-list-map-keys`
   const items = itemsOf(schema)
   const faults = keys.length === 0 ? [required(keysPath, 'must not be empty if x-kubernetes-list-type is map')] : []
@@ -199,7 +199,7 @@ function mapListFaults(schema: Schema, keys: readonly string[], path: string): F
 }
 
 /** What tells items apart is there, and never null. */
-function listMemberFaults(schema: Schema, path: string): Fault[] {
+function listMemberFaults(schema: Schema, path: string): FieldError[] {
   const listType = schema['x-kubernetes-list-type']
   const items = itemsOf(schema)
   if (!items || (listType !== 'set' && listType !== 'map')) return []

@@ -1,4 +1,4 @@
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 
 /** What says something of the whole object would be lost where its status is judged alone. In upstream's order: the first one is told. */
@@ -54,7 +54,7 @@ const atRoot = [
 ]
 
 /** The root of a schema whose definition has the subresource status. */
-export function statusRootFaults(schema: JSONSchemaProps, path: string): Fault[] {
+export function statusRootFaults(schema: JSONSchemaProps, path: string): FieldError[] {
   const word = notAtRoot.find((each) => (each === 'type' ? schema.type && schema.type !== 'object' : isSet(schema[each])))
   if (word === undefined) return []
   if (word === 'type') {

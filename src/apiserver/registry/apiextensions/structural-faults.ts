@@ -5,18 +5,18 @@
 import { append } from '../../../api/lists.js'
 import { patternOf } from '../../../api/cel/patterns.js'
 import { sameJson } from '../../../api/same-json.js'
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import { additionalOf, itemsOf, propertiesOf } from '../../../api/structural/members.js'
 import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 
 type Schema = JSONSchemaProps
 type Level = 'root' | 'field' | 'item'
 
-const invalid = (path: string, value: unknown, detail: string): Fault => ({ path, reason: 'FieldValueInvalid', value, detail })
-const required = (path: string, detail: string): Fault => ({ path, reason: 'FieldValueRequired', detail })
-const forbidden = (path: string, detail: string): Fault => ({ path, reason: 'FieldValueForbidden', detail })
+const invalid = (path: string, value: unknown, detail: string): FieldError => ({ path, reason: 'FieldValueInvalid', value, detail })
+const required = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueRequired', detail })
+const forbidden = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueForbidden', detail })
 
-export function structuralFaults(schema: Schema, path: string): Fault[] {
+export function structuralFaults(schema: Schema, path: string): FieldError[] {
   return shapeFaults(schema, 'root', path)
 }
 
@@ -31,7 +31,7 @@ function children(schema: Schema, path: string): [Schema, Level, string][] {
   ]
 }
 
-function shapeFaults(schema: Schema, level: Level, path: string): Fault[] {
+function shapeFaults(schema: Schema, level: Level, path: string): FieldError[] {
   const { type, properties } = schema
   const isEmbedded = schema['x-kubernetes-embedded-resource'] === true
   const isFree = schema['x-kubernetes-preserve-unknown-fields'] === true
@@ -59,11 +59,11 @@ const nameless: Readonly<Record<Level, string>> = {
   field: 'for specified object fields',
 }
 
-function typeFaults(schema: Schema, level: Level, path: string): Fault[] {
+function typeFaults(schema: Schema, level: Level, path: string): FieldError[] {
   const { type } = schema
   const at = `${path}.type`
   const isTypeless = schema['x-kubernetes-int-or-string'] === true || schema['x-kubernetes-preserve-unknown-fields'] === true
-  const faults: Fault[] = []
+  const faults: FieldError[] = []
   if (schema['x-kubernetes-embedded-resource'] && type !== 'object') {
     const detail = 'must be object if x-kubernetes-embedded-resource is true'
     faults.push(type ? invalid(at, type, detail) : required(at, detail))
@@ -73,7 +73,7 @@ function typeFaults(schema: Schema, level: Level, path: string): Fault[] {
 }
 
 /** What every object has anyway may not be told otherwise; of the root's metadata a schema may only narrow the names. */
-function typeMemberFaults({ properties = {} }: Schema, level: Level, path: string): Fault[] {
+function typeMemberFaults({ properties = {} }: Schema, level: Level, path: string): FieldError[] {
   const members = properties as Readonly<Record<string, Schema | undefined>>
   const faults = (
     [
@@ -81,7 +81,7 @@ function typeMemberFaults({ properties = {} }: Schema, level: Level, path: strin
       ['apiVersion', 'string'],
       ['metadata', 'object'],
     ] as const
-  ).flatMap(([name, type]): Fault[] => {
+  ).flatMap(([name, type]): FieldError[] => {
     const member = members[name]
     return !member || member.type === type ? [] : [invalid(`${path}.properties[${name}].type`, member.type ?? '', `must be ${type}`)]
   })
@@ -107,7 +107,7 @@ function saysIntOrString({ anyOf, allOf }: Schema): 'anyOf' | 'allOf' | undefine
 }
 
 /** The conditions of a schema; `allowed`: those that may tell of types. */
-function conditionsOf(schema: Schema, path: string, allowed?: 'anyOf' | 'allOf'): Fault[] {
+function conditionsOf(schema: Schema, path: string, allowed?: 'anyOf' | 'allOf'): FieldError[] {
   const faults = (['anyOf', 'allOf', 'oneOf'] as const).flatMap((word) =>
     word === 'anyOf' && allowed === 'anyOf'
       ? []
@@ -139,7 +139,7 @@ const shapeWords = {
   'x-kubernetes-validations': 'empty',
 } as const satisfies Partial<Record<keyof Schema, string>>
 
-function conditionFaults(schema: Schema, path: string, allowed?: 'anyOf'): Fault[] {
+function conditionFaults(schema: Schema, path: string, allowed?: 'anyOf'): FieldError[] {
   const faults = conditionsOf(schema, path, allowed)
   const items = itemsOf(schema)
   if (items) append(faults, conditionFaults(items, `${path}.items`))

@@ -1,8 +1,8 @@
 /** What a version of a definition says of its objects: schema, subresources, columns, selectable fields. */
 import { findField } from '../../../api/structural/rules/field-path.js'
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import type { CustomResourceDefinitionVersion, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
-import type { Faults } from '../../../api/validation/faults.js'
+import type { FieldErrors } from '../../../api/validation/field-errors.js'
 import { defaultFaults } from './default-faults.js'
 import { ruleFaults } from './rule-faults.js'
 import { foreignWord, schemaFaults } from './schema-faults.js'
@@ -25,7 +25,7 @@ export interface Place {
   readonly old: readonly Versioned['schema'][]
 }
 
-export function versionPartsFaults(faults: Faults, parts: Versioned, place: Place): void {
+export function versionPartsFaults(faults: FieldErrors, parts: Versioned, place: Place): void {
   const { path, schemaName, hasStatus } = place
   const { schema, subresources, additionalPrinterColumns = [], selectableFields } = parts
   const openApi = schema?.openAPIV3Schema
@@ -41,7 +41,7 @@ export function versionPartsFaults(faults: Faults, parts: Versioned, place: Plac
   else faults.invalid(`${path}.selectableFields`, '', 'may only be set when there is a schema')
 }
 
-function wholeSchemaFaults(schema: Schema, path: string, hasStatus: boolean): readonly Fault[] {
+function wholeSchemaFaults(schema: Schema, path: string, hasStatus: boolean): readonly FieldError[] {
   const foreign = foreignWord(schema)
   const shape = foreign === undefined ? structuralFaults(schema, path) : []
   const structural = foreign === undefined && shape.length === 0 ? defaultFaults(schema, path) : shape
@@ -55,9 +55,9 @@ function wholeSchemaFaults(schema: Schema, path: string, hasStatus: boolean): re
 }
 
 /** Rules that came after a definition was let in do not keep anybody from changing something else in it. */
-function withoutOldOnes(found: readonly Fault[], at: string, { old, hasStatus }: Place): readonly Fault[] {
+function withoutOldOnes(found: readonly FieldError[], at: string, { old, hasStatus }: Place): readonly FieldError[] {
   const known = new Set<string>()
-  const form = ({ reason, detail }: Fault) => `${reason} ${detail}`
+  const form = ({ reason, detail }: FieldError) => `${reason} ${detail}`
   for (const schema of old)
     if (schema?.openAPIV3Schema) for (const fault of wholeSchemaFaults(schema.openAPIV3Schema, at, hasStatus)) known.add(form(fault))
   return found.filter((fault) => !known.has(form(fault)))
@@ -68,7 +68,7 @@ const columnFormats = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 
 
 type PrinterColumn = NonNullable<Versioned['additionalPrinterColumns']>[number]
 
-function columnFaults(faults: Faults, path: string, { name, type, format, jsonPath }: PrinterColumn): void {
+function columnFaults(faults: FieldErrors, path: string, { name, type, format, jsonPath }: PrinterColumn): void {
   if (!name) faults.required(`${path}.name`)
   const known = `must be one of ${columnTypes.join(',')}`
   if (!type) faults.required(`${path}.type`, known)
@@ -78,13 +78,13 @@ function columnFaults(faults: Faults, path: string, { name, type, format, jsonPa
   else simplePathFaults(faults, `${path}.JSONPath`, jsonPath)
 }
 
-function simplePathFaults(faults: Faults, path: string, value: string): boolean {
+function simplePathFaults(faults: FieldErrors, path: string, value: string): boolean {
   if (value.startsWith('.')) return false
   faults.invalid(path, value, 'must be a simple json path starting with .')
   return true
 }
 
-function scaleFaults(faults: Faults, path: string, scale: NonNullable<Versioned['subresources']>['scale']): void {
+function scaleFaults(faults: FieldErrors, path: string, scale: NonNullable<Versioned['subresources']>['scale']): void {
   if (!scale) return
   const check = (name: keyof typeof scale, prefixes: readonly string[], detail: string) => {
     const at = `${path}.scale.${name}`
@@ -103,7 +103,7 @@ const selectableMax = 8
 const selectableTypes = new Set(['string', 'boolean', 'integer'])
 
 /** KEP-4358. */
-function selectableFaults(faults: Faults, path: string, fields: NonNullable<Versioned['selectableFields']>, schema: Schema): void {
+function selectableFaults(faults: FieldErrors, path: string, fields: NonNullable<Versioned['selectableFields']>, schema: Schema): void {
   const seen = new Set<string>()
   for (const [i, { jsonPath }] of fields.entries()) {
     const at = `${path}[${i}].jsonPath`

@@ -2,7 +2,7 @@ import { groupBy } from '../../../api/lists.js'
 import { cloneJson } from '../../../api/clone-json.js'
 import { timestamp } from '../../../base/clock.js'
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '../../../api/types/certificates-v1.js'
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import { requireCertificates } from '../../../pki/pem.js'
 import { readRequest } from '../../../pki/signing-requests.js'
 import type { UserInfo } from '../../authn/authenticator.js'
@@ -74,7 +74,7 @@ function withOldDecisions(request: Request, old: Request): CertificateSigningReq
 }
 
 /** `base64` is PEM once more encoded; `shown` is what a refusal says of it. */
-function readable(path: string, base64: string, shown: string, read: (pem: string) => unknown): Fault[] {
+function readable(path: string, base64: string, shown: string, read: (pem: string) => unknown): FieldError[] {
   try {
     read(atob(base64 ?? ''))
     return []

@@ -1,4 +1,4 @@
-import { conflict, type Fault, invalid } from '../../../api/status.js'
+import { conflict, type FieldError, invalid } from '../../../api/status.js'
 import type { UnknownObject } from '../../../api/object.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Binding, Pod, PodCondition } from '../../../api/types/core-v1.js'
@@ -35,8 +35,8 @@ export function bindPod(pod: Pod, body: UnknownObject, { clock }: StrategyContex
   status.conditions = conditions
 }
 
-function targetFaults({ target }: Binding): Fault[] {
-  const faults: Fault[] = []
+function targetFaults({ target }: Binding): FieldError[] {
+  const faults: FieldError[] = []
   if (target?.kind && target.kind !== 'Node')
     faults.push({
       path: 'target.kind',

@@ -1,20 +1,20 @@
 import { errorsMax } from '../error-limits.js'
 import { append } from '../lists.js'
-import type { Fault } from '../status.js'
+import type { FieldError } from '../status.js'
 
 class EnoughErrors extends Error {}
 
 /**
- * Collects what is wrong with an object: every rule adds its faults here, and a request that breaks none allocates nothing.
+ * Collects what is wrong with an object: every rule adds its errors here, and a valid request allocates nothing.
  * The functions are named after the reasons of the API (field.ErrorType upstream).
  */
-export class Faults {
-  #list: Fault[] | undefined
+export class FieldErrors {
+  #list: FieldError[] | undefined
   #countMax = Number.POSITIVE_INFINITY
 
   /** Runs `validate` and returns the errors that it found. Ends it early when it has found `errorsMax` of them. */
-  static collect(validate: (faults: Faults) => void): readonly Fault[] {
-    const faults = new Faults()
+  static collect(validate: (faults: FieldErrors) => void): readonly FieldError[] {
+    const faults = new FieldErrors()
     faults.#countMax = errorsMax
     try {
       validate(faults)
@@ -24,7 +24,7 @@ export class Faults {
     return faults.list
   }
 
-  get list(): readonly Fault[] {
+  get list(): readonly FieldError[] {
     return this.#list ?? []
   }
 
@@ -32,12 +32,12 @@ export class Faults {
     return this.#list?.length ?? 0
   }
 
-  add(...faults: readonly Fault[]): void {
+  add(...faults: readonly FieldError[]): void {
     this.addAll(faults)
   }
 
   /** Adds a list of any length. Spreading a long one into `add` would overflow the stack. */
-  addAll(faults: readonly Fault[] | undefined): void {
+  addAll(faults: readonly FieldError[] | undefined): void {
     if (!faults?.length) return
     append((this.#list ??= []), faults)
     if (this.#list.length >= this.#countMax) throw new EnoughErrors()
@@ -68,7 +68,7 @@ export class Faults {
     this.add({ path, reason: 'FieldValueNotFound', value, detail: '' })
   }
 
-  /** Upstream has it so where an earlier fault keeps it from looking. */
+  /** Upstream reports this reason when an earlier error prevents a check. */
   internal(path: string, detail: string): void {
     this.add({ path, reason: 'InternalError', detail })
   }
