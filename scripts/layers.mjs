@@ -12,12 +12,13 @@ const src = join(root, 'src')
 const rows = [
   ['base'],
   ['api'],
-  ['pki'],
+  ['pki', 'manifests'],
   ['storage'],
   ['client'],
   ['apiserver'],
-  ['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb'],
+  ['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb', 'metrics-server'],
   ['node'],
+  ['components'],
   ['adm', 'local', 'doctor', 'drills', 'design', 'dashboard', 'testing'],
   ['cli'],
 ]
@@ -28,19 +29,22 @@ const pure = ['base', 'api', 'client', 'controllers', 'scheduler', 'apiserver', 
 const shell = [
   /^apiserver\/(http|authn|aggregation|webhooks|kubelet-connector)\//,
   /^apiserver\/audit\/backends\//,
-  /^kubelet\/(server|runtimes\/(native|process|cri)|files|volumes|machine)\//,
+  /^kubelet\/(server|runtimes\/(native|process|cri)|files|volumes|machine|certificates)\//,
   /^client\/(https|kubeconfig)\//,
   /^storage\/(embedded|etcd|etcd-server|framed|encryption)\//,
   /^base\/node\//,
 ]
 
 /** Who may import the store. */
-const storeUsers = new Set(['apiserver', 'storage', 'node', 'local', 'cli', 'testing', 'adm', 'doctor'])
+const storeUsers = new Set(['apiserver', 'storage', 'components', 'local', 'cli', 'testing', 'adm', 'doctor'])
 /** Siblings of one row do not know each other, nor the API server: they see the cluster through the client. */
 const clientOnly = new Set(['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb'])
 
 /** Other files read and write YAML through api/codec/yaml: the library follows YAML 1.2, where 0400 and `<<` mean something else. */
 const yamlUsers = new Set(['api/codec/yaml/write-yaml.ts', 'client/kubeconfig/edit-text.ts'])
+
+/** The one file that imports from a higher layer: it loads each component by name when the component first runs. */
+const componentTable = 'node/components/mains.ts'
 
 function* files(dir) {
   for (const entry of readdirSync(dir, { withFileTypes: true })) {
@@ -75,6 +79,7 @@ for (const file of files(src)) {
     if (!typeOnly && !match[3]) edges.push(to)
     const toFolder = to.split('/')[0]
     if (toFolder === folder || isTest) continue
+    if (from === componentTable && match[3]) continue
     if (!rowOf.has(folder)) faults.push(`${from}: the folder ${folder}/ has no row in scripts/layers.mjs`)
     else if (!rowOf.has(toFolder)) faults.push(`${from}: imports ${to}, whose folder has no row`)
     else if (rowOf.get(toFolder) >= rowOf.get(folder)) faults.push(`${from}: imports ${to}, which is not in a row above`)

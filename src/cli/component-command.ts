@@ -6,7 +6,7 @@ import { realClock } from '../base/real-clock.js'
 import { escapeLine } from '../base/terminal-text.js'
 import type { ComponentMain } from '../node/components/component.js'
 import { componentMain } from '../node/components/mains.js'
-import { byAddress } from '../node/machine/by-address.js'
+import { byAddress } from '../local/node-process/by-address.js'
 import { runInForeground } from './foreground.js'
 
 /** Runs a component in the foreground until it ends or is told to (SIGINT, SIGTERM: orderly). */

@@ -1,7 +1,7 @@
 /** The tree of commands: what there is, in the order and groups of --help. */
 import { Command, Option } from 'commander'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
-import { gitVersion, packageVersion, platformName } from '../node/version.js'
+import { gitVersion, packageVersion, platformName } from '../api/version.js'
 import { componentPurposes } from '../node/components/mains.js'
 import { addCerts } from './adm/certs.js'
 import { addConfig } from './adm/config.js'

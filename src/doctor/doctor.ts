@@ -4,7 +4,7 @@
  */
 import { QuorateError } from '../base/errors.js'
 import { type Client, ConnectionError } from '../client/client.js'
-import type { ClusterAccess } from '../node/components/kubeconfig-file.js'
+import type { ClusterAccess } from '../client/kubeconfig/read-kubeconfig.js'
 import type { Check } from './check.js'
 import { checks } from './checks/checks.js'
 import { viewCluster } from './cluster-view.js'

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { silentLogger } from '../base/logger.js'
 import { realRandom } from '../base/random.js'
 import type { Client } from '../client/client.js'
-import { connectKubeconfig } from '../node/components/kubeconfig-client.js'
+import { connectKubeconfig } from '../client/kubeconfig/connect.js'
 import type { LocalCluster, LocalContext } from './context.js'
 
 export function connectAsSuperAdmin({ clock }: LocalContext, { state, paths }: LocalCluster): Client {

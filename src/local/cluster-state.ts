@@ -1,7 +1,7 @@
 /** cluster.json: what a cluster is made of. It changes only when nodes come or go; what runs is in run/. */
 import { readdirSync } from 'node:fs'
 import { messageOf, QuorateError } from '../base/errors.js'
-import type { EtcdVersion } from '../node/static-pods/etcd.js'
+import type { EtcdVersion } from '../manifests/etcd.js'
 import { readIfPresent, writeFileWhole } from '../base/node/files.js'
 import { type ClusterPaths, clusterPaths, clustersDirectory } from './paths.js'
 import { readTextFileIfPresent } from '../base/node/text-file.js'

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { QuorateError } from '../base/errors.js'
 import { readIfPresent } from '../base/node/files.js'
 import { sh } from '../base/shell-word.js'
-import { idsNeeded, type Owner, subordinateRange } from '../node/container-host/id-maps.js'
+import { idsNeeded, type Owner, subordinateRange } from './container-host/id-maps.js'
 import type { Platform } from './platform.js'
 
 /** The parts of a machine that are asked; a test gives its own. */

@@ -16,8 +16,8 @@ import {
   writeFleetCredentials,
   writeRealNodeCredentials,
 } from './credentials.js'
-import { type EtcdVersion, etcdPod } from '../node/static-pods/etcd.js'
-import { manifestText } from '../node/static-pods/static-pod.js'
+import { type EtcdVersion, etcdPod } from '../manifests/etcd.js'
+import { manifestText } from '../manifests/static-pod.js'
 import { installedEtcd } from './installed-etcd.js'
 import { makeDirectory, writeFileWhole } from '../base/node/files.js'
 import { kubeletConfigText } from './kubelet-config.js'

@@ -1,6 +1,6 @@
 /** The etcd that is installed on this machine. */
 import { QuorateError } from '../base/errors.js'
-import { type EtcdVersion, etcdVersionOf } from '../node/static-pods/etcd.js'
+import { type EtcdVersion, etcdVersionOf } from '../manifests/etcd.js'
 import type { Platform } from './platform.js'
 
 /** Throws QuorateError with advice when there is no etcd that can be used. */

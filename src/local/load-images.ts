@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { join, resolve } from 'node:path'
 import { QuorateError } from '../base/errors.js'
-import { socketNames } from '../node/container-host/config.js'
+import { socketNames } from './container-host/config.js'
 import { programPath } from './container-needs.js'
 import { commandOn, type LocalContext, openCluster } from './context.js'
 

@@ -1,6 +1,6 @@
 /** What a command asks of a node process, over the node's control socket. */
 import type { Pod } from '../api/types/core-v1.js'
-import { askControl } from '../node/machine/control.js'
+import { askControl } from './node-process/control.js'
 import type { LocalCluster, LocalContext } from './context.js'
 
 /** The static pods of a node with their status, as its kubelet knows them. */

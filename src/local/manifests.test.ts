@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { nativeImage } from '../node/static-pods/images.js'
+import { nativeImage } from '../manifests/images.js'
 import { plannedControlPlane } from './create.js'
 import { controlPlaneManifests } from './manifests.js'
 

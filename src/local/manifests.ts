@@ -2,9 +2,9 @@
  * The static pods of a control plane of this machine: kubeadm's, with what this machine makes different: ports that several nodes can
  * share one address with, the store's address, and native images.
  */
-import { nativeImage } from '../node/static-pods/images.js'
-import { controlPlaneComponents, controlPlanePod, type ControlPlaneOptions } from '../node/static-pods/control-plane.js'
-import { manifestText } from '../node/static-pods/static-pod.js'
+import { nativeImage } from '../manifests/images.js'
+import { controlPlaneComponents, controlPlanePod, type ControlPlaneOptions } from '../manifests/control-plane.js'
+import { manifestText } from '../manifests/static-pod.js'
 import type { ControlPlane } from './cluster-state.js'
 
 export interface ManifestOptions {

@@ -1,11 +1,11 @@
 /** The processes that a cluster is made of, and how each is started. */
 import { join } from 'node:path'
 import smallHeap from './small-heap.json' with { type: 'json' }
-import type { MachineConfig } from '../node/machine/machine.js'
+import type { MachineConfig } from './node-process/machine.js'
 import { fewArenas } from '../node/small-memory.js'
 import type { ClusterState, ControlPlane, EtcdMember, RealNode } from './cluster-state.js'
 import type { LocalCluster, LocalContext } from './context.js'
-import { etcdFlags, type EtcdVersion } from '../node/static-pods/etcd.js'
+import { etcdFlags, type EtcdVersion } from '../manifests/etcd.js'
 import { makeDirectory, writeFileWhole } from '../base/node/files.js'
 import { socketUrl } from '../base/local-socket.js'
 import { fleetFiles, writeFleetNodes } from './fleet-nodes.js'

@@ -1,9 +1,9 @@
 /** Container images for tests, made here: `busyboxImage(name)` is the machine's static busybox with all its applets, `sh` as its command. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
-import { type ImageOptions, makeImage } from '../../src/node/container-host/image-archive.js'
+import { type ImageOptions, makeImage } from '../../src/local/container-host/image-archive.js'
 
-export { pauseImage, pauseName } from '../../src/node/container-host/pause-image.js'
+export { pauseImage, pauseName } from '../../src/local/container-host/pause-image.js'
 
 /** The users and groups of an image. */
 export const passwd = 'root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n'

@@ -1,6 +1,6 @@
 /** What a configuration that leaves something out means: kubeadm's own defaults, and what the machine itself says. */
 import { isRecord } from '../../base/record.js'
-import { kubernetesVersion } from '../../node/version.js'
+import { kubernetesVersion } from '../../api/version.js'
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, NodeRegistration, ResetConfiguration, Timeouts } from './types.js'
 
 /** What of a machine its configuration takes when it does not say. */

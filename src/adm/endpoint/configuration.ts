@@ -4,7 +4,7 @@
  */
 import { parseIp } from '../../api/ip.js'
 import type { FieldError } from '../../api/status.js'
-import { hostPort } from '../../node/static-pods/control-plane.js'
+import { hostPort } from '../../manifests/control-plane.js'
 import { hostOf, portOf } from '../certs/specs.js'
 import { wrong } from '../config/rules.js'
 import type { Shape } from '../../api/codec/config-shape.js'

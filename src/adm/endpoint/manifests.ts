@@ -1,6 +1,6 @@
 /** The static pods by which a machine reaches the API servers, or is reached as one. */
-import { nativeImage } from '../../node/static-pods/images.js'
-import { type StaticPod, staticPod } from '../../node/static-pods/static-pod.js'
+import { nativeImage } from '../../manifests/images.js'
+import { type StaticPod, staticPod } from '../../manifests/static-pod.js'
 import { kubeconfigPath } from '../kubeconfigs/kubeconfigs.js'
 import { kubeletKubeconfigPath } from '../service/kubelet-service.js'
 import { loadBalancerAddress } from './configuration.js'

@@ -6,7 +6,7 @@ import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { virtualIpLease } from '../../lb/virtual-ip/virtual-ip.js'
-import { bootstrappers, group, head, published, type Subject } from '../../node/cluster-objects/bootstrap-objects.js'
+import { bootstrappers, group, head, published, type Subject } from '../../manifests/bootstrap-objects.js'
 import { parseStoredConfig } from '../config/stored.js'
 import { type EndpointConfiguration, endpointApiVersion, endpointKind } from './configuration.js'
 

@@ -1,5 +1,5 @@
 /** A program of somebody else's image as a static pod in the network of its node, with one file of configuration. */
-import { manifestText } from '../../node/static-pods/static-pod.js'
+import { manifestText } from '../../manifests/static-pod.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 import type { ConfigFile } from './files.js'
 

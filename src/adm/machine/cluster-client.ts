@@ -6,8 +6,8 @@ import { realClock } from '../../base/real-clock.js'
 import { realRandom } from '../../base/random.js'
 import { QuorateError } from '../../base/errors.js'
 import { type Client, ConnectionError, NotSent, type Transport } from '../../client/client.js'
-import { connectAccess } from '../../node/components/kubeconfig-client.js'
-import { type ClusterAccess, readKubeconfig } from '../../node/components/kubeconfig-file.js'
+import { connectAccess } from '../../client/kubeconfig/connect.js'
+import { type ClusterAccess, readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import type { NodeFiles } from './node-files.js'
 
 const triesMax = 5

@@ -1,7 +1,7 @@
 /** What this machine says of itself where a configuration does not. */
 import { execFileSync } from 'node:child_process'
 import { hostname, networkInterfaces } from 'node:os'
-import { type EtcdVersion, etcdVersionOf } from '../../node/static-pods/etcd.js'
+import { type EtcdVersion, etcdVersionOf } from '../../manifests/etcd.js'
 import { QuorateError } from '../../base/errors.js'
 import type { MachineFacts } from '../config/defaults.js'
 import { servicePath } from '../service/machine-service.js'

@@ -1,8 +1,8 @@
 /** The static pods that a configuration asks for, as files of the machine. */
-import { controlPlanePod, type ControlPlaneComponentName, hostPort } from '../../node/static-pods/control-plane.js'
-import { etcdPod, type EtcdVersion } from '../../node/static-pods/etcd.js'
-import { nativeImage } from '../../node/static-pods/images.js'
-import { type ComponentExtras, type HostPath, manifestText, type StaticPod } from '../../node/static-pods/static-pod.js'
+import { controlPlanePod, type ControlPlaneComponentName, hostPort } from '../../manifests/control-plane.js'
+import { etcdPod, type EtcdVersion } from '../../manifests/etcd.js'
+import { nativeImage } from '../../manifests/images.js'
+import { type ComponentExtras, type HostPath, manifestText, type StaticPod } from '../../manifests/static-pod.js'
 import { parseDurationMs } from '../../base/duration.js'
 import type { ApiEndpoint, ClusterConfiguration, ControlPlaneComponent } from '../config/types.js'
 import { clusterDefaults } from '../config/defaults.js'

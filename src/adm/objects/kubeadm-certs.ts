@@ -1,7 +1,7 @@
 /** kube-system/kubeadm-certs: what a further control plane needs to have in common, sealed; it goes after two hours with its token. */
 import type { UnknownObject } from '../../api/object.js'
 import { QuorateError } from '../../base/errors.js'
-import { bootstrappers, group, head, published } from '../../node/cluster-objects/bootstrap-objects.js'
+import { bootstrappers, group, head, published } from '../../manifests/bootstrap-objects.js'
 import { seal, unseal } from '../certs/sealed.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'

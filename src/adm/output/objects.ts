@@ -2,7 +2,7 @@
 import type { Expiration } from '../certs/expiration.js'
 import type { KnownToken } from '../objects/bootstrap-token.js'
 import type { UpgradePlan } from '../upgrade/plan.js'
-import { controlPlaneComponents } from '../../node/static-pods/control-plane.js'
+import { controlPlaneComponents } from '../../manifests/control-plane.js'
 
 export interface OutputObject {
   readonly kind: string

@@ -1,11 +1,11 @@
 /** The static pods of a control plane as this package would write them, beside those that are there; and the old ones as a way back. */
 import { spawnSync } from 'node:child_process'
-import { type ControlPlaneComponentName, controlPlaneComponents } from '../../node/static-pods/control-plane.js'
-import { manifestText, type StaticPod } from '../../node/static-pods/static-pod.js'
+import { type ControlPlaneComponentName, controlPlaneComponents } from '../../manifests/control-plane.js'
+import { manifestText, type StaticPod } from '../../manifests/static-pod.js'
 import { flagIn, memberManifestPath } from '../etcd/own-member.js'
 import { componentPod, type EtcdMember, manifestDirectory, type ManifestOwner, memberPod } from '../manifests/manifests.js'
 import type { NodeFiles } from '../machine/node-files.js'
-import type { EtcdVersion } from '../../node/static-pods/etcd.js'
+import type { EtcdVersion } from '../../manifests/etcd.js'
 
 export interface ManifestChange {
   readonly path: string

@@ -24,7 +24,7 @@ import { type UpgradeSettings, readUpgradeSettings } from '../../adm/upgrade/con
 import { kubeletService } from '../../adm/service/choose.js'
 import { manifestDiff } from '../../adm/upgrade/manifests.js'
 import { planUpgrade, planWorkerUpgrade } from '../../adm/upgrade/plan.js'
-import { gitVersion, kubernetesVersion } from '../../node/version.js'
+import { gitVersion, kubernetesVersion } from '../../api/version.js'
 import { ask } from './confirm.js'
 import { configOption, dryRunOption, examples, idleOptions, ignoredErrorsOption, listOption, patchesOption, readText } from './options.js'
 import { addPhases } from './phase-commands.js'

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import type { QuorateError } from '../../base/errors.js'
-import { readKubeconfig, readUserKubeconfig } from '../../node/components/kubeconfig-file.js'
+import { readKubeconfig, readUserKubeconfig } from './read-kubeconfig.js'
 import { accessOf } from './access.js'
 import { parseKubeconfig } from './config.js'
 

@@ -8,7 +8,7 @@ import { silentLogger } from '../../base/logger.js'
 import { realRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { kubeconfigTransport } from '../../node/components/kubeconfig-client.js'
+import { kubeconfigTransport } from './connect.js'
 import { createAuthority, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import { serveHttp1 } from '../https/testdata/front-ends.js'
 

@@ -6,7 +6,7 @@ import type { Pod } from '../../api/types/core-v1.js'
 import { silentLogger } from '../../base/logger.js'
 import { savedAs } from '../../base/testdata/saved-as.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { manifestText, type StaticPod } from '../../node/static-pods/static-pod.js'
+import { manifestText, type StaticPod } from '../../manifests/static-pod.js'
 import { readYaml } from '../../api/codec/yaml/read-yaml.js'
 import { ManifestDirectory } from './manifest-directory.js'
 

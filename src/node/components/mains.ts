@@ -2,20 +2,20 @@
 import type { ComponentMain } from './component.js'
 
 const mains: Readonly<Record<string, () => Promise<ComponentMain>>> = {
-  'kube-apiserver': async () => (await import('./kube-apiserver.js')).kubeApiserver,
-  'kube-controller-manager': async () => (await import('./kube-controller-manager.js')).kubeControllerManager,
-  kubelet: async () => (await import('./kubelet.js')).kubelet,
-  'kube-scheduler': async () => (await import('./kube-scheduler.js')).kubeScheduler,
-  'kube-proxy': async () => (await import('./kube-proxy.js')).kubeProxy,
-  network: async () => (await import('./network.js')).network,
-  lb: async () => (await import('./lb.js')).lb,
-  'virtual-ip': async () => (await import('./virtual-ip.js')).virtualIp,
-  fleet: async () => (await import('./fleet.js')).fleet,
-  'etcd-host': async () => (await import('./etcd-host.js')).etcdHost,
-  coredns: async () => (await import('./coredns.js')).coredns,
-  etcd: async () => (await import('./etcd.js')).etcd,
-  'metrics-server': async () => (await import('./metrics-server.js')).metricsServer,
-  'host-path-provisioner': async () => (await import('./host-path-provisioner.js')).hostPathProvisionerMain,
+  'kube-apiserver': async () => (await import('../../components/kube-apiserver/main.js')).kubeApiserver,
+  'kube-controller-manager': async () => (await import('../../components/kube-controller-manager/main.js')).kubeControllerManager,
+  kubelet: async () => (await import('../../components/kubelet/main.js')).kubelet,
+  'kube-scheduler': async () => (await import('../../components/kube-scheduler/main.js')).kubeScheduler,
+  'kube-proxy': async () => (await import('../../components/kube-proxy/main.js')).kubeProxy,
+  network: async () => (await import('../../components/network/main.js')).network,
+  lb: async () => (await import('../../components/lb/main.js')).lb,
+  'virtual-ip': async () => (await import('../../components/virtual-ip/main.js')).virtualIp,
+  fleet: async () => (await import('../../components/fleet/main.js')).fleet,
+  'etcd-host': async () => (await import('../../components/etcd-host/main.js')).etcdHost,
+  coredns: async () => (await import('../../components/coredns/main.js')).coredns,
+  etcd: async () => (await import('../../components/etcd/main.js')).etcd,
+  'metrics-server': async () => (await import('../../components/metrics-server/main.js')).metricsServer,
+  'host-path-provisioner': async () => (await import('../../components/host-path-provisioner/main.js')).hostPathProvisionerMain,
 }
 
 /** What each is for, in the order of --help. */

@@ -2,7 +2,7 @@
 import type { Node, Taint } from '../../../api/types/core-v1.js'
 import type { Client, ResourceClient } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
-import { bootstrapTokenObjects, adminBinding } from '../../../node/cluster-objects/bootstrap-objects.js'
+import { bootstrapTokenObjects, adminBinding } from '../../../manifests/bootstrap-objects.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { tokenSecret } from '../../objects/bootstrap-token.js'
 import { ensureObjects, insist } from '../../objects/ensure.js'

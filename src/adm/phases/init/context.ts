@@ -12,7 +12,7 @@ import type { Clock } from '../../../base/clock.js'
 import type { KeyStock } from '../../../pki/key-stock.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Client } from '../../../client/client.js'
-import type { EtcdVersion } from '../../../node/static-pods/etcd.js'
+import type { EtcdVersion } from '../../../manifests/etcd.js'
 
 export interface InitContext extends PhaseContext {
   readonly init: InitConfiguration

@@ -1,4 +1,4 @@
-import { controlPlaneComponents } from '../../../node/static-pods/control-plane.js'
+import { controlPlaneComponents } from '../../../manifests/control-plane.js'
 import { componentPod, manifestDirectory, memberPod, writePod } from '../../manifests/manifests.js'
 import type { Phase } from '../phase.js'
 import { type InitContext, ownerOf, patched } from './context.js'

@@ -2,7 +2,7 @@
 import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { httpsTransport } from '../../../client/https/transport.js'
-import { hostPort } from '../../../node/static-pods/control-plane.js'
+import { hostPort } from '../../../manifests/control-plane.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { loadBalancerPod, virtualIpPod } from '../../endpoint/manifests.js'
 import { endpointObjects } from '../../endpoint/objects.js'

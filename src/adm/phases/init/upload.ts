@@ -1,7 +1,7 @@
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
 import type { Secret } from '../../../api/types/core-v1.js'
-import { published, bootstrappers, group, head } from '../../../node/cluster-objects/bootstrap-objects.js'
+import { published, bootstrappers, group, head } from '../../../manifests/bootstrap-objects.js'
 import { kubeletConfiguration, kubeletConfigurationText } from '../../kubelet/config.js'
 import { tokenSecret } from '../../objects/bootstrap-token.js'
 import { ensureObjects } from '../../objects/ensure.js'

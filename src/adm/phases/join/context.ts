@@ -1,7 +1,7 @@
 /** What every phase of `join` works with. */
 import type { Clock } from '../../../base/clock.js'
 import type { Client } from '../../../client/client.js'
-import type { EtcdVersion } from '../../../node/static-pods/etcd.js'
+import type { EtcdVersion } from '../../../manifests/etcd.js'
 import type { ClusterConfiguration, JoinConfiguration } from '../../config/types.js'
 import type { FoundCluster } from '../../discovery/discovery.js'
 import type { EndpointConfiguration } from '../../endpoint/configuration.js'

@@ -2,7 +2,7 @@
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
-import { adminBinding, bootstrapTokenObjects } from '../../../node/cluster-objects/bootstrap-objects.js'
+import { adminBinding, bootstrapTokenObjects } from '../../../manifests/bootstrap-objects.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { ensureObjects } from '../../objects/ensure.js'

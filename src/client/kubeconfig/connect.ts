@@ -1,0 +1,194 @@
+/**
+ * A client from a kubeconfig. An API server of this very process is reached without the wire, as the same user; when it stops, or
+ * is another process's, over HTTPS.
+ */
+import { setMaxListeners } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { decodeText } from '../../base/decode-text.js'
+import { messageOf } from '../../base/errors.js'
+import { type Client, ConnectionError, type Transport, type TransportRequest, type TransportStream } from '../client.js'
+import { httpsTransport, type TlsOptions } from '../https/transport.js'
+import { type Credentials, refreshingTransport } from './credentials.js'
+import { patientTransport } from '../patient-transport.js'
+import { restClient } from '../rest-client.js'
+import type { KeyPair } from '../../pki/certificates.js'
+import { gitVersion, platformName } from '../../api/version.js'
+import type { HostedApiServer, HostedDeps } from '../hosted.js'
+import { type ClusterAccess, readKubeconfig } from './read-kubeconfig.js'
+import { currentPair } from './client-pair.js'
+
+/** How long the text of a token file is used before the file is read again (client-go's period). */
+const tokenFileMs = 60_000
+
+export interface KubeconfigClientOptions {
+  /** The component's name; the rest of the user agent is added. It is the field manager of what the client writes. */
+  readonly userAgent: string
+  /** Takes the place of the kubeconfig's own server: https://HOST:PORT. */
+  readonly server?: string
+  /** Defaults to the current context. */
+  readonly context?: string
+  /** A file of this machine where newer certificates of the same user are put; it need not be there. */
+  readonly renewedPair?: string
+  /** Counts the requests (serving/metrics.ts). */
+  observe?(transport: Transport, host: string): Transport
+}
+
+/** Throws QuorateError when the file cannot be used. Connects when it is first asked for something. */
+export function connectKubeconfig(file: string, deps: HostedDeps, options: KubeconfigClientOptions): Client {
+  return restClient(kubeconfigTransport(file, deps, options), { userAgent: userAgentOf(options.userAgent) })
+}
+
+/** The wire below `connectKubeconfig`. */
+export function kubeconfigTransport(file: string, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'> = {}): Transport {
+  return patientAccess(readKubeconfig(deps.resolvePath(file), deps.resolvePath, options.context), deps, options)
+}
+
+/** Like `connectKubeconfig`, for a kubeconfig that has been read. */
+export function connectAccess(access: ClusterAccess, deps: HostedDeps, options: KubeconfigClientOptions): Client {
+  return restClient(patientAccess(access, deps, options), { userAgent: userAgentOf(options.userAgent) })
+}
+
+function patientAccess(found: ClusterAccess, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'>): Transport {
+  const access = options.server ? { ...found, server: options.server } : found
+  const transport = patientTransport(accessTransport(access, deps, options.renewedPair), { clock: deps.clock })
+  return options.observe?.(transport, new URL(access.server).host) ?? transport
+}
+
+export function userAgentOf(component: string): string {
+  return `${component}/${gitVersion} (${platformName}) kubernetes/quorate`
+}
+
+/** A transport to the kubeconfig's cluster without its user: each request proves itself by its own token. */
+export function bareTransport(file: string, deps: HostedDeps): Transport {
+  const { server, proxy, ca, serverName, insecureSkipVerify } = readKubeconfig(deps.resolvePath(file), deps.resolvePath)
+  return patientAccess({ server, proxy, ca, serverName, insecureSkipVerify, headers: {} }, deps, {})
+}
+
+export function accessTransport(access: ClusterAccess, deps: HostedDeps, renewedPair?: string): Transport {
+  const { hostname, port, host } = new URL(access.server)
+  const bare = hostname.replace(/^\[|\]$/g, '')
+  const wire = httpsTransport({
+    url: access.server,
+    proxy: access.proxy,
+    tls: tlsOf(access, deps, renewedPair),
+    headers: access.headers,
+    clock: deps.clock,
+    dialHost: deps.route?.(bare) ?? bare,
+    token: tokenOf(access, deps),
+  })
+  if (access.credentials) return refreshingTransport(wire, access.credentials, deps.clock)
+  const { hostedApiServers } = deps
+  const hasHeaders = Object.keys(access.headers).length > 0
+  if (!hostedApiServers || hasHeaders || access.token || access.tokenFile) return wire
+  const address = port === '' ? `${host}:443` : host
+  return new HostedTransport(() => hostedApiServers.find(address), access.cert, wire)
+}
+
+/** Follows the client certificate where it may be renewed. */
+function tlsOf(access: ClusterAccess, deps: HostedDeps, store: string | undefined): () => TlsOptions {
+  const { cert, key, pairFiles } = access
+  const pair = currentPair(
+    {
+      pair: cert && key ? { cert, key } : undefined,
+      files: pairFiles ? [pairFiles.cert, pairFiles.key] : [],
+      ...(pairFiles ? { read: () => ({ cert: readFileSync(pairFiles.cert, 'utf8'), key: readFileSync(pairFiles.key, 'utf8') }) } : {}),
+      ...(store ? { store, ca: access.ca } : {}),
+    },
+    deps,
+  )
+  let made: { readonly pair: KeyPair | undefined; readonly tls: TlsOptions } | undefined
+  return () => {
+    const now = pair() ?? fetchedPair(access.credentials?.latest, made?.pair)
+    if (!made || made.pair !== now) made = { pair: now, tls: { ...access, ...now } }
+    return made.tls
+  }
+}
+
+/** Returns `before` if the certificate is the same, so that a new token alone does not open a new connection. */
+function fetchedPair({ cert, key }: Credentials = {}, before?: KeyPair): KeyPair | undefined {
+  if (!cert || !key) return undefined
+  return before?.cert === cert ? before : { cert, key }
+}
+
+function tokenOf({ token, tokenFile, credentials }: ClusterAccess, { clock, logger }: HostedDeps): () => string | undefined {
+  if (credentials) return () => credentials.latest?.token
+  if (!tokenFile) return () => token
+  let text = token
+  let readAtMs = Number.NEGATIVE_INFINITY
+  return () => {
+    if (clock.monotonic() - readAtMs < tokenFileMs) return text
+    readAtMs = clock.monotonic()
+    try {
+      text = decodeText(readFileSync(tokenFile), tokenFile).trim() || text
+    } catch (error) {
+      // The last token may still be good.
+      logger.error('The token file cannot be read', { file: tokenFile, error: messageOf(error) })
+    }
+    return text
+  }
+}
+
+/** Goes to the API server of this process while there is one, else over the wire. */
+class HostedTransport implements Transport {
+  readonly #find: () => HostedApiServer | undefined
+  readonly #certificate: string | undefined
+  readonly #wire: Transport
+  #known: { readonly server: HostedApiServer; readonly transport: Transport | undefined } | undefined
+
+  constructor(find: () => HostedApiServer | undefined, certificate: string | undefined, wire: Transport) {
+    this.#find = find
+    this.#certificate = certificate
+    this.#wire = wire
+  }
+
+  request(request: TransportRequest) {
+    const hosted = this.#hosted()
+    if (!hosted) return this.#wire.request(request)
+    const { gone } = hosted.server
+    return gone ? orGone(hosted.transport.request(request), gone) : hosted.transport.request(request)
+  }
+
+  async stream(request: TransportRequest): Promise<TransportStream> {
+    const hosted = this.#hosted()
+    if (!hosted) return this.#wire.stream(request)
+    const { gone } = hosted.server
+    if (!gone) return hosted.transport.stream(request)
+    // The reader's own end and the server's end one stream alike; the reader must be able to tell them apart.
+    const signal = request.signal ? AbortSignal.any([request.signal, gone]) : gone
+    const stream = await orGone(hosted.transport.stream({ ...request, signal }), gone)
+    return { ...stream, body: untilGone(stream.body, gone) }
+  }
+
+  close(): Promise<void> {
+    this.#known = undefined
+    return this.#wire.close()
+  }
+
+  #hosted(): { readonly server: HostedApiServer; readonly transport: Transport } | undefined {
+    const server = this.#find()
+    if (!server) return undefined
+    if (this.#known?.server !== server) {
+      this.#known = { server, transport: server.transport(this.#certificate) }
+      // Every request and watch under way listens to it: many listeners are no leak here.
+      if (server.gone) setMaxListeners(0, server.gone)
+    }
+    const { transport } = this.#known
+    return transport && { server, transport }
+  }
+}
+
+const goneError = () => new ConnectionError('the API server of this process has ended')
+
+function orGone<T>(promise: Promise<T>, gone: AbortSignal): Promise<T> {
+  if (gone.aborted) return Promise.reject(goneError())
+  return new Promise((resolve, reject) => {
+    const onGone = () => reject(goneError())
+    gone.addEventListener('abort', onGone, { once: true })
+    promise.then(resolve, reject).finally(() => gone.removeEventListener('abort', onGone))
+  })
+}
+
+async function* untilGone(body: AsyncIterable<Uint8Array>, gone: AbortSignal): AsyncIterable<Uint8Array> {
+  yield* body
+  if (gone.aborted) throw goneError()
+}

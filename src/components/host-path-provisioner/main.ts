@@ -1,0 +1,85 @@
+/** `quorate host-path-provisioner`: volumes out of directories of the nodes, for claims of the class that names it. Runs only where asked for. */
+import { hostname } from 'node:os'
+import { QuorateError } from '../../base/errors.js'
+import { hostPathProvisioner } from '../../controllers/host-path-provisioner/host-path-provisioner.js'
+import { hostPathManifests } from '../../controllers/host-path-provisioner/manifests.js'
+import { provisionerName } from '../../controllers/host-path-provisioner/objects.js'
+import { startControllerManager } from '../../controllers/manager/manager.js'
+import { type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { type ComponentMain, running } from '../../node/components/component.js'
+import { connectInCluster } from '../../client/kubeconfig/in-cluster.js'
+import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
+import { nativeImage } from '../../manifests/images.js'
+import { printedManifests } from '../printed-manifests.js'
+
+const name = 'host-path-provisioner'
+
+const definitions: readonly FlagDefinition[] = [
+  { name: 'kubeconfig', type: 'string', help: 'Kubeconfig to use. Without one: the service account of the pod that this runs in.' },
+  { name: 'path', type: 'string', default: '/opt/local-path-provisioner', help: 'Where volumes are made on each node.' },
+  {
+    name: 'helper-image',
+    type: 'string',
+    default: 'busybox:stable',
+    help: 'Image with sh, mkdir and rm that makes and removes directories.',
+  },
+  { name: 'helper-namespace', type: 'string', default: 'kube-system', help: 'Namespace of the helper pods.' },
+  { name: 'print-manifests', type: 'bool', help: 'Print what makes it part of a cluster, for "kubectl apply -f -", and end.' },
+  { name: 'leader-elect', type: 'bool', help: 'Work only while this process holds the lease.' },
+  { name: 'shutdown-timeout', type: 'duration', default: '5s', help: 'How long a stop waits for work under way.' },
+  { name: 'v', type: 'int', default: '0' },
+]
+
+const table: FlagTable = { component: name, definitions, implemented: new Set(definitions.map((definition) => definition.name)) }
+
+export const hostPathProvisionerMain: ComponentMain = {
+  name,
+  help: () => usage(table, 'Makes volumes for claims out of directories of the nodes.'),
+  start(argv, deps) {
+    const flags = parseFlags(table, argv)
+    const own = { image: nativeImage(name), helperImage: flags.string('helper-image'), path: flags.string('path') }
+    if (flags.bool('print-manifests')) return printedManifests(hostPathManifests(own))
+    return running((fail) => Promise.resolve().then(() => start(flags, deps, fail)))
+  },
+}
+
+function start(flags: Flags, deps: HostedDeps, fail: (error: Error) => void) {
+  const { clock, random, logger, hostname: host = hostname() } = deps
+  const kubeconfig = flags.string('kubeconfig')
+  const client = kubeconfig === '' ? connectInCluster(deps, name) : connectKubeconfig(kubeconfig, deps, { userAgent: name })
+  const options = {
+    path: flags.string('path').replace(/\/+$/, ''),
+    provisioners: [provisionerName],
+    helper: { image: flags.string('helper-image'), namespace: flags.string('helper-namespace') },
+  }
+  const election = {
+    namespace: options.helper.namespace,
+    name,
+    identity: `${host}_${random.uuid()}`,
+    leaseDurationMs: 15_000,
+    renewDeadlineMs: 10_000,
+    retryPeriodMs: 2_000,
+  }
+  const manager = startControllerManager({
+    client,
+    clock,
+    random,
+    logger,
+    makeControllers: () => [hostPathProvisioner(options)],
+    shutdownTimeoutMs: flags.durationMs('shutdown-timeout'),
+    ...(flags.bool('leader-elect') ? { election } : {}),
+  })
+  let stopping = false
+  const stop = async (how?: { crash?: boolean }) => {
+    stopping = true
+    await manager.stop(how)
+    await client.close()
+  }
+  void manager.ended.then(async (how) => {
+    if (how !== 'lost' || stopping) return
+    await stop({ crash: true })
+    fail(new QuorateError('LeadershipLost', 'leader election lost'))
+  })
+  return { stop }
+}

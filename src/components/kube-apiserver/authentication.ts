@@ -1,0 +1,163 @@
+/** --authentication-config, --oidc-* and --authentication-token-webhook-*: users whom others know. */
+import {
+  type AuthenticationConfiguration,
+  type JwtConfiguration,
+  readAuthenticationConfiguration,
+} from '../../apiserver/authn/jwt/configuration.js'
+import { type JwtDeps, jwtTokens, signingAlgorithms } from '../../apiserver/authn/jwt/authenticator.js'
+import { type TokenAuthenticator, unionTokens } from '../../apiserver/authn/token-authenticator.js'
+import { cachedTokens } from '../../apiserver/authn/token-cache.js'
+import { webhookTokens } from '../../apiserver/authn/webhook-tokens.js'
+import { webhookCaller } from '../../apiserver/webhooks/webhook-caller.js'
+import type { AuthenticationOptions } from '../../apiserver/defaults.js'
+import type { Metrics } from '../../base/metrics.js'
+import { FlagError, type Flags } from '../../node/flags/flags.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { authorizationModes } from './authorization.js'
+import { readFlagFile } from '../../node/flags/flag-files.js'
+import { pageFetcher, remoteOf } from './remote.js'
+import { watchFile } from './watched-file.js'
+
+const oidc = [
+  'issuer-url',
+  'client-id',
+  'ca-file',
+  'username-claim',
+  'username-prefix',
+  'groups-claim',
+  'groups-prefix',
+  'signing-algs',
+  'required-claim',
+]
+
+export const authenticationFlags: readonly string[] = [
+  'authentication-config',
+  ...oidc.map((name) => `oidc-${name}`),
+  ...['cache-ttl', 'config-file', 'version'].map((name) => `authentication-token-webhook-${name}`),
+]
+
+/** Answers of issuers' tokens hold so long: a signature is checked once for many requests. */
+const verifiedMs = 10_000
+const webhookTimeoutMs = 30_000
+
+export interface RemoteAuthentication extends Pick<AuthenticationOptions, 'anonymous' | 'anonymousPaths' | 'remoteTokens'> {
+  close(): void
+}
+
+/** `issuers`: --service-account-issuer. Throws for flags that contradict each other and files that are wrong. */
+export function remoteAuthentication(flags: Flags, deps: HostedDeps, metrics: Metrics, issuers: readonly string[]): RemoteAuthentication {
+  const flag = 'authentication-config'
+  const text = readFlagFile(flags, flag, deps.resolvePath)
+  const legacy = oidcConfiguration(flags, deps)
+  if (text !== undefined && (legacy || oidc.some((name) => flags.has(`oidc-${name}`))))
+    throw new FlagError('authentication-config file and oidc-* flags are mutually exclusive')
+  const source = `--${flag} ${flags.string(flag)}`
+  const read = (from: string) => readAuthenticationConfiguration(from, source, issuers)
+  const configuration = text === undefined ? undefined : read(text)
+  const anonymous = configuration?.anonymous
+  if (anonymous && flags.has('anonymous-auth'))
+    throw new FlagError('--anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file')
+  const webhook = webhookAuthenticator(flags, deps)
+  const ends: (() => void)[] = []
+  return {
+    anonymous: anonymous ? anonymous.enabled : allowsAnonymous(flags, deps),
+    ...(anonymous && anonymous.conditions.length > 0 ? { anonymousPaths: new Set(anonymous.conditions.map(({ path }) => path)) } : {}),
+    remoteTokens(audiences) {
+      const jwt: JwtDeps = { clock: deps.clock, logger: deps.logger, audiences, fetchFrom: pageFetcher(deps) }
+      const made = (one: AuthenticationConfiguration) =>
+        cached(
+          one.jwt.map((each) => jwtTokens(each, jwt)),
+          deps,
+        )
+      const found: TokenAuthenticator[] = legacy ? [cached([jwtTokens(legacy, jwt, algorithmsOf(flags))], deps)] : []
+      if (configuration && text !== undefined) {
+        let present = made(configuration)
+        const reloads = metrics.counter(
+          'apiserver_authentication_config_controller_automatic_reloads_total',
+          'Readings of a changed file.',
+          ['status'],
+        )
+        const apply = (changed: string) => {
+          present = made(read(changed))
+        }
+        ends.push(
+          watchFile({ path: deps.resolvePath(flags.string(flag)), flag, clock: deps.clock, logger: deps.logger, reloads, apply }, text),
+        )
+        found.push({ name: 'issuers', authenticateToken: (token, asked) => present.authenticateToken(token, asked) })
+      }
+      return [...found, ...(webhook ? [webhook] : [])]
+    },
+    close: () => ends.forEach((end) => end()),
+  }
+}
+
+/** Where everybody may do everything, at least nobody may do it without a name. */
+function allowsAnonymous(flags: Flags, { logger }: HostedDeps): boolean {
+  const isAllowed = flags.bool('anonymous-auth')
+  if (!isAllowed || !authorizationModes(flags).includes('AlwaysAllow')) return isAllowed
+  logger.warn('Anonymous requests are refused, as the authorizer AlwaysAllow is on')
+  return false
+}
+
+function cached(all: readonly TokenAuthenticator[], { clock }: HostedDeps): TokenAuthenticator {
+  return cachedTokens(unionTokens(all), { clock, successMs: verifiedMs, failureMs: 0 })
+}
+
+function webhookAuthenticator(flags: Flags, deps: HostedDeps): TokenAuthenticator | undefined {
+  const file = flags.string('authentication-token-webhook-config-file')
+  if (file === '') return undefined
+  const version = flags.string('authentication-token-webhook-version')
+  if (version !== 'v1' && version !== 'v1beta1')
+    throw new FlagError(`unsupported webhook authenticator version ${JSON.stringify(version)}, supported versions are "v1", "v1beta1"`)
+  const { clock, logger, resolvePath, route } = deps
+  const ask = remoteOf({ file, timeoutMs: webhookTimeoutMs, clock, resolvePath, call: webhookCaller(route) })
+  const ttlMs = flags.durationMs('authentication-token-webhook-cache-ttl')
+  return cachedTokens(webhookTokens({ version, logger, ask }), { clock, successMs: ttlMs, failureMs: ttlMs })
+}
+
+function algorithmsOf(flags: Flags): string[] {
+  const algorithms = flags.list('oidc-signing-algs')
+  const unknown = algorithms.find((one) => !signingAlgorithms.includes(one))
+  if (unknown !== undefined)
+    throw new FlagError(`oidc: unsupported signing alg: ${JSON.stringify(unknown)}; there are ${signingAlgorithms.join(', ')}`)
+  return algorithms
+}
+
+/** The flags as the file would say it. */
+function oidcConfiguration(flags: Flags, { resolvePath }: HostedDeps): JwtConfiguration | undefined {
+  const of = (name: string) => flags.string(`oidc-${name}`)
+  const [url, clientId] = [of('issuer-url'), of('client-id')]
+  if (url === '' && clientId === '') return undefined
+  if (url === '' || clientId === '')
+    throw new FlagError('oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set')
+  if (!url.startsWith('https://') || !URL.canParse(url))
+    throw new FlagError(`oidc-issuer-url: ${JSON.stringify(url)}: URL scheme must be https`)
+  const claim = of('username-claim')
+  const given = of('username-prefix')
+  // "-" is the way to ask for none; addresses are unique as they are.
+  const prefix = given === '-' ? '' : given === '' && claim !== 'email' ? `${url}#` : given
+  const rules = flags.list('oidc-required-claim').map((pair) => {
+    const [name = '', ...value] = pair.split('=')
+    if (name === '' || value.length === 0) throw new FlagError(`oidc-required-claim: ${JSON.stringify(pair)}: write it as claim=value`)
+    return { claim: name, requiredValue: value.join('='), expression: '', message: '' }
+  })
+  const none = { claim: '', prefix: undefined, expression: '' }
+  return {
+    issuer: {
+      url,
+      discoveryURL: '',
+      audiences: [clientId],
+      audienceMatchPolicy: '',
+      egressSelectorType: '',
+      certificateAuthority: readFlagFile(flags, 'oidc-ca-file', resolvePath) ?? '',
+    },
+    claimValidationRules: rules,
+    claimMappings: {
+      username: { claim, prefix, expression: '' },
+      groups: of('groups-claim') === '' ? none : { claim: of('groups-claim'), prefix: of('groups-prefix'), expression: '' },
+      uid: { claim: '', expression: '' },
+      extra: [],
+    },
+    userValidationRules: [],
+  }
+}

@@ -1,0 +1,139 @@
+/** --authorization-*: the chain of authorizers, from modes or from a file that is read again when it changes. */
+import { abacAuthorizer } from '../../apiserver/authz/abac/abac.js'
+import {
+  type AuthorizationConfiguration,
+  conditionsOf,
+  readAuthorizationConfiguration,
+  type WebhookConfiguration,
+} from '../../apiserver/authz/configuration.js'
+import type { Authorizer } from '../../apiserver/authz/authorizer.js'
+import { webhookAuthorizer } from '../../apiserver/authz/webhook/webhook.js'
+import { type AuthorizerChoice, choicesOf } from '../../apiserver/defaults.js'
+import { webhookCaller } from '../../apiserver/webhooks/webhook-caller.js'
+import type { Counter, Metrics } from '../../base/metrics.js'
+import { FlagError, type Flags } from '../../node/flags/flags.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { readFlagFile } from '../../node/flags/flag-files.js'
+import { remoteOf } from './remote.js'
+import { watchFile } from './watched-file.js'
+
+const ofModes = [
+  'authorization-mode',
+  'authorization-policy-file',
+  ...['cache-authorized-ttl', 'cache-unauthorized-ttl', 'config-file', 'version'].map((name) => `authorization-webhook-${name}`),
+]
+export const authorizationFlags: readonly string[] = ['authorization-config', ...ofModes]
+
+export interface Authorization {
+  readonly authorizers: readonly AuthorizerChoice[]
+  /** Applies each change of the file, until the returned function is called. */
+  watch(apply: (authorizers: readonly AuthorizerChoice[]) => void): () => void
+}
+
+/** Throws for flags that contradict each other and files that are wrong. */
+export function authorizationOf(flags: Flags, deps: HostedDeps, metrics: Metrics): Authorization {
+  const flag = 'authorization-config'
+  const text = readFlagFile(flags, flag, deps.resolvePath)
+  const evaluations = metrics.counter('apiserver_authorization_webhook_evaluations_total', 'Questions to authorization webhooks.', [
+    'name',
+    'result',
+  ])
+  if (text === undefined) return { authorizers: ofFlags(flags, deps, evaluations), watch: () => () => undefined }
+  const other = ofModes.find((name) => flags.has(name))
+  if (other) throw new FlagError(`--${other} can not be specified when --authorization-config is: say it in the file`)
+  const source = `--${flag} ${flags.string(flag)}`
+  const abac = (): Authorizer => {
+    throw new FlagError(`${source}: type ABAC needs --authorization-policy-file, which only --authorization-mode takes`)
+  }
+  const read = (from: string) =>
+    choicesOfFile(readAuthorizationConfiguration(from, source), (name, webhook) => webhookOf(name, webhook, deps, evaluations), abac)
+  return {
+    authorizers: read(text),
+    watch(apply) {
+      const help = 'Readings of a changed file.'
+      const reloads = metrics.counter('apiserver_authorization_config_controller_automatic_reloads_total', help, ['status'])
+      const { clock, logger, resolvePath } = deps
+      return watchFile(
+        { path: resolvePath(flags.string(flag)), flag, clock, logger, reloads, apply: (changed) => apply(read(changed)) },
+        text,
+      )
+    },
+  }
+}
+
+function choicesOfFile(
+  { authorizers }: AuthorizationConfiguration,
+  webhook: (name: string, configuration: WebhookConfiguration) => Authorizer,
+  abac: () => Authorizer,
+): AuthorizerChoice[] {
+  return authorizers.map(({ type, name, webhook: configuration }) => {
+    if (configuration) return { type, name, authorizer: webhook(name, configuration) }
+    return type === 'ABAC' ? { type, name, authorizer: abac() } : { type, name }
+  })
+}
+
+/** None where a file says who authorizes. */
+export function authorizationModes(flags: Flags): readonly string[] {
+  const modes = flags.list('authorization-mode')
+  return modes.length > 0 || flags.has('authorization-config') ? modes : ['AlwaysAllow']
+}
+
+function ofFlags(flags: Flags, deps: HostedDeps, evaluations: Counter): AuthorizerChoice[] {
+  const modes = authorizationModes(flags)
+  const policy = readFlagFile(flags, 'authorization-policy-file', deps.resolvePath)
+  const file = flags.string('authorization-webhook-config-file')
+  const mustGoTogether = (mode: string, flag: string, isGiven: boolean) => {
+    if (modes.includes(mode) && !isGiven) throw new FlagError(`authorization-mode ${mode}'s --${flag} is not given`)
+    if (!modes.includes(mode) && isGiven) throw new FlagError(`cannot specify --${flag} without mode ${mode}`)
+  }
+  mustGoTogether('ABAC', 'authorization-policy-file', policy !== undefined)
+  mustGoTogether('Webhook', 'authorization-webhook-config-file', file !== '')
+  const repeated = modes.find((mode, index) => modes.indexOf(mode) !== index)
+  if (repeated) throw new FlagError(`authorization-mode ${JSON.stringify(modes)} has mode specified more than once`)
+  return choicesOf(modes).map((choice) => {
+    if (choice.type === 'ABAC')
+      return {
+        ...choice,
+        authorizer: abacAuthorizer(policy ?? '', `--authorization-policy-file ${flags.string('authorization-policy-file')}`),
+      }
+    if (choice.type !== 'Webhook') return choice
+    const webhook: WebhookConfiguration = {
+      authorizedTTL: flags.durationMs('authorization-webhook-cache-authorized-ttl'),
+      unauthorizedTTL: flags.durationMs('authorization-webhook-cache-unauthorized-ttl'),
+      cacheAuthorizedRequests: true,
+      cacheUnauthorizedRequests: true,
+      timeout: webhookTimeoutMs,
+      failurePolicy: 'NoOpinion',
+      subjectAccessReviewVersion: versionOf(flags),
+      matchConditionSubjectAccessReviewVersion: '',
+      matchConditions: [],
+      connectionInfo: { type: 'KubeConfigFile', kubeConfigFile: file },
+    }
+    return { ...choice, authorizer: webhookOf(choice.name, webhook, deps, evaluations) }
+  })
+}
+
+/** The flags have none of their own. */
+const webhookTimeoutMs = 30_000
+
+function versionOf(flags: Flags): string {
+  const version = flags.string('authorization-webhook-version')
+  if (version === 'v1' || version === 'v1beta1') return version
+  throw new FlagError(`unsupported webhook authorizer version ${JSON.stringify(version)}, supported versions are "v1", "v1beta1"`)
+}
+
+function webhookOf(name: string, webhook: WebhookConfiguration, deps: HostedDeps, evaluations: Counter): Authorizer {
+  const { clock, resolvePath, route } = deps
+  const { connectionInfo, timeout, failurePolicy, subjectAccessReviewVersion } = webhook
+  return webhookAuthorizer({
+    name,
+    clock,
+    conditions: conditionsOf(webhook),
+    version: subjectAccessReviewVersion === 'v1' ? 'v1' : 'v1beta1',
+    failurePolicy: failurePolicy === 'Deny' ? 'Deny' : 'NoOpinion',
+    authorizedMs: webhook.cacheAuthorizedRequests ? webhook.authorizedTTL : 0,
+    unauthorizedMs: webhook.cacheUnauthorizedRequests ? webhook.unauthorizedTTL : 0,
+    ask: remoteOf({ file: connectionInfo.kubeConfigFile ?? '', timeoutMs: timeout, clock, resolvePath, call: webhookCaller(route) }),
+    evaluated: (result) => evaluations.inc([name, result]),
+  })
+}

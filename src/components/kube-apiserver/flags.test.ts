@@ -1,0 +1,125 @@
+/** Flags that change what a server offers: admission's configuration, API versions, TLS. */
+import { connect } from 'node:tls'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { ApiserverHost } from '../testdata/apiserver-host.js'
+
+describe('flags of the API server', () => {
+  const host = new ApiserverHost()
+  beforeAll(() => host.start())
+  afterAll(() => host.stop())
+
+  const configure = (defaults: object) => {
+    const exemptions = { namespaces: ['free'] }
+    const configuration = { apiVersion: 'pod-security.admission.config.k8s.io/v1', kind: 'PodSecurityConfiguration', defaults, exemptions }
+    const plugins = [{ name: 'PodSecurity', configuration }]
+    host.write('admission.yaml', JSON.stringify({ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AdmissionConfiguration', plugins }))
+  }
+
+  it('hide API versions, set the Pod Security Standard of all namespaces, and bound TLS', async () => {
+    configure({ enforce: 'baseline', 'enforce-version': 'latest' })
+    const server = await host.apiserver(
+      '--runtime-config=batch/v1/cronjobs=false,autoscaling/v1=false',
+      '--admission-control-config-file=/admission.yaml',
+      '--feature-gates=WatchList=false,MutatingAdmissionPolicy=false,APIServerIdentity=false',
+      '--tls-min-version=VersionTLS13',
+      '--disable-admission-plugins=ServiceAccount',
+      '--default-not-ready-toleration-seconds=7',
+    )
+    const { admin: client } = host
+    const status = async (path: string) => (await server.ask(path, { client })).status
+    expect([await status('/apis/batch/v1/jobs'), await status('/apis/batch/v1/cronjobs'), await status('/apis/autoscaling/v1')]).toEqual([
+      200, 404, 404,
+    ])
+    expect((await server.ask('/apis/batch/v1', { client })).text).not.toContain('cronjobs')
+
+    const initial = '/api/v1/pods?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan'
+    expect((await server.ask(initial, { client })).text).toContain('unless the WatchList feature gate is enabled')
+    expect((await server.ask('/apis/coordination.k8s.io/v1/namespaces/kube-system/leases', { client })).json()).toMatchObject({ items: [] })
+
+    const pod = { metadata: { name: 'p' }, spec: { hostNetwork: true, containers: [{ name: 'c', image: 'i' }] } }
+    const create = (namespace: string, body: object = pod) =>
+      server.ask(`/api/v1/namespaces/${namespace}/pods`, { method: 'POST', client, body })
+    await server.ask('/api/v1/namespaces', { method: 'POST', client, body: { metadata: { name: 'free' } } })
+    expect((await create('default')).text).toContain('violates PodSecurity \\"baseline:latest\\"')
+    const made = await create('free')
+    expect(made.status).toBe(201)
+    expect(made.json()).toMatchObject({ spec: { tolerations: [{ key: 'node.kubernetes.io/not-ready', tolerationSeconds: 7 }, {}] } })
+
+    const old = new Promise((resolve, reject) => {
+      const socket = connect({ host: '127.0.0.1', port: server.port, maxVersion: 'TLSv1.2', rejectUnauthorized: false }, () => {
+        socket.destroy()
+        resolve('connected')
+      })
+      socket.once('error', reject)
+    })
+    await expect(old).rejects.toThrow()
+    await server.stop()
+  })
+
+  it('show other certificates by name, and let pages of other origins read', async () => {
+    const nowMs = host.clock.now()
+    const authority = await createAuthority('a', { nowMs })
+    for (const name of ['named', 'own']) {
+      const { cert, key } = await createLeaf(authority, { commonName: name, dnsNames: [`${name}.example.com`], usages: ['server'], nowMs })
+      host.write(`${name}.crt`, cert)
+      host.write(`${name}.key`, key)
+    }
+    const server = await host.apiserver(
+      '--tls-sni-cert-key=/named.crt,/named.key:*.example.com,example.org',
+      '--tls-sni-cert-key=/own.crt,/own.key',
+      '--cors-allowed-origins=^https://console\\.example\\.com(:|$)',
+    )
+    const shown = (servername: string) =>
+      new Promise((resolve, reject) => {
+        const socket = connect({ host: '127.0.0.1', port: server.port, servername, rejectUnauthorized: false }, () => {
+          resolve(socket.getPeerCertificate().subject.CN)
+          socket.destroy()
+        })
+        socket.once('error', reject)
+      })
+    expect(await Promise.all(['a.example.com', 'EXAMPLE.org', 'own', 'b.a.example.com'].map(shown))).toEqual([
+      'named',
+      'named',
+      'own',
+      'kube-apiserver',
+    ])
+    // Who asks by a name is known by his certificate all the same.
+    const client = Object.assign({ servername: 'a.example.com' }, host.admin)
+    expect((await server.ask('/api/v1/nodes', { client })).status).toBe(200)
+
+    const origin = 'https://console.example.com'
+    const allowed = { 'access-control-allow-origin': origin, 'access-control-allow-credentials': 'true' }
+    expect(await server.ask('/api/v1/nodes', { method: 'OPTIONS', headers: { origin } })).toMatchObject({ status: 204, headers: allowed })
+    expect(await server.ask('/api/v1/nodes', { client, headers: { origin } })).toMatchObject({ status: 200, headers: allowed })
+    const other = await server.ask('/api/v1/nodes', { client, headers: { origin: `${origin}.evil.org` } })
+    expect([other.status, other.headers['access-control-allow-origin']]).toEqual([200, undefined])
+    await server.stop()
+    await expect(host.apiserver('--tls-sni-cert-key=/a.crt')).rejects.toThrow('expected comma separated certificate and key')
+    await expect(host.apiserver('--tls-sni-cert-key=/own.crt,/own.key:')).rejects.toThrow('empty names list is not allowed')
+    await expect(host.apiserver('--tls-sni-cert-key=/own.crt,/named.key')).rejects.toThrow('failed to load SNI cert and key')
+  })
+
+  it('let nobody in without a name where everybody may do everything', async () => {
+    for (const [mode, status] of [
+      ['RBAC,AlwaysAllow', 401],
+      ['RBAC', 200],
+    ] as const) {
+      const server = await host.apiserver(`--authorization-mode=${mode}`)
+      expect((await server.ask('/version')).status).toBe(status)
+      await server.stop()
+    }
+  })
+
+  it('are refused where Quorate has no such thing', async () => {
+    await expect(host.apiserver('--runtime-config=api/alpha=true')).rejects.toThrow('on by default')
+    await expect(host.apiserver('--runtime-config=example.com/v1=true')).rejects.toThrow('unknown api groups')
+    await expect(host.apiserver('--feature-gates=StorageVersionAPI=true')).rejects.toThrow('not implemented by Quorate')
+    await expect(host.apiserver('--cors-allowed-origins=example.com')).rejects.toThrow('does not pin to start/end of host')
+    await expect(host.apiserver('--tls-cipher-suites=TLS_RSA_WITH_RC4_128_SHA')).rejects.toThrow('not supported')
+    configure({ enforce: 'strict' })
+    await expect(host.apiserver('--admission-control-config-file=/admission.yaml')).rejects.toThrow(
+      /plugins\[0\]\.configuration: defaults\.enforce: Unsupported value: "strict"/,
+    )
+  })
+})

@@ -1,0 +1,52 @@
+/** --runtime-config: which of the built-in group-versions and resources are served. */
+import type { ResourceInfo } from '../../api/kinds.js'
+import { builtinResources } from '../../api/registry.js'
+import { FlagError } from '../../node/flags/flags.js'
+
+type Test = (info: ResourceInfo) => boolean
+
+/** In the order in which they are applied: what is named later wins. */
+const families: Readonly<Record<string, RegExp>> = {
+  'api/all': /^/,
+  'api/ga': /^v\d+$/,
+  'api/beta': /^v\d+beta\d+$/,
+  'api/alpha': /^v\d+alpha\d+$/,
+}
+
+/** Tells whether a resource is served; undefined: everything is. Throws FlagError for what is unknown or cannot be switched on. */
+export function runtimeConfig(entries: readonly string[]): Test | undefined {
+  if (entries.length === 0) return undefined
+  const settings = new Map(entries.map(settingOf))
+  const rules: [Test, boolean][] = []
+  for (const [family, pattern] of Object.entries(families)) {
+    const enabled = settings.get(family)
+    settings.delete(family)
+    if (enabled === undefined) continue
+    if (enabled && (family === 'api/beta' || family === 'api/alpha'))
+      throw new FlagError(`--runtime-config: ${family}=true: Quorate serves the versions that are on by default, no others`)
+    rules.push([({ version }) => pattern.test(version), enabled])
+  }
+  const byLength = [...settings].toSorted(([a], [b]) => a.split('/').length - b.split('/').length)
+  for (const [key, enabled] of byLength) rules.push([testOf(key, enabled), enabled])
+  return (info) => rules.findLast(([test]) => test(info))?.[1] ?? true
+}
+
+function settingOf(entry: string): [string, boolean] {
+  const [key = '', value = 'true'] = entry.split('=')
+  const parts = key.split('/').length
+  if (parts < 2 || parts > 3) throw new FlagError(`runtime-config invalid key ${key}`, 'For example batch/v1=false or api/all=false.')
+  if (!/^(true|false|1|0|t|f|)$/i.test(value)) throw new FlagError(`invalid value of ${key}: ${value}`)
+  return [key, !/^(false|0|f)$/i.test(value)]
+}
+
+function testOf(key: string, enabled: boolean): Test {
+  const [named = '', version = '', resource] = key.split('/')
+  // "api/v1" is the core group.
+  const group = named === 'api' ? '' : named
+  const ofGroup = builtinResources().filter((info) => info.group === group)
+  if (ofGroup.length === 0) throw new FlagError(`unknown api groups ${group}`)
+  const test: Test = (info) => info.group === group && info.version === version && (resource === undefined || info.resource === resource)
+  if (enabled && !ofGroup.some(test))
+    throw new FlagError(`--runtime-config: ${key} is not served by Quorate`, 'Leave it out; see discovery for what is served.')
+  return test
+}

@@ -1,0 +1,110 @@
+/**
+ * `quorate lb`: the TCP load balancer in front of the API servers. Its servers are those of --backends, or with --kubeconfig those that the
+ * cluster has at any time; then --backends says by which it is found at first.
+ */
+import { QuorateError } from '../../base/errors.js'
+import { readServers, writeServers } from '../../lb/api-servers/file.js'
+import { followApiServers } from '../../lb/api-servers/follow.js'
+import { type Backend, type Balancer, startBalancer } from '../../lb/balancer.js'
+import { readyzCheck } from '../../lb/readyz.js'
+import { FlagError, type FlagDefinition, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { readFlagFile } from '../../node/flags/flag-files.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { type ComponentMain, running } from '../../node/components/component.js'
+import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
+
+const definitions: readonly FlagDefinition[] = [
+  { name: 'listen', type: 'string', default: '127.0.0.1:6443', section: 'lb', help: 'Where clients connect to.' },
+  { name: 'backends', type: 'strings', default: '', section: 'lb', help: 'The API servers: NAME=HOST:PORT, separated by commas.' },
+  { name: 'ca-file', type: 'string', section: 'lb', help: "The authority of the API servers' certificates: their /readyz is asked." },
+  { name: 'kubeconfig', type: 'string', section: 'lb', help: 'Follow the API servers that the cluster has, as this user.' },
+  { name: 'servers-file', type: 'string', section: 'lb', help: 'With --kubeconfig: where the servers are kept over a restart.' },
+  {
+    name: 'check-interval',
+    type: 'duration',
+    default: '1s',
+    section: 'lb',
+    help: 'How often an API server that is well is asked for its health.',
+  },
+  { name: 'v', type: 'int', default: '0', section: 'logging' },
+]
+
+const table: FlagTable = { component: 'lb', definitions, implemented: new Set(definitions.map(({ name }) => name)) }
+
+export const lb: ComponentMain = {
+  name: 'lb',
+  help: () => usage(table, 'A TCP load balancer with health checks in front of API servers.'),
+  start(argv, deps) {
+    const { clock, logger, resolvePath } = deps
+    const flags = parseFlags(table, argv)
+    const [host, port] = hostPort('listen', flags.string('listen'))
+    const backends = flags.list('backends').map(backendOf)
+    if (backends.length === 0) throw new FlagError('--backends must be specified', 'For example cp-1=127.0.0.1:6444,cp-2=127.0.0.1:6445.')
+    const ca = readFlagFile(flags, 'ca-file', resolvePath)
+    if (ca === undefined) throw new FlagError('--ca-file must be specified', 'For example /etc/kubernetes/pki/ca.crt.')
+    const limits = { checkEveryMs: flags.durationMs('check-interval') }
+    if (limits.checkEveryMs <= 0) throw new FlagError('--check-interval must be greater than zero', 'For example 1s.')
+    const [kubeconfig, file] = [flags.string('kubeconfig'), flags.string('servers-file')]
+    return running(async () => {
+      const remembered = file === '' ? [] : readServers(resolvePath(file), logger)
+      const known = remembered.length > 0 ? remembered : backends
+      const ending = new AbortController()
+      const healthOf = readyzCheck(ca, { keepUntil: ending.signal })
+      const balancer = await startBalancer({ host, port, backends: known, healthOf, limits, clock, logger }).catch((error: unknown) => {
+        throw new QuorateError('ListenFailed', `the load balancer cannot listen on ${host}:${port}: ${(error as Error).message}`, {
+          cause: error,
+          remedy: 'Choose another port with --listen.',
+        })
+      })
+      logger.info('Balancing connections', { address: `${host}:${balancer.port}`, backends: known.map(({ name }) => name).join(',') })
+      if (kubeconfig !== '') follow(balancer, { known, backends, kubeconfig, file, signal: ending.signal }, deps)
+      return {
+        stop() {
+          ending.abort(new Error('stopped'))
+          return balancer.close()
+        },
+      }
+    })
+  },
+}
+
+interface Followed {
+  readonly known: readonly Backend[]
+  readonly backends: readonly Backend[]
+  readonly kubeconfig: string
+  readonly file: string
+  readonly signal: AbortSignal
+}
+
+function follow(balancer: Balancer, { known, backends, kubeconfig, file, signal }: Followed, deps: HostedDeps): void {
+  const { clock, logger, resolvePath } = deps
+  let last = known
+  void followApiServers({
+    clock,
+    logger,
+    signal,
+    connect: () => connectKubeconfig(kubeconfig, deps, { userAgent: 'quorate-lb' }),
+    onServers(servers) {
+      last = servers
+      logger.info('The API servers of the cluster', { servers: servers.map(({ name }) => name).join(',') })
+      balancer.setBackends(servers)
+      if (file !== '') writeServers(resolvePath(file), servers)
+    },
+    // All that are known may have moved while this node was off: then the address that it was told at first leads on.
+    onFailure: () => balancer.setBackends([...last, ...backends]),
+  })
+}
+
+function backendOf(text: string): Backend {
+  const [name = '', address = ''] = text.split('=')
+  const [host, port] = hostPort('backends', address)
+  return { name, host, port }
+}
+
+function hostPort(flag: string, text: string): [string, number] {
+  const at = text.lastIndexOf(':')
+  const port = Number(text.slice(at + 1))
+  if (at <= 0 || !Number.isInteger(port) || port < 0 || port > 65_535)
+    throw new FlagError(`--${flag}: ${JSON.stringify(text)} is no HOST:PORT`, 'For example 127.0.0.1:6443.')
+  return [text.slice(0, at), port]
+}

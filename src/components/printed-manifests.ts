@@ -1,0 +1,11 @@
+/** --print-manifests: what makes a component part of a cluster, for `kubectl apply -f -`. */
+import { writeYaml } from '../api/codec/yaml/write-yaml.js'
+import type { KubeObject } from '../api/object.js'
+import type { RunningComponent } from '../base/component.js'
+
+export function printedManifests(objects: readonly KubeObject[]): RunningComponent {
+  const written = new Promise<void>((resolve) => {
+    process.stdout.write(objects.map((object) => `---\n${writeYaml(object)}`).join(''), () => resolve())
+  })
+  return { ready: written, done: written, stop: () => written }
+}

@@ -1,0 +1,69 @@
+/** The API server as the user of a node, by the newest certificate that there is for it. */
+import type { Client, Transport } from '../../client/client.js'
+import { awaitedTransport } from '../../client/awaited-transport.js'
+import { restClient } from '../../client/rest-client.js'
+import type { KeyPair } from '../../pki/certificates.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { type KubeconfigClientOptions, kubeconfigTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
+import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
+import { currentPair } from '../../client/kubeconfig/client-pair.js'
+import { certificateFault, explainRefusals } from './judge.js'
+import { currentFile } from '../../pki/key-pair-store.js'
+
+export interface KubeletUser {
+  readonly kubeconfig: string
+  /** --cert-dir */
+  readonly certDir: string
+  readonly nodeName: string
+  /** Counts the requests (serving/metrics.ts). */
+  readonly observe?: NonNullable<KubeconfigClientOptions['observe']>
+}
+
+export interface KubeletConnection {
+  readonly client: Client
+  readonly credentials: {
+    /** As a path of this machine. */
+    readonly certDir: string
+    /** Undefined: the kubeconfig has no certificate. */
+    readonly pair: Promise<KeyPair | undefined>
+  }
+}
+
+/**
+ * Throws QuorateError when the kubeconfig cannot be used. Why the cluster refuses the certificate is said on the log. `granted`: the
+ * kubeconfig is there when this has resolved; until then requests wait.
+ */
+export function connectKubelet(user: KubeletUser, deps: HostedDeps, granted?: Promise<void>): KubeletConnection {
+  const opened = granted?.then(() => open(user, deps)) ?? open(user, deps)
+  const transport =
+    opened instanceof Promise
+      ? awaitedTransport(
+          opened.then((each) => each.transport),
+          deps.clock,
+        )
+      : opened.transport
+  const pair = Promise.resolve(opened).then((each) => each.pair)
+  // Why there is none is said by whoever asked for it.
+  pair.catch(() => undefined)
+  return {
+    client: restClient(transport, { userAgent: userAgentOf('kubelet') }),
+    credentials: { certDir: deps.resolvePath(user.certDir), pair },
+  }
+}
+
+function open(
+  { kubeconfig, certDir, nodeName, observe = (wire) => wire }: KubeletUser,
+  deps: HostedDeps,
+): { readonly transport: Transport; readonly pair: KeyPair | undefined } {
+  const { clock, logger, resolvePath } = deps
+  const { cert, key, ca } = readKubeconfig(resolvePath(kubeconfig), resolvePath)
+  if (!cert || !key) return { transport: kubeconfigTransport(kubeconfig, deps, { observe }), pair: undefined }
+  const store = currentFile(resolvePath(certDir), 'kubelet-client')
+  const pair = currentPair({ pair: { cert, key }, files: [], store, ca }, deps)
+  const fault = () => certificateFault({ cert: pair()?.cert ?? cert, ca, nodeName, nowMs: clock.now() })
+  const transport = kubeconfigTransport(kubeconfig, deps, {
+    renewedPair: store,
+    observe: (wire, host) => observe(explainRefusals(wire, { clock, logger, fault }), host),
+  })
+  return { transport, pair: pair() }
+}

@@ -1,0 +1,75 @@
+/** metrics.k8s.io/v1beta1, as `kubectl top` and autoscalers ask it: nodes and pods, alone or in lists, by labels. */
+import type { KubeObject } from '../api/object.js'
+import { notFound } from '../api/status.js'
+import type { Client } from '../client/client.js'
+import { resources } from '../client/resources.js'
+import type { PodUsage, UsageStore } from './usage.js'
+
+export const groupVersion = 'metrics.k8s.io/v1beta1'
+const group = 'metrics.k8s.io'
+const verbs = ['get', 'list']
+
+export const resourceList = {
+  kind: 'APIResourceList',
+  apiVersion: 'v1',
+  groupVersion,
+  resources: [
+    { name: 'nodes', singularName: '', namespaced: false, kind: 'NodeMetrics', verbs },
+    { name: 'pods', singularName: '', namespaced: true, kind: 'PodMetrics', verbs },
+  ],
+}
+
+export interface MetricsRequest {
+  readonly resource: 'nodes' | 'pods'
+  readonly namespace: string
+  readonly name: string
+}
+
+/** Undefined: the path is none of this group's resources. */
+export function metricsRequestOf(path: string): MetricsRequest | undefined {
+  const [, namespace = '', resource, name = ''] =
+    /^\/apis\/metrics\.k8s\.io\/v1beta1(?:\/namespaces\/([^/]+))?\/(nodes|pods)(?:\/([^/]+))?$/.exec(path) ?? []
+  if (!resource || (resource === 'nodes' && namespace !== '') || (resource === 'pods' && name !== '' && namespace === '')) return undefined
+  return { resource: resource as MetricsRequest['resource'], namespace, name }
+}
+
+/** Throws StatusError. Labels are those of the nodes and pods themselves. */
+export async function answerMetrics(
+  store: UsageStore,
+  client: Client,
+  { resource, namespace, name }: MetricsRequest,
+  labelSelector: string,
+): Promise<object> {
+  const chosen = labelSelector === '' ? undefined : await namesOf(client, resource, namespace, labelSelector)
+  const items = (resource === 'nodes' ? nodeMetrics(store) : store.pods().map(podMetrics)).filter(
+    ({ metadata }) =>
+      (namespace === '' || metadata.namespace === namespace) && (chosen?.has(`${metadata.namespace ?? ''}/${metadata.name}`) ?? true),
+  )
+  const kind = resource === 'nodes' ? 'NodeMetrics' : 'PodMetrics'
+  if (name === '') return { kind: `${kind}List`, apiVersion: groupVersion, metadata: {}, items }
+  const found = items.find(({ metadata }) => metadata.name === name)
+  if (!found) throw notFound({ group, resource }, namespace === '' ? name : `${namespace}/${name}`)
+  return { kind, apiVersion: groupVersion, ...found }
+}
+
+async function namesOf(client: Client, resource: 'nodes' | 'pods', namespace: string, labelSelector: string): Promise<ReadonlySet<string>> {
+  const { items } = await client
+    .resource<KubeObject>(resources[resource], { metadataOnly: true })
+    .list({ labelSelector, ...(namespace === '' ? {} : { namespace }) })
+  return new Set(items.map(({ metadata }) => `${metadata.namespace ?? ''}/${metadata.name}`))
+}
+
+interface Item {
+  readonly metadata: { readonly name: string; readonly namespace?: string }
+}
+
+function nodeMetrics(store: UsageStore): Item[] {
+  return store.nodes().flatMap((name) => {
+    const usage = store.node(name)
+    return usage ? [{ metadata: { name }, ...usage }] : []
+  })
+}
+
+function podMetrics({ namespace, name, ...usage }: PodUsage): Item {
+  return { metadata: { name, namespace }, ...usage }
+}

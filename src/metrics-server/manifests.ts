@@ -1,0 +1,99 @@
+import type { KubeObject } from '../api/object.js'
+import { groupVersion } from './api.js'
+
+/** What makes a metrics server part of a cluster: its account and rights, its Deployment and Service, and the group that it serves. */
+const name = 'metrics-server'
+const namespace = 'kube-system'
+const labels = { 'k8s-app': name }
+const metadata = { name, namespace, labels }
+const rbac = 'rbac.authorization.k8s.io/v1'
+const subjects = [{ kind: 'ServiceAccount', name, namespace }]
+const port = 10_250
+
+export function metricsServerManifests(image: string): KubeObject[] {
+  const binding = (kind: string, role: string, as: string) => ({
+    apiVersion: rbac,
+    kind,
+    metadata: { name: as, ...(kind === 'RoleBinding' ? { namespace } : {}) },
+    subjects,
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: kind === 'RoleBinding' ? 'Role' : 'ClusterRole', name: role },
+  })
+  const objects: (KubeObject & Readonly<Record<string, unknown>>)[] = [
+    { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
+    {
+      apiVersion: rbac,
+      kind: 'ClusterRole',
+      metadata: { name: `system:${name}` },
+      rules: [
+        { apiGroups: [''], resources: ['nodes/metrics'], verbs: ['get'] },
+        { apiGroups: [''], resources: ['nodes', 'pods'], verbs: ['get', 'list', 'watch'] },
+      ],
+    },
+    {
+      apiVersion: rbac,
+      kind: 'ClusterRole',
+      metadata: {
+        name: 'system:aggregated-metrics-reader',
+        labels: Object.fromEntries(['admin', 'edit', 'view'].map((role) => [`rbac.authorization.k8s.io/aggregate-to-${role}`, 'true'])),
+      },
+      rules: [{ apiGroups: ['metrics.k8s.io'], resources: ['pods', 'nodes'], verbs: ['get', 'list', 'watch'] }],
+    },
+    binding('ClusterRoleBinding', `system:${name}`, `system:${name}`),
+    binding('ClusterRoleBinding', 'system:auth-delegator', `${name}:system:auth-delegator`),
+    binding('RoleBinding', 'extension-apiserver-authentication-reader', `${name}-auth-reader`),
+    { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: labels, ports: [{ name: 'https', port: 443, targetPort: port }] } },
+    { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: deployment(image) },
+  ]
+  return [...objects, servedBy(443)]
+}
+
+/** The same for a server that runs beside the API servers, on their machine: it has no pod. */
+export function outsideManifests(securePort: number): KubeObject[] {
+  const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { type: 'ExternalName', externalName: 'localhost' } }
+  return [service, servedBy(securePort)]
+}
+
+function servedBy(servicePort: number): KubeObject {
+  const object = {
+    apiVersion: 'apiregistration.k8s.io/v1',
+    kind: 'APIService',
+    metadata: { name: 'v1beta1.metrics.k8s.io', labels },
+    spec: {
+      group: groupVersion.split('/')[0],
+      version: 'v1beta1',
+      groupPriorityMinimum: 100,
+      versionPriority: 100,
+      // Its certificate is made when it starts, as upstream's own manifest has it.
+      service: { name, namespace, port: servicePort },
+      insecureSkipTLSVerify: true,
+    },
+  }
+  return object
+}
+
+function deployment(image: string): object {
+  const probe = (path: string) => ({ httpGet: { path, port, scheme: 'HTTPS' }, periodSeconds: 10, failureThreshold: 3 })
+  return {
+    selector: { matchLabels: labels },
+    template: {
+      metadata: { labels },
+      spec: {
+        serviceAccountName: name,
+        priorityClassName: 'system-cluster-critical',
+        tolerations: [{ key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }],
+        containers: [
+          {
+            name,
+            image,
+            imagePullPolicy: 'IfNotPresent',
+            command: [name, `--secure-port=${port}`, '--kubelet-insecure-tls'],
+            ports: [{ name: 'https', containerPort: port }],
+            readinessProbe: probe('/readyz'),
+            livenessProbe: probe('/livez'),
+            resources: { requests: { cpu: '50m', memory: '100Mi' } },
+          },
+        ],
+      },
+    },
+  }
+}
