@@ -27,9 +27,9 @@ const rowOf = new Map(rows.flatMap((folders, row) => folders.map((folder) => [fo
 /** Folders where node: modules are not allowed, with the places in them that are the effectful shell. */
 const pure = ['base', 'api', 'client', 'controllers', 'scheduler', 'apiserver', 'kubelet', 'storage']
 const shell = [
-  /^apiserver\/(http|authn|aggregation|webhooks|kubelet-connector)\//,
+  /^apiserver\/(http|authn|aggregation|webhooks|kubelet-connector|component-server)\//,
   /^apiserver\/audit\/backends\//,
-  /^kubelet\/(server|runtimes\/(native|process|cri)|files|volumes|machine|certificates)\//,
+  /^kubelet\/(server|runtimes\/(native|process|cri)|files|volumes|machine|host|certificates)\//,
   /^client\/(https|kubeconfig)\//,
   /^storage\/(embedded|etcd|etcd-server|framed|encryption)\//,
   /^base\/node\//,

@@ -1,24 +1,20 @@
 /** `quorate coredns`: the cluster's DNS server, with CoreDNS's flags (written with one dash or two) around its Corefile. */
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, dirname, isAbsolute, join } from 'node:path'
-import { messageOf, QuorateError } from '../../base/errors.js'
+import { rmSync, writeFileSync } from 'node:fs'
+import { dirname, isAbsolute, join } from 'node:path'
 import { Metrics } from '../../base/metrics.js'
 import { readTextFile } from '../../base/node/text-file.js'
-import { restClient } from '../../client/rest-client.js'
-import { patientTransport } from '../../client/patient-transport.js'
-import type { Client } from '../../client/client.js'
 import type { CorefileOptions } from '../../dns/corefile/corefile.js'
 import { DnsInstance } from '../../dns/instance.js'
 import { dnsLog } from '../../dns/log.js'
 import { dnsMetrics } from '../../dns/metrics.js'
-import type { ClusterAccessOptions } from '../../dns/plugin.js'
 import { implementedPlugins } from '../../dns/plugins/registry.js'
 import { machineNetwork } from '../../dns/sockets/machine.js'
 import { FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
 import { packageVersion, platformName } from '../../api/version.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
-import { accessTransport, connectKubeconfig, userAgentOf } from '../../client/kubeconfig/connect.js'
+import { matching, readText } from '../../dns/corefile/files.js'
+import { clusterClient } from '../../dns/cluster-client.js'
 
 const name = 'coredns'
 
@@ -37,8 +33,6 @@ const definitions: readonly FlagDefinition[] = [
 ]
 
 const table: FlagTable = { component: name, definitions, implemented: new Set(definitions.map((definition) => definition.name)) }
-
-const serviceAccount = '/var/run/secrets/kubernetes.io/serviceaccount'
 
 export const coredns: ComponentMain = {
   name,
@@ -116,66 +110,4 @@ function corefile(flags: Flags, { resolvePath, env = process.env }: HostedDeps):
       return matching(resolvePath(path)).map((found) => ({ file: found, text: readText(found, found) }))
     },
   }
-}
-
-function readText(path: string, named: string, loading = ''): string {
-  try {
-    return readTextFile(path)
-  } catch (error) {
-    if (error instanceof QuorateError) throw error
-    const { code } = error as NodeJS.ErrnoException
-    const why = code === 'ENOENT' ? 'no such file or directory' : code === 'EACCES' ? 'permission denied' : messageOf(error)
-    throw new QuorateError('FileUnreadable', `${loading}open ${named}: ${why}`, { cause: error })
-  }
-}
-
-/** By the properties of the kubernetes plugin; without any, as the service account of the pod that this runs in. */
-function clusterClient(access: ClusterAccessOptions, deps: HostedDeps): Client {
-  if (access.kubeconfig !== undefined) return connectKubeconfig(access.kubeconfig, deps, { userAgent: name, context: access.context })
-  const to = access.endpoint === undefined ? inCluster(deps) : { server: endpointUrl(access.endpoint), ...certificates(access, deps) }
-  const transport = accessTransport({ insecureSkipVerify: false, headers: {}, ...to }, deps)
-  return restClient(patientTransport(transport, { clock: deps.clock }), { userAgent: userAgentOf(name) })
-}
-
-function endpointUrl(endpoint: string): string {
-  const server = endpoint.includes('://') ? endpoint : `https://${endpoint}`
-  if (!server.startsWith('https://')) throw new QuorateError('BadEndpoint', `endpoint: ${endpoint} is no https:// address`)
-  return server.replace(/\/$/, '')
-}
-
-function certificates({ tls }: ClusterAccessOptions, { resolvePath }: HostedDeps) {
-  const read = (path: string) => readText(resolvePath(path), path)
-  return tls ? { cert: read(tls.cert), key: read(tls.key), ca: read(tls.ca) } : {}
-}
-
-function inCluster({ resolvePath, env = process.env }: HostedDeps) {
-  const [host, port] = [env.KUBERNETES_SERVICE_HOST, env.KUBERNETES_SERVICE_PORT]
-  if (!host || !port)
-    throw new QuorateError(
-      'NotInCluster',
-      'unable to load in-cluster configuration, KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined',
-      { remedy: 'Outside of a pod, name a kubeconfig in the kubernetes block.' },
-    )
-  const ca = `${serviceAccount}/ca.crt`
-  return {
-    server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
-    ca: readText(resolvePath(ca), ca),
-    tokenFile: resolvePath(`${serviceAccount}/token`),
-  }
-}
-
-/** The files of a pattern with * and ? in its last part, in order; the file itself when it is none. */
-function matching(path: string): string[] {
-  const [folder, last] = [dirname(path), basename(path)]
-  if (!/[*?]/.test(last)) return existsSync(path) ? [path] : []
-  const escaped = last
-    .replace(/[.+^${}()|[\]\\]/g, '\\$&')
-    .replaceAll('*', '.*')
-    .replaceAll('?', '.')
-  const shape = new RegExp(`^${escaped}$`)
-  const names = existsSync(folder) ? readdirSync(folder) : []
-  return names
-    .filter((each) => shape.test(each))
-    .sort()
-    .map((each) => join(folder, each))
 }

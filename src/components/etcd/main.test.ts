@@ -8,7 +8,7 @@ import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { createAuthority, createLeaf } from '../../pki/certificates.js'
 import { etcd } from './main.js'
-import { openStore, type StoreAddress } from '../kube-apiserver/store-address.js'
+import { openStore, type StoreAddress } from '../../storage/open-store.js'
 import { freePorts } from '../../base/testdata/free-ports.js'
 
 const clock = realClock()

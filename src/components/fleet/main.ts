@@ -1,7 +1,5 @@
 /** `quorate fleet`: simulated kubelets, thousands in one process. Runs the nodes of a file, which it follows, and those of --nodes. */
 import { watchFile, unwatchFile } from 'node:fs'
-import type { Shape } from '../../api/codec/config-shape.js'
-import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import { untilAborted } from '../../base/until-aborted.js'
@@ -14,9 +12,10 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { serveKubelet } from '../kubelet/serving.js'
-import { readFlagFile } from '../serving/flags.js'
-import { componentMetrics } from '../serving/metrics.js'
-import type { Serving } from '../serving/serve.js'
+import { readFlagFile } from '../serving-flags.js'
+import type { Serving } from '../../apiserver/component-server/serve.js'
+import { componentMetrics } from '../../node/process-metrics.js'
+import { parseFleetNodes } from '../../kubelet/fleet/nodes-file.js'
 
 const definitions = [
   { name: 'kubeconfig', type: 'string', help: 'How to reach the API server, and as whom: it acts for every node.' },
@@ -134,26 +133,9 @@ function follow(file: string, given: readonly FleetNode[], fleet: Fleet, deps: H
   })
 }
 
-const nodeShape: Shape = {
-  fields: {
-    name: 'string',
-    ip: 'string',
-    labels: { map: 'string' },
-    annotations: { map: 'string' },
-    taints: { list: { fields: { key: 'string', value: 'string', effect: 'string', timeAdded: 'string' } } },
-    capacity: { map: 'any' },
-    allocatable: { map: 'any' },
-    unschedulable: 'boolean',
-    stopped: 'boolean',
-  },
-}
-
 function readNodes(file: string, { logger }: HostedDeps): FleetNode[] {
   try {
-    const { nodes } = parseShapedFile(readTextFile(file), file, { shape: { fields: { nodes: { list: nodeShape } } }, logger })
-    if (!Array.isArray(nodes) || !nodes.every((node) => typeof (node as FleetNode)?.name === 'string'))
-      throw new Error(`${file}: no list "nodes" with names`)
-    return nodes as FleetNode[]
+    return parseFleetNodes(readTextFile(file), file, logger)
   } catch (error) {
     throw new QuorateError('FileUnreadable', `--config: ${messageOf(error)}`, { cause: error })
   }

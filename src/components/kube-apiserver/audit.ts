@@ -8,12 +8,14 @@ import { readAuditPolicy } from '../../apiserver/audit/policy.js'
 import { truncated } from '../../apiserver/audit/truncate.js'
 import { webhookCaller } from '../../apiserver/webhooks/webhook-caller.js'
 import type { Clock } from '../../base/clock.js'
-import { messageOf } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
 import { FlagError, type Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
-import { remoteOf } from './remote.js'
+import { remoteOf } from '../../apiserver/webhooks/remote.js'
+import { type AuditBackend, blockingSink } from '../../apiserver/audit/blocking.js'
+import { logAppender } from '../../apiserver/audit/backends/log.js'
+import { webhookSender } from '../../apiserver/audit/backends/webhook.js'
 
 const ofBoth = [
   'batch-buffer-size',
@@ -39,8 +41,6 @@ export const auditFlags: readonly string[] = [
 const mebibyte = 2 ** 20
 const dayMs = 24 * 3600_000
 const webhookTimeoutMs = 30_000
-/** Tries of a batch, each after half as long again as the one before. */
-const webhookTriesMax = 5
 
 /** undefined without a policy or without a place for events: then requests are not looked at. */
 export function auditOptions(flags: Flags, deps: HostedDeps, metrics: Metrics): AuditOptions | undefined {
@@ -67,7 +67,7 @@ export function auditOptions(flags: Flags, deps: HostedDeps, metrics: Metrics): 
     : { policy: readAuditPolicy(policy, `--audit-policy-file ${flags.string('audit-policy-file')}`), sinks }
 }
 
-type Lost = (count: number, why: string) => void
+type Lost = AuditBackend['lost']
 
 function logSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
   const path = flags.string('audit-log-path')
@@ -86,27 +86,9 @@ function logSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
           maxBackups: flags.int('audit-log-maxbackup'),
           maxAgeMs: flags.int('audit-log-maxage') * dayMs,
         })
-  const print = deps.output ?? printToStdout
-  let dropped = 0
-  const append = (events: readonly AuditEvent[]): void => {
-    const lines = events.map(lineOf)
-    try {
-      if (file) file.append(`${lines.join('\n')}\n`)
-      else if (!lines.every((line) => print(line))) throw new Error('the output of the API server cannot be written')
-    } catch (error) {
-      dropped += events.length
-      throw error
-    }
-    if (dropped > 0) deps.logger.warn('The audit log can be written again', { dropped })
-    dropped = 0
-  }
+  const append = logAppender({ file, lineOf, print: deps.output, logger: deps.logger })
   const send = async (events: readonly AuditEvent[]) => append(events)
   return sinkOf('log', flags, deps, { lost, append, send, close: async () => file?.close() })
-}
-
-function printToStdout(line: string): boolean {
-  process.stdout.write(`${line}\n`)
-  return true
 }
 
 function webhookSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
@@ -118,27 +100,11 @@ function webhookSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
     resolvePath,
     call: webhookCaller(route),
   })
-  const send = async (items: readonly AuditEvent[]) => {
-    const body = stringifyJson({ kind: 'EventList', apiVersion: 'audit.k8s.io/v1', metadata: {}, items })
-    let waitMs = flags.durationMs('audit-webhook-initial-backoff')
-    for (let tries = 1; ; tries++) {
-      try {
-        return void (await remote(body))
-      } catch (error) {
-        if (tries >= webhookTriesMax) throw error
-        await clock.sleep(waitMs)
-        waitMs *= 1.5
-      }
-    }
-  }
+  const send = webhookSender(remote, clock, flags.durationMs('audit-webhook-initial-backoff'))
   return sinkOf('webhook', flags, deps, { lost, send })
 }
 
-interface Backend {
-  readonly lost: Lost
-  send(events: readonly AuditEvent[]): Promise<void>
-  /** Before the answer goes out, where that can be done. */
-  append?(events: readonly AuditEvent[]): void
+interface Backend extends AuditBackend {
   close?(): Promise<void>
 }
 
@@ -147,7 +113,8 @@ function sinkOf(name: 'log' | 'webhook', flags: Flags, { clock }: HostedDeps, { 
   const mode = flags.string(flag('mode'))
   if (!['batch', 'blocking', 'blocking-strict'].includes(mode))
     throw new FlagError(`invalid audit ${name} mode ${mode}, allowed modes are "batch,blocking,blocking-strict"`)
-  const sink = mode === 'batch' ? batched(name, flags, clock, { lost, send }) : blocking(mode === 'blocking-strict', { lost, send, append })
+  const sink =
+    mode === 'batch' ? batched(name, flags, clock, { lost, send }) : blockingSink(mode === 'blocking-strict', { lost, send, append })
   const whole: AuditSink = {
     write: (events) => sink.write(events),
     async close() {
@@ -170,28 +137,4 @@ function batched(name: string, flags: Flags, clock: Clock, { lost, send }: Pick<
     maxWaitMs: flags.durationMs(flag('max-wait')),
     ...(flags.bool(flag('throttle-enable')) ? { throttle } : {}),
   })
-}
-
-/** Requests wait until their events are kept; `strict`: one that is not kept fails its request. */
-function blocking(strict: boolean, { lost, send, append }: Pick<Backend, 'lost' | 'send' | 'append'>): AuditSink {
-  const failed = (count: number, error: unknown) => {
-    lost(count, messageOf(error))
-    return !strict
-  }
-  return {
-    write(events) {
-      if (!append)
-        return send(events).then(
-          () => true,
-          (error: unknown) => failed(events.length, error),
-        )
-      try {
-        append(events)
-        return true
-      } catch (error) {
-        return failed(events.length, error)
-      }
-    },
-    close: () => Promise.resolve(),
-  }
 }

@@ -15,8 +15,8 @@ import { FlagError, type Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { authorizationModes } from './authorization.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
-import { pageFetcher, remoteOf } from './remote.js'
-import { watchFile } from './watched-file.js'
+import { pageFetcher, remoteOf } from '../../apiserver/webhooks/remote.js'
+import { watchFile } from '../../base/node/watched-file.js'
 
 const oidc = [
   'issuer-url',

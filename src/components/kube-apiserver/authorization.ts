@@ -14,8 +14,8 @@ import type { Counter, Metrics } from '../../base/metrics.js'
 import { FlagError, type Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
-import { remoteOf } from './remote.js'
-import { watchFile } from './watched-file.js'
+import { remoteOf } from '../../apiserver/webhooks/remote.js'
+import { watchFile } from '../../base/node/watched-file.js'
 
 const ofModes = [
   'authorization-mode',

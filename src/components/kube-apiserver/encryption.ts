@@ -1,24 +1,15 @@
 /** --encryption-provider-config: the store's values encrypted, by keys of the file or of KMS plugins. */
-import {
-  coversResource,
-  type EncryptionConfiguration,
-  keyBytes,
-  type ProviderConfiguration,
-  readEncryptionConfiguration,
-} from '../../apiserver/encryption/configuration.js'
+import { readEncryptionConfiguration } from '../../apiserver/encryption/configuration.js'
 import type { Health } from '../../apiserver/health.js'
 import { resourceOfKeys } from '../../apiserver/registry/store-keys.js'
-import type { Counter, Metrics } from '../../base/metrics.js'
-import { GrpcClient } from '../../base/node/grpc-client.js'
-import { aesCbc, aesGcm, keyed, secretbox } from '../../storage/encryption/ciphers.js'
+import type { Metrics } from '../../base/metrics.js'
 import { encryptedStore } from '../../storage/encryption/encrypted-store.js'
-import { KmsProvider } from '../../storage/encryption/kms.js'
-import { firstOf, identity, type Transformer } from '../../storage/encryption/transformer.js'
 import type { Store } from '../../storage/store.js'
 import type { Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
-import { watchFile } from './watched-file.js'
+import { watchFile } from '../../base/node/watched-file.js'
+import { openProviders } from '../../apiserver/encryption/providers.js'
 
 export const encryptionFlags = ['encryption-provider-config', 'encryption-provider-config-automatic-reload']
 
@@ -27,12 +18,6 @@ export interface Encryption {
   /** kms-provider-N, or kms-providers where the file is read again. */
   addChecks(health: Health): void
   close(): void
-}
-
-/** The providers of one reading of the file. */
-interface Providers {
-  transformerOf(resource: string): Transformer
-  readonly kms: readonly KmsProvider[]
 }
 
 /** undefined without the flag. Rejects for a file that is wrong and a KMS plugin that does not answer. */
@@ -81,49 +66,4 @@ export async function openEncryption(flags: Flags, deps: HostedDeps, metrics: Me
       for (const one of providers.kms) one.close()
     },
   }
-}
-
-async function openProviders({ resources }: EncryptionConfiguration, deps: HostedDeps, misses: Counter): Promise<Providers> {
-  const kms: KmsProvider[] = []
-  const entries = resources.map((entry) => ({
-    patterns: entry.resources,
-    transformers: entry.providers.map((provider) => transformerOf(provider, deps, misses, kms)),
-  }))
-  try {
-    await Promise.all(kms.map((one) => one.start()))
-  } catch (error) {
-    for (const one of kms) one.close()
-    throw error
-  }
-  const known = new Map<string, Transformer>()
-  return {
-    kms,
-    transformerOf(resource) {
-      let found = known.get(resource)
-      if (!found) {
-        const pattern = entries.flatMap(({ patterns }) => patterns).find((one) => coversResource(one, resource))
-        const transformers = entries.flatMap((entry) => (pattern && entry.patterns.includes(pattern) ? entry.transformers : []))
-        known.set(resource, (found = firstOf(transformers.length > 0 ? transformers : [identity])))
-      }
-      return found
-    },
-  }
-}
-
-function transformerOf(
-  { aesgcm, aescbc, secretbox: box, kms }: ProviderConfiguration,
-  { clock, resolvePath }: HostedDeps,
-  misses: Counter,
-  opened: KmsProvider[],
-): Transformer {
-  const keysOf = ({ keys }: NonNullable<typeof aesgcm>) =>
-    keys.map(({ name, secret }) => ({ name, secret: keyBytes(secret) ?? new Uint8Array() }))
-  if (aesgcm) return keyed('k8s:enc:aesgcm:v1:', keysOf(aesgcm), aesGcm)
-  if (aescbc) return keyed('k8s:enc:aescbc:v1:', keysOf(aescbc), aesCbc)
-  if (box) return keyed('k8s:enc:secretbox:v1:', keysOf(box), secretbox)
-  if (!kms) return identity
-  const client = new GrpcClient({ socketPath: resolvePath(kms.endpoint.slice('unix://'.length)), clock })
-  const provider = new KmsProvider({ name: kms.name, timeoutMs: kms.timeout, client, clock, onCacheMiss: () => misses.inc() })
-  opened.push(provider)
-  return provider
 }

@@ -4,7 +4,7 @@ import { type ClusterSigning, type ControllerOptions, defaultControllerOptions, 
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { FlagError, type FlagDefinition, type Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { readFlagFile } from '../serving/flags.js'
+import { readFlagFile } from '../serving-flags.js'
 
 export const controllerFlags: readonly string[] = [
   'allocate-node-cidrs',

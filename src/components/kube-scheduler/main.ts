@@ -15,10 +15,11 @@ import { durationMs, FlagError, type FlagDefinition, type Flags, type FlagTable,
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
-import { servingFlags, servingOf } from '../serving/flags.js'
-import { componentMetrics, requestMetrics } from '../serving/metrics.js'
-import { serve } from '../serving/serve.js'
+import { servingFlags, servingOf } from '../serving-flags.js'
+import { requestMetrics } from '../../client/client-metrics.js'
+import { serve } from '../../apiserver/component-server/serve.js'
 import { versionLine } from '../../api/version.js'
+import { componentMetrics } from '../../node/process-metrics.js'
 
 const name = 'kube-scheduler'
 

@@ -8,7 +8,7 @@ import { VirtualClock } from '../../base/virtual-clock.js'
 import { type FlagDefinition, parseFlags } from '../../node/flags/flags.js'
 import definitions from '../../node/flags/data/kubelet.json' with { type: 'json' }
 import { readKubeletConfig } from './config.js'
-import { taintOf } from './configuration.js'
+import { taintOf } from './config-sources.js'
 import { kubelet } from './main.js'
 
 let dir: string

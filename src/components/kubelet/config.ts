@@ -4,7 +4,7 @@ import definitions from '../../node/flags/data/kubelet.json' with { type: 'json'
 import type { FlagDefinition } from '../../node/flags/flags.js'
 import type { Taint } from '../../api/types/core-v1.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { readKubeletConfiguration } from './configuration.js'
+import { readKubeletConfiguration } from './config-sources.js'
 import type { KubeletConfiguration } from '../../kubelet/configuration/kubelet-fields.js'
 
 export interface KubeletConfig {

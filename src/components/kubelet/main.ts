@@ -1,14 +1,10 @@
 /**
- * `quorate kubelet`: upstream's flags and KubeletConfiguration around the kubelet, with the native runtime: images
- * `quorate/COMPONENT:TAG` are components of this package, run in this process; `quorate/etcd-host:TAG` is the machine's own etcd. Pods of
- * other images are a container runtime's where one is named, plain processes with the endpoint `process:`, else simulated
- * (docs/simulation.md).
+ * Starts `quorate kubelet`. A `quorate/NAME` image runs that component in this process, and `quorate/etcd-host` runs the host's etcd.
+ * Other images run in the CRI runtime if one is configured, as host processes with the endpoint `process:`, and otherwise are simulated.
  */
-import { realpathSync } from 'node:fs'
 import { hostname, uptime } from 'node:os'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
-import { klogLogger } from '../../base/node/klog-logger.js'
 import type { RunningComponent } from '../../base/component.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import { readTextFile } from '../../base/node/text-file.js'
@@ -20,104 +16,33 @@ import { KubeletMetrics } from '../../kubelet/metrics/kubelet-metrics.js'
 import type { ProbeMetrics } from '../../kubelet/metrics/probe-metrics.js'
 import { statusOfNode } from '../../kubelet/nodes/node-object.js'
 import { containerProbe } from '../../kubelet/runtimes/cri/container-probe.js'
-import { hostProcess } from '../../kubelet/runtimes/native/host-process.js'
 import { isNativePod, NativeRuntime } from '../../kubelet/runtimes/native/native-runtime.js'
 import { networkProbe } from '../../kubelet/runtimes/native/network-probe.js'
 import { MixedRuntime } from '../../kubelet/runtimes/mixed-runtime.js'
 import { SimRuntime } from '../../kubelet/runtimes/sim/sim-runtime.js'
 import type { KubeletServerOptions } from '../../kubelet/server/kubelet-server.js'
-import { componentProgram, type Program } from '../../kubelet/runtimes/native/program.js'
 import { featuresOf } from '../../node/features/feature-gates.js'
-import { FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
-import definitions from '../../node/flags/data/kubelet.json' with { type: 'json' }
+import { FlagError, type Flags, parseFlags, usage } from '../../node/flags/flags.js'
 import { packageVersion, versionLine } from '../../api/version.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { bootstrapKubelet } from '../../kubelet/certificates/bootstrap.js'
 import { connectKubelet, type KubeletUser } from '../../kubelet/certificates/connect.js'
-import { type KubeletCertificates, kubeletCertificates } from './certificates.js'
+import { type KubeletCertificates, kubeletCertificates } from '../../kubelet/certificates/kubelet-certificates.js'
 import { type KubeletConfig, readKubeletConfig } from './config.js'
-import type { OtherRuntime } from './cri.js'
-import { describeMachine } from './node.js'
-import { serveHealthz } from './healthz.js'
+import type { OtherRuntime } from '../../kubelet/host/other-runtime.js'
+import { describeHost } from '../../kubelet/host/describe-host.js'
+import { serveHealthz } from '../../kubelet/server/healthz.js'
 import { serveKubelet } from './serving.js'
-import type { ProcessNodeOptions } from './process.js'
-import { componentMain } from '../../node/components/mains.js'
-import { componentMetrics, requestMetrics } from '../serving/metrics.js'
-import { assertPortFree, type Serving } from '../serving/serve.js'
-
-/** How often what belongs to no pod is looked for (upstream's housekeeping asks for it by the second). */
-const sweepMs = 5_000
-
-const table: FlagTable = {
-  component: 'kubelet',
-  definitions: definitions as readonly FlagDefinition[],
-  implemented: new Set([
-    'config',
-    'config-dir',
-    'kubeconfig',
-    'bootstrap-kubeconfig',
-    'cert-dir',
-    'hostname-override',
-    'node-ip',
-    'node-labels',
-    'provider-id',
-    'register-node',
-    'register-with-taints',
-    'address',
-    'port',
-    'tls-cert-file',
-    'tls-private-key-file',
-    'client-ca-file',
-    'healthz-bind-address',
-    'healthz-port',
-    'anonymous-auth',
-    'authentication-token-webhook',
-    'authentication-token-webhook-cache-ttl',
-    'authorization-mode',
-    'authorization-webhook-cache-authorized-ttl',
-    'authorization-webhook-cache-unauthorized-ttl',
-    'pod-manifest-path',
-    'file-check-frequency',
-    'max-pods',
-    'root-dir',
-    'feature-gates',
-    'v',
-    'logging-format',
-    'container-runtime-endpoint',
-    'image-service-endpoint',
-    'runtime-request-timeout',
-    'cgroup-driver',
-    'cgroup-root',
-    'cgroups-per-qos',
-    'cluster-dns',
-    'cluster-domain',
-    'resolv-conf',
-    'pod-max-pids',
-    'cpu-cfs-quota',
-    'cpu-cfs-quota-period',
-    'seccomp-default',
-    'container-log-max-size',
-    'container-log-max-files',
-    'serialize-image-pulls',
-    'kube-reserved',
-    'system-reserved',
-    'eviction-hard',
-    'eviction-soft',
-    'eviction-soft-grace-period',
-    'eviction-minimum-reclaim',
-    'eviction-max-pod-grace-period',
-    'eviction-pressure-transition-period',
-    'enforce-node-allocatable',
-    'image-gc-high-threshold',
-    'image-gc-low-threshold',
-    'minimum-image-ttl-duration',
-    'pods-per-core',
-    'fail-swap-on',
-    'rotate-certificates',
-    'rotate-server-certificates',
-  ]),
-}
+import type { ProcessNodeOptions } from '../../kubelet/host/process-node.js'
+import { requestMetrics } from '../../client/client-metrics.js'
+import { assertPortFree, type Serving } from '../../apiserver/component-server/serve.js'
+import { labelsOf } from './node-labels.js'
+import { sweepRegularly } from '../../kubelet/host/sweep.js'
+import { guardProcess } from '../../kubelet/runtimes/native/guard-process.js'
+import { nativeProgram, programOf } from '../../node/components/programs.js'
+import { table } from './flags.js'
+import { componentMetrics } from '../../node/process-metrics.js'
 
 /** A kubelet, and what the process around it may do to what it runs. */
 export interface KubeletComponent extends RunningComponent {
@@ -217,12 +142,30 @@ async function start(
     program: (name) => programOf(name, deps),
   })
   const release = guardProcess(runtime, deps)
-  const description = describeMachine(flags, config, `${runtime.name}://${packageVersion}`)
+  const description = describeHost({
+    name: flags.string('hostname-override'),
+    ips: flags.list('node-ip'),
+    labels: labelsOf(flags),
+    taints: config.taints,
+    maxPods: config.maxPods,
+    port: config.port,
+    providerId: config.providerId,
+    runtimeVersion: `${runtime.name}://${packageVersion}`,
+  })
   const probes = networkProbe({ route: deps.route, hosted: deps.hostedHealth?.find })
   const rootDir = resolvePath(flags.string('root-dir'))
   // Until there is a kubeconfig, the one that it asks with names the same server.
   const kubeconfig = resolvePath(flags.string(granted ? 'bootstrap-kubeconfig' : 'kubeconfig'))
-  const real = await otherRuntime({ config, rootDir, description, client, deps, kubeconfig, metrics, starts: counted.starts })
+  const real = await otherRuntime(config.runtimeEndpoint, {
+    configuration: config.configuration,
+    rootDir,
+    description,
+    client,
+    deps,
+    kubeconfig,
+    metrics,
+    starts: counted.starts,
+  })
   const node = real?.node ?? description
   const features = real?.features
   const simulation = real ? undefined : new SimRuntime({ clock, version: packageVersion })
@@ -293,12 +236,11 @@ async function start(
   return { kubelet, runtime, manifests, stop }
 }
 
-/** Loaded where they are: the other nodes of `up` have none. */
-async function otherRuntime(options: ProcessNodeOptions): Promise<OtherRuntime | undefined> {
-  const endpoint = options.config.runtimeEndpoint
+/** The runtimes are loaded on demand, so that a simulated node holds neither. */
+async function otherRuntime(endpoint: string | undefined, options: ProcessNodeOptions): Promise<OtherRuntime | undefined> {
   if (endpoint === undefined) return undefined
-  if (endpoint === 'process:') return (await import('./process.js')).openProcessNode(options)
-  return (await import('./cri.js')).openRealNode({ ...options, endpoint, nativeProgram })
+  if (endpoint === 'process:') return (await import('../../kubelet/host/process-node.js')).openProcessNode(options)
+  return (await import('../../kubelet/host/cri-node.js')).openCriNode({ ...options, endpoint, nativeProgram })
 }
 
 /**
@@ -308,47 +250,6 @@ async function otherRuntime(options: ProcessNodeOptions): Promise<OtherRuntime |
 function isNativeOnHost(pod: Pod): boolean {
   const source = pod.metadata.annotations?.[configSourceAnnotation] ?? 'api'
   return isNativePod(pod) && pod.spec?.hostNetwork === true && source !== 'api'
-}
-
-/** How this very program runs one of its components as a process. */
-function nativeProgram(name: string): readonly string[] {
-  return [process.execPath, realpathSync(process.argv[1] ?? ''), name]
-}
-
-/** As they are when they are asked for: pods come while a sweep is under way. */
-class KnownPods extends Set<string> {
-  readonly #kubelet: Kubelet
-
-  constructor(kubelet: Kubelet) {
-    super()
-    this.#kubelet = kubelet
-  }
-
-  override has(uid: string): boolean {
-    return this.#kubelet.workers.get(uid) !== undefined
-  }
-}
-
-/** Pods that went while this process was not there to see it. */
-function sweepRegularly(real: OtherRuntime, kubelet: Kubelet, { clock, logger }: HostedDeps): () => void {
-  let cancel: () => void = () => undefined
-  let stopped = false
-  const next = () => {
-    cancel = clock.timer(sweepMs, () => {
-      const sweep = kubelet.synced ? real.sweep(new KnownPods(kubelet)) : Promise.resolve()
-      sweep
-        .catch((error: unknown) => logger.warn('What no pod needs could not be cleared', { error: messageOf(error) }))
-        .then(() => {
-          if (!stopped) next()
-        })
-        .catch(() => undefined)
-    })
-  }
-  next()
-  return () => {
-    stopped = true
-    cancel()
-  }
 }
 
 interface Served {
@@ -399,25 +300,6 @@ function readFile(flag: string, file: string): string {
   }
 }
 
-/**
- * Errors that nothing caught end the components of the node and not its process. Where somebody else watches over the process (a
- * test's runner), they are his.
- */
-function guardProcess(runtime: NativeRuntime, { logger }: HostedDeps): () => void {
-  const events = ['uncaughtException', 'unhandledRejection'] as const
-  if (events.some((event) => process.listenerCount(event) > 0)) return () => undefined
-  const panic = (error: unknown) => {
-    logger.error('An error was not caught; every component of the node is started anew', {
-      error: error instanceof Error ? (error.stack ?? error.message) : String(error),
-    })
-    runtime.panic(error)
-  }
-  for (const event of events) process.on(event, panic)
-  return () => {
-    for (const event of events) process.off(event, panic)
-  }
-}
-
 function followManifests(
   { staticPodPath, fileCheckMs }: KubeletConfig,
   nodeName: string,
@@ -435,31 +317,4 @@ function followManifests(
   })
   if (staticPodPath !== '') manifests.start()
   return manifests
-}
-
-/** What an image of the native runtime runs. */
-function programOf(name: string, deps: HostedDeps): Promise<Program> | undefined {
-  if (name === 'etcd-host') return Promise.resolve(hostEtcd(deps))
-  return componentMain(name)?.then((main) =>
-    componentProgram(name, (argv, write) => {
-      const logger = klogLogger({ clock: deps.clock, name, write: (line) => write('stderr', line), verbosity: verbosityOf(argv) })
-      return main.start(argv, { ...deps, logger, output: (line) => write('stdout', `${line}\n`) })
-    }),
-  )
-}
-
-function hostEtcd({ resolvePath }: HostedDeps): Program {
-  return hostProcess({
-    command: 'etcd',
-    binary: process.env.QUORATE_ETCD ?? 'etcd',
-    mapArgument: (argument) => {
-      const match = /^(--[a-z-]+=)(\/.*)$/.exec(argument)
-      return match ? `${match[1]}${resolvePath(match[2] as string)}` : argument
-    },
-  })
-}
-
-function verbosityOf(argv: readonly string[]): number {
-  const given = argv.find((argument) => /^--?v=\d+$/.test(argument))
-  return given ? Number(given.split('=')[1]) : 0
 }

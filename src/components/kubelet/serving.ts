@@ -7,7 +7,7 @@ import { servedRequests } from '../../kubelet/metrics/served-requests.js'
 import { KubeletServer, type KubeletServerOptions } from '../../kubelet/server/kubelet-server.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { KubeletConfig } from './config.js'
-import { serve, type Serving } from '../serving/serve.js'
+import { serve, type Serving } from '../../apiserver/component-server/serve.js'
 
 export interface KubeletServingOptions extends KubeletServerOptions {
   readonly component: string

@@ -1,11 +1,9 @@
 /** `quorate metrics-server`: what `kubectl top` and autoscalers ask of a cluster, with the flags of the server that they know. */
 import { Metrics } from '../../base/metrics.js'
-import { jsonHeaders } from '../../apiserver/handler.js'
 import { Health } from '../../apiserver/health.js'
 import { patientTransport } from '../../client/patient-transport.js'
 import { restClient } from '../../client/rest-client.js'
 import { type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
-import { answerMetrics, groupVersion, metricsRequestOf, resourceList } from '../../metrics-server/api.js'
 import { metricsServerManifests, outsideManifests } from '../../metrics-server/manifests.js'
 import { Scraper } from '../../metrics-server/scraper.js'
 import { UsageStore } from '../../metrics-server/usage.js'
@@ -15,9 +13,10 @@ import { type ComponentMain, running } from '../../node/components/component.js'
 import { inClusterAccess } from '../../client/kubeconfig/in-cluster.js'
 import { accessTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
-import { readFlagFile } from '../serving/flags.js'
+import { readFlagFile } from '../serving-flags.js'
 import { printedManifests } from '../printed-manifests.js'
-import { serve } from '../serving/serve.js'
+import { serve } from '../../apiserver/component-server/serve.js'
+import { metricsRoutes } from '../../metrics-server/routes.js'
 
 const name = 'metrics-server'
 
@@ -102,22 +101,7 @@ async function start(flags: Flags, deps: HostedDeps) {
       allowedTtlMs: 10_000,
       deniedTtlMs: 10_000,
     },
-    attributesOf({ method, path }) {
-      const asked = metricsRequestOf(path)
-      if (!asked || method !== 'GET') return undefined
-      const resource = { ...asked, group: 'metrics.k8s.io', version: 'v1beta1', subresource: '' }
-      return { verb: asked.name === '' ? 'list' : 'get', resource }
-    },
-    async handle(request, responder) {
-      const respond = (answer: object) => responder.respond(200, jsonHeaders, [Buffer.from(JSON.stringify(answer))])
-      if (request.path === `/apis/${groupVersion}`) respond(resourceList)
-      else {
-        const asked = request.method === 'GET' ? metricsRequestOf(request.path) : undefined
-        if (!asked) return false
-        respond(await answerMetrics(store, client, asked, request.query.get('labelSelector') ?? ''))
-      }
-      return true
-    },
+    ...metricsRoutes(store, client),
   })
   scraper.start()
   return {

@@ -12,8 +12,9 @@ import { FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags,
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
-import { componentMetrics, requestMetrics } from '../serving/metrics.js'
-import { servePlain } from '../serving/plain.js'
+import { requestMetrics } from '../../client/client-metrics.js'
+import { servePlain } from '../../apiserver/component-server/plain.js'
+import { componentMetrics } from '../../node/process-metrics.js'
 
 const name = 'network'
 

@@ -14,7 +14,7 @@ import { type TestApiServer, testApiServer } from '../../client/testdata/api-ser
 import { createAuthority, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import { issueForRequest } from '../../pki/signing-requests.js'
 import { currentPair } from '../../client/kubeconfig/client-pair.js'
-import { certificateFault } from './judge.js'
+import { certificateFault } from './rejections.js'
 import { requestCertificate } from './request.js'
 import { CertificateRotation, renewalMs } from './rotation.js'
 import { storedPair } from '../../pki/key-pair-store.js'

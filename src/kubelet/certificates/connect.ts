@@ -7,7 +7,7 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { type KubeconfigClientOptions, kubeconfigTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { currentPair } from '../../client/kubeconfig/client-pair.js'
-import { certificateFault, explainRefusals } from './judge.js'
+import { certificateFault, explainRefusals } from './rejections.js'
 import { currentFile } from '../../pki/key-pair-store.js'
 
 export interface KubeletUser {
@@ -15,7 +15,7 @@ export interface KubeletUser {
   /** --cert-dir */
   readonly certDir: string
   readonly nodeName: string
-  /** Counts the requests (serving/metrics.ts). */
+  /** Counts the requests (client/client-metrics.ts). */
   readonly observe?: NonNullable<KubeconfigClientOptions['observe']>
 }
 

@@ -1,0 +1,72 @@
+/** Calls the audit, authentication and authorization webhooks that kubeconfig files describe, and fetches OIDC discovery documents. */
+import { readFileSync } from 'node:fs'
+import type { WebhookCaller } from '../admission/webhooks/caller.js'
+import { webhookCaller } from './webhook-caller.js'
+import type { Clock } from '../../base/clock.js'
+import { badKubeconfig } from '../../client/kubeconfig/config.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
+
+/** Posts JSON; the text of the answer. Rejects with what went wrong, and when it takes too long. */
+export type Remote = (body: string) => Promise<string>
+
+export interface RemoteOptions {
+  readonly file: string
+  readonly timeoutMs: number
+  readonly clock: Clock
+  readonly call: WebhookCaller
+  resolvePath(path: string): string
+}
+
+/** Throws QuorateError for a file that is no kubeconfig. */
+export function remoteOf({ file, timeoutMs, clock, call, resolvePath }: RemoteOptions): Remote {
+  const access = readKubeconfig(resolvePath(file), resolvePath)
+  const where = `${file}: context ${JSON.stringify(access.name)}`
+  if (!access.server.startsWith('https://')) throw badKubeconfig(where, 'the server of a webhook must be an https:// URL')
+  if (access.proxy) throw badKubeconfig(where, 'proxy-url is not supported for webhooks')
+  if (access.credentials)
+    throw badKubeconfig(where, 'exec and auth-provider are not supported for webhooks', 'Use a client certificate or a token.')
+  const { hostname, port, pathname, search } = new URL(access.server)
+  const { ca, cert, key, serverName, insecureSkipVerify, token, tokenFile } = access
+  const bearer = () => (tokenFile ? readFileSync(tokenFile, 'utf8').trim() : token)
+  const target = {
+    host: hostname.replace(/^\[|\]$/g, ''),
+    port: port === '' ? 443 : Number(port),
+    path: pathname + search,
+    ...(serverName ? { serverName } : {}),
+    ...(ca ? { authority: ca } : {}),
+    ...(cert && key ? { client: { cert, key } } : {}),
+    ...(insecureSkipVerify ? { insecure: true } : {}),
+  }
+  return (body) => {
+    const secret = bearer()
+    const headers = { ...access.headers, ...(secret ? { authorization: `Bearer ${secret}` } : {}) }
+    return inTime(clock, timeoutMs, (signal) => call({ ...target, headers, body }, signal))
+  }
+}
+
+const pageTimeoutMs = 30_000
+
+/** Pages over HTTPS, from servers that the given authorities vouch for ('': the machine's own). */
+export function pageFetcher({ clock, route }: HostedDeps): (authorities: string) => (url: string) => Promise<string> {
+  const call = webhookCaller(route)
+  return (authority) => async (url) => {
+    const { hostname, port, pathname, search } = new URL(url)
+    const target = { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? 443 : Number(port), path: pathname + search }
+    return inTime(clock, pageTimeoutMs, (signal) =>
+      call({ ...target, method: 'GET', body: '', ...(authority ? { authority } : {}) }, signal),
+    )
+  }
+}
+
+async function inTime<T>(clock: Clock, timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const limit = new AbortController()
+  const cancel = clock.timer(timeoutMs, () => limit.abort(new Error(`no answer within ${timeoutMs} ms`)))
+  try {
+    return await work(limit.signal)
+  } catch (error) {
+    throw limit.signal.aborted ? (limit.signal.reason as Error) : error
+  } finally {
+    cancel()
+  }
+}

@@ -1,0 +1,89 @@
+/** The flags and feature gates of `quorate kube-apiserver`. */
+import type { FlagDefinition, FlagTable } from '../../node/flags/flags.js'
+import definitions from '../../node/flags/data/kube-apiserver.json' with { type: 'json' }
+import { admissionFlags, pluginGates } from './admission.js'
+import { servingFlags } from './serving-options.js'
+import { authenticationFlags } from './authentication.js'
+import { authorizationFlags } from './authorization.js'
+import { auditFlags } from './audit.js'
+import { encryptionFlags } from './encryption.js'
+
+export const table: FlagTable = {
+  component: 'kube-apiserver',
+  definitions: definitions as readonly FlagDefinition[],
+  implemented: new Set([
+    'advertise-address',
+    'bind-address',
+    'secure-port',
+    'tls-cert-file',
+    'tls-private-key-file',
+    'cert-dir',
+    'client-ca-file',
+    'http2-max-streams-per-connection',
+    'etcd-servers',
+    'etcd-cafile',
+    'etcd-certfile',
+    'etcd-keyfile',
+    'etcd-prefix',
+    'etcd-compaction-interval',
+    'token-auth-file',
+    'enable-bootstrap-token-auth',
+    'anonymous-auth',
+    'api-audiences',
+    'requestheader-client-ca-file',
+    'requestheader-allowed-names',
+    'requestheader-username-headers',
+    'requestheader-group-headers',
+    'requestheader-extra-headers-prefix',
+    'requestheader-uid-headers',
+    'service-account-issuer',
+    'service-account-key-file',
+    'service-account-signing-key-file',
+    'service-account-extend-token-expiration',
+    'service-account-max-token-expiration',
+    'service-account-jwks-uri',
+    ...admissionFlags,
+    ...servingFlags,
+    'allow-privileged',
+    'runtime-config',
+    'feature-gates',
+    // There is no profiler to switch on, and endpoints are what an aggregated server is reached at in any case.
+    'profiling',
+    'enable-aggregator-routing',
+    'service-cluster-ip-range',
+    'service-node-port-range',
+    'endpoint-reconciler-type',
+    'event-ttl',
+    'max-requests-inflight',
+    'max-mutating-requests-inflight',
+    'request-timeout',
+    'min-request-timeout',
+    'goaway-chance',
+    'enable-priority-and-fairness',
+    'shutdown-delay-duration',
+    'shutdown-send-retry-after',
+    'shutdown-watch-termination-grace-period',
+    'livez-grace-period',
+    'kubelet-client-certificate',
+    'kubelet-client-key',
+    'kubelet-certificate-authority',
+    'kubelet-preferred-address-types',
+    'proxy-client-cert-file',
+    'proxy-client-key-file',
+    ...auditFlags,
+    ...encryptionFlags,
+    ...authenticationFlags,
+    ...authorizationFlags,
+    'v',
+    'logging-format',
+    'version',
+  ]),
+}
+
+export const switchedGates = [
+  'APIResponseCompression',
+  'APIServerIdentity',
+  'AuthorizePodWebsocketUpgradeCreatePermission',
+  'WatchList',
+  ...Object.keys(pluginGates),
+]

@@ -1,0 +1,161 @@
+/** Translates the flags of `quorate kube-apiserver` into ApiServerOptions. */
+import { hostname } from 'node:os'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import type { Metrics } from '../../base/metrics.js'
+import type { ApiServerOptions } from '../../apiserver/server.js'
+import { type RemoteServerOptions, remoteServers } from '../../apiserver/aggregation/remote-server.js'
+import type { Flags } from '../../node/flags/flags.js'
+import { kubeletConnector, type KubeletConnectorOptions } from '../../apiserver/kubelet-connector/connector.js'
+import { webhookCaller } from '../../apiserver/webhooks/webhook-caller.js'
+import { platformName } from '../../api/version.js'
+import { admissionOf } from './admission.js'
+import { remoteAuthentication } from './authentication.js'
+import { auditOptions } from './audit.js'
+import { readFile, readFlagFile } from '../../node/flags/flag-files.js'
+import { reportedVersion } from './reported-version.js'
+import { runtimeConfig } from './runtime-config.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { requestHeaderOptions } from '../request-header-flags.js'
+
+/** Upstream's bound on the body of a request. */
+export const maxRequestBytes = 3 * 2 ** 20
+export const shutdownGraceMs = 2_000
+
+/** A shutdown step. Steps run in the reverse order of their registration. */
+export type End = (how?: { crash?: boolean }) => void | Promise<void>
+
+interface Reached {
+  readonly store: ApiServerOptions['store']
+  readonly metrics: Metrics
+  readonly isEnabled: (gate: string) => boolean
+  readonly ends: End[]
+  readonly authorizers: NonNullable<ApiServerOptions['authorizers']>
+  readonly ip: string
+  readonly port: number
+  readonly clientCa: string | undefined
+  readonly requestHeaderCa: string | undefined
+}
+
+export function serverOptions(
+  flags: Flags,
+  deps: HostedDeps,
+  { store, metrics, isEnabled, ends, authorizers, ip, port, clientCa, requestHeaderCa }: Reached,
+): ApiServerOptions {
+  const { clock, random, logger, resolvePath, hostname: machine = hostname() } = deps
+  const read = (name: string) => readFlagFile(flags, name, resolvePath)
+  const issuers = flags.list('service-account-issuer')
+  const signingKeyPem = read('service-account-signing-key-file')
+  const tokenFile = read('token-auth-file')
+  const keyPems = flags.list('service-account-key-file').map((file) => readFile(resolvePath(file), 'service-account-key-file'))
+  const [first = 30000, last = 32767] = flags.string('service-node-port-range').split('-').map(Number)
+  const maxTokenMs = flags.durationMs('service-account-max-token-expiration')
+  const audit = auditOptions(flags, deps, metrics)
+  if (audit)
+    // A webhook that is away does not hold the end up.
+    ends.push(async (how) => {
+      const kept = Promise.all(audit.sinks.map((sink) => sink.close()))
+      if (!how?.crash) await Promise.race([kept, clock.sleep(shutdownGraceMs)])
+    })
+  const remote = remoteAuthentication(flags, deps, metrics, issuers)
+  ends.push(() => remote.close())
+  return {
+    store,
+    clock,
+    random,
+    logger,
+    defer: (fn: () => void) => setImmediate(fn),
+    authentication: {
+      clientCertificates: clientCa !== undefined,
+      ...(requestHeaderCa ? { requestHeader: requestHeaderOptions(flags) } : {}),
+      ...(tokenFile === undefined ? {} : { tokenFile }),
+      bootstrapTokens: flags.bool('enable-bootstrap-token-auth'),
+      anonymous: remote.anonymous,
+      ...(remote.anonymousPaths ? { anonymousPaths: remote.anonymousPaths } : {}),
+      ...(remote.remoteTokens ? { remoteTokens: remote.remoteTokens } : {}),
+      ...(flags.list('api-audiences').length ? { apiAudiences: flags.list('api-audiences') } : {}),
+      ...(issuers.length
+        ? {
+            serviceAccounts: {
+              issuers,
+              keyPems,
+              ...(signingKeyPem ? { signingKeyPem } : {}),
+              ...(flags.string('service-account-jwks-uri') ? { jwksUri: flags.string('service-account-jwks-uri') } : {}),
+              extendExpiration: flags.bool('service-account-extend-token-expiration'),
+              ...(maxTokenMs > 0 ? { expirationSecondsMax: maxTokenMs / 1000 } : {}),
+            },
+          }
+        : {}),
+    },
+    authorizers,
+    admission: admissionOf(flags, deps, isEnabled),
+    allocation: {
+      serviceCidrs: flags.list('service-cluster-ip-range').length ? flags.list('service-cluster-ip-range') : ['10.0.0.0/24'],
+      nodePorts: { first, last },
+    },
+    limits: {
+      maxRequestsInFlight: flags.int('max-requests-inflight'),
+      maxMutatingRequestsInFlight: flags.int('max-mutating-requests-inflight'),
+      maxRequestBytes,
+      requestTimeoutMs: flags.durationMs('request-timeout'),
+      priorityAndFairness: flags.bool('enable-priority-and-fairness'),
+      minRequestTimeoutSeconds: flags.int('min-request-timeout'),
+    },
+    ...servedBy(flags),
+    livezGraceMs: flags.durationMs('livez-grace-period'),
+    self: { ip, port },
+    reconcileEndpoints: flags.string('endpoint-reconciler-type') !== 'none',
+    identity: { name: `apiserver-${machine}-${port}`, hostname: machine },
+    authenticationInfo: {
+      ...(clientCa ? { clientCa } : {}),
+      ...(requestHeaderCa ? { requestHeader: { clientCa: requestHeaderCa, ...headerNames(flags) } } : {}),
+    },
+    eventTtlSeconds: flags.durationMs('event-ttl') / 1000,
+    gitVersion: reportedVersion(flags),
+    platform: platformName,
+    metrics,
+    isEnabled,
+    ...(audit ? { audit } : {}),
+    compression: { gzip: (bytes) => gzipSync(bytes), gunzip: (bytes) => gunzipSync(bytes) },
+    connect: (access) => kubeletConnector(access, connectorOptions(flags, deps)),
+    aggregate: (access) => remoteServers(access, aggregationOptions(flags, deps)),
+    webhooks: webhookCaller(deps.route),
+  }
+}
+
+function servedBy(flags: Flags): Pick<ApiServerOptions, 'isServed'> {
+  const isServed = runtimeConfig(flags.list('runtime-config'))
+  return isServed ? { isServed } : {}
+}
+
+function connectorOptions(flags: Flags, { random, resolvePath, route }: HostedDeps): KubeletConnectorOptions {
+  const read = (name: string) => readFlagFile(flags, name, resolvePath)
+  const [certificateAuthority, clientCertificate, clientKey] = [
+    read('kubelet-certificate-authority'),
+    read('kubelet-client-certificate'),
+    read('kubelet-client-key'),
+  ]
+  return {
+    random,
+    ...(certificateAuthority ? { certificateAuthority } : {}),
+    ...(clientCertificate && clientKey ? { clientCertificate, clientKey } : {}),
+    preferredAddressTypes: flags.list('kubelet-preferred-address-types'),
+    ...(route ? { route } : {}),
+  }
+}
+
+function aggregationOptions(flags: Flags, { random, resolvePath, route }: HostedDeps): RemoteServerOptions {
+  const certificate = readFlagFile(flags, 'proxy-client-cert-file', resolvePath)
+  const key = readFlagFile(flags, 'proxy-client-key-file', resolvePath)
+  return { random, ...(certificate && key ? { certificate, key } : {}), ...(route ? { route } : {}) }
+}
+
+/** --requestheader-*, as given. */
+function headerNames(flags: Flags) {
+  return {
+    allowedNames: flags.list('requestheader-allowed-names'),
+    usernameHeaders: flags.list('requestheader-username-headers'),
+    uidHeaders: flags.list('requestheader-uid-headers'),
+    groupHeaders: flags.list('requestheader-group-headers'),
+    extraHeaderPrefixes: flags.list('requestheader-extra-headers-prefix'),
+  }
+}

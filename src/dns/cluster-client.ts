@@ -1,0 +1,47 @@
+/** Connects the kubernetes plugin to the API server. */
+import { QuorateError } from '../base/errors.js'
+import { restClient } from '../client/rest-client.js'
+import { patientTransport } from '../client/patient-transport.js'
+import type { Client } from '../client/client.js'
+import type { ClusterAccessOptions } from './plugin.js'
+import type { HostedDeps } from '../client/hosted.js'
+import { accessTransport, connectKubeconfig, userAgentOf } from '../client/kubeconfig/connect.js'
+import { readText } from './corefile/files.js'
+
+const name = 'coredns'
+const serviceAccount = '/var/run/secrets/kubernetes.io/serviceaccount'
+
+/** Uses the plugin's kubeconfig or endpoint option, and otherwise the pod's ServiceAccount. */
+export function clusterClient(access: ClusterAccessOptions, deps: HostedDeps): Client {
+  if (access.kubeconfig !== undefined) return connectKubeconfig(access.kubeconfig, deps, { userAgent: name, context: access.context })
+  const to = access.endpoint === undefined ? inCluster(deps) : { server: endpointUrl(access.endpoint), ...certificates(access, deps) }
+  const transport = accessTransport({ insecureSkipVerify: false, headers: {}, ...to }, deps)
+  return restClient(patientTransport(transport, { clock: deps.clock }), { userAgent: userAgentOf(name) })
+}
+
+function endpointUrl(endpoint: string): string {
+  const server = endpoint.includes('://') ? endpoint : `https://${endpoint}`
+  if (!server.startsWith('https://')) throw new QuorateError('BadEndpoint', `endpoint: ${endpoint} is no https:// address`)
+  return server.replace(/\/$/, '')
+}
+
+function certificates({ tls }: ClusterAccessOptions, { resolvePath }: HostedDeps) {
+  const read = (path: string) => readText(resolvePath(path), path)
+  return tls ? { cert: read(tls.cert), key: read(tls.key), ca: read(tls.ca) } : {}
+}
+
+function inCluster({ resolvePath, env = process.env }: HostedDeps) {
+  const [host, port] = [env.KUBERNETES_SERVICE_HOST, env.KUBERNETES_SERVICE_PORT]
+  if (!host || !port)
+    throw new QuorateError(
+      'NotInCluster',
+      'unable to load in-cluster configuration, KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined',
+      { remedy: 'Outside of a pod, name a kubeconfig in the kubernetes block.' },
+    )
+  const ca = `${serviceAccount}/ca.crt`
+  return {
+    server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    ca: readText(resolvePath(ca), ca),
+    tokenFile: resolvePath(`${serviceAccount}/token`),
+  }
+}

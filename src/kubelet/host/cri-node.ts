@@ -1,0 +1,278 @@
+/**
+ * Sets up a node whose pods run in a CRI runtime. It waits until the runtime responds, because the kubelet cannot report on any pod
+ * before it knows which containers exist.
+ */
+import { readFileSync } from 'node:fs'
+import { networkInterfaces } from 'node:os'
+import { dirname, join } from 'node:path'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { quantityValue } from '../../api/quantity.js'
+import type { Pod } from '../../api/types/core-v1.js'
+import type { RuntimeClass } from '../../api/types/node-v1.js'
+import { readTextFile } from '../../base/node/text-file.js'
+import type { Client } from '../../client/client.js'
+import { resources } from '../../client/resources.js'
+import { NodeMetrics } from '../metrics/node-metrics.js'
+import { nodeImages } from '../nodes/node-images.js'
+import type { NodeState } from '../nodes/node-object.js'
+import { RuntimeError, type RuntimeHealth } from '../runtime.js'
+import { CriClient } from '../runtimes/cri/api/client.js'
+import { CriRuntime } from '../runtimes/cri/cri-runtime.js'
+import { parseResolvConf } from '../runtimes/cri/dns-config.js'
+import { imageFiles } from '../runtimes/cri/image-files.js'
+import { criImageStore } from '../runtimes/cri/image-store.js'
+import { NativeInSandbox } from '../runtimes/cri/native-in-sandbox.js'
+import { PullRecords } from '../runtimes/cri/pull-records/pull-records.js'
+import { recordFiles } from '../runtimes/cri/pull-records/record-files.js'
+import { sandboxedProcess } from '../runtimes/cri/sandboxed-process.js'
+import { idsOfPods } from '../runtimes/cri/user-namespaces/id-ranges.js'
+import { UserNamespaces } from '../runtimes/cri/user-namespaces/user-namespaces.js'
+import { NativeRuntime } from '../runtimes/native/native-runtime.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { type NodeFeatures, openNodeFeatures } from './node-features.js'
+import type { OtherRuntime, OtherRuntimeOptions } from './other-runtime.js'
+import { pullSecrets } from '../runtimes/cri/pull-secrets.js'
+
+export interface CriNodeOptions extends OtherRuntimeOptions {
+  readonly endpoint: string
+  /** Returns the command line that runs a Quorate component as a process. */
+  nativeProgram(name: string): readonly string[]
+}
+
+const patienceMs = 60_000
+const retryMs = 1_000
+
+export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime> {
+  const { configuration, endpoint, client, deps, rootDir } = options
+  const { clock, logger, resolvePath } = deps
+  const { metrics, starts } = options
+  const counted = new NodeMetrics(metrics, clock)
+  const cri = new CriClient({
+    clock,
+    runtimeSocket: resolvePath(socketOf(endpoint)),
+    timeoutMs: configuration.runtimeRequestTimeout,
+    called: (method, answer) => counted.called(method, answer),
+    ...(configuration.imageServiceEndpoint ? { imageSocket: resolvePath(socketOf(configuration.imageServiceEndpoint)) } : {}),
+  })
+  const { runtimeName, runtimeVersion } = await connected(cri, endpoint, deps)
+  const imagesDir = await imagesDirectory(cri)
+  const { description } = options
+  const own = defaultAddresses()
+  const ips = description.ips.length === 1 && description.ips[0] === '127.0.0.1' && own.length > 0 ? own : description.ips
+  const features = await openNodeFeatures({
+    counted,
+    metrics,
+    sandboxImage: () => cri.sandboxImage(),
+    deps,
+    client,
+    configuration,
+    rootDir,
+    nodeName: description.name,
+    hostIps: () => ips,
+    imagesDir: () => imagesDir,
+    ready: () => readiness(runtime.health()),
+    abilities: () => runtime.abilities(),
+    imageFiles: imageFiles(resolvePath(socketOf(endpoint)), () => runtime),
+  })
+  const { capacity, allocatable } = features.resources
+  const runtime = new CriRuntime({
+    clock,
+    logger,
+    client: cri,
+    name: runtimeName,
+    version: runtimeVersion,
+    resources: features.volumes,
+    rootDir,
+    sandbox: {
+      logsDir: resolvePath(configuration.podLogsDir),
+      cgroupParent: (pod) => features.cgroupParent(pod),
+      dns: {
+        servers: configuration.clusterDNS,
+        domain: configuration.clusterDomain,
+        host: parseResolvConf(resolvConfText(resolvePath(configuration.resolvConf || '/etc/resolv.conf'), deps)),
+      },
+    },
+    node: { memoryBytes: quantityValue(capacity.memory), cgroupVersion: features.cgroupVersion },
+    security: { seccompDefault: configuration.seccompDefault, seccompDir: `${rootDir}/seccomp` },
+    userNamespaces: new UserNamespaces({
+      podsDir: join(rootDir, 'pods'),
+      ids: idsOfPods(textOf('/etc/subuid'), textOf('/proc/self/uid_map')),
+      idsPerPod: configuration.userNamespaces.idsPerPod,
+    }),
+    logLinksDir: resolvePath('/var/log/containers'),
+    rotation: { sizeMax: quantityValue(configuration.containerLogMaxSize), filesMax: configuration.containerLogMaxFiles },
+    serializePulls: configuration.serializeImagePulls,
+    hostIps: () => ips,
+    pullSecrets: (pod) => pullSecrets(client, pod),
+    pullRecords: new PullRecords({
+      clock,
+      logger,
+      store: recordFiles(join(rootDir, 'image_manager')),
+      verification: {
+        policy: configuration.imagePullCredentialsVerificationPolicy,
+        allowlist: configuration.preloadedImagesVerificationAllowlist,
+      },
+    }),
+    runtimeHandler: (pod) => runtimeHandler(client, pod),
+    prepare: (pod) => features.prepare(pod),
+    release: (uid) => features.release(uid),
+    claim: (pod) => features.claims.prepare(pod),
+    async grantsOf(pod, container) {
+      const cdiDevices = features.claims.devicesOf(pod, container)
+      const ofClaims = cdiDevices.length > 0 ? [{ envs: {}, mounts: [], devices: [], annotations: {}, cdiDevices }] : []
+      return [...(await features.devices.grantsOf(pod, container)), ...ofClaims]
+    },
+    widen: (before, after) => features.widen(before, after),
+    relisted: (list) => counted.relisted(list),
+    onPulled(uid, { sizeBytes, fromMs, toMs }) {
+      counted.pulled(sizeBytes, (toMs - fromMs) / 1000)
+      starts.pulled(uid, fromMs, toMs)
+    },
+  })
+  await runtime.open()
+  const native = nativeInSandbox(options, runtime, { volumes: features.volumes, hostIps: () => ips })
+  const images = criImageStore({ client: cri, fileSystem: async () => (imagesDir ? features.machine.fileSystem(imagesDir) : undefined) })
+  let swept = false
+  return {
+    runtime: native.runtime,
+    features,
+    node: {
+      ...description,
+      ips,
+      capacity,
+      allocatable,
+      conditions: () => features.conditions(),
+      volumesInUse: () => features.volumes.volumesInUse(),
+      extended: () => features.devices.extended(),
+      images: () => nodeImages(runtime.images(), configuration.nodeStatusMaxImages),
+      abilities: () => runtime.abilities(),
+      info: { ...description.info, containerRuntimeVersion: `${runtimeName}://${runtimeVersion}` },
+    },
+    start: (kubelet, mixed) => features.start(kubelet, mixed, images),
+    async sweep(known) {
+      for (const { uid } of [...runtime.pods()]) if (!known.has(uid)) await runtime.removePod(uid)
+      // What processes before this one left on the disk: once is enough.
+      if (!swept) await features.sweep(known)
+      swept = true
+    },
+    async stop(how) {
+      await native.stop(how)
+      runtime.stop()
+      await features.stop()
+      cri.close()
+    },
+  }
+}
+
+/** Where images lie, for the node's file systems; undefined while the runtime does not say. */
+async function imagesDirectory(cri: CriClient): Promise<string | undefined> {
+  const usage = await cri.imageFsInfo().catch(() => [])
+  return usage[0]?.fsId?.mountpoint
+}
+
+function nativeInSandbox(
+  { nativeProgram, deps, rootDir }: CriNodeOptions,
+  cri: CriRuntime,
+  { volumes, hostIps }: { readonly volumes: NodeFeatures['volumes']; hostIps(): readonly string[] },
+) {
+  const { clock, random, logger, resolvePath } = deps
+  const processes = new NativeRuntime({
+    clock,
+    random,
+    logger,
+    version: cri.version,
+    logsDir: resolvePath('/var/log/pods'),
+    async program(name, { pod, container }) {
+      const uid = pod.metadata.uid ?? ''
+      const sandboxPid = await cri.sandboxPid(uid)
+      if (sandboxPid === undefined) throw new RuntimeError('CreateContainerError', 'the process of the sandbox is not known')
+      const ips = cri.pod(uid)?.ips ?? []
+      const [environment, mounts] = await Promise.all([
+        volumes.environment(pod, container, ips, hostIps()),
+        volumes.mounts(pod, container, ips),
+      ])
+      return sandboxedProcess({
+        name,
+        sandboxPid,
+        environment,
+        mounts,
+        command: nativeProgram(name),
+        directory: join(rootDir, 'pods', uid, 'native', container.name),
+        binds: [nativeProgram(name)[0] ?? '', dirname(dirname(nativeProgram(name)[1] ?? ''))],
+        resolver: cri.resolverOf(pod),
+      })
+    },
+  })
+  return {
+    runtime: new NativeInSandbox(cri, processes),
+    stop: (how?: { crash?: boolean }) => processes.stopAll(how),
+  }
+}
+
+/** "unix:///run/containerd/containerd.sock", or a path. */
+function socketOf(endpoint: string): string {
+  if (endpoint.startsWith('unix://')) return endpoint.slice('unix://'.length)
+  if (endpoint.startsWith('/')) return endpoint
+  throw new QuorateError('BadEndpoint', `--container-runtime-endpoint: "${endpoint}" is not a Unix socket (unix:///...)`)
+}
+
+async function connected(cri: CriClient, endpoint: string, { clock, logger }: HostedDeps) {
+  const endMs = clock.monotonic() + patienceMs
+  for (let told = false; ; told = true) {
+    try {
+      return await cri.version()
+    } catch (error) {
+      const message = `validate service connection: validate CRI v1 runtime API for endpoint "${endpoint}": ${messageOf(error)}`
+      if (clock.monotonic() > endMs) {
+        cri.close()
+        throw new QuorateError('RuntimeUnavailable', message, { cause: error })
+      }
+      if (!told) logger.warn('The container runtime does not answer; it is waited for', { error: message })
+      await clock.sleep(retryMs)
+    }
+  }
+}
+
+/** As upstream puts it: every fault, in brackets when there are several. */
+function readiness({ runtime, network }: RuntimeHealth): NodeState | undefined {
+  const faults = [...runtime, ...(network === undefined ? [] : [network])]
+  if (faults.length === 0) return undefined
+  const message = faults.length === 1 ? (faults[0] as string) : `[${faults.join(', ')}]`
+  return { type: 'Ready', status: 'False', reason: 'KubeletNotReady', message }
+}
+
+/** Of the interface that the default route leaves by, as upstream chooses when --node-ip says nothing. */
+function defaultAddresses(): string[] {
+  const route = textOf('/proc/net/route')
+    .split('\n')
+    .map((line) => line.split('\t'))
+    .find(([, destination, , flags]) => destination === '00000000' && (Number.parseInt(flags ?? '0', 16) & 1) === 1)
+  const addresses = networkInterfaces()[route?.[0] ?? ''] ?? []
+  return addresses
+    .filter(({ family, internal }) => family === 'IPv4' && !internal)
+    .map(({ address }) => address)
+    .slice(0, 1)
+}
+
+/** Pods start without the host's name servers if the file cannot be read. */
+function resolvConfText(path: string, { logger }: HostedDeps): string {
+  try {
+    return readTextFile(path)
+  } catch (error) {
+    logger.error('Could not read resolv.conf', { path, error: messageOf(error) })
+    return ''
+  }
+}
+
+function textOf(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+async function runtimeHandler(client: Client, { spec }: Pod): Promise<string> {
+  if (!spec?.runtimeClassName) return ''
+  return (await client.resource<RuntimeClass>(resources.runtimeClasses).get('', spec.runtimeClassName)).handler
+}

@@ -1,0 +1,76 @@
+/**
+ * Serves the socket on which device plugins register (device-plugins/kubelet.sock) and the pod resources API
+ * (pod-resources/kubelet.sock).
+ */
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { messageOf } from '../../base/errors.js'
+import { writeFileWhole } from '../../base/node/files.js'
+import { GrpcClient } from '../../base/node/grpc-client.js'
+import { DeviceManager } from '../devices/device-manager.js'
+import { DevicePlugin } from '../devices/plugin.js'
+import { podDevicesMethods, type PodDevicesOptions } from '../devices/pod-devices.js'
+import { type GrpcServer, serveGrpc } from '../../storage/etcd-server/grpc-server.js'
+import type { HostedDeps } from '../../client/hosted.js'
+
+const checkpoint = 'kubelet_internal_checkpoint'
+const nothing = new Uint8Array()
+
+export interface DevicePlugins {
+  readonly manager: DeviceManager
+  /** Begins to take plugins in. They see the new socket, and register again after a restart of the kubelet. */
+  start(pods: Pick<PodDevicesOptions, 'active' | 'find' | 'claimedBy'>): Promise<void>
+  stop(): Promise<void>
+}
+
+export function openDevicePlugins(rootDir: string, { clock, logger }: HostedDeps, onChange: () => void): DevicePlugins {
+  const directory = join(rootDir, 'device-plugins')
+  const file = join(directory, checkpoint)
+  const manager = new DeviceManager({
+    clock,
+    logger,
+    onChange,
+    connect: (endpoint) => new DevicePlugin(new GrpcClient({ clock, socketPath: resolve(directory, endpoint) })),
+    load: () => textOf(file),
+    save: (text) => writeFileWhole(file, text),
+  })
+  const servers: GrpcServer[] = []
+  return {
+    manager,
+    async start(pods) {
+      mkdirSync(directory, { recursive: true, mode: 0o750 })
+      // Sockets of before: a plugin whose own has gone knows that there is a new kubelet.
+      for (const name of readdirSync(directory)) if (name !== checkpoint) rmSync(join(directory, name), { recursive: true, force: true })
+      const register = async (request: Uint8Array) => {
+        try {
+          manager.register(request)
+        } catch (error) {
+          logger.error('A device plugin was refused', { error: messageOf(error) })
+          throw error
+        }
+        return nothing
+      }
+      const registration = new Map([['/v1beta1.Registration/Register', { unary: register }]])
+      servers.push(await serveGrpc(registration, { path: join(directory, 'kubelet.sock') }))
+      const answers = podDevicesMethods({
+        ...pods,
+        devicesOf: (uid, container) => manager.devicesOf(uid, container),
+        allocatable: () => manager.allocatable(),
+      })
+      const methods = new Map([...answers].map(([path, answer]) => [path, { unary: async (request: Uint8Array) => answer(request) }]))
+      servers.push(await serveGrpc(methods, { path: join(rootDir, 'pod-resources/kubelet.sock') }))
+    },
+    async stop() {
+      manager.stop()
+      await Promise.all(servers.map((server) => server.close()))
+    },
+  }
+}
+
+function textOf(file: string): string | undefined {
+  try {
+    return readFileSync(file, 'utf8')
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,399 @@
+/**
+ * Assembles the services that a node with real containers needs in addition to its runtime: volumes, cgroups, devices, pressure
+ * conditions, eviction, image garbage collection and graceful shutdown. They are opened before the kubelet and started with it.
+ */
+import { join } from 'node:path'
+import { allContainers } from '../../api/pods/containers.js'
+import { quantityMilliValue, quantityValue } from '../../api/quantity.js'
+import type { NodeStatus, Pod } from '../../api/types/core-v1.js'
+import { messageOf } from '../../base/errors.js'
+import type { Metrics } from '../../base/metrics.js'
+import { GrpcClient } from '../../base/node/grpc-client.js'
+import type { Client } from '../../client/client.js'
+import { type CgroupDriver, cgroupName } from '../cgroups/names.js'
+import { type GroupTimer, PodCgroups, timedFiles } from '../cgroups/pod-cgroups.js'
+import type { DeviceManager } from '../devices/device-manager.js'
+import type { DynamicResources } from '../dynamic-resources/dynamic-resources.js'
+import { EvictionManager } from '../eviction/eviction-manager.js'
+import { NodePressure } from '../eviction/node-pressure.js'
+import { thresholdsOf } from '../eviction/signals.js'
+import { ImageCollector, type ImageStore } from '../garbage/image-gc.js'
+import type { Kubelet } from '../kubelet.js'
+import { CgroupTree } from '../machine/cgroup-tree.js'
+import { ContainerUsage } from '../machine/container-usage.js'
+import { NodeSampler } from '../machine/node-stats.js'
+import { PluginWatcher } from '../machine/plugin-watcher.js'
+import { LinuxMachine } from '../machine/linux.js'
+import { SystemdSlices } from '../machine/systemd-slices.js'
+import { PodUses } from '../machine/pod-use.js'
+import type { NodeMetrics } from '../metrics/node-metrics.js'
+import { VolumeMetrics } from '../metrics/volume-metrics.js'
+import { nodeResources, type NodeResources } from '../nodes/allocatable.js'
+import type { NodeState } from '../nodes/node-object.js'
+import { appArmorRefusal, groupsRefusal } from '../pods/admission.js'
+import { isActive, isTerminalPhase } from '../pods/containers.js'
+import type { Verdict } from '../pods/status.js'
+import { sysctlRefusal } from '../pods/sysctls.js'
+import type { Runtime } from '../runtime.js'
+import { CsiDrivers } from '../volumes/csi/registration.js'
+import { followKernelLog, type OomVictim } from '../machine/kernel-log.js'
+import { Logind } from '../machine/logind.js'
+import { ShutdownManager } from '../shutdown/shutdown-manager.js'
+import type { KubeletServerOptions } from '../server/kubelet-server.js'
+import type { NodeVolumes } from '../volumes/node-volumes.js'
+import { type ImageFiles, imageVolume } from '../volumes/image/image.js'
+import { systemMounter } from '../volumes/mounter.js'
+import { openPodResources } from '../volumes/open.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { openDevicePlugins } from './device-plugins.js'
+import { openDynamicResources } from './dynamic-resources.js'
+import type { KubeletConfiguration } from '../configuration/kubelet-fields.js'
+
+export interface NodeFeaturesOptions {
+  readonly deps: HostedDeps
+  readonly client: Client
+  readonly configuration: KubeletConfiguration
+  /** --root-dir, as a path of this machine. */
+  readonly rootDir: string
+  readonly nodeName: string
+  hostIps(): readonly string[]
+  /** Images as volumes, where the runtime can do that. */
+  readonly imageFiles?: ImageFiles
+  /** Where the runtime keeps its images. */
+  imagesDir?(): string | undefined
+  /** What its container runtime can do. */
+  abilities(): Pick<NodeStatus, 'runtimeHandlers' | 'features'>
+  /** The image of sandboxes, where the runtime tells. */
+  sandboxImage?(): Promise<string | undefined>
+  /** Where what happens on the node is counted, and the page that shows it. */
+  readonly counted: NodeMetrics
+  readonly metrics: Metrics
+  /** How the Ready condition stands. Default: well. */
+  ready?(): NodeState | undefined
+}
+
+export interface NodeFeatures {
+  readonly volumes: NodeVolumes
+  readonly machine: LinuxMachine
+  readonly uses: PodUses
+  readonly cgroupVersion: 1 | 2
+  readonly resources: NodeResources
+  /** MemoryPressure, DiskPressure, PIDPressure and Ready, as far as this knows: for NodeDescription.conditions. */
+  conditions(): readonly NodeState[]
+  /** Devices of plugins: for NodeDescription.extended and what containers are given. */
+  readonly devices: DeviceManager
+  /** Devices of claims: for KubeletOptions.claims, and what containers are given. */
+  readonly claims: DynamicResources
+  /** For KubeletOptions.refuses. */
+  refuses(pod: Pod): Verdict | undefined
+  /** The cgroup that a pod's sandbox is made in. */
+  cgroupParent(pod: Pod): string
+  /** Makes what a pod's sandbox needs of the node; for the runtime, before `runPod`. */
+  prepare(pod: Pod): Promise<void>
+  /** Lets the pod's cgroup have what either of these may have. */
+  widen(before: Pod, after: Pod): Promise<void>
+  /** The pod is gone. */
+  release(uid: string): Promise<void>
+  /** Clears what pods left behind that are none of these. */
+  sweep(uids: ReadonlySet<string>): Promise<void>
+  /** For KubeletServerOptions.measured. */
+  readonly measured: NonNullable<KubeletServerOptions['measured']>
+  start(kubelet: Kubelet, runtime: Runtime, images?: ImageStore): void
+  stop(): Promise<void>
+}
+
+export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<NodeFeatures> {
+  const { deps, client, configuration, rootDir, hostIps, imagesDir } = options
+  const { clock, random, logger, resolvePath } = deps
+  const tree = await CgroupTree.open()
+  const podsGroup = cgroupName(driverOf(configuration), configuration.cgroupRoot, ['kubepods']).path
+  const machine = new LinuxMachine({ rootDir, cgroups: tree, podsGroup, imagesDir: () => imagesDir?.() })
+  const resources = nodeResources(await machine.capacity(), configuration)
+  const { counted } = options
+  const cgroups = podCgroups(tree, configuration, resources, (operation, change) => counted.cgroupChanged(operation, change))
+  const imagesApart = await haveOwnFileSystem(machine, rootDir, imagesDir?.())
+  const hasAppArmor = await machine.hasAppArmor()
+  const limits = await startCgroups(cgroups, configuration, deps)
+  const imagesPlace = () => imagesDir?.()
+  const sampler = new NodeSampler({ clock, logger, machine, cgroups: tree, rootDir, imagesDir: imagesPlace })
+  let kubelet: Kubelet | undefined
+  let runtime: Runtime | undefined
+  let images: ImageCollector | undefined
+  let stopKernelLog: () => void = () => undefined
+  const uses = new PodUses({
+    clock,
+    rootDir,
+    cgroups: tree,
+    cgroupOf: (pod) => cgroups.path(pod),
+    stats: (uid) => runtime?.stats(uid) ?? [],
+  })
+  const connect = (socketPath: string) => new GrpcClient({ socketPath, clock })
+  const csi = new CsiDrivers({ client, logger, nodeName: options.nodeName, connect })
+  const dynamic = openDynamicResources(
+    { rootDir, client, nodeName: options.nodeName, connect, onHealth: () => kubelet?.workers.wakeAll() },
+    deps,
+  )
+  const plugins = openDevicePlugins(rootDir, deps, () => {
+    kubelet?.keeper.stateChanged(options.nodeName)
+    kubelet?.workers.wakeAll()
+  })
+  const registry = new PluginWatcher({
+    clock,
+    logger,
+    connect,
+    directory: join(rootDir, 'plugins_registry'),
+    resolve: resolvePath,
+    handlers: { CSIPlugin: csi, DRAPlugin: dynamic.drivers, DevicePlugin: plugins.manager },
+  })
+  const volumes = openPodResources({
+    client,
+    clock,
+    random,
+    logger,
+    rootDir,
+    clusterDomain: configuration.clusterDomain || 'cluster.local',
+    resolve: resolvePath,
+    node: { allocatable: () => resources.allocatable, hostIps },
+    types: options.imageFiles ? [imageVolume(systemMounter(rootDir), options.imageFiles)] : [],
+    csi: {
+      nodeName: options.nodeName,
+      driver: (name) => csi.driver(name),
+      isReported: (volume) => kubelet?.node.node?.status?.volumesInUse?.includes(volume) ?? false,
+    },
+    onInUse: () => kubelet?.keeper.stateChanged(options.nodeName),
+    changed: (plugin, operation, change) => counted.volumeChanged(plugin, operation, change),
+    onFault: (pod, reason, message) => kubelet?.recorder.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', reason, message),
+  })
+  await volumes.recognise()
+  const pressure = new NodePressure({
+    clock,
+    logger,
+    manager: new EvictionManager({
+      thresholds: thresholdsOf(configuration),
+      transitionMs: configuration.evictionPressureTransitionPeriod,
+      graceSecondsMax: configuration.evictionMaxPodGracePeriod,
+      imagesApart,
+    }),
+    observe: () => machine.observe(),
+    candidates: async (fresh) => {
+      const running = activePods(kubelet)
+      if (fresh) await runtime?.refreshStats?.()
+      return Promise.all(running.map(async (pod) => ({ pod, use: await uses.of(pod, fresh) })))
+    },
+    async reclaim(signal) {
+      if (imagesApart && signal.startsWith('nodefs')) return
+      for (const uid of endedPods(kubelet)) await runtime?.removePod(uid)
+      await images?.removeUnused()
+    },
+    onEviction: (signal) => counted.evicted(signal),
+  })
+  const volumeMetrics = new VolumeMetrics(options.metrics, {
+    clock,
+    volumes: () => volumes.volumes(),
+    fileSystem: (path) => machine.fileSystem(path),
+  })
+  const usage = new ContainerUsage({
+    cgroups: tree,
+    machine,
+    above: cgroups.above(),
+    cgroupOf: (pod) => cgroups.path(pod),
+    directories: () => [rootDir, imagesDir?.() ?? rootDir],
+    sandboxImage: () => options.sandboxImage?.() ?? Promise.resolve(undefined),
+  })
+  const shutdown = new ShutdownManager({
+    clock,
+    logger,
+    notice: new Logind(),
+    periods: {
+      shutdownGracePeriodMs: configuration.shutdownGracePeriod,
+      criticalGracePeriodMs: configuration.shutdownGracePeriodCriticalPods,
+      byPriority: configuration.shutdownGracePeriodByPodPriority,
+    },
+  })
+  return {
+    volumes,
+    machine,
+    uses,
+    resources,
+    cgroupVersion: tree.version,
+    conditions: () =>
+      pressure.conditions().map((state) => (state.type === 'Ready' ? (shutdown.state() ?? options.ready?.() ?? state) : state)),
+    devices: plugins.manager,
+    claims: dynamic.claims,
+    refuses: (pod) =>
+      shutdown.refusal() ??
+      sysctlRefusal(pod, configuration.allowedUnsafeSysctls) ??
+      appArmorRefusal(pod, hasAppArmor) ??
+      groupsRefusal(pod, options.abilities()) ??
+      pressure.refusal(pod) ??
+      plugins.manager.admit(pod),
+    cgroupParent: (pod) => cgroups.parent(pod),
+    async prepare(pod) {
+      if (limits) await cgroups.ensure(pod)
+    },
+    async widen(before, after) {
+      if (limits) await cgroups.widen(before, after)
+    },
+    async release(uid) {
+      uses.forget(uid)
+      plugins.manager.release(uid)
+      if (limits) await cgroups.remove(uid)
+    },
+    async sweep(uids) {
+      await volumes.sweep(uids)
+      plugins.manager.sweep(uids)
+      if (!limits) return
+      await cgroups.sweep(uids)
+      await cgroups.follow(activePods(kubelet))
+    },
+    measured: {
+      node: () => sampler.latest,
+      diskOf: (uid) => [...uses.known(uid)].map(([name, used]) => ({ name, ...used })),
+      usage,
+      volumes: () => volumeMetrics.measure(),
+    },
+    start(started, of, store) {
+      kubelet = started
+      runtime = of
+      images = store && imageCollector(store, options, started)
+      sampler.start()
+      const { workers, keeper, recorder } = started
+      const about = { apiVersion: 'v1', kind: 'Node', metadata: { name: options.nodeName, uid: options.nodeName } }
+      const runs = (uid: string) => of.pod(uid)?.containers.some(isActive) ?? false
+      const host = {
+        evict: (uid: string, verdict: Verdict) => workers.evict(uid, verdict),
+        changed: () => keeper.stateChanged(options.nodeName),
+      }
+      pressure.start({
+        ...host,
+        nodeName: options.nodeName,
+        isActive: (uid) => volumes.holds(uid) || runs(uid),
+        event: (type, reason, message) => recorder.event(about, type, reason, message),
+      })
+      shutdown.start({
+        ...host,
+        isActive: runs,
+        pods: () => activePods(started),
+        event: (message) => recorder.event(about, 'Normal', 'Shutdown', message),
+      })
+      images?.start()
+      stopKernelLog = tellOfMemory(deps, ({ process: name, pid }) => {
+        recorder.event(about, 'Warning', 'SystemOOM', `System OOM encountered, victim process: ${name}, pid: ${pid}`)
+      })
+      // Upstream's kubelet would not start on such a machine unless it is told to (failCgroupV1).
+      if (tree.version === 1) recorder.event(about, 'Warning', 'CgroupV1', 'cgroup v1 support is deprecated, please migrate to cgroup v2')
+      if (limits && configuration.enforceNodeAllocatable.includes('pods'))
+        recorder.event(about, 'Normal', 'NodeAllocatableEnforced', 'Updated Node Allocatable limit across pods')
+      const pods = {
+        active: () => activePods(started),
+        find: (namespace: string, name: string) => workers.find(namespace, name)?.pod,
+        claimedBy(pod: Pod, name: string) {
+          const container = allContainers(pod.spec).find((each) => each.name === name)
+          return container ? dynamic.claims.claimedBy(pod, container) : []
+        },
+      }
+      plugins.start(pods).catch((error: unknown) => logger.error('Device plugins cannot register', { error: messageOf(error) }))
+      dynamic.drivers.start()
+      dynamic.claims.start((uid) => !started.synced || pods.active().some(({ metadata }) => metadata.uid === uid))
+      registry
+        .start()
+        .catch((error: unknown) => logger.warn('Drivers of volumes and devices are not looked for', { error: messageOf(error) }))
+    },
+    async stop() {
+      pressure.stop()
+      shutdown.stop()
+      sampler.stop()
+      images?.stop()
+      stopKernelLog()
+      registry.stop()
+      csi.stop()
+      dynamic.claims.stop()
+      dynamic.drivers.stop()
+      await plugins.stop()
+      await volumes.stop()
+    },
+  }
+}
+
+function tellOfMemory({ clock, logger }: HostedDeps, victim: (victim: OomVictim) => void): () => void {
+  try {
+    return followKernelLog(clock, victim)
+  } catch (error) {
+    logger.info('The kernel log cannot be read: nothing will be told of memory that runs out', { error: messageOf(error) })
+    return () => undefined
+  }
+}
+
+function activePods(kubelet: Kubelet | undefined): Pod[] {
+  const records = kubelet ? [...kubelet.workers.records()] : []
+  const running = records.filter(
+    ({ verdict, gone, status, apiPod }) => !verdict && !gone && !isTerminalPhase((status ?? apiPod?.status)?.phase),
+  )
+  return running.map(({ pod }) => pod)
+}
+
+/** Pods whose end the API knows: their containers and logs can be done without. */
+function endedPods(kubelet: Kubelet | undefined): string[] {
+  const records = kubelet ? [...kubelet.workers.records()] : []
+  return records.filter(({ sandboxEnded, apiPod }) => sandboxEnded && isTerminalPhase(apiPod?.status?.phase)).map(({ uid }) => uid)
+}
+
+async function haveOwnFileSystem(machine: LinuxMachine, rootDir: string, imagesDir: string | undefined): Promise<boolean> {
+  if (imagesDir === undefined) return false
+  const [node, images] = await Promise.all([machine.fileSystem(rootDir), machine.fileSystem(imagesDir)])
+  return node !== undefined && images !== undefined && node.device !== images.device
+}
+
+function imageCollector(
+  store: ImageStore,
+  { deps: { clock, logger }, configuration, nodeName }: NodeFeaturesOptions,
+  kubelet: Kubelet,
+): ImageCollector {
+  const about = { apiVersion: 'v1', kind: 'Node', metadata: { name: nodeName, uid: nodeName } }
+  return new ImageCollector({
+    clock,
+    logger,
+    store,
+    highPercent: configuration.imageGCHighThresholdPercent,
+    lowPercent: configuration.imageGCLowThresholdPercent,
+    minAgeMs: configuration.imageMinimumGCAge,
+    maxAgeMs: configuration.imageMaximumGCAge,
+    onFault: (reason, message) => kubelet.recorder.event(about, 'Warning', reason, message),
+  })
+}
+
+/** The groups of pods, limited together to what pods may have: all but the reservations. */
+function podCgroups(tree: CgroupTree, configuration: KubeletConfiguration, { capacity }: NodeResources, timed: GroupTimer): PodCgroups {
+  const kept = (resource: string, value: (text: string | undefined) => number) =>
+    value(configuration.kubeReserved[resource]) + value(configuration.systemReserved[resource])
+  const enforces = configuration.enforceNodeAllocatable.includes('pods')
+  const driver = driverOf(configuration)
+  return new PodCgroups({
+    files: timedFiles(driver === 'systemd' ? new SystemdSlices(tree) : tree, timed),
+    driver,
+    root: configuration.cgroupRoot,
+    enforcesQuota: configuration.cpuCFSQuota,
+    cpuPeriodUs: configuration.cpuCFSQuotaPeriod * 1_000,
+    processesMax: configuration.podPidsLimit,
+    node: {
+      cpuMilli: quantityMilliValue(capacity.cpu) - kept('cpu', quantityMilliValue),
+      memoryBytes: enforces ? quantityValue(capacity.memory) - kept('memory', quantityValue) : -1,
+    },
+  })
+}
+
+function driverOf({ cgroupDriver }: KubeletConfiguration): CgroupDriver {
+  return cgroupDriver === 'systemd' ? 'systemd' : 'cgroupfs'
+}
+
+/** Whether pods have groups of the kubelet's making. */
+async function startCgroups(cgroups: PodCgroups, { cgroupsPerQOS }: KubeletConfiguration, { logger }: HostedDeps): Promise<boolean> {
+  if (!cgroupsPerQOS) return false
+  try {
+    await cgroups.start()
+    return true
+  } catch (error) {
+    logger.warn('The cgroups of pods could not be made; pods run without limits of their own as a whole', { error: messageOf(error) })
+    return false
+  }
+}

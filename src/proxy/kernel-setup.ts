@@ -1,0 +1,36 @@
+/** Prepares the kernel for kube-proxy, and removes kube-proxy's tables from it. */
+import { existsSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import type { IpFamily } from '../api/ip.js'
+import { messageOf, QuorateError } from '../base/errors.js'
+import { dialectOf, tableName } from './nftables/base.js'
+import { runProgram } from './program.js'
+import { conntrackMax, setConntrack } from './sysctls.js'
+import type { HostedDeps } from '../client/hosted.js'
+import type { KubeProxyConfig } from './config.js'
+
+const run = runProgram()
+
+export function addressFamilies(): IpFamily[] {
+  return existsSync('/proc/net/if_inet6') ? ['IPv4', 'IPv6'] : ['IPv4']
+}
+
+/** Checks that nftables works and sets the conntrack sysctls. Both need root. */
+export async function prepareKernel({ conntrack }: KubeProxyConfig, { logger }: HostedDeps): Promise<void> {
+  await run('nft', ['list', 'tables']).catch((error: unknown) => {
+    throw new QuorateError('NftablesUnusable', `nftables cannot be used: ${messageOf(error)}`, {
+      remedy: 'Install nftables (nft 1.0.1 or later), and run kube-proxy as root.',
+      cause: error,
+    })
+  })
+  await setConntrack({ ...conntrack, max: conntrackMax({ ...conntrack, cores: availableParallelism() }) }, logger)
+}
+
+export async function removeTables({ logger }: HostedDeps): Promise<void> {
+  for (const family of addressFamilies()) {
+    const { ip } = dialectOf(family)
+    // Added first, because deleting a table that is not there is an error.
+    await run('nft', ['-f', '-'], [`add table ${ip} ${tableName}\ndelete table ${ip} ${tableName}\n`])
+    logger.info('The table has been deleted', { family })
+  }
+}
