@@ -1,12 +1,11 @@
 /** Parses the secure serving flags that kube-controller-manager and kube-scheduler share. */
-import { messageOf, QuorateError } from '../base/errors.js'
-import { readTextFile } from '../base/node/text-file.js'
 import type { Client } from '../client/client.js'
 import type { Flags } from '../node/flags/flags.js'
 import type { HostedDeps } from '../client/hosted.js'
 import { connectKubeconfig } from '../client/kubeconfig/connect.js'
 import type { ServeOptions } from '../apiserver/component-server/serve.js'
 import { requestHeaderOptions } from './request-header-flags.js'
+import { readFlagFile } from '../node/flags/flag-files.js'
 
 export const servingFlags: readonly string[] = [
   'bind-address',
@@ -39,7 +38,7 @@ export type FlagServing = Pick<
 
 /** `client`: asked for reviews when no kubeconfig of its own is given for that, as upstream's in-cluster fallback. */
 export function servingOf(flags: Flags, deps: HostedDeps, component: string): FlagServing & { close(): Promise<void> } {
-  const read = (name: string) => readFlagFile(flags, name, deps)
+  const read = (name: string) => readFlagFile(flags, name, deps.resolvePath)
   const clients: Client[] = []
   const clientOf = (name: string) => {
     if (flags.string(name) === '') return undefined
@@ -77,16 +76,5 @@ export function servingOf(flags: Flags, deps: HostedDeps, component: string): Fl
       deniedTtlMs: flags.durationMs('authorization-webhook-cache-unauthorized-ttl'),
     },
     close: async () => void (await Promise.all(clients.map((client) => client.close()))),
-  }
-}
-
-/** The text of the file that a flag names; undefined when it was not given. */
-export function readFlagFile(flags: Flags, name: string, { resolvePath }: HostedDeps): string | undefined {
-  const file = flags.string(name)
-  if (file === '') return undefined
-  try {
-    return readTextFile(resolvePath(file))
-  } catch (error) {
-    throw new QuorateError('FileUnreadable', `--${name}: ${messageOf(error)}`, { cause: error })
   }
 }

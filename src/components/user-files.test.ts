@@ -14,7 +14,7 @@ import { startCluster } from '../testing/cluster.js'
 import proxyFlags from '../node/flags/data/kube-proxy.json' with { type: 'json' }
 import kubeletFlags from '../node/flags/data/kubelet.json' with { type: 'json' }
 import { type FlagDefinition, parseFlags } from '../node/flags/flags.js'
-import { readFile } from '../node/flags/flag-files.js'
+import { readFlagPath } from '../node/flags/flag-files.js'
 import type { HostedDeps } from '../client/hosted.js'
 import { fleet } from './fleet/main.js'
 import { kubeProxyConfig } from './kube-proxy/config.js'
@@ -82,7 +82,7 @@ describe.each(savedAs)('files in %s', (_, save) => {
   })
 
   it('give the API server the same text for policies, tokens, certificates and keys', () => {
-    expect(readFile(write(save(auditPolicy)), 'audit-policy-file')).toBe(auditPolicy)
+    expect(readFlagPath('audit-policy-file', write(save(auditPolicy)))).toBe(auditPolicy)
   })
 })
 

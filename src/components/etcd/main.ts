@@ -5,7 +5,6 @@
 import { QuorateError } from '../../base/errors.js'
 import { socketPath } from '../../base/local-socket.js'
 import { isLogLevel, type LogLevel, logLevels, loggerFrom } from '../../base/logger.js'
-import { readTextFile } from '../../base/node/text-file.js'
 import { openEmbeddedStore } from '../../storage/embedded/embedded.js'
 import type { Engine } from '../../storage/engine/engine.js'
 import { apiVersion } from '../../storage/etcd-server/member.js'
@@ -16,6 +15,7 @@ import { durationMs, FlagError, type Flags, parseFlags, usage } from '../../node
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { defaultQuotaBytes, quotaVariable, table } from './flags.js'
+import { readFlagFile } from '../../node/flags/flag-files.js'
 
 const framedScheme = 'quorate+https:'
 
@@ -119,16 +119,6 @@ function tlsOf(flags: Flags, urls: readonly string[], { resolvePath }: HostedDep
     return { cert, key, ca }
   }
   return { cert, key }
-}
-
-function readFlagFile(flags: Flags, name: string, resolvePath: (path: string) => string): string | undefined {
-  const file = flags.string(name)
-  if (file === '') return undefined
-  try {
-    return readTextFile(resolvePath(file))
-  } catch (error) {
-    throw new QuorateError('FileUnreadable', `--${name}: ${(error as Error).message}`, { cause: error })
-  }
 }
 
 /** Returns 0 for no quota. */

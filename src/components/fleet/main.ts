@@ -1,7 +1,6 @@
 /** `quorate fleet`: simulated kubelets, thousands in one process. Runs the nodes of a file, which it follows, and those of --nodes. */
 import { watchFile, unwatchFile } from 'node:fs'
-import { messageOf, QuorateError } from '../../base/errors.js'
-import { readTextFile } from '../../base/node/text-file.js'
+import { messageOf } from '../../base/errors.js'
 import { untilAborted } from '../../base/until-aborted.js'
 import type { Client } from '../../client/client.js'
 import { type Fleet, startFleet } from '../../kubelet/fleet/fleet.js'
@@ -12,10 +11,10 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { serveKubelet } from '../kubelet/serving.js'
-import { readFlagFile } from '../serving-flags.js'
 import type { Serving } from '../../apiserver/component-server/serve.js'
 import { componentMetrics } from '../../node/process-metrics.js'
 import { parseFleetNodes } from '../../kubelet/fleet/nodes-file.js'
+import { parseFlagPath, readFlagFile } from '../../node/flags/flag-files.js'
 
 const definitions = [
   { name: 'kubeconfig', type: 'string', help: 'How to reach the API server, and as whom: it acts for every node.' },
@@ -100,7 +99,7 @@ async function start(
 }
 
 function serveApi(flags: Flags, { runtime, workers, keeper }: Fleet, client: Client, deps: HostedDeps): Promise<Serving> {
-  const read = (name: string) => readFlagFile(flags, name, deps)
+  const read = (name: string) => readFlagFile(flags, name, deps.resolvePath)
   const [cert, key, clientCa] = [read('tls-cert-file'), read('tls-private-key-file'), read('client-ca-file')]
   return serveKubelet({
     component: 'fleet',
@@ -134,11 +133,7 @@ function follow(file: string, given: readonly FleetNode[], fleet: Fleet, deps: H
 }
 
 function readNodes(file: string, { logger }: HostedDeps): FleetNode[] {
-  try {
-    return parseFleetNodes(readTextFile(file), file, logger)
-  } catch (error) {
-    throw new QuorateError('FileUnreadable', `--config: ${messageOf(error)}`, { cause: error })
-  }
+  return parseFlagPath('config', file, (text) => parseFleetNodes(text, file, logger))
 }
 
 function nodeOf(text: string): FleetNode {

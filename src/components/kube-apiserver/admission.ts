@@ -7,7 +7,7 @@ import { list, object, type Reader, text, type ValueOf } from '../../apiserver/c
 import { QuorateError } from '../../base/errors.js'
 import type { Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { readFile, readFlagFile } from '../../node/flags/flag-files.js'
+import { readFlagFile, readFlagPath } from '../../node/flags/flag-files.js'
 
 export const admissionFlags = [
   'enable-admission-plugins',
@@ -63,7 +63,7 @@ function podSecurityOf(flags: Flags, { resolvePath }: HostedDeps): PodSecurityCo
     const own = path.startsWith('/') ? path : `${flags.string(flag).replace(/[^/]*$/, '')}${path}`
     found =
       configuration === undefined
-        ? readConfigFile(readFile(resolvePath(own), flag), `${at}.path ${own}`, podSecurityKind)
+        ? readConfigFile(readFlagPath(flag, resolvePath(own)), `${at}.path ${own}`, podSecurityKind)
         : readConfigFile(JSON.stringify(configuration), `${at}.configuration`, podSecurityKind)
   }
   return found

@@ -11,7 +11,7 @@ import { platformName } from '../../api/version.js'
 import { admissionOf } from './admission.js'
 import { remoteAuthentication } from './authentication.js'
 import { auditOptions } from './audit.js'
-import { readFile, readFlagFile } from '../../node/flags/flag-files.js'
+import { readFlagFile, readFlagPath } from '../../node/flags/flag-files.js'
 import { reportedVersion } from './reported-version.js'
 import { runtimeConfig } from './runtime-config.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -46,7 +46,7 @@ export function serverOptions(
   const issuers = flags.list('service-account-issuer')
   const signingKeyPem = read('service-account-signing-key-file')
   const tokenFile = read('token-auth-file')
-  const keyPems = flags.list('service-account-key-file').map((file) => readFile(resolvePath(file), 'service-account-key-file'))
+  const keyPems = flags.list('service-account-key-file').map((file) => readFlagPath('service-account-key-file', resolvePath(file)))
   const [first = 30000, last = 32767] = flags.string('service-node-port-range').split('-').map(Number)
   const maxTokenMs = flags.durationMs('service-account-max-token-expiration')
   const audit = auditOptions(flags, deps, metrics)

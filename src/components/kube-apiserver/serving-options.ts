@@ -3,7 +3,7 @@ import { createSecureContext } from 'node:tls'
 import { originPatternFault } from '../../apiserver/http/cors.js'
 import type { NamedCertificate } from '../../apiserver/http/named-certificates.js'
 import { FlagError, type Flags } from '../../node/flags/flags.js'
-import { readFile } from '../../node/flags/flag-files.js'
+import { readFlagPath } from '../../node/flags/flag-files.js'
 
 export const servingFlags = ['tls-min-version', 'tls-cipher-suites', 'tls-sni-cert-key', 'cors-allowed-origins']
 
@@ -59,7 +59,7 @@ export function namedCertificates(flags: Flags, resolvePath: (path: string) => s
     const [certFile, keyFile, ...more] = files
     if (names?.length === 0) throw refuse('empty names list is not allowed')
     if (!certFile || !keyFile || more.length > 0) throw refuse('expected comma separated certificate and key file paths')
-    const pair = { cert: readFile(resolvePath(certFile), flag), key: readFile(resolvePath(keyFile), flag) }
+    const pair = { cert: readFlagPath(flag, resolvePath(certFile)), key: readFlagPath(flag, resolvePath(keyFile)) }
     try {
       createSecureContext(pair)
     } catch (error) {

@@ -4,7 +4,7 @@ import { type ClusterSigning, type ControllerOptions, defaultControllerOptions, 
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { FlagError, type FlagDefinition, type Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { readFlagFile } from '../serving-flags.js'
+import { readFlagFile } from '../../node/flags/flag-files.js'
 
 export const controllerFlags: readonly string[] = [
   'allocate-node-cidrs',
@@ -62,10 +62,11 @@ export function concurrencyFlags(definitions: readonly FlagDefinition[]): { flag
 }
 
 export function controllerOptions(flags: Flags, deps: HostedDeps): ControllerOptions {
-  const serviceAccountPrivateKey = readFlagFile(flags, 'service-account-private-key-file', deps)
+  const serviceAccountPrivateKey = readFlagFile(flags, 'service-account-private-key-file', deps.resolvePath)
   // What the manager itself trusts is what the cluster's clients may (upstream's rule).
   const rootCa =
-    readFlagFile(flags, 'root-ca-file', deps) ?? readKubeconfig(deps.resolvePath(flags.string('kubeconfig')), deps.resolvePath).ca
+    readFlagFile(flags, 'root-ca-file', deps.resolvePath) ??
+    readKubeconfig(deps.resolvePath(flags.string('kubeconfig')), deps.resolvePath).ca
   const clusterCidrs = listOf(flags.string('cluster-cidr'))
   const allocateNodeCidrs = flags.bool('allocate-node-cidrs')
   if (allocateNodeCidrs && clusterCidrs.length === 0)
@@ -111,7 +112,10 @@ export function controllerOptions(flags: Flags, deps: HostedDeps): ControllerOpt
 
 function clusterSigning(flags: Flags, deps: HostedDeps): ClusterSigning {
   const pairOf = (stem: string): SigningPair | undefined => {
-    const [cert, key] = [readFlagFile(flags, `${stem}-cert-file`, deps), readFlagFile(flags, `${stem}-key-file`, deps)]
+    const [cert, key] = [
+      readFlagFile(flags, `${stem}-cert-file`, deps.resolvePath),
+      readFlagFile(flags, `${stem}-key-file`, deps.resolvePath),
+    ]
     if ((cert === undefined) !== (key === undefined))
       throw new FlagError(`--${stem}-cert-file and --${stem}-key-file must be given together`)
     return cert !== undefined && key !== undefined ? { cert, key } : undefined

@@ -1,11 +1,11 @@
 /** Reads kube-proxy's configuration from --config or from flags. As in Kubernetes, the file replaces all flags except --hostname-override. */
 import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
-import { messageOf, QuorateError } from '../../base/errors.js'
-import { readTextFile } from '../../base/node/text-file.js'
+import { QuorateError } from '../../base/errors.js'
 import { kubeProxyConfigShape } from '../../proxy/config-shape.js'
 import type { Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { configOf, type Document, type KubeProxyConfig } from '../../proxy/config.js'
+import { parseFlagPath } from '../../node/flags/flag-files.js'
 
 const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
 
@@ -17,12 +17,8 @@ export function kubeProxyConfig(flags: Flags, deps: HostedDeps): KubeProxyConfig
 
 function readDocument(file: string, { resolvePath, logger }: HostedDeps): Document {
   // Upstream decodes this version leniently: a field of a newer release must not stop a node's Services.
-  let document: Document
-  try {
-    document = parseShapedFile(readTextFile(resolvePath(file)), file, { shape: kubeProxyConfigShape, logger })
-  } catch (error) {
-    throw new QuorateError('BadConfig', `--config: ${messageOf(error)}`, { cause: error })
-  }
+  const parse = (text: string) => parseShapedFile(text, file, { shape: kubeProxyConfigShape, logger })
+  const document = parseFlagPath('config', resolvePath(file), parse, 'BadConfig')
   if (document.kind !== 'KubeProxyConfiguration' || document.apiVersion !== apiVersion)
     throw new QuorateError('BadConfig', `--config: ${file}: no KubeProxyConfiguration of ${apiVersion}`)
   return document

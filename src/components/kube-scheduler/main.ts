@@ -1,9 +1,8 @@
 /** `quorate kube-scheduler`: upstream's flags and configuration file around the scheduler. */
 import { hostname } from 'node:os'
 import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
-import { messageOf, QuorateError } from '../../base/errors.js'
+import { QuorateError } from '../../base/errors.js'
 import { Health } from '../../apiserver/health.js'
-import { readTextFile } from '../../base/node/text-file.js'
 import { actionRecorder, eventRecorder } from '../../client/event-recorder/recorder.js'
 import { electLeader, type LeaderElection } from '../../client/leader-election/leader-election.js'
 import { defaultConfig, defaultSchedulerName, type SchedulerConfig, schedulerConfigOf } from '../../scheduler/config/config.js'
@@ -20,6 +19,7 @@ import { requestMetrics } from '../../client/client-metrics.js'
 import { serve } from '../../apiserver/component-server/serve.js'
 import { versionLine } from '../../api/version.js'
 import { componentMetrics } from '../../node/process-metrics.js'
+import { parseFlagPath } from '../../node/flags/flag-files.js'
 
 const name = 'kube-scheduler'
 
@@ -113,12 +113,9 @@ function readConfig(flags: Flags, { resolvePath, logger }: HostedDeps): Schedule
   const unschedulableMsMax = flags.durationMs('pod-max-in-unschedulable-pods-duration')
   const file = flags.string('config')
   if (file === '') return { ...defaultConfig, unschedulableMsMax }
-  let document: unknown
-  try {
-    document = parseShapedFile(readTextFile(resolvePath(file)), file, { shape: schedulerConfigShape, logger })
-  } catch (error) {
-    throw new QuorateError('FileUnreadable', `--config: ${messageOf(error)}`, { cause: error })
-  }
+  const document = parseFlagPath('config', resolvePath(file), (text) =>
+    parseShapedFile(text, file, { shape: schedulerConfigShape, logger }),
+  )
   return { ...schedulerConfigOf(document), unschedulableMsMax }
 }
 

@@ -8,12 +8,12 @@ import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Taint } from '../../api/types/core-v1.js'
-import { readTextFile } from '../../base/node/text-file.js'
 import { FlagError, type FlagDefinition, type Flags } from '../../node/flags/flags.js'
 import type { Field } from '../../kubelet/configuration/fields.js'
 import { flagPaths, type KubeletConfiguration, kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { type Document, isDocument, isStringField, merged, readFields, withPath } from '../../kubelet/configuration/read.js'
 import { configurationFaults } from '../../kubelet/configuration/validate.js'
+import { parseFlagPath } from '../../node/flags/flag-files.js'
 
 export interface ReadConfiguration {
   readonly configuration: KubeletConfiguration
@@ -36,9 +36,9 @@ export function readKubeletConfiguration({ flags, definitions, resolvePath }: Re
   const file = flags.string('config')
   const directory = flags.string('config-dir')
   if (directory !== '' && file === '') throw new FlagError('--config-dir needs --config: drop-ins go over a file')
-  let document: Document = file === '' ? laxDefaults : readFile(resolvePath(file), '--config')
+  let document: Document = file === '' ? laxDefaults : readDocument('config', resolvePath(file))
   for (const dropIn of directory === '' ? [] : dropIns(resolvePath(directory)))
-    document = merged(document, readFile(dropIn, '--config-dir'))
+    document = merged(document, readDocument('config-dir', dropIn))
   const given = Object.keys(document)
   for (const [flag, path, field] of fieldsOfFlags(definitions))
     if (flags.has(flag)) document = withPath(document, path, flagValue(flags, flag, field))
@@ -56,17 +56,21 @@ const laxDefaults: Document = {
   readOnlyPort: 10_255,
 }
 
-function readFile(file: string, flag: string): Document {
-  try {
-    const parsed = parseYamlFile(readTextFile(file), file, { isString: ({ path }) => isStringField(kubeletFields, path) })
+function readDocument(flag: string, file: string): Document {
+  const parse = (text: string): Document => {
+    const parsed = parseYamlFile(text, file, { isString: ({ path }) => isStringField(kubeletFields, path) })
     const { apiVersion: version, kind: found, ...document }: Document = isDocument(parsed) ? parsed : {}
-    if (found !== kind || version !== apiVersion) throw new Error(`no ${kind} of ${apiVersion}`)
+    if (found !== kind || version !== apiVersion) throw new Error(`the file must have kind ${kind} and apiVersion ${apiVersion}`)
     const unknown = readFields(kubeletFields, document).faults
     if (unknown.length > 0) throw new Error(`strict decoding error: ${unknown.join(', ')}`)
     return document
+  }
+  try {
+    return parseFlagPath(flag, file, parse)
   } catch (error) {
-    const message = `${flag}: failed to load kubelet config file, path: ${file}, error: ${messageOf(error)}`
-    throw new QuorateError('FileUnreadable', message, { cause: error })
+    // Users search for the Kubernetes kubelet's wording, so it comes first.
+    const { code, message, remedy } = error as QuorateError
+    throw new QuorateError(code, `failed to load kubelet config file, path: ${file}, error: ${message}`, { cause: error, remedy })
   }
 }
 
@@ -78,7 +82,10 @@ function dropIns(directory: string): string[] {
       .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
       .sort()
   } catch (error) {
-    throw new QuorateError('FileUnreadable', `--config-dir: ${messageOf(error)}`, { cause: error })
+    throw new QuorateError('FileUnreadable', `--config-dir: cannot list ${directory}: ${messageOf(error)}`, {
+      cause: error,
+      remedy: 'Check that the directory exists and that this user can read it.',
+    })
   }
 }
 

@@ -3,11 +3,9 @@
  * Other images run in the CRI runtime if one is configured, as host processes with the endpoint `process:`, and otherwise are simulated.
  */
 import { hostname, uptime } from 'node:os'
-import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
 import type { RunningComponent } from '../../base/component.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
-import { readTextFile } from '../../base/node/text-file.js'
 import type { Client } from '../../client/client.js'
 import { ManifestDirectory } from '../../kubelet/files/manifest-directory.js'
 import { type Kubelet, startKubelet } from '../../kubelet/kubelet.js'
@@ -43,6 +41,7 @@ import { guardProcess } from '../../kubelet/runtimes/native/guard-process.js'
 import { nativeProgram, programOf } from '../../node/components/programs.js'
 import { table } from './flags.js'
 import { componentMetrics } from '../../node/process-metrics.js'
+import { readFlagPath } from '../../node/flags/flag-files.js'
 
 /** A kubelet, and what the process around it may do to what it runs. */
 export interface KubeletComponent extends RunningComponent {
@@ -267,7 +266,7 @@ async function serveApi(
   config: KubeletConfig,
   { kubelet, runtime, client, deps, measured, certificates, metrics, probes }: Served,
 ): Promise<Serving> {
-  const read = (flag: string, file: string) => (file === '' ? undefined : readFile(flag, deps.resolvePath(file)))
+  const read = (flag: string, file: string) => (file === '' ? undefined : readFlagPath(flag, deps.resolvePath(file)))
   const [cert, key] = [read('tls-cert-file', config.tlsCertFile), read('tls-private-key-file', config.tlsPrivateKeyFile)]
   const clientCa = read('client-ca-file', config.clientCaFile)
   return serveKubelet({
@@ -290,14 +289,6 @@ async function serveApi(
     ...(measured && config.configuration.enableSystemLogHandler ? { systemLogs: '/var/log' } : {}),
     configz: () => ({ kubeletconfig: config.document }),
   })
-}
-
-function readFile(flag: string, file: string): string {
-  try {
-    return readTextFile(file)
-  } catch (error) {
-    throw new QuorateError('FileUnreadable', `--${flag}: ${messageOf(error)}`, { cause: error })
-  }
 }
 
 function followManifests(

@@ -13,10 +13,10 @@ import { type ComponentMain, running } from '../../node/components/component.js'
 import { inClusterAccess } from '../../client/kubeconfig/in-cluster.js'
 import { accessTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
-import { readFlagFile } from '../serving-flags.js'
 import { printedManifests } from '../printed-manifests.js'
 import { serve } from '../../apiserver/component-server/serve.js'
 import { metricsRoutes } from '../../metrics-server/routes.js'
+import { readFlagFile } from '../../node/flags/flag-files.js'
 
 const name = 'metrics-server'
 
@@ -82,7 +82,10 @@ async function start(flags: Flags, deps: HostedDeps) {
     if (!store.ready) throw new Error('no metrics to serve')
   }
   health.add({ name: 'metric-storage-ready', check: hasMetrics }, 'readyz')
-  const [cert, key] = [readFlagFile(flags, 'tls-cert-file', deps), readFlagFile(flags, 'tls-private-key-file', deps)]
+  const [cert, key] = [
+    readFlagFile(flags, 'tls-cert-file', deps.resolvePath),
+    readFlagFile(flags, 'tls-private-key-file', deps.resolvePath),
+  ]
   const server = await serve({
     component: name,
     host: flags.string('bind-address'),

@@ -1,7 +1,6 @@
 /** `quorate virtual-ip`: the address of all API servers, on one control plane at a time. It runs as root, in its host's network. */
 import { hostname } from 'node:os'
 import { parseIp } from '../../api/ip.js'
-import { readTextFile } from '../../base/node/text-file.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import type { Backend } from '../../lb/balancer.js'
 import { isAnyReady, readyzCheck } from '../../lb/readyz.js'
@@ -12,6 +11,7 @@ import { FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags,
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
+import { readFlagPath } from '../../node/flags/flag-files.js'
 
 const name = 'virtual-ip'
 
@@ -62,7 +62,7 @@ async function start(address: string, flags: Flags, deps: HostedDeps): Promise<{
   const ending = new AbortController()
   let servers: readonly Backend[] = []
   void followApiServers({ connect, clock, logger, signal: ending.signal, onServers: (found) => (servers = found) })
-  const check = readyzCheck(readTextFile(resolvePath(flags.string('ca-file'))))
+  const check = readyzCheck(readFlagPath('ca-file', resolvePath(flags.string('ca-file'))))
   const held = holdVirtualIp({
     clock,
     random,
