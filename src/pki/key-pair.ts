@@ -1,7 +1,7 @@
 /** A certificate and its private key, as servers are given them. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { messageOf } from '../base/errors.js'
-import { pemBlocks } from './pem.js'
+import { pemBlocks } from '../base/pem.js'
 
 /** Why no server could use the two; undefined when one can. The first certificate is the server's own, others lead to its authority. */
 export function keyPairFault(certificates: string, key: string): string | undefined {

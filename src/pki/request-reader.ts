@@ -9,7 +9,7 @@ import type { CertificateNames } from './certificate-names.js'
 import { oids } from './certificates.js'
 import { type Element, elements, hasOid, readDer, readString, tags } from './der-reader.js'
 import { type Der, sequence, set } from './der.js'
-import { pemBlocks } from './pem.js'
+import { pemBlocks } from '../base/pem.js'
 import { isSignedBy } from './request-signature.js'
 
 export interface ParsedRequest {

@@ -1,5 +1,6 @@
 import { hasReason } from '../../api/status.js'
 import type { ConfigMap } from '../../api/types/core-v1.js'
+import { pemCertificates } from '../../base/pem.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 
@@ -60,7 +61,6 @@ function dataOf(
 
 /** Both bundles, each certificate once. */
 function joinPem(old: string | undefined, added: string): string {
-  const blocks = (text: string) => text.match(/-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g) ?? []
-  const all = new Set([...blocks(old ?? ''), ...blocks(added)].map((block) => block.trim()))
+  const all = new Set([...pemCertificates(old ?? ''), ...pemCertificates(added)])
   return all.size === 0 ? added : `${[...all].join('\n')}\n`
 }

@@ -81,7 +81,7 @@ describe('the kubernetes Service', () => {
 
   it('tells extension servers how to authenticate, keeping the certificates of others', async () => {
     const access = new FakeAccess()
-    const pem = (text: string) => `-----BEGIN CERTIFICATE-----\n${text}\n-----END CERTIFICATE-----\n`
+    const pem = (text: string) => `-----BEGIN CERTIFICATE-----\n${btoa(text)}\n-----END CERTIFICATE-----\n`
     await publishAuthenticationInfo(access, { clientCa: pem('A') })
     await publishAuthenticationInfo(access, { clientCa: pem('B') })
     const found = access.lister(resources.configMaps).get('kube-system/extension-apiserver-authentication')

@@ -6,6 +6,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls'
 import type { Clock } from '../../base/clock.js'
+import { pemCertificates } from '../../base/pem.js'
 import { oids } from '../../pki/certificates.js'
 import type { Credentials } from '../authn/authenticator.js'
 
@@ -73,8 +74,7 @@ export class ClientCertificates {
 }
 
 function certificatesOf(pem = ''): X509Certificate[] {
-  const blocks = pem.match(/-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g) ?? []
-  return blocks.map((block) => new X509Certificate(block))
+  return pemCertificates(pem).map((block) => new X509Certificate(block))
 }
 
 function issued(authority: X509Certificate, certificate: X509Certificate): boolean {

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import tls from 'node:tls'
+import { pemCertificates } from '../pem.js'
 
 /**
  * For every TLS client that is given whom to trust: each certificate of a CA file counts as it stands there, an intermediate authority
@@ -51,7 +52,7 @@ function filesIn(directory: string): string[] {
 /** Unreadable files are skipped, as in Go: certificate directories also hold subdirectories and dangling links. */
 function certificatesIn(file: string): readonly string[] {
   try {
-    return readFileSync(file, 'latin1').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
+    return pemCertificates(readFileSync(file, 'latin1'))
   } catch {
     return []
   }

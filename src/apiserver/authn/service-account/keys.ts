@@ -1,6 +1,7 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto'
 import { exportJWK, type JWK } from 'jose'
 import { QuorateError, messageOf } from '../../../base/errors.js'
+import { pemBlocks } from '../../../base/pem.js'
 
 /** A public key that verifies service-account tokens. */
 export interface VerificationKey {
@@ -17,10 +18,9 @@ export interface SigningKey extends VerificationKey {
 
 /** Every key in PEM blocks: public keys, certificates, or private keys (whose public half is taken). */
 export function parseVerificationKeys(pem: string): VerificationKey[] {
-  const blocks = pem.match(/-----BEGIN ([A-Z0-9 ]+)-----[\s\S]+?-----END \1-----/g) ?? []
-  const keys = blocks
-    .filter((block) => !block.startsWith('-----BEGIN EC PARAMETERS'))
-    .map((block) => describe(wrap(() => createPublicKey(block))))
+  const keys = pemBlocks(pem)
+    .filter(({ type }) => type !== 'EC PARAMETERS')
+    .map(({ text }) => describe(wrap(() => createPublicKey(text))))
   if (keys.length === 0) throw keyError('there is no PEM block with a public key, a certificate or a private key')
   return keys
 }

@@ -2,6 +2,7 @@ import type { KubeObject } from '../../../api/object.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import { hasReason } from '../../../api/status.js'
 import type { ClusterTrustBundleProjection } from '../../../api/types/core-v1.js'
+import { pemCertificates } from '../../../base/pem.js'
 import type { Client } from '../../../client/client.js'
 
 /** ClusterTrustBundles as one PEM file (KEP-3257): one by name, or all of a signer that a selector matches, each certificate once. */
@@ -31,9 +32,7 @@ export async function trustBundle(client: Client, source: ClusterTrustBundleProj
   return normal(listed.items)
 }
 
-const certificate = /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g
-
 function normal(bundles: readonly ClusterTrustBundle[]): string {
-  const found = new Set(bundles.flatMap(({ spec }) => spec?.trustBundle?.match(certificate) ?? []))
+  const found = new Set(bundles.flatMap(({ spec }) => pemCertificates(spec?.trustBundle ?? '')))
   return [...found].map((pem) => `${pem}\n`).join('')
 }
