@@ -1,12 +1,11 @@
 /**
- * One API server with its store in a process of its own, on a disk, and callers on the same machine: creates, reads, lists, watches.
- * Pods are some 5 KB as stored.
+ * Measures creates, reads, lists and watches on one API server. Its store runs in another process and writes to disk, and the clients run
+ * on the same host. Each pod is about 5 KB as stored.
  *
- * All of it is done twice by the same server: what a process runs for the first time takes its compiler along, which a server that runs
- * for a while has behind it. One start differs from the next by a third in its first creates: of these the median of several starts counts.
+ * Each server does the work twice, because V8 is still compiling during the first round. The first creates vary widely between starts, so
+ * their figure is the median of several starts.
  *
- * In brackets is what upstream's server does. Where KUBEBUILDER_ASSETS names a directory with its kube-apiserver and etcd (as setup-envtest
- * leaves them), it is measured in the same run; else the figures are those of kube-apiserver v1.36 with etcd 3.6 on another machine.
+ * If KUBEBUILDER_ASSETS names a directory that contains the upstream kube-apiserver and etcd, they are measured in the same run.
  */
 import { Caller } from './http2-caller.js'
 import { perSecond } from './load.js'
@@ -19,8 +18,7 @@ const watchers = 50
 const changes = 1_000
 const starts = 7
 
-const recorded = { create: 357, creates: 1_022, reads: 3_341, lists: 3, labels: 42, events: 21_840, rss: 790 }
-type Figures = typeof recorded
+type Figures = Readonly<Record<'create' | 'creates' | 'reads' | 'lists' | 'labels' | 'events' | 'rss', number>>
 /** Just started, and later. */
 type Rounds = readonly [Figures, Figures]
 
@@ -46,14 +44,14 @@ async function measure(api: ServedApi): Promise<Figures> {
   }
 }
 
-function show(found: Figures, real: Figures): void {
-  figure('creates by 1 caller', found.create, '/s', real.create)
-  figure(`creates by ${callers} callers`, found.creates, '/s', real.creates)
-  figure(`reads by ${callers} callers`, found.reads, '/s', real.reads)
-  figure('lists of all pods from the cache', found.lists, '/s', real.lists)
-  figure('lists of a label (250 pods)', found.labels, '/s', real.labels)
-  figure(`watch fan-out to ${watchers} watchers`, found.events, 'events/s', real.events)
-  figure('memory of the API server', found.rss, 'MiB', real.rss)
+function show(found: Figures, peer: Figures | undefined): void {
+  figure('creates by 1 client', found.create, '/s', peer?.create)
+  figure(`creates by ${callers} clients`, found.creates, '/s', peer?.creates)
+  figure(`reads by ${callers} clients`, found.reads, '/s', peer?.reads)
+  figure('lists of all pods from the cache', found.lists, '/s', peer?.lists)
+  figure('lists of a label (250 pods)', found.labels, '/s', peer?.labels)
+  figure(`watch fan-out to ${watchers} watchers`, found.events, 'events/s', peer?.events)
+  figure('memory of the API server', found.rss, 'MiB', peer?.rss)
 }
 
 async function fanOut(caller: Caller, url: string): Promise<number> {
@@ -83,7 +81,7 @@ async function fanOut(caller: Caller, url: string): Promise<number> {
   await until('every watcher has every event', 30_000, async () => [...open].every((i) => (seen[i] ?? 0) >= changes))
   const seconds = (clock.monotonic() - startedAtMs) / 1000
   if (open.size < watchers)
-    console.log(`${watchers - open.size} of ${watchers} watches were ended by the server, their later events are missing`)
+    console.log(`${watchers - open.size} of ${watchers} watches were closed by the server, so their later events are not counted`)
   watching.close()
   return seen.reduce((sum, count) => sum + count, 0) / seconds
 }
@@ -114,13 +112,14 @@ async function firstLoneCreates(servers: readonly Served[]): Promise<number[]> {
 
 async function main(): Promise<void> {
   const assets = process.env.KUBEBUILDER_ASSETS
-  const [create = 0, realCreate = recorded.create] = await firstLoneCreates(assets ? [{}, { assets }] : [{}])
-  const [realAtFirst, realLater] = assets ? await measureTwice({ assets }) : [recorded, recorded]
-  const [atFirst, later] = await measureTwice({})
-  console.log('-- just started')
-  show({ ...atFirst, create }, { ...realAtFirst, create: realCreate })
-  console.log('-- the same process, later')
-  show(later, realLater)
+  if (!assets) console.log('Set KUBEBUILDER_ASSETS to a directory with kube-apiserver and etcd to compare with them.')
+  const [create = 0, peerCreate = 0] = await firstLoneCreates(assets ? [{}, { assets }] : [{}])
+  const peer = assets ? await measureTwice({ assets }) : undefined
+  const [cold, warm] = await measureTwice({})
+  console.log('-- first round, right after the start')
+  show({ ...cold, create }, peer && { ...peer[0], create: peerCreate })
+  console.log('-- second round, in the same process')
+  show(warm, peer?.[1])
 }
 
 main().catch((error: unknown) => {

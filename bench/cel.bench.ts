@@ -73,7 +73,7 @@ async function create(): Promise<void> {
   await api.client.resource({ group: 'apiextensions.k8s.io', version: 'v1', resource: 'customresourcedefinitions' }).create(definition)
   const startedAtMs = clock.monotonic()
   while (!api.server.resources.get('bench.example.com', 'v1', 'apps')) await clock.sleep(1)
-  figure('definition served after', clock.monotonic() - startedAtMs, 'ms')
+  figure('CRD served after', clock.monotonic() - startedAtMs, 'ms')
   const apps = api.client.resource<KubeObject & { spec: object }>({ group: 'bench.example.com', version: 'v1', resource: 'apps' })
   const kind = { apiVersion: 'bench.example.com/v1', kind: 'App' }
   let next = 0
@@ -82,7 +82,7 @@ async function create(): Promise<void> {
   }
   const beganAtMs = clock.monotonic()
   await Promise.all(Array.from({ length: callers }, caller))
-  figure('creates that rules judge', (creates / (clock.monotonic() - beganAtMs)) * 1000, 'a second')
+  figure('creates with validation rules', (creates / (clock.monotonic() - beganAtMs)) * 1000, 'a second')
   await api.stop()
 }
 

@@ -180,7 +180,7 @@ class Pauses {
     clearInterval(this.#timer)
     this.#delay.disable()
     figure('longest pause of the event loop meanwhile', this.#delay.max / 1e6, 'ms')
-    figure('most processor time between two turns', this.#cpuMsMax, 'ms')
+    figure('most CPU time between two turns', this.#cpuMsMax, 'ms')
   }
 }
 
@@ -210,7 +210,7 @@ async function measure(network: TestNetwork): Promise<void> {
       await clock.sleep(1_050)
       times.push(await changeMs(transport, network, { ...(pods[i % 2] as (typeof pods)[0]), version: i + 2 }))
     }
-    figure('one Service changed, until packets follow', median(times), 'ms', 141)
+    figure('one Service changed, until packets follow', median(times), 'ms')
     figure('the same, slowest', Math.max(...times), 'ms')
     figure('memory', process.memoryUsage.rss() / 2 ** 20, 'MiB')
   } finally {

@@ -50,7 +50,7 @@ async function timeOfList(caller: Caller, pid: number, accept: string): Promise<
 
 function tell(name: string, times: readonly ListTime[]): void {
   figure(`${name} (median)`, median(times.map(({ ms }) => ms)), 'ms')
-  figure(`${name}: processor time`, median(times.map(({ processorMs }) => processorMs)), 'ms')
+  figure(`${name}: CPU time`, median(times.map(({ processorMs }) => processorMs)), 'ms')
 }
 
 /** Of servers that have just started: each has read the pods, and knows them as JSON alone. */
@@ -79,9 +79,9 @@ async function servedAfterMs(caller: Caller, i: number): Promise<number> {
 async function define(caller: Caller, pid: number): Promise<void> {
   const times: number[] = []
   for (let i = 0; i < definitions; i++) times.push(await servedAfterMs(caller, i))
-  figure('a definition served after (median)', median(times), 'ms')
+  figure('CRD served after (median)', median(times), 'ms')
   figure('the slowest of the last ten', Math.max(...times.slice(-10)), 'ms')
-  figure(`memory with ${definitions} definitions too`, rssMiB(pid), 'MiB')
+  figure(`memory with ${definitions} CRDs as well`, rssMiB(pid), 'MiB')
 }
 
 async function main(): Promise<void> {
@@ -91,7 +91,9 @@ async function main(): Promise<void> {
       await listEverything(caller, pid)
       await define(caller, pid)
       const path = `/apis/${group}/v1/namespaces/bench/things7`
-      await measure('creates that rules judge', { count: creates, width: callers, pid }, (i) => caller.request('POST', path, thing(7, i)))
+      await measure('creates with validation rules', { count: creates, width: callers, pid }, (i) =>
+        caller.request('POST', path, thing(7, i)),
+      )
       figure('memory at the end', rssMiB(pid), 'MiB')
       await listFirst(api)
     },

@@ -25,5 +25,5 @@ export async function perSecond(count: number, width: number, work: Work): Promi
 export async function measure(name: string, load: { count: number; width: number; pid: number }, work: Work): Promise<void> {
   const cpu = cpuSeconds(load.pid)
   figure(name, await perSecond(load.count, load.width, work), '/s')
-  figure(`${name}: processor time`, ((cpuSeconds(load.pid) - cpu) * 1000) / load.count, 'ms')
+  figure(`${name}: CPU time`, ((cpuSeconds(load.pid) - cpu) * 1000) / load.count, 'ms')
 }

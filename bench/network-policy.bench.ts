@@ -68,7 +68,7 @@ async function measure(namespace: ChildProcess, podCount: number): Promise<void>
     )
   }
   figure(`${podCount} pods: one policy changed`, median(changes), 'ms')
-  figure(`${podCount} pods: one pod more`, median(pods), 'ms')
+  figure(`${podCount} pods: one pod added`, median(pods), 'ms')
 }
 
 async function main(): Promise<void> {

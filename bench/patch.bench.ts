@@ -27,7 +27,7 @@ async function measureAll(caller: Caller, pid: number): Promise<void> {
   if (process.env.BENCH_WITHOUT_APPLY) return
   await measure('creates by apply', calls, pid, (i) => apply(20_000 + i, pod(20_000 + i, 'a')))
   await measure('applies of a change', calls, pid, (i) => apply(20_000 + i, pod(20_000 + i, 'b')))
-  await measure('applies of nothing new', calls, pid, (i) => apply(20_000 + i, pod(20_000 + i, 'b')))
+  await measure('applies without a change', calls, pid, (i) => apply(20_000 + i, pod(20_000 + i, 'b')))
 }
 
 async function main(): Promise<void> {

@@ -84,7 +84,7 @@ async function main(): Promise<void> {
     figure(`pod to Ready at ${perSecond}/s, p99`, took[Math.ceil(took.length * 0.99) - 1] ?? 0, 'ms')
     for (const [name, seconds] of cpuByProgram(pids)) {
       const each = ((seconds - (before.get(name) ?? 0)) * 1000) / count
-      if (each >= 1) figure(`processor time a pod, ${name}`, each, 'ms')
+      if (each >= 1) figure(`CPU time a pod, ${name}`, each, 'ms')
     }
   } finally {
     await cluster.remove()

@@ -6,9 +6,9 @@ import { realClock } from '../src/base/real-clock.js'
 export const clock = realClock()
 export const command = 'bin/quorate.js'
 
-/** One line a figure: what, how much, unit, and what the real components did on the same kind of machine. */
-export function figure(name: string, value: number, unit: string, real?: number): void {
-  const ratio = real === undefined ? '' : `   [real: ${rounded(real)} ${unit}, ratio ${(value / real).toFixed(2)}]`
+/** Prints one figure. `peer` is the figure of another implementation, which must have been measured in the same run. */
+export function figure(name: string, value: number, unit: string, peer?: number): void {
+  const ratio = peer === undefined ? '' : `   [peer: ${rounded(peer)} ${unit}, ratio ${(value / peer).toFixed(2)}]`
   console.log(`${name.padEnd(44)} ${String(rounded(value)).padStart(9)} ${unit}${ratio}`)
 }
 

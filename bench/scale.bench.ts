@@ -54,7 +54,7 @@ async function main(): Promise<void> {
       const ready = items.filter(({ status }) => status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True'))
       return ready.length >= nodes
     })
-    figure(`${nodes} nodes created and Ready`, seconds(nodesAtMs), 's', 10.6)
+    figure(`${nodes} nodes created and Ready`, seconds(nodesAtMs), 's')
 
     const podsAtMs = clock.monotonic()
     await cluster.request('POST', deployments, deployment())
@@ -62,8 +62,8 @@ async function main(): Promise<void> {
       const { status } = await cluster.request<{ status?: { readyReplicas?: number } }>('GET', `${deployments}/big`)
       return status?.readyReplicas === pods
     })
-    figure(`a Deployment of ${pods} pods Ready`, seconds(podsAtMs), 's', 49)
-    figure('memory of all processes at that size', await cluster.rssMiB(), 'MiB', 1_990)
+    figure(`a Deployment of ${pods} pods Ready`, seconds(podsAtMs), 's')
+    figure('memory of all processes at that size', await cluster.rssMiB(), 'MiB')
 
     const deletedAtMs = clock.monotonic()
     await cluster.request('DELETE', `${deployments}/big`, { propagationPolicy: 'Background' })
@@ -71,7 +71,7 @@ async function main(): Promise<void> {
       const { items } = await cluster.request<List>('GET', '/api/v1/namespaces/default/pods?limit=1')
       return items.length === 0
     })
-    figure('that Deployment deleted, its pods gone', seconds(deletedAtMs), 's', 38)
+    figure('the Deployment and its pods deleted', seconds(deletedAtMs), 's')
   } finally {
     await cluster.remove()
   }

@@ -52,10 +52,10 @@ async function main(): Promise<void> {
       await cluster.remove()
     }
   }
-  figure('up: all 5 nodes Ready (median)', median(ready) / 1000, 's', 4.5)
-  figure('up: first Deployment Available (median)', median(available) / 1000, 's', 10.1)
-  figure('up: memory of all processes, idle', rss, 'MiB', 1_487)
-  figure('up: processor time, idle', cpu, '% of a core', 11)
+  figure('up: all 5 nodes Ready (median)', median(ready) / 1000, 's')
+  figure('up: first Deployment Available (median)', median(available) / 1000, 's')
+  figure('up: memory of all processes, idle', rss, 'MiB')
+  figure('up: CPU time, idle', cpu, '% of a core')
 }
 
 main().catch((error: unknown) => {

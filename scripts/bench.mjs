@@ -1,5 +1,5 @@
 // Runs bench/*.ts one after the other (each bundled, then run in a fresh process). `make bench` runs all;
-// `node scripts/bench.mjs NAME` one. A benchmark prints lines of: figure, unit, ratio to the last recorded run.
+// `node scripts/bench.mjs NAME` one. docs/benchmarks.md describes them.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,6 +12,10 @@ const names = readdirSync(join(root, 'bench'))
   .filter((file) => file.endsWith('.bench.ts'))
   .map((file) => file.replace(/\.bench\.ts$/, ''))
   .filter((name) => only.length === 0 || only.includes(name))
+if (names.length < only.length) {
+  console.error(`Unknown benchmark in "${only.join(' ')}". A benchmark's name is its file name in bench/ without .bench.ts.`)
+  process.exit(2)
+}
 const out = join(root, 'dist/bench')
 mkdirSync(out, { recursive: true })
 let failed = 0
