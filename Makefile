@@ -1,12 +1,12 @@
-# Every target does its own set-up: Node >= 20.19 and npm are all that is needed.
+# Every target does its own setup. You need only Node.js 20.19 or later and npm.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-unit docs conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
-	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: node_modules/.installed ## Install the npm packages
 
@@ -15,23 +15,29 @@ node_modules/.installed: package.json package-lock.json
 	npm ci --no-fund --no-audit --no-update-notifier --loglevel=error
 	@touch $@
 
-packages: ## Install (root on Debian or Ubuntu) or name the system packages that the system tests use
+packages: ## Install the system packages that the tests use (as root on Debian or Ubuntu), or list the missing ones
 	@node scripts/system-packages.mjs
 
-build: setup ## Bundle the package into dist/
+build: setup ## Build Quorate into dist/
 	@node scripts/build.mjs
 
-up: build ## Start a cluster: three control planes, two workers
+up: build ## Start a cluster with three control plane nodes and two workers (NAME=cluster name)
 	@node bin/quorate.js up $(NAME)
-	@command -v quorate >/dev/null || printf 'The command, for this shell: alias quorate="node %q"\n' "$$PWD/bin/quorate.js"
+	@command -v quorate >/dev/null || printf 'To use the quorate command in this shell, run: alias quorate="node %q"\n' "$$PWD/bin/quorate.js"
 
-down: ## Stop that cluster and keep its data
+down: ## Stop the cluster and keep its data
 	@node bin/quorate.js down $(NAME)
 
 test: build packages ## Run all checks and all tests
 	@node scripts/test.mjs
 
-conformance: build packages ## Run Kubernetes' conformance tests (as root; FOCUS=regex of names, PROCS=how many at a time)
+test-unit: build ## Run the unit tests only (COVERAGE=1 writes a report to coverage/)
+	@npx --no-install vitest run --config vitest.unit.config.ts $(if $(COVERAGE),--coverage)
+
+docs: build ## Regenerate docs/cli.md and docs/component-flags.md
+	@npx --no-install vitest run test/reference --update
+
+conformance: build packages ## Run the Kubernetes conformance tests as root (FOCUS=regex of test names, PROCS=parallel tests)
 	@node scripts/bundle.mjs test/conformance/main.ts .conformance/main.cjs
 	@node .conformance/main.cjs
 
@@ -39,11 +45,11 @@ soak: build ## Check histories under faults (MINUTES=20, SEED=number, STORE=embe
 	@node scripts/bundle.mjs test/history/soak.ts node_modules/.cache/quorate/soak.cjs
 	@node node_modules/.cache/quorate/soak.cjs
 
-package: setup ## Pack what npm publishes: quorate-VERSION.tgz
+package: setup ## Create the npm tarball quorate-VERSION.tgz
 	@node scripts/build.mjs --types && npm pack --loglevel=error
 
-bench: build ## Run the benchmarks and print their figures
-	@node scripts/bench.mjs
+bench: build ## Run the benchmarks (BENCH=names, default all)
+	@node scripts/bench.mjs $(BENCH)
 
 fuzz: setup test/fuzz/fuzzer/node_modules/.installed ## Fuzz the parsers (FUZZ_TARGET=names, default all; FUZZ_SECONDS=time for each, default 60)
 	@node test/fuzz/run.mjs $(or $(FUZZ_SECONDS),60) $(FUZZ_TARGET)
@@ -52,11 +58,11 @@ test/fuzz/fuzzer/node_modules/.installed: test/fuzz/fuzzer/package-lock.json
 	cd test/fuzz/fuzzer && npm ci --no-update-notifier --loglevel=error
 	@touch $@
 
-lint: setup ## Types, lint rules, format, layers
+lint: setup ## Check types, lint rules, formatting, layers and wording
 	@node scripts/lint.mjs
 
 format: setup ## Format the code
 	@npx --no-install biome format --write .
 
-clean: ## Remove what was built
-	rm -rf dist node_modules .conformance
+clean: ## Remove build output and npm packages
+	rm -rf dist node_modules coverage .conformance

@@ -1,6 +1,6 @@
-// Refuses a Node that is too old, with the next step.
+// Rejects a version of Node.js that is too old.
 const [major, minor] = process.versions.node.split('.').map(Number)
 if (major < 20 || (major === 20 && minor < 19)) {
-  console.error(`quorate needs Node >= 20.19; this is ${process.version}. Install a current LTS release and run the same command again.`)
+  console.error(`Quorate needs Node.js 20.19 or later, but this is ${process.version}. Install a current LTS release and run the same command again.`)
   process.exit(1)
 }

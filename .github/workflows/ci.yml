@@ -1,0 +1,71 @@
+# This workflow passes actionlint but has not run on GitHub yet.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    name: All tests (Linux, Node ${{ matrix.node }})
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ['20.19', '22', '24', '26']
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+          cache-dependency-path: test/**/go.sum
+      # The system tests create network namespaces and run containerd, which needs root.
+      - run: sudo env "PATH=$PATH" .ci/run
+
+  cluster:
+    name: Local cluster (${{ matrix.os }}, Node ${{ matrix.node }})
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+        node: ['20.19', '22', '24', '26']
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+      - name: Install and build
+        run: npm ci
+      - name: Test the SDK
+        run: npx vitest run src/testing
+      - name: Create, break, repair and delete a cluster
+        run: |
+          node bin/quorate.js up
+          node bin/quorate.js kill cp-1
+          node bin/quorate.js start cp-1
+          node bin/quorate.js status
+          node bin/quorate.js down
+          node bin/quorate.js up
+          node bin/quorate.js delete
