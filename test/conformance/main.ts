@@ -16,12 +16,15 @@ import { runSuite } from './suite.js'
 
 async function main(focus: string, procs: number): Promise<boolean> {
   const missing = missingForHosts('go', 'kubectl', ...programsOfImages)
-  if (missing) throw new Error(`the conformance tests cannot run here: this machine ${missing}. "make packages" installs what Debian has`)
+  if (missing)
+    throw new Error(
+      `the conformance tests cannot run because this machine ${missing}. Run "make packages" to install the Debian packages that they need.`,
+    )
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort())
   const directory = join(packageDir, '.conformance')
   mkdirSync(directory, { recursive: true })
-  console.log('Building the suite: many minutes the first time')
+  console.log('Building the test suite. The first build takes many minutes.')
   const program = buildPrograms(join(directory, 'bin'))
   console.log('Starting three hosts')
   const cluster = await openCluster(await testImages(program), stop.signal)

@@ -36,6 +36,6 @@ export async function runSuite(
     if (/^(• |\[sig-)/.test(line)) console.log(line)
   }
   log.end()
-  if (!existsSync(report)) throw new Error(`the tests did not run to their end: ${logFile} says why`)
+  if (!existsSync(report)) throw new Error(`the tests did not finish. See ${logFile} for the reason.`)
   return resultsOf(JSON.parse(readFileSync(report, 'utf8')) as GinkgoSuite[])
 }
