@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Pod } from '../src/api/types/core-v1.js'
-import { pauseName } from '../src/node/container-host/pause-image.js'
+import { pauseName } from '../src/local/container-host/pause-image.js'
 import { clock, figure, median, until } from './processes.js'
 import { UpCluster } from './up-cluster.js'
 
@@ -13,7 +13,9 @@ const count = 60
 const pods = '/api/v1/namespaces/default/pods'
 
 const podOf = (name: string) => ({
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name },
   spec: { terminationGracePeriodSeconds: 1, containers: [{ name: 'main', image: pauseName }] },
 })
 
@@ -82,7 +84,7 @@ async function main(): Promise<void> {
     figure(`pod to Ready at ${perSecond}/s, p99`, took[Math.ceil(took.length * 0.99) - 1] ?? 0, 'ms')
     for (const [name, seconds] of cpuByProgram(pids)) {
       const each = ((seconds - (before.get(name) ?? 0)) * 1000) / count
-      if (each >= 1) figure(`processor time a pod, ${name}`, each, 'ms')
+      if (each >= 1) figure(`CPU time a pod, ${name}`, each, 'ms')
     }
   } finally {
     await cluster.remove()

@@ -2,9 +2,9 @@
  * The static pods of a control plane of this machine: kubeadm's, with what this machine makes different: ports that several nodes can
  * share one address with, the store's address, and native images.
  */
-import { nativeImage } from '../node/static-pods/images.js'
-import { controlPlaneComponents, controlPlanePod, type ControlPlaneOptions } from '../node/static-pods/control-plane.js'
-import { manifestText } from '../node/static-pods/static-pod.js'
+import { nativeImage } from '../manifests/images.js'
+import { controlPlaneComponents, controlPlanePod, type ControlPlaneOptions } from '../manifests/control-plane.js'
+import { manifestText } from '../manifests/static-pod.js'
 import type { ControlPlane } from './cluster-state.js'
 
 export interface ManifestOptions {
@@ -25,13 +25,21 @@ export function controlPlaneManifests({ controlPlane: { address, ports }, etcdSe
   const secure = etcdServers.some((server) => server.startsWith('https:'))
   const etcdClient = `${pki}/apiserver-etcd-client`
   const options: ControlPlaneOptions = {
-    ...{ advertiseAddress: address, bindAddress: '127.0.0.1', apiServerPort: ports.apiServer },
-    ...{ controllerManagerPort: ports.controllerManager, schedulerPort: ports.scheduler },
+    advertiseAddress: address,
+    bindAddress: '127.0.0.1',
+    apiServerPort: ports.apiServer,
+    controllerManagerPort: ports.controllerManager,
+    schedulerPort: ports.scheduler,
     etcd: {
       servers: etcdServers,
       ...(secure ? { tls: { caFile: `${pki}/etcd/ca.crt`, certFile: `${etcdClient}.crt`, keyFile: `${etcdClient}.key` } } : {}),
     },
-    ...{ serviceSubnet, podSubnet, certificatesDir: pki, clusterName: 'kubernetes', dnsDomain: 'cluster.local', image: nativeImage },
+    serviceSubnet,
+    podSubnet,
+    certificatesDir: pki,
+    clusterName: 'kubernetes',
+    dnsDomain: 'cluster.local',
+    image: nativeImage,
     extras: { 'kube-controller-manager': { args: [{ name: 'enable-hostpath-provisioner', value: 'true' }] } },
   }
   return Object.fromEntries(controlPlaneComponents.map((name) => [`${name}.yaml`, manifestText(controlPlanePod(name, options))]))

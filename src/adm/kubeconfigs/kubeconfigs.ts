@@ -4,7 +4,7 @@ import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { type Config, currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { EntryReader } from '../../client/kubeconfig/files.js'
-import { hostPort } from '../../node/static-pods/control-plane.js'
+import { hostPort } from '../../manifests/control-plane.js'
 import { createKubeconfig, type Kubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
 import type { CertificateDirectory, Outcome } from '../certs/directory.js'
 import { hostOf, portOf } from '../certs/specs.js'
@@ -88,8 +88,13 @@ export async function makeKubeconfig(
   const { cluster, nodeName, nowMs } = owner
   const { user, groups = [] } = specOf(name, nodeName)
   return createKubeconfig({
-    ...{ ca: certificates.authority('ca'), server, user, groups, nowMs },
-    ...{ clusterName: cluster.clusterName, keys: certificates.keys },
+    ca: certificates.authority('ca'),
+    server,
+    user,
+    groups,
+    nowMs,
+    clusterName: cluster.clusterName,
+    keys: certificates.keys,
     days: (parseDurationMs(cluster.certificateValidityPeriod) ?? 0) / (24 * 3600 * 1000),
   })
 }

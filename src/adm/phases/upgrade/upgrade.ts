@@ -2,7 +2,7 @@
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
-import { adminBinding, bootstrapTokenObjects } from '../../../node/cluster-objects/bootstrap-objects.js'
+import { adminBinding, bootstrapTokenObjects } from '../../../manifests/bootstrap-objects.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { ensureObjects } from '../../objects/ensure.js'
@@ -35,7 +35,8 @@ const preflightPhase: Phase<UpgradeContext> = {
 }
 
 const uploadPhase: Phase<UpgradeContext> = {
-  ...{ name: 'upload-config', description: 'Upload the kubeadm and kubelet configurations to ConfigMaps' },
+  name: 'upload-config',
+  description: 'Upload the kubeadm and kubelet configurations to ConfigMaps',
   phases: (uploadConfigPhase.phases ?? []).map((part) => ({
     ...part,
     async run(context) {
@@ -71,10 +72,19 @@ const postUpgradePhase: Phase<UpgradeContext> = {
 }
 
 export const upgradeApplyPhases: readonly Phase<UpgradeContext>[] = [
-  ...[preflightPhase, upgradeControlPlanePhase, uploadPhase, upgradeKubeletConfigPhase, bootstrapTokenPhase, upgradeAddonPhase],
+  preflightPhase,
+  upgradeControlPlanePhase,
+  uploadPhase,
+  upgradeKubeletConfigPhase,
+  bootstrapTokenPhase,
+  upgradeAddonPhase,
   postUpgradePhase,
 ]
 
 export const upgradeNodePhases: readonly Phase<UpgradeContext>[] = [
-  ...[preflightPhase, upgradeControlPlanePhase, upgradeKubeletConfigPhase, upgradeAddonPhase, postUpgradePhase],
+  preflightPhase,
+  upgradeControlPlanePhase,
+  upgradeKubeletConfigPhase,
+  upgradeAddonPhase,
+  postUpgradePhase,
 ]

@@ -4,22 +4,42 @@
  */
 import { repeatedIndexes } from '../../lists.js'
 import type { CertificateSigningRequest } from '../../types/certificates-v1.js'
-import type { Faults } from '../faults.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { signerNameFaults } from './signer-name.js'
 
 type Request = CertificateSigningRequest
 
 const usages = new Set([
-  ...['any', 'cert sign', 'client auth', 'code signing', 'content commitment', 'crl sign', 'data encipherment', 'decipher only'],
-  ...['digital signature', 'email protection', 'encipher only', 'ipsec end system', 'ipsec tunnel', 'ipsec user', 'key agreement'],
-  ...['key encipherment', 'microsoft sgc', 'netscape sgc', 'ocsp signing', 's/mime', 'server auth', 'signing', 'timestamping'],
+  'any',
+  'cert sign',
+  'client auth',
+  'code signing',
+  'content commitment',
+  'crl sign',
+  'data encipherment',
+  'decipher only',
+  'digital signature',
+  'email protection',
+  'encipher only',
+  'ipsec end system',
+  'ipsec tunnel',
+  'ipsec user',
+  'key agreement',
+  'key encipherment',
+  'microsoft sgc',
+  'netscape sgc',
+  'ocsp signing',
+  's/mime',
+  'server auth',
+  'signing',
+  'timestamping',
 ])
 const final = new Set(['Approved', 'Denied', 'Failed'])
 const statuses = new Set(['False', 'True', 'Unknown'])
 const expirationSecondsMin = 600
 
-function createFaults(faults: Faults, { spec }: Request): void {
+function createFaults(faults: FieldErrors, { spec }: Request): void {
   const { signerName = '', expirationSeconds } = spec ?? {}
   const given = spec?.usages ?? []
   if (given.length === 0) faults.required('spec.usages')
@@ -35,7 +55,7 @@ function createFaults(faults: Faults, { spec }: Request): void {
     faults.invalid('spec.expirationSeconds', expirationSeconds, 'may not specify a duration less than 600 seconds (10 minutes)')
 }
 
-function conditionsFaults(faults: Faults, { status }: Request): void {
+function conditionsFaults(faults: FieldErrors, { status }: Request): void {
   const conditions = status?.conditions ?? []
   const seen = new Set<string>()
   for (const [i, { type = '', status: is = '' }] of conditions.entries()) {
@@ -50,7 +70,7 @@ function conditionsFaults(faults: Faults, { status }: Request): void {
 }
 
 /** What was decided stays; who may decide is the subresource's matter. */
-function decisionsUpdate(faults: Faults, request: Request, old: Request, mayDecide: boolean): void {
+function decisionsUpdate(faults: FieldErrors, request: Request, old: Request, mayDecide: boolean): void {
   conditionsFaults(faults, request)
   const types = (of: Request) => new Set((of.status?.conditions ?? []).map(({ type }) => type))
   const [now, before] = [types(request), types(old)]
@@ -61,7 +81,7 @@ function decisionsUpdate(faults: Faults, request: Request, old: Request, mayDeci
     if (now.has(type) && !before.has(type)) faults.forbidden('status.conditions', `updates may not add a condition of type "${type}"`)
 }
 
-function certificateUpdate(faults: Faults, request: Request, old: Request): void {
+function certificateUpdate(faults: FieldErrors, request: Request, old: Request): void {
   const { certificate } = request.status ?? {}
   if (certificate === old.status?.certificate) return
   if (old.status?.certificate) faults.forbidden('status.certificate', 'updates may not modify existing certificate content')
