@@ -3,10 +3,12 @@
  * pointing to the one in force. Whoever reads that sees the old pair or the new one, whole.
  */
 import { X509Certificate } from 'node:crypto'
-import { readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { renameSync, rmSync, symlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { writeFileWhole } from '../base/node/files.js'
 import type { KeyPair } from './certificates.js'
+import { readTextFile } from '../base/node/text-file.js'
+import { pemBlocks, pemCertificates } from '../base/pem.js'
 
 export type StoreName = 'kubelet-client' | 'kubelet-server'
 
@@ -33,10 +35,10 @@ export function storedPair(certDir: string, name: StoreName): KeyPair | undefine
 
 export function readPairFile(file: string): KeyPair | undefined {
   try {
-    const text = readFileSync(file, 'utf8')
-    const [cert] = /-----BEGIN CERTIFICATE-----[\s\S]*-----END CERTIFICATE-----\n?/.exec(text) ?? []
-    const [key] = /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?-----END [A-Z ]*PRIVATE KEY-----\n?/.exec(text) ?? []
-    return cert && key ? { cert, key } : undefined
+    const text = readTextFile(file)
+    const certificates = pemCertificates(text)
+    const key = pemBlocks(text).find(({ type }) => type.endsWith('PRIVATE KEY'))
+    return certificates.length > 0 && key ? { cert: `${certificates.join('\n')}\n`, key: `${key.text}\n` } : undefined
   } catch {
     return undefined
   }
@@ -54,8 +56,7 @@ export function lifetimeOf(cert: string): Lifetime {
 
 /** `ca`: a PEM bundle. */
 export function isSignedBy(cert: string, ca: string): boolean {
-  const authorities = ca.match(/-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g) ?? []
-  return authorities.some((pem) => new X509Certificate(cert).verify(new X509Certificate(pem).publicKey))
+  return pemCertificates(ca).some((pem) => new X509Certificate(cert).verify(new X509Certificate(pem).publicKey))
 }
 
 /** Whether a certificate that lies in the store is a later one of the same user in the same cluster, and not what an earlier one left there. */
