@@ -9,10 +9,14 @@ const requestBuckets = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60]
 
 /** Counts what goes over a transport. Made once for all transports of a component. */
 export function requestMetrics(metrics: Metrics, clock: Clock): (transport: Transport, host: string) => Transport {
-  const total = metrics.counter('rest_client_requests_total', 'Requests to the API server by code.', ['code', 'host', 'method'])
+  const total = metrics.counter('rest_client_requests_total', 'Number of requests to the API server, by status code, host and method.', [
+    'code',
+    'host',
+    'method',
+  ])
   const duration = metrics.histogram(
     'rest_client_request_duration_seconds',
-    'How long requests to the API server took.',
+    'Latency of requests to the API server, in seconds.',
     ['host', 'verb'],
     requestBuckets,
   )
@@ -55,11 +59,11 @@ export function queueMetrics(metrics: Metrics, clock: Clock) {
   const labels = ['name']
   const queues = new Map<string, { working(): Iterable<number> }>()
   const families: QueueFamilies = {
-    depth: metrics.gauge('workqueue_depth', 'Keys that wait to be worked on.', labels),
-    adds: metrics.counter('workqueue_adds_total', 'Keys that were added.', labels),
-    retries: metrics.counter('workqueue_retries_total', 'Keys that were added again after a failure.', labels),
-    waited: metrics.histogram('workqueue_queue_duration_seconds', 'How long keys waited.', labels, queueBuckets),
-    worked: metrics.histogram('workqueue_work_duration_seconds', 'How long keys were worked on.', labels, queueBuckets),
+    depth: metrics.gauge('workqueue_depth', 'Number of keys waiting in the queue.', labels),
+    adds: metrics.counter('workqueue_adds_total', 'Number of keys added to the queue.', labels),
+    retries: metrics.counter('workqueue_retries_total', 'Number of keys requeued after a failure.', labels),
+    waited: metrics.histogram('workqueue_queue_duration_seconds', 'Time that keys waited in the queue, in seconds.', labels, queueBuckets),
+    worked: metrics.histogram('workqueue_work_duration_seconds', 'Time spent processing each key, in seconds.', labels, queueBuckets),
   }
   const overQueues = (measure: (seconds: readonly number[]) => number) => () => {
     const nowMs = clock.monotonic()
@@ -70,13 +74,13 @@ export function queueMetrics(metrics: Metrics, clock: Clock) {
   }
   metrics.gaugeOf(
     'workqueue_unfinished_work_seconds',
-    'Seconds of work on keys that are worked on now.',
+    'Total time spent so far on the keys being processed, in seconds.',
     labels,
     overQueues((seconds) => seconds.reduce((sum, each) => sum + each, 0)),
   )
   metrics.gaugeOf(
     'workqueue_longest_running_processor_seconds',
-    'How long the longest work has been going on.',
+    'Time spent so far on the longest-running key, in seconds.',
     labels,
     overQueues((seconds) => seconds.reduce((most, each) => Math.max(most, each), 0)),
   )

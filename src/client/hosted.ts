@@ -1,50 +1,54 @@
-/** The services that a process gives to the components that it hosts: its file system root, its routes and its in-process servers. */
+/** The services that a process provides to the components that it hosts: path and address mapping, and access to in-process servers. */
 import type { ComponentDeps } from '../base/component.js'
 import type { Transport } from './client.js'
 
-/** What a hosted component gets beside the deps of every component. */
+/** The dependencies of a hosted component, in addition to the clock, the random source and the logger. */
 export interface HostedDeps extends ComponentDeps {
-  /** Where lines go that are log lines already: what a program of this machine prints. False: dropped. Absent: they are logged. */
+  /** Writes a line that is already formatted, such as a child process's output. Returns false if the line was dropped. */
   output?(line: string): boolean
-  /** Maps a path of a flag to the one on disk: the files of a node of `up` lie under the node's own root. */
+  /** Maps a path in a flag or configuration file to its path on disk. Each node of a local cluster has its own root directory. */
   resolvePath(path: string): string
   /**
-   * Maps a host to the one to dial. The nodes of `up` have addresses of a network that is only simulated; what listens there
-   * listens on the loopback address, on the same port. Absent: every host is dialled as it is.
+   * Returns the host to dial in place of `host`. Nodes of a local cluster have simulated addresses, and their servers listen on the same
+   * port of the loopback address. If absent, hosts are dialed unchanged.
    */
   route?(host: string): string
-  /** The name of the machine, where it is not the one that this process really runs on. */
+  /** The node's host name. Defaults to the name of the host that runs this process. */
   readonly hostname?: string
-  /** The environment of the container that it runs as. Absent: the process's own. */
+  /** The environment variables of the component's container. Defaults to `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>>
-  /** The API servers hosted by this process: whoever runs beside one talks to it without the wire. Absent: none. */
+  /** The API servers in this process, which a component calls directly instead of over the network. */
   readonly hostedApiServers?: HostedApiServers
-  /** How the servers of this process say how they are, without the wire. Absent: they are asked over it. */
+  /** The health checks of the servers in this process. If absent, probes use the network. */
   readonly hostedHealth?: HostedHealth
 }
 
+/** A registry of the health checks of the servers in this process. */
 export interface HostedHealth {
-  /** A server of this process answers health checks of `host:port` from now on, until the returned function is called. So does a component of its name. */
+  /** Registers a check under `host:port` or a component name. Returns a function that removes it. */
   add(address: string, check: HealthCheck): () => void
+  /** Returns the check that is registered under `host:port` or a component name. */
   find(address: string): HealthCheck | undefined
 }
 
-/** The status code of a GET of this path ("/readyz"). */
+/** Returns the HTTP status code that a GET of `path`, such as "/readyz", would receive. */
 export type HealthCheck = (path: string) => Promise<number>
 
+/** A registry of the API servers in this process. */
 export interface HostedApiServers {
-  /** An API server of this process serves `host:port` from now on, until the returned function is called. */
+  /** Registers the API server that serves `host:port`. Returns a function that removes it. */
   add(address: string, server: HostedApiServer): () => void
-  /** The one that serves `host:port`, if it is in this process. */
+  /** Returns the API server that serves `host:port`, if it runs in this process. */
   find(address: string): HostedApiServer | undefined
 }
 
+/** An API server that runs in this process. */
 export interface HostedApiServer {
   /**
-   * A way in as the holder of this client certificate (PEM), authenticated as over TLS; undefined when it is not accepted.
-   * Without a certificate each request proves itself by its token.
+   * Returns an in-process transport that authenticates with a PEM client certificate, or undefined if the server rejects the certificate.
+   * Without a certificate, each request authenticates with its bearer token.
    */
   transport(clientCertificate?: string): Transport | undefined
-  /** Aborted when the server has ended, however it ended: what is under way with it fails as on a lost connection. */
+  /** Aborted when the server stops or crashes. Requests in flight then fail as they would on a lost connection. */
   readonly gone?: AbortSignal
 }

@@ -51,7 +51,7 @@ it.each([{ crash: false }, { crash: true }])('frees the port of an API server wi
   const { server, port } = await apiServer('missing.sock')
   await server.stop(how)
   expect(await isFree(port)).toBe(true)
-  await expect(server.ready).rejects.toThrow('stopped before it was ready')
+  await expect(server.ready).rejects.toThrow('the component was stopped before it became ready')
   await expect(server.done).resolves.toBeUndefined()
 })
 

@@ -21,7 +21,8 @@ export function clusterClient(access: ClusterAccessOptions, deps: HostedDeps): C
 
 function endpointUrl(endpoint: string): string {
   const server = endpoint.includes('://') ? endpoint : `https://${endpoint}`
-  if (!server.startsWith('https://')) throw new QuorateError('BadEndpoint', `endpoint: ${endpoint} is no https:// address`)
+  if (!server.startsWith('https://'))
+    throw new QuorateError('BadEndpoint', `invalid endpoint ${endpoint} in the kubernetes plugin: the scheme must be https`)
   return server.replace(/\/$/, '')
 }
 
@@ -36,7 +37,7 @@ function inCluster({ resolvePath, env = process.env }: HostedDeps) {
     throw new QuorateError(
       'NotInCluster',
       'unable to load in-cluster configuration, KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined',
-      { remedy: 'Outside of a pod, name a kubeconfig in the kubernetes block.' },
+      { remedy: "Outside a pod, set the kubeconfig option in the Corefile's kubernetes block." },
     )
   const ca = `${serviceAccount}/ca.crt`
   return {

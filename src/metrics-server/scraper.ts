@@ -38,7 +38,7 @@ export class Scraper {
     const { clock, logger, periodMs } = this.#options
     const beganMs = clock.monotonic()
     this.scrape()
-      .catch((error: unknown) => logger.warn('The nodes cannot be listed', { error: messageOf(error) }))
+      .catch((error: unknown) => logger.warn('Failed to list nodes', { error: messageOf(error) }))
       .finally(() => {
         if (!this.#stopped) this.#cancel = clock.timer(Math.max(0, periodMs - (clock.monotonic() - beganMs)), () => this.start())
       })
@@ -63,7 +63,7 @@ export class Scraper {
     try {
       const { status, body } = await this.#pageOf(node, name, used)
       const text = new TextDecoder().decode(body)
-      if (status !== 200) throw new Error(`it answers ${status}: ${text.slice(0, 200)}`)
+      if (status !== 200) throw new Error(`the kubelet returned HTTP ${status}: ${text.slice(0, 200)}`)
       store.record(name, readPage(text, clock.now()))
     } catch (error) {
       logger.warn('Failed to scrape node', { node: name, error: messageOf(error) })

@@ -30,7 +30,8 @@ export async function startEtcd(argv: readonly string[], deps: HostedDeps, fail:
   let stopping = false
   const exited = new Promise<void>((resolve) => {
     child.once('close', (code, signal) => {
-      if (!stopping) fail(new QuorateError('EtcdEnded', `etcd ended by ${signal ?? `exit code ${code}`}: ${last.join('\n')}`))
+      if (!stopping)
+        fail(new QuorateError('EtcdEnded', `etcd failed with ${signal ? `signal ${signal}` : `exit code ${code}`}: ${last.join('\n')}`))
       resolve()
     })
   })
@@ -55,7 +56,14 @@ function mapped(argument: string, resolvePath: (path: string) => string): string
 function spawned(child: BoundChild): Promise<void> {
   return new Promise((resolve, reject) => {
     child.once('spawn', resolve)
-    child.once('error', (error) => reject(new QuorateError('EtcdMissing', `etcd cannot be started: ${error.message}`, { cause: error })))
+    child.once('error', (error) =>
+      reject(
+        new QuorateError('EtcdMissing', `cannot start etcd: ${error.message}`, {
+          cause: error,
+          remedy: 'Install etcd and add it to PATH.',
+        }),
+      ),
+    )
   })
 }
 

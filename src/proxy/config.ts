@@ -61,12 +61,12 @@ export function configOf(document: Document, hostnameOverride: string): KubeProx
   const ms = (path: string[], otherwise = '0s', zeroIsDefault = true) => {
     const value = at(...path) ?? otherwise
     const parsed = parseDurationMs(String(value))
-    if (parsed === undefined || parsed < 0) throw invalid(path.join('.'), value, 'must be a duration that is not negative')
+    if (parsed === undefined || parsed < 0) throw invalid(path.join('.'), value, 'must be a non-negative duration')
     return parsed === 0 && zeroIsDefault ? (parseDurationMs(otherwise) ?? 0) : parsed
   }
   const mode = text(['mode'], 'nftables')
   if (mode !== 'nftables')
-    throw new QuorateError('BadConfig', `the proxy mode "${mode}" is known to kube-proxy but not implemented by Quorate`, {
+    throw new QuorateError('BadConfig', `cannot use proxy mode "${mode}": Quorate implements only nftables`, {
       remedy: 'Leave the mode empty, or set it to nftables.',
     })
   const minSyncMs = ms(['nftables', 'minSyncPeriod'], standard.minSyncPeriod)
@@ -126,7 +126,7 @@ function detectLocal(mode: string, text: (path: string[]) => string, { clusterCI
 
 /** Linux' limit, and nothing that could end the quotes that it is written in. */
 function interfaceName(path: string, name: string): string {
-  if (!/^[^\s"/*]{1,15}$/.test(name)) throw invalid(path, name, 'must be the name of an interface')
+  if (!/^[^\s"/*]{1,15}$/.test(name)) throw invalid(path, name, 'must be a valid interface name')
   return name
 }
 
@@ -137,7 +137,7 @@ function nodePortAddresses(value: unknown): RuleConfig['nodePortAddresses'] {
   if (ranges.length === 0 || (ranges.length === 1 && ranges[0] === 'primary')) return 'primary'
   for (const range of ranges as unknown[])
     if (typeof range !== 'string' || !parseCidr(range))
-      throw invalid('nodePortAddresses', range, 'must be a valid CIDR block, or "primary" alone')
+      throw invalid('nodePortAddresses', range, 'must be a valid CIDR block, or the single value "primary"')
   return ranges as string[]
 }
 

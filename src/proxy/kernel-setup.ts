@@ -18,7 +18,7 @@ export function addressFamilies(): IpFamily[] {
 /** Checks that nftables works and sets the conntrack sysctls. Both need root. */
 export async function prepareKernel({ conntrack }: KubeProxyConfig, { logger }: HostedDeps): Promise<void> {
   await run('nft', ['list', 'tables']).catch((error: unknown) => {
-    throw new QuorateError('NftablesUnusable', `nftables cannot be used: ${messageOf(error)}`, {
+    throw new QuorateError('NftablesUnusable', `cannot use nftables: ${messageOf(error)}`, {
       remedy: 'Install nftables (nft 1.0.1 or later), and run kube-proxy as root.',
       cause: error,
     })
@@ -31,6 +31,6 @@ export async function removeTables({ logger }: HostedDeps): Promise<void> {
     const { ip } = dialectOf(family)
     // Added first, because deleting a table that is not there is an error.
     await run('nft', ['-f', '-'], [`add table ${ip} ${tableName}\ndelete table ${ip} ${tableName}\n`])
-    logger.info('The table has been deleted', { family })
+    logger.info('Deleted the nftables table', { family })
   }
 }

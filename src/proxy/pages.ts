@@ -56,7 +56,10 @@ export async function servePlain(options: ServePlainOptions): Promise<void> {
   } catch (error) {
     const message = `kube-proxy cannot listen on ${address}: ${messageOf(error)}`
     if (hardFail)
-      throw new QuorateError('ListenFailed', message, { cause: error, remedy: 'End what listens there, or choose another port.' })
+      throw new QuorateError('ListenFailed', message, {
+        cause: error,
+        remedy: 'Stop the process that is using the port, or choose another port.',
+      })
     deps.logger.error(message)
     void deps.clock.sleep(bindRetryMs, signal).then(
       () => servePlain(options),

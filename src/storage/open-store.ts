@@ -43,12 +43,11 @@ function isEtcd(servers: readonly string[]): boolean {
 
 async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: StoreAddress): Promise<Store> {
   for (const server of servers) {
-    if (!URL.canParse(server) || new URL(server).port === '') throw refused(servers, `${server} is no URL with a port`)
+    if (!URL.canParse(server) || new URL(server).port === '') throw refused(servers, `${server} must be a URL with a port`)
   }
   const secure = servers.some((server) => server.startsWith('https:'))
-  if (!secure && (tls.ca || tls.cert))
-    throw refused(servers, 'certificates are given (--etcd-cafile, --etcd-certfile), but the URLs are not https://')
-  if (Boolean(tls.cert) !== Boolean(tls.key)) throw refused(servers, '--etcd-certfile and --etcd-keyfile belong together')
+  if (!secure && (tls.ca || tls.cert)) throw refused(servers, '--etcd-cafile and --etcd-certfile require https:// URLs')
+  if (Boolean(tls.cert) !== Boolean(tls.key)) throw refused(servers, '--etcd-certfile and --etcd-keyfile must be set together')
   const [url = ''] = servers
   // Several servers are members of one etcd: any of them may die.
   if (servers.length === 1 && (await offersFrames({ url, tls }, clock))) return connectFramed({ address: { url, tls }, clock })
@@ -88,15 +87,15 @@ function openFramed({ servers, tls, clock, resolvePath }: StoreAddress): Store {
     if (first.startsWith(framedScheme)) {
       const { hostname, port } = new URL(first.replace(framedScheme, 'https:'))
       const { ca, cert, key } = tls
-      if (!ca || !cert || !key) throw refused(servers, '--etcd-cafile, --etcd-certfile and --etcd-keyfile are needed')
+      if (!ca || !cert || !key) throw refused(servers, '--etcd-cafile, --etcd-certfile and --etcd-keyfile are required')
       return connectFramed({ address: { host: hostname, port: Number(port), tls: { ca, cert, key } }, clock })
     }
   }
-  throw refused(servers, 'give http(s):// URLs of etcd members, or the one socket of `quorate etcd`')
+  throw refused(servers, 'expected http:// or https:// URLs of etcd members, or a single address of "quorate etcd"')
 }
 
 function refused(servers: readonly string[], why: string): QuorateError {
-  return new QuorateError('StoreUnknown', `--etcd-servers=${servers.join(',')} cannot be used: ${why}`, {
-    remedy: 'For example --etcd-servers=https://127.0.0.1:2379, or unix:///path for the socket of `quorate etcd`.',
+  return new QuorateError('StoreUnknown', `cannot use --etcd-servers=${servers.join(',')}: ${why}`, {
+    remedy: 'Specify a URL such as https://127.0.0.1:2379, or unix:///PATH for the socket of "quorate etcd".',
   })
 }

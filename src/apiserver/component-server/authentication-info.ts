@@ -35,7 +35,9 @@ export async function followAuthenticationInfo(
       told = text
     } catch (error) {
       if (signal.aborted) return
-      logger.warn('The authorities of the cluster cannot be read', { error: messageOf(error) })
+      logger.warn('Failed to read the client CAs from the ConfigMap kube-system/extension-apiserver-authentication', {
+        error: messageOf(error),
+      })
       waitMs = retryMs
     }
     await clock.sleep(waitMs, signal).catch(() => undefined)

@@ -24,8 +24,8 @@ export async function ownCertificate({ directory, name, names, nowMs }: OwnCerti
   if (directory !== '' && (existsSync(certFile) || existsSync(keyFile))) {
     const [cert, key] = [readTextFileIfPresent(certFile), readTextFileIfPresent(keyFile)]
     if (cert !== undefined && key !== undefined) return { cert, key }
-    throw new QuorateError('CertificateIncomplete', `${certFile} and ${keyFile} belong together, and one of them is not there`, {
-      remedy: 'Bring the other one back, or remove both: new ones are made then.',
+    throw new QuorateError('CertificateIncomplete', `cannot load the serving certificate: only one of ${certFile} and ${keyFile} exists`, {
+      remedy: 'Restore the missing file, or delete the other one to generate a new pair.',
     })
   }
   const authority = await createAuthority(`${names.commonName.slice(0, 50)}-ca`, { nowMs })

@@ -33,7 +33,7 @@ export async function servePlain(options: PlainOptions): Promise<{ readonly port
       reject(
         new QuorateError('ListenFailed', `${component} cannot listen on ${host}:${port}: ${error.message}`, {
           cause: error,
-          remedy: `End what listens there, or choose another address with --${flag}.`,
+          remedy: `Stop the process that is using the port, or choose another address with --${flag}.`,
         }),
       ),
     )

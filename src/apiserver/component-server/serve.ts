@@ -83,7 +83,7 @@ export async function assertPortFree(place: Place): Promise<void> {
 function listenFailed({ component, host, port }: Place, error: unknown): QuorateError {
   return new QuorateError('ListenFailed', `${component} cannot listen on ${host}:${port}: ${messageOf(error)}`, {
     cause: error,
-    remedy: 'End what listens there, or choose another port.',
+    remedy: 'Stop the process that is using the port, or choose another port.',
   })
 }
 
@@ -204,7 +204,7 @@ class ComponentServer {
 
   #refuse(request: ApiRequest, responder: Responder, error: unknown): void {
     if (error instanceof StatusError) return responder.respond(error.code, jsonHeaders, [Buffer.from(JSON.stringify(error.status))])
-    this.#options.deps.logger.warn('A request failed', { path: request.path, error: messageOf(error) })
+    this.#options.deps.logger.warn('Failed to handle a request', { path: request.path, error: messageOf(error) })
     respondText(responder, 500, `Internal Server Error: ${messageOf(error)}\n`)
   }
 }

@@ -61,7 +61,7 @@ export function pageFetcher({ clock, route }: HostedDeps): (authorities: string)
 
 async function inTime<T>(clock: Clock, timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const limit = new AbortController()
-  const cancel = clock.timer(timeoutMs, () => limit.abort(new Error(`no answer within ${timeoutMs} ms`)))
+  const cancel = clock.timer(timeoutMs, () => limit.abort(new Error(`timed out after ${timeoutMs} ms`)))
   try {
     return await work(limit.signal)
   } catch (error) {

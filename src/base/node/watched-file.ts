@@ -35,10 +35,10 @@ export function watchFile({ path, flag, clock, logger, reloads, apply }: Watched
       present = text
       await apply(text)
       reloads?.inc(['success'])
-      logger.info('Configuration was read again', { flag, path })
+      logger.info('Reloaded the configuration file', { flag, path })
     } catch (error) {
       reloads?.inc(['failure'])
-      logger.error('Configuration cannot be read again; the one before stays', { flag, path, error: messageOf(error) })
+      logger.error('Failed to reload the configuration file, keeping the previous configuration', { flag, path, error: messageOf(error) })
     }
   }
   let looking = Promise.resolve()

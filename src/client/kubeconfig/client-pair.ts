@@ -45,7 +45,7 @@ export function currentPair(source: PairSource, { clock, logger }: { readonly cl
       current = latest(source.read ? source.read() : source.pair) ?? current
     } catch (error) {
       // The last one may still be good.
-      logger.error('A renewed client certificate cannot be read', { files: files.join(','), error: messageOf(error) })
+      logger.error('Failed to read the renewed client certificate', { files: files.join(','), error: messageOf(error) })
     }
     return current
   }

@@ -122,7 +122,7 @@ function tokenOf({ token, tokenFile, credentials }: ClusterAccess, { clock, logg
       text = decodeText(readFileSync(tokenFile), tokenFile).trim() || text
     } catch (error) {
       // The last token may still be good.
-      logger.error('The token file cannot be read', { file: tokenFile, error: messageOf(error) })
+      logger.error('Failed to read the token file', { file: tokenFile, error: messageOf(error) })
     }
     return text
   }
@@ -177,7 +177,7 @@ class HostedTransport implements Transport {
   }
 }
 
-const goneError = () => new ConnectionError('the API server of this process has ended')
+const goneError = () => new ConnectionError('the API server in this process has stopped')
 
 function orGone<T>(promise: Promise<T>, gone: AbortSignal): Promise<T> {
   if (gone.aborted) return Promise.reject(goneError())

@@ -151,8 +151,8 @@ function withFile(file: string, flags: string, write: (descriptor: number) => vo
 }
 
 function unwritable(path: string, error: unknown): QuorateError {
-  return new QuorateError('KubeconfigUnwritable', `${path} cannot be made: ${messageOf((error as Error).cause ?? error)}`, {
-    remedy: 'Make the directory writable, or give another file with --kubeconfig or KUBECONFIG.',
+  return new QuorateError('KubeconfigUnwritable', `${path} cannot be created: ${messageOf((error as Error).cause ?? error)}`, {
+    remedy: 'Make the directory writable, or choose another file with --kubeconfig or KUBECONFIG.',
     cause: error,
   })
 }

@@ -99,7 +99,7 @@ test('after a 401 the plugin runs again and the request is repeated once', async
 test.each([
   ['process.exit(3) // secret', {}, 'failed with exit code 3'],
   ['', { command: './missing' }, `${join(folder, 'missing')} was not found`],
-  ['console.log("secret")', {}, 'neither a token nor a certificate'],
+  ['console.log("secret")', {}, 'did not print an ExecCredential that contains a token or a certificate'],
   [print('{ clientKeyData: "secret" }'), {}, 'only one of'],
   ['console.log(`{"apiVersion": "v0", "status": {"token": "secret"}}`)', {}, 'an apiVersion other than'],
   ['console.log("secret".repeat(1e6)); process.stdout.on("error", () => {})', {}, 'more than 1 MiB'],

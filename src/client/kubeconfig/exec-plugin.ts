@@ -104,7 +104,7 @@ function credentialsIn(output: Buffer, apiVersion: string, fail: Fail): Credenti
     typeof status[name] === 'string' ? status[name] || undefined : undefined,
   )
   if (!cert !== !key) throw fail('returned only one of clientCertificateData and clientKeyData')
-  if (!token && !cert) throw fail('printed no ExecCredential, or one with neither a token nor a certificate')
+  if (!token && !cert) throw fail('did not print an ExecCredential that contains a token or a certificate')
   const expiresAtMs = expiry === undefined ? undefined : Date.parse(expiry)
   if (Number.isNaN(expiresAtMs)) throw fail('returned an expirationTimestamp that is not an RFC 3339 time')
   return { token: token?.trim(), cert, key, expiresAtMs }

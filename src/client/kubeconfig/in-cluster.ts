@@ -19,7 +19,7 @@ export function inClusterAccess({ env = process.env, resolvePath }: HostedDeps):
     throw new QuorateError(
       'NotInCluster',
       'unable to load in-cluster configuration, KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined',
-      { remedy: 'Outside of a pod, give --kubeconfig.' },
+      { remedy: 'Outside a pod, pass --kubeconfig.' },
     )
   return {
     server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,

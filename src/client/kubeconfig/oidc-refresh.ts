@@ -53,7 +53,7 @@ async function tokenEndpoint({ issuer, ca }: Refresh, clock: Clock): Promise<URL
     const { protocol } = url
     url = new URL(next, url)
     if (url.protocol !== 'https:' && url.protocol !== protocol)
-      throw new Error(`the identity provider refers to ${url.origin}, without TLS`)
+      throw new Error(`the identity provider refers to ${url.origin}, which does not use TLS`)
     if (!isRedirect) return url
   }
 }

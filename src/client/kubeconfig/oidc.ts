@@ -15,7 +15,7 @@ export function oidcCredentials({ name, source, value }: Entry<User>, reader: En
   const { name: provider = '', config = {} } = value['auth-provider'] ?? {}
   if (provider !== 'oidc')
     throw reader.invalid(
-      `auth-provider ${JSON.stringify(provider)} is not supported, here or in kubectl`,
+      `auth-provider ${JSON.stringify(provider)} is not supported by Quorate or kubectl`,
       'Switch to an exec plugin, such as gke-gcloud-auth-plugin for gcp or kubelogin for azure.',
     )
   const { 'idp-issuer-url': issuer, 'client-id': clientId, 'client-secret': clientSecret = '' } = config

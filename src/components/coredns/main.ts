@@ -9,12 +9,13 @@ import { dnsLog } from '../../dns/log.js'
 import { dnsMetrics } from '../../dns/metrics.js'
 import { implementedPlugins } from '../../dns/plugins/registry.js'
 import { machineNetwork } from '../../dns/sockets/machine.js'
-import { FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { FlagError, type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import { packageVersion, platformName } from '../../api/version.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { matching, readText } from '../../dns/corefile/files.js'
 import { clusterClient } from '../../dns/cluster-client.js'
+import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 
 const name = 'coredns'
 
@@ -22,21 +23,28 @@ const name = 'coredns'
 const corednsVersion = '1.14.2'
 
 const definitions: readonly FlagDefinition[] = [
-  { name: 'conf', type: 'string', default: 'Corefile', help: 'Corefile to load.' },
-  { name: 'dns.port', type: 'int', default: '53', help: 'Port of server blocks that name none.' },
-  { name: 'p', type: 'int', default: '53', help: 'The same.' },
-  { name: 'pidfile', type: 'string', help: 'File to write the process id to.' },
-  { name: 'plugins', type: 'bool', help: 'List the plugins and end.' },
-  { name: 'quiet', type: 'bool', help: 'Say nothing at the start.' },
-  { name: 'version', type: 'bool', help: 'Show the version and end.' },
-  { name: 'v', type: 'int', default: '0' },
+  { name: 'conf', type: 'string', default: 'Corefile', help: 'Path to the Corefile.' },
+  { name: 'dns.port', type: 'int', default: '53', help: 'Port for server blocks that do not specify one.' },
+  { name: 'p', type: 'int', default: '53', help: 'Alias for --dns.port.' },
+  { name: 'pidfile', type: 'string', help: 'Path of a file to write the process ID to.' },
+  { name: 'plugins', type: 'bool', help: 'List the supported plugins and exit.' },
+  { name: 'quiet', type: 'bool', help: 'Do not print the startup banner.' },
+  { name: 'version', type: 'bool', help: 'Print the version and exit.' },
+  verbosityFlag,
 ]
 
-const table: FlagTable = { component: name, definitions, implemented: new Set(definitions.map((definition) => definition.name)) }
+const table: DocumentedFlags = {
+  component: name,
+  description: "Run the cluster DNS server. It reads a Corefile and accepts CoreDNS's flags, written with one dash or two.",
+  example: '--conf=/etc/coredns/Corefile',
+  definitions,
+  implemented: new Set(definitions.map((definition) => definition.name)),
+}
 
 export const coredns: ComponentMain = {
   name,
-  help: () => usage(table, "The cluster's DNS server, configured by a Corefile as CoreDNS is."),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     // Go's flags have one dash or two.
     const flags = parseFlags(
@@ -99,7 +107,7 @@ async function startServer(flags: Flags, { deps, line, fail }: Started) {
 function corefile(flags: Flags, { resolvePath, env = process.env }: HostedDeps): CorefileOptions {
   const file = flags.string('conf')
   const port = Number(flags.has('p') ? flags.string('p') : flags.string('dns.port'))
-  if (!(port >= 0 && port < 65_536)) throw new FlagError(`--dns.port: ${port} is no port`)
+  if (!(port >= 0 && port < 65_536)) throw new FlagError(`--dns.port: invalid port ${port}`, 'Specify a number from 0 to 65535.')
   return {
     file,
     text: readText(resolvePath(file), file, 'loading Corefile: '),

@@ -2,8 +2,17 @@
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { etcdHelp, startEtcd } from '../../node/etcd-process.js'
 
+const introduction = `Run the etcd binary that is installed on this host. All flags are passed to etcd.
+
+Usage:
+  quorate etcd-host [etcd flags]
+
+Example:
+  quorate etcd-host --data-dir=/var/lib/etcd
+`
+
 export const etcdHost: ComponentMain = {
   name: 'etcd-host',
-  help: () => etcdHelp() ?? 'etcd is not installed\n',
+  help: () => `${introduction}\n${etcdHelp() ?? 'etcd is not installed, so its flags cannot be listed.\n'}`,
   start: (argv, deps) => running(async (fail) => startEtcd(argv, deps, fail)),
 }

@@ -1,61 +1,74 @@
 /** The flags of `quorate etcd`, which have the same names as etcd's. */
-import type { FlagDefinition, FlagTable } from '../../node/flags/flags.js'
+import { type FlagDefinition, verbosityFlag } from '../../node/flags/flags.js'
+import type { DocumentedFlags } from '../../node/flags/usage.js'
 
 export const quotaVariable = 'ETCD_QUOTA_BACKEND_BYTES'
 /** The same as etcd's. */
 export const defaultQuotaBytes = 2 * 2 ** 30
 
 const definitions: readonly FlagDefinition[] = [
-  { name: 'name', type: 'string', default: 'default', section: 'member' },
+  { name: 'name', type: 'string', default: 'default', section: 'member', help: 'Name of this member in the member list.' },
   {
     name: 'data-dir',
     type: 'string',
     default: 'default.etcd',
     section: 'member',
-    help: 'Directory of the store. Open in one process at a time.',
+    help: 'Directory that holds the data. Only one process can use it at a time.',
   },
   {
     name: 'listen-client-urls',
     type: 'strings',
     default: '',
     section: 'member',
-    help: 'unix:///path (pipe:NAME on Windows): a socket that only this user may open. http(s)://ip:port: the etcd v3 API. quorate+https://ip:port: as unix.',
+    help: "URLs to serve clients on. Required. http://IP:PORT and https://IP:PORT serve the etcd v3 API. unix:///PATH (pipe:NAME on Windows) and quorate+https://IP:PORT serve only Quorate's API servers, over a faster protocol. Only the current user can open the socket.",
   },
   {
     name: 'listen-peer-urls',
     type: 'strings',
     default: '',
     section: 'member',
-    help: 'Nobody is listened for: this member is always the only one.',
+    help: 'Accepted for compatibility with etcd and ignored, because the store has no peers.',
   },
-  { name: 'listen-metrics-urls', type: 'strings', default: '', section: 'member', help: 'Where /health and /metrics are served.' },
+  {
+    name: 'listen-metrics-urls',
+    type: 'strings',
+    default: '',
+    section: 'member',
+    help: 'http:// or https:// URLs to serve /health and /metrics on.',
+  },
   {
     name: 'listen-maintenance-url',
     type: 'string',
     section: 'member',
-    help: 'Socket (unix:///path, or pipe:NAME on Windows) on which to serve the etcd v3 API, for snapshots and defragmentation.',
+    help: 'Socket (unix:///PATH, or pipe:NAME on Windows) to serve the etcd v3 API on, for snapshots and defragmentation.',
   },
   {
     name: 'quota-backend-bytes',
     type: 'int',
     default: '0',
     section: 'member',
-    help: `Size of the stored data above which puts are rejected. 0 means $${quotaVariable}, or 2 GiB. A negative value disables the quota.`,
+    help: `Size of the stored data, in bytes, above which puts are rejected. 0 means the value of ${quotaVariable}, or 2 GiB if that is not set. A negative value disables the quota.`,
   },
   {
     name: 'unsafe-no-fsync',
     type: 'bool',
     default: 'false',
     section: 'unsafe feature',
-    help: 'Do not wait for the disk: a power cut loses the last writes. For tests.',
+    help: 'Do not sync writes to disk. A power failure loses the latest writes, so use this only in tests.',
   },
-  { name: 'advertise-client-urls', type: 'strings', default: '', section: 'clustering', help: 'What the member list says.' },
+  {
+    name: 'advertise-client-urls',
+    type: 'strings',
+    default: '',
+    section: 'clustering',
+    help: 'Client URLs to report in the member list. Defaults to the URL that the client connected to.',
+  },
   {
     name: 'initial-cluster-state',
     type: 'string',
     default: 'new',
     section: 'clustering',
-    help: '"new" creates a store if the data directory has none. "existing" fails instead.',
+    help: 'Action if the data directory holds no store: "new" creates one, and "existing" fails.',
   },
   { name: 'auto-compaction-mode', type: 'string', default: 'periodic', section: 'clustering' },
   {
@@ -63,19 +76,39 @@ const definitions: readonly FlagDefinition[] = [
     type: 'string',
     default: '5m',
     section: 'clustering',
-    help: 'History is kept at least so long: a duration, or hours. 0: for ever.',
+    help: 'Minimum time to keep old revisions, as a duration or a number of hours. 0 disables compaction. Only periodic compaction is supported.',
   },
-  { name: 'cert-file', type: 'string', section: 'security' },
-  { name: 'key-file', type: 'string', section: 'security' },
-  { name: 'trusted-ca-file', type: 'string', section: 'security', help: "The authority of clients' certificates." },
-  { name: 'client-cert-auth', type: 'bool', default: 'false', section: 'security', help: 'Refuse clients without a certificate.' },
-  { name: 'log-level', type: 'string', default: 'info', section: 'logging', help: 'The least grave lines: debug, info, warn, error.' },
-  { name: 'v', type: 'int', default: '0', section: 'logging' },
+  {
+    name: 'cert-file',
+    type: 'string',
+    section: 'security',
+    help: 'Path to the PEM serving certificate. Required for https:// and quorate+https:// URLs.',
+  },
+  { name: 'key-file', type: 'string', section: 'security', help: 'Path to the private key for --cert-file.' },
+  {
+    name: 'trusted-ca-file',
+    type: 'string',
+    section: 'security',
+    help: 'Path to the CA certificate that verifies client certificates. Required with --client-cert-auth and for quorate+https:// URLs.',
+  },
+  {
+    name: 'client-cert-auth',
+    type: 'bool',
+    default: 'false',
+    section: 'security',
+    help: 'Reject TLS clients that have no valid client certificate.',
+  },
+  { name: 'log-level', type: 'string', default: 'info', section: 'logging', help: 'Lowest severity to log: debug, info, warn or error.' },
+  verbosityFlag,
 ]
 const notImplemented = new Set(['auto-compaction-mode'])
 
-export const table: FlagTable = {
+export const table: DocumentedFlags = {
   component: 'etcd',
+  description:
+    "Serve Quorate's embedded store over the etcd v3 API. Several API servers can share the store, but it has one member and is not replicated.",
+  example: '--data-dir=/var/lib/quorate-store --listen-client-urls=http://127.0.0.1:2379',
+
   definitions,
   implemented: new Set(definitions.map(({ name }) => name).filter((name) => !notImplemented.has(name))),
 }

@@ -84,15 +84,15 @@ describe('quorate etcd and --etcd-servers', () => {
 
   it('refuses addresses that cannot be meant', async () => {
     const refused: [Partial<StoreAddress>, RegExp][] = [
-      [{ servers: ['127.0.0.1:2379'] }, /give http\(s\):\/\/ URLs/],
-      [{ servers: ['http://127.0.0.1:2379', 'unix:///a'] }, /give http\(s\):\/\/ URLs/],
+      [{ servers: ['127.0.0.1:2379'] }, /expected http:\/\/ or https:\/\/ URLs/],
+      [{ servers: ['http://127.0.0.1:2379', 'unix:///a'] }, /expected http:\/\/ or https:\/\/ URLs/],
       [{ servers: ['http://127.0.0.1:2379'], tls: { ca: 'x' } }, /not https/],
-      [{ servers: ['https://127.0.0.1:2379'], tls: { cert: 'x' } }, /belong together/],
+      [{ servers: ['https://127.0.0.1:2379'], tls: { cert: 'x' } }, /must be set together/],
       [{ servers: ['quorate+https://127.0.0.1:2379'] }, /are needed/],
     ]
     for (const [address, why] of refused) await expect(open(address)).rejects.toThrow(why)
     const run = (...argv: string[]) => etcd.start(argv, { clock, random: seededRandom(1), logger, resolvePath })
-    expect(() => run('--listen-client-urls=ftp://a:1')).toThrow(/not an address/)
+    expect(() => run('--listen-client-urls=ftp://a:1')).toThrow(/invalid listen URL/)
     expect(() => run('--listen-client-urls=https://127.0.0.1:1')).toThrow(/needs --cert-file/)
     expect(() => run('--initial-cluster=a=http://127.0.0.1:2380')).toThrow('unknown flag: --initial-cluster')
   })

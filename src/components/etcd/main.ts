@@ -11,11 +11,12 @@ import { apiVersion } from '../../storage/etcd-server/member.js'
 import { serveMetrics } from '../../storage/etcd-server/metrics-server.js'
 import { serveEtcd } from '../../storage/etcd-server/server.js'
 import { serveFramed } from '../../storage/framed/server.js'
-import { durationMs, FlagError, type Flags, parseFlags, usage } from '../../node/flags/flags.js'
+import { durationMs, FlagError, type Flags, parseFlags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { defaultQuotaBytes, quotaVariable, table } from './flags.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
+import { usage } from '../../node/flags/usage.js'
 
 const framedScheme = 'quorate+https:'
 
@@ -26,19 +27,23 @@ interface Closable {
 export const etcd: ComponentMain = {
   name: 'etcd',
   version: `etcd Version: ${apiVersion}`,
-  help: () =>
-    usage(table, "Quorate's embedded store as a process of its own: one member of the etcd v3 API, shared by several API servers."),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     const urls = flags.list('listen-client-urls')
-    if (urls.length === 0) throw new FlagError('--listen-client-urls must be specified', 'For example unix:///run/quorate/store.sock.')
+    if (urls.length === 0)
+      throw new FlagError('--listen-client-urls is required', 'Specify a URL, for example --listen-client-urls=http://127.0.0.1:2379.')
     for (const url of urls) checkUrl('listen-client-urls', url, /^(unix:\/\/\/|pipe:.|https?:|quorate\+https:)/)
     for (const url of flags.list('listen-metrics-urls')) checkUrl('listen-metrics-urls', url, /^https?:/)
     const compactionIntervalMs = retentionMs(flags.string('auto-compaction-retention'))
     const maintenanceUrl = flags.string('listen-maintenance-url')
     const maintenancePath = socketPath(maintenanceUrl)
     if (maintenanceUrl !== '' && !maintenancePath)
-      throw new FlagError(`--listen-maintenance-url=${maintenanceUrl}: not a socket`, 'Specify unix:///path, or pipe:NAME on Windows.')
+      throw new FlagError(
+        `--listen-maintenance-url=${maintenanceUrl}: invalid socket address`,
+        'Specify unix:///path, or pipe:NAME on Windows.',
+      )
     const clusterState = flags.string('initial-cluster-state')
     if (clusterState !== 'new' && clusterState !== 'existing')
       throw new FlagError(`--initial-cluster-state=${clusterState}: unknown state`, 'Specify "new" or "existing".')
@@ -71,7 +76,10 @@ export const etcd: ComponentMain = {
         }
       } catch (error) {
         await close()
-        throw new QuorateError('ListenFailed', `the store cannot listen: ${(error as Error).message}`, { cause: error })
+        throw new QuorateError('ListenFailed', `the store cannot listen: ${(error as Error).message}`, {
+          cause: error,
+          remedy: 'Check the listen URLs, and that no other process is using them.',
+        })
       }
       logger.info('Serving the embedded store', { urls: urls.join(','), revision: engine.durableRevision })
       return { stop: close }
@@ -112,10 +120,10 @@ function tlsOf(flags: Flags, urls: readonly string[], { resolvePath }: HostedDep
   const secure = [...urls, ...flags.list('listen-metrics-urls')].find((url) => /^(quorate\+)?https:/.test(url))
   const [cert, key, ca] = ['cert-file', 'key-file', 'trusted-ca-file'].map((name) => readFlagFile(flags, name, resolvePath))
   if (!secure) return undefined
-  if (!cert || !key) throw new FlagError(`${secure} needs --cert-file and --key-file`)
+  if (!cert || !key) throw new FlagError(`--cert-file and --key-file are required to serve ${secure}`)
   const framed = urls.some((url) => url.startsWith(framedScheme))
   if (flags.bool('client-cert-auth') || framed) {
-    if (!ca) throw new FlagError(`--trusted-ca-file must be specified with ${framed ? framedScheme : '--client-cert-auth'}`)
+    if (!ca) throw new FlagError(`--trusted-ca-file is required with ${framed ? framedScheme : '--client-cert-auth'}`)
     return { cert, key, ca }
   }
   return { cert, key }
@@ -124,13 +132,13 @@ function tlsOf(flags: Flags, urls: readonly string[], { resolvePath }: HostedDep
 /** Returns 0 for no quota. */
 function quotaOf(flags: Flags, { env = process.env }: HostedDeps): number {
   const variable = env[quotaVariable] || '0'
-  if (!/^-?\d+$/.test(variable)) throw new FlagError(`${quotaVariable}=${variable}: not an integer`, 'Specify a number of bytes.')
+  if (!/^-?\d+$/.test(variable)) throw new FlagError(`${quotaVariable}=${variable}: invalid integer`, 'Specify a number of bytes.')
   return Math.max(0, flags.int('quota-backend-bytes') || Number(variable) || defaultQuotaBytes)
 }
 
 function logLevel(flags: Flags): LogLevel {
   const level = flags.string('log-level')
-  if (!isLogLevel(level)) throw new FlagError(`--log-level=${level}: unrecognized level`, `Known are: ${logLevels.join(', ')}.`)
+  if (!isLogLevel(level)) throw new FlagError(`--log-level=${level}: unrecognized level`, `Specify one of: ${logLevels.join(', ')}.`)
   return level
 }
 
@@ -138,8 +146,8 @@ function checkUrl(flag: string, url: string, scheme: RegExp): void {
   const usable = scheme.test(url) && (socketPath(url) !== undefined || (URL.canParse(url) && /:\d+\/?$/.test(url)))
   if (!usable)
     throw new FlagError(
-      `--${flag}=${url}: not an address that can be served`,
-      'Give http://127.0.0.1:2379, https:// with certificates, or unix:///path.',
+      `--${flag}=${url}: invalid listen URL`,
+      'Specify a URL with a port, such as http://127.0.0.1:2379. --listen-client-urls also accepts unix:///PATH.',
     )
 }
 

@@ -5,7 +5,7 @@ import { untilAborted } from '../../base/until-aborted.js'
 import type { Client } from '../../client/client.js'
 import { type Fleet, startFleet } from '../../kubelet/fleet/fleet.js'
 import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
-import { FlagError, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { type FlagDefinition, FlagError, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import { gitVersion, packageVersion, platformName } from '../../api/version.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
@@ -15,26 +15,38 @@ import type { Serving } from '../../apiserver/component-server/serve.js'
 import { componentMetrics } from '../../node/process-metrics.js'
 import { parseFleetNodes } from '../../kubelet/fleet/nodes-file.js'
 import { parseFlagPath, readFlagFile } from '../../node/flags/flag-files.js'
+import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 
-const definitions = [
-  { name: 'kubeconfig', type: 'string', help: 'How to reach the API server, and as whom: it acts for every node.' },
-  { name: 'nodes', type: 'strings', help: 'Simulated nodes, NAME or NAME=IP.' },
+const definitions: readonly FlagDefinition[] = [
+  { name: 'kubeconfig', type: 'string', help: 'Path to a kubeconfig file. Its user acts for all of the nodes. Required.' },
+  { name: 'nodes', type: 'strings', help: 'Comma-separated nodes to simulate, each as NAME or NAME=IP.' },
   {
     name: 'config',
     type: 'string',
-    help: 'A JSON or YAML file {"nodes": [{"name", "ip", "labels", "taints", "capacity", "stopped"}]} that is followed.',
+    help: 'Path to a YAML or JSON file with a "nodes" list of additional nodes to simulate. The file is reloaded when it changes.',
   },
-  { name: 'address', type: 'ip', default: '0.0.0.0', help: 'Where the kubelet server of all nodes listens.' },
-  { name: 'port', type: 'int', default: '10250', help: 'Port of the kubelet server of all nodes; 0 for none.' },
-  { name: 'tls-cert-file', type: 'string' },
-  { name: 'tls-private-key-file', type: 'string' },
-  { name: 'client-ca-file', type: 'string', help: 'Whose certificates the server trusts.' },
-  { name: 'start-delay', type: 'duration', default: '100ms', help: 'How long a simulated container takes to start.' },
-  { name: 'pod-cidr-wait', type: 'duration', default: '5s', help: 'How long pods of a new node wait for its podCIDR.' },
-  { name: 'v', type: 'int', default: '0' },
-] as const
+  { name: 'address', type: 'ip', default: '0.0.0.0', help: 'IP address of the kubelet API, which all of the nodes share.' },
+  { name: 'port', type: 'int', default: '10250', help: 'Port of the kubelet API. 0 disables the API.' },
+  { name: 'tls-cert-file', type: 'string', help: 'Path to the PEM serving certificate. If not set, one is generated at startup.' },
+  { name: 'tls-private-key-file', type: 'string', help: 'Path to the private key for --tls-cert-file.' },
+  { name: 'client-ca-file', type: 'string', help: 'Path to the CA certificate that verifies clients of the kubelet API.' },
+  { name: 'start-delay', type: 'duration', default: '100ms', help: 'Time that a simulated container takes to start.' },
+  {
+    name: 'pod-cidr-wait',
+    type: 'duration',
+    default: '5s',
+    help: "Maximum time that pods on a new node wait for the node's podCIDR. After that, they get addresses from a shared range.",
+  },
+  verbosityFlag,
+]
 
-const table: FlagTable = { component: 'fleet', definitions, implemented: new Set(definitions.map(({ name }) => name)) }
+const table: DocumentedFlags = {
+  component: 'fleet',
+  description: 'Simulate many nodes in one process. The nodes register with the cluster and report pod status, but run no containers.',
+  example: '--kubeconfig=/etc/kubernetes/admin.conf --nodes=sim-1,sim-2,sim-3 --port=0',
+  definitions,
+  implemented: new Set(definitions.map(({ name }) => name)),
+}
 /** Who may ask: as kubeadm configures a kubelet. */
 const access = {
   anonymous: false,
@@ -49,10 +61,12 @@ const followMs = 500
 
 export const fleet: ComponentMain = {
   name: 'fleet',
-  help: () => usage(table, 'Simulated nodes: kubelets without containers, as many as you like in one process.'),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
-    if (flags.string('kubeconfig') === '') throw new FlagError('--kubeconfig must be specified')
+    if (flags.string('kubeconfig') === '')
+      throw new FlagError('--kubeconfig is required', 'Specify a kubeconfig file whose user can manage nodes and pods.')
     const given = flags.list('nodes').map(nodeOf)
     return running((_fail, stopping) => start(flags, given, deps, stopping))
   },
@@ -94,7 +108,7 @@ async function start(
     await stop({ crash: true })
     throw error
   }
-  logger.info('Every node is registered', { nodes: nodes.length })
+  logger.info('Registered all nodes', { nodes: nodes.length })
   return { stop }
 }
 
@@ -125,9 +139,9 @@ function follow(file: string, given: readonly FleetNode[], fleet: Fleet, deps: H
     try {
       const nodes = [...given, ...readNodes(file, deps)]
       fleet.setNodes(nodes)
-      logger.info('The list of nodes has changed', { nodes: nodes.length })
+      logger.info('Reloaded the list of nodes', { nodes: nodes.length })
     } catch (error) {
-      logger.error('The list of nodes cannot be read; the last one stays', { file, error: messageOf(error) })
+      logger.error('Failed to reload the list of nodes, keeping the previous list', { file, error: messageOf(error) })
     }
   })
 }
@@ -138,6 +152,10 @@ function readNodes(file: string, { logger }: HostedDeps): FleetNode[] {
 
 function nodeOf(text: string): FleetNode {
   const [name = '', ip] = text.split('=')
-  if (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(name)) throw new FlagError(`--nodes: ${JSON.stringify(text)} is no NAME or NAME=IP`)
+  if (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(name))
+    throw new FlagError(
+      `--nodes: invalid node ${JSON.stringify(text)}`,
+      'Specify NAME or NAME=IP. A name consists of lowercase letters, digits, hyphens and dots.',
+    )
   return { name, ...(ip ? { ip } : {}) }
 }

@@ -5,37 +5,55 @@ import { hostPathProvisioner } from '../../controllers/host-path-provisioner/hos
 import { hostPathManifests } from '../../controllers/host-path-provisioner/manifests.js'
 import { provisionerName } from '../../controllers/host-path-provisioner/objects.js'
 import { startControllerManager } from '../../controllers/manager/manager.js'
-import { type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectInCluster } from '../../client/kubeconfig/in-cluster.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { nativeImage } from '../../manifests/images.js'
 import { printedManifests } from '../printed-manifests.js'
+import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 
 const name = 'host-path-provisioner'
 
 const definitions: readonly FlagDefinition[] = [
-  { name: 'kubeconfig', type: 'string', help: 'Kubeconfig to use. Without one: the service account of the pod that this runs in.' },
-  { name: 'path', type: 'string', default: '/opt/local-path-provisioner', help: 'Where volumes are made on each node.' },
+  {
+    name: 'kubeconfig',
+    type: 'string',
+    help: 'Path to a kubeconfig file. Defaults to the ServiceAccount of the pod that runs this command.',
+  },
+  { name: 'path', type: 'string', default: '/opt/local-path-provisioner', help: 'Directory on each node in which volumes are created.' },
   {
     name: 'helper-image',
     type: 'string',
     default: 'busybox:stable',
-    help: 'Image with sh, mkdir and rm that makes and removes directories.',
+    help: 'Image of the helper pods that create and delete volume directories. It must contain sh, mkdir and rm.',
   },
-  { name: 'helper-namespace', type: 'string', default: 'kube-system', help: 'Namespace of the helper pods.' },
-  { name: 'print-manifests', type: 'bool', help: 'Print what makes it part of a cluster, for "kubectl apply -f -", and end.' },
-  { name: 'leader-elect', type: 'bool', help: 'Work only while this process holds the lease.' },
-  { name: 'shutdown-timeout', type: 'duration', default: '5s', help: 'How long a stop waits for work under way.' },
-  { name: 'v', type: 'int', default: '0' },
+  {
+    name: 'helper-namespace',
+    type: 'string',
+    default: 'kube-system',
+    help: 'Namespace of the helper pods and of the leader election Lease.',
+  },
+  { name: 'print-manifests', type: 'bool', help: 'Print the manifests that install this component in a cluster, and exit.' },
+  { name: 'leader-elect', type: 'bool', help: 'Use leader election, so that only one replica provisions volumes.' },
+  { name: 'shutdown-timeout', type: 'duration', default: '5s', help: 'Maximum time to wait for work in progress during shutdown.' },
+  verbosityFlag,
 ]
 
-const table: FlagTable = { component: name, definitions, implemented: new Set(definitions.map((definition) => definition.name)) }
+const table: DocumentedFlags = {
+  component: name,
+  description:
+    'Provision PersistentVolumes from directories on the nodes, for PVCs whose StorageClass has the provisioner quorate.dev/host-path.',
+  example: '--print-manifests | kubectl apply -f -',
+  definitions,
+  implemented: new Set(definitions.map((definition) => definition.name)),
+}
 
 export const hostPathProvisionerMain: ComponentMain = {
   name,
-  help: () => usage(table, 'Makes volumes for claims out of directories of the nodes.'),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     const own = { image: nativeImage(name), helperImage: flags.string('helper-image'), path: flags.string('path') }

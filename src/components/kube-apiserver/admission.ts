@@ -56,8 +56,8 @@ function podSecurityOf(flags: Flags, { resolvePath }: HostedDeps): PodSecurityCo
   for (const [index, { name, path, configuration }] of readConfigFile(file, source, kind).plugins.entries()) {
     const at = `${source}: plugins[${index}]`
     if (name !== 'PodSecurity')
-      throw new QuorateError('BadConfiguration', `${at}.name: the admission plugin ${JSON.stringify(name)} takes no configuration here`, {
-        remedy: 'Leave it out; PodSecurity can be configured.',
+      throw new QuorateError('BadConfiguration', `${at}.name: cannot configure the admission plugin ${JSON.stringify(name)}`, {
+        remedy: 'Remove the entry. Quorate accepts a configuration only for PodSecurity.',
       })
     // Beside the file that names it, unless it says where.
     const own = path.startsWith('/') ? path : `${flags.string(flag).replace(/[^/]*$/, '')}${path}`

@@ -45,14 +45,15 @@ const webhookTimeoutMs = 30_000
 /** undefined without a policy or without a place for events: then requests are not looked at. */
 export function auditOptions(flags: Flags, deps: HostedDeps, metrics: Metrics): AuditOptions | undefined {
   const policy = readFlagFile(flags, 'audit-policy-file', deps.resolvePath)
-  const errors = metrics.counter('apiserver_audit_error_total', 'Audit events that were lost.', ['plugin'])
+  const errors = metrics.counter('apiserver_audit_error_total', 'Number of audit events that could not be recorded.', ['plugin'])
   const lost = (plugin: string) => (count: number, why: string) => {
     errors.inc([plugin], count)
-    deps.logger.error('Audit events were lost', { plugin, count, why })
+    deps.logger.error('Failed to record audit events', { plugin, count, why })
   }
   for (const name of ['log', 'webhook']) {
     const version = flags.string(`audit-${name}-version`)
-    if (version !== 'audit.k8s.io/v1') throw new FlagError(`--audit-${name}-version: ${version} is not served; use audit.k8s.io/v1`)
+    if (version !== 'audit.k8s.io/v1')
+      throw new FlagError(`--audit-${name}-version: unknown version ${version}`, 'Specify audit.k8s.io/v1.')
   }
   const sinks = [
     ...(flags.string('audit-log-path') ? [logSink(flags, deps, lost('log'))] : []),

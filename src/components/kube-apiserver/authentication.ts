@@ -74,7 +74,7 @@ export function remoteAuthentication(flags: Flags, deps: HostedDeps, metrics: Me
         let present = made(configuration)
         const reloads = metrics.counter(
           'apiserver_authentication_config_controller_automatic_reloads_total',
-          'Readings of a changed file.',
+          'Number of automatic reloads of the configuration file, by result.',
           ['status'],
         )
         const apply = (changed: string) => {
@@ -95,7 +95,7 @@ export function remoteAuthentication(flags: Flags, deps: HostedDeps, metrics: Me
 function allowsAnonymous(flags: Flags, { logger }: HostedDeps): boolean {
   const isAllowed = flags.bool('anonymous-auth')
   if (!isAllowed || !authorizationModes(flags).includes('AlwaysAllow')) return isAllowed
-  logger.warn('Anonymous requests are refused, as the authorizer AlwaysAllow is on')
+  logger.warn('Anonymous authentication is disabled because the AlwaysAllow authorizer is enabled')
   return false
 }
 
@@ -119,7 +119,7 @@ function algorithmsOf(flags: Flags): string[] {
   const algorithms = flags.list('oidc-signing-algs')
   const unknown = algorithms.find((one) => !signingAlgorithms.includes(one))
   if (unknown !== undefined)
-    throw new FlagError(`oidc: unsupported signing alg: ${JSON.stringify(unknown)}; there are ${signingAlgorithms.join(', ')}`)
+    throw new FlagError(`oidc: unsupported signing alg: ${JSON.stringify(unknown)}`, `Choose from: ${signingAlgorithms.join(', ')}.`)
   return algorithms
 }
 
@@ -138,7 +138,8 @@ function oidcConfiguration(flags: Flags, { resolvePath }: HostedDeps): JwtConfig
   const prefix = given === '-' ? '' : given === '' && claim !== 'email' ? `${url}#` : given
   const rules = flags.list('oidc-required-claim').map((pair) => {
     const [name = '', ...value] = pair.split('=')
-    if (name === '' || value.length === 0) throw new FlagError(`oidc-required-claim: ${JSON.stringify(pair)}: write it as claim=value`)
+    if (name === '' || value.length === 0)
+      throw new FlagError(`--oidc-required-claim: invalid value ${JSON.stringify(pair)}`, 'Write each claim as NAME=VALUE.')
     return { claim: name, requiredValue: value.join('='), expression: '', message: '' }
   })
   const none = { claim: '', prefix: undefined, expression: '' }

@@ -80,6 +80,8 @@ describe('authorization', () => {
     // Only ABAC can list what it would allow.
     expect(rules.status).toBe(403)
     await server.stop()
-    await expect(host.apiserver('--authorization-mode=ABAC')).rejects.toThrow('--authorization-policy-file is not given')
+    await expect(host.apiserver('--authorization-mode=ABAC')).rejects.toThrow(
+      '--authorization-policy-file is required with --authorization-mode=ABAC',
+    )
   })
 })

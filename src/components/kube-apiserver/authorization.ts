@@ -34,23 +34,31 @@ export interface Authorization {
 export function authorizationOf(flags: Flags, deps: HostedDeps, metrics: Metrics): Authorization {
   const flag = 'authorization-config'
   const text = readFlagFile(flags, flag, deps.resolvePath)
-  const evaluations = metrics.counter('apiserver_authorization_webhook_evaluations_total', 'Questions to authorization webhooks.', [
-    'name',
-    'result',
-  ])
+  const evaluations = metrics.counter(
+    'apiserver_authorization_webhook_evaluations_total',
+    'Number of calls to authorization webhooks, by result.',
+    ['name', 'result'],
+  )
   if (text === undefined) return { authorizers: ofFlags(flags, deps, evaluations), watch: () => () => undefined }
   const other = ofModes.find((name) => flags.has(name))
-  if (other) throw new FlagError(`--${other} can not be specified when --authorization-config is: say it in the file`)
+  if (other)
+    throw new FlagError(
+      `--${other} cannot be combined with --authorization-config`,
+      'Remove the flag, and put the setting in the configuration file.',
+    )
   const source = `--${flag} ${flags.string(flag)}`
   const abac = (): Authorizer => {
-    throw new FlagError(`${source}: type ABAC needs --authorization-policy-file, which only --authorization-mode takes`)
+    throw new FlagError(
+      `${source}: type ABAC is not allowed in a configuration file`,
+      'To use ABAC, pass --authorization-mode and --authorization-policy-file instead.',
+    )
   }
   const read = (from: string) =>
     choicesOfFile(readAuthorizationConfiguration(from, source), (name, webhook) => webhookOf(name, webhook, deps, evaluations), abac)
   return {
     authorizers: read(text),
     watch(apply) {
-      const help = 'Readings of a changed file.'
+      const help = 'Number of automatic reloads of the configuration file, by result.'
       const reloads = metrics.counter('apiserver_authorization_config_controller_automatic_reloads_total', help, ['status'])
       const { clock, logger, resolvePath } = deps
       return watchFile(
@@ -83,7 +91,7 @@ function ofFlags(flags: Flags, deps: HostedDeps, evaluations: Counter): Authoriz
   const policy = readFlagFile(flags, 'authorization-policy-file', deps.resolvePath)
   const file = flags.string('authorization-webhook-config-file')
   const mustGoTogether = (mode: string, flag: string, isGiven: boolean) => {
-    if (modes.includes(mode) && !isGiven) throw new FlagError(`authorization-mode ${mode}'s --${flag} is not given`)
+    if (modes.includes(mode) && !isGiven) throw new FlagError(`--${flag} is required with --authorization-mode=${mode}`)
     if (!modes.includes(mode) && isGiven) throw new FlagError(`cannot specify --${flag} without mode ${mode}`)
   }
   mustGoTogether('ABAC', 'authorization-policy-file', policy !== undefined)

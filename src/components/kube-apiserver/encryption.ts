@@ -28,7 +28,7 @@ export async function openEncryption(flags: Flags, deps: HostedDeps, metrics: Me
   if (text === undefined) return undefined
   const misses = metrics.counter(
     'apiserver_storage_envelope_transformation_cache_misses_total',
-    'Questions to KMS plugins about keys that were not known.',
+    'Number of calls to KMS plugins for keys that were not cached.',
   )
   const source = `--${flag} ${flags.string(flag)}`
   const open = (from: string) => openProviders(readEncryptionConfiguration(from, source), deps, misses)
@@ -39,9 +39,11 @@ export async function openEncryption(flags: Flags, deps: HostedDeps, metrics: Me
     providers = await open(changed)
     for (const one of old.kms) one.close()
   }
-  const reloads = metrics.counter('apiserver_encryption_config_controller_automatic_reloads_total', 'Readings of a changed file.', [
-    'status',
-  ])
+  const reloads = metrics.counter(
+    'apiserver_encryption_config_controller_automatic_reloads_total',
+    'Number of automatic reloads of the configuration file, by result.',
+    ['status'],
+  )
   const path = resolvePath(flags.string(flag))
   const stopWatching = isReloaded ? watchFile({ path, flag, clock, logger, reloads, apply }, text) : undefined
   const resourceOf = resourceOfKeys()

@@ -112,9 +112,9 @@ describe('flags of the API server', () => {
   })
 
   it('are refused where Quorate has no such thing', async () => {
-    await expect(host.apiserver('--runtime-config=api/alpha=true')).rejects.toThrow('on by default')
+    await expect(host.apiserver('--runtime-config=api/alpha=true')).rejects.toThrow('enables by default')
     await expect(host.apiserver('--runtime-config=example.com/v1=true')).rejects.toThrow('unknown api groups')
-    await expect(host.apiserver('--feature-gates=StorageVersionAPI=true')).rejects.toThrow('not implemented by Quorate')
+    await expect(host.apiserver('--feature-gates=StorageVersionAPI=true')).rejects.toThrow("not implemented in Quorate's kube-apiserver")
     await expect(host.apiserver('--cors-allowed-origins=example.com')).rejects.toThrow('does not pin to start/end of host')
     await expect(host.apiserver('--tls-cipher-suites=TLS_RSA_WITH_RC4_128_SHA')).rejects.toThrow('not supported')
     configure({ enforce: 'strict' })

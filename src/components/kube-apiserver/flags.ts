@@ -1,5 +1,5 @@
 /** The flags and feature gates of `quorate kube-apiserver`. */
-import type { FlagDefinition, FlagTable } from '../../node/flags/flags.js'
+import type { FlagDefinition } from '../../node/flags/flags.js'
 import definitions from '../../node/flags/data/kube-apiserver.json' with { type: 'json' }
 import { admissionFlags, pluginGates } from './admission.js'
 import { servingFlags } from './serving-options.js'
@@ -7,9 +7,14 @@ import { authenticationFlags } from './authentication.js'
 import { authorizationFlags } from './authorization.js'
 import { auditFlags } from './audit.js'
 import { encryptionFlags } from './encryption.js'
+import type { DocumentedFlags } from '../../node/flags/usage.js'
 
-export const table: FlagTable = {
+export const table: DocumentedFlags = {
   component: 'kube-apiserver',
+  description: 'Run the Kubernetes API server, which serves the API and stores objects in etcd or in the embedded store.',
+  example:
+    '--etcd-servers=http://127.0.0.1:2379 --cert-dir=/var/lib/kube-apiserver --client-ca-file=/etc/kubernetes/pki/ca.crt --authorization-mode=Node,RBAC',
+  reference: 'https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/',
   definitions: definitions as readonly FlagDefinition[],
   implemented: new Set([
     'advertise-address',

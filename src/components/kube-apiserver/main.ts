@@ -8,7 +8,7 @@ import { allowingOrigins } from '../../apiserver/http/cors.js'
 import { listen } from '../../apiserver/http/listen.js'
 import { type ShutDownOptions, shutDown } from '../../apiserver/lifecycle/shut-down.js'
 import { featuresOf } from '../../node/features/feature-gates.js'
-import { FlagError, type Flags, parseFlags, usage } from '../../node/flags/flags.js'
+import { FlagError, type Flags, parseFlags } from '../../node/flags/flags.js'
 import { versionLine } from '../../api/version.js'
 import { allowedOrigins, namedCertificates, tlsLimits } from './serving-options.js'
 import { authorizationOf } from './authorization.js'
@@ -24,11 +24,13 @@ import { componentMetrics } from '../../node/process-metrics.js'
 import { probeComponent } from '../../kubelet/runtimes/native/component-health.js'
 import { switchedGates, table } from './flags.js'
 import { type End, maxRequestBytes, serverOptions, shutdownGraceMs } from './server-options.js'
+import { usage } from '../../node/flags/usage.js'
 
 export const kubeApiserver: ComponentMain = {
   name: 'kube-apiserver',
   version: versionLine,
-  help: () => usage(table, 'The Kubernetes API server: validates and serves the objects of the cluster.'),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     return running(async (_fail, stopping) => {
@@ -60,7 +62,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   const read = (name: string) => readFlagFile(flags, name, resolvePath)
   if (flags.list('etcd-servers').length === 0)
     throw new QuorateError('FlagMissing', '--etcd-servers must be specified', {
-      remedy: 'Name the store, for example --etcd-servers=https://127.0.0.1:2379.',
+      remedy: 'Specify the URL of the store, for example --etcd-servers=https://127.0.0.1:2379.',
     })
   const goawayChance = goawayChanceOf(flags)
   const origins = allowedOrigins(flags)
@@ -139,7 +141,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   })
   stopping.throwIfAborted()
   await server.start()
-  logger.info('All post-start hooks are done')
+  logger.info('Finished all post-start hooks')
 }
 
 /** Throws FlagError beyond upstream's bounds: more would have clients connect all the time. */

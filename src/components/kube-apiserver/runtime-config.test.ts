@@ -19,7 +19,7 @@ it('--runtime-config: what is named more closely wins', () => {
 it('--runtime-config: refuses what it does not know and what it cannot switch on', () => {
   expect(() => runtimeConfig(['nonsense=true'])).toThrow('invalid key')
   expect(() => runtimeConfig(['example.com/v1=true'])).toThrow('unknown api groups')
-  expect(() => runtimeConfig(['batch/v9=true'])).toThrow('not served')
-  expect(() => runtimeConfig(['api/beta=true'])).toThrow('on by default')
+  expect(() => runtimeConfig(['batch/v9=true'])).toThrow('Quorate does not serve it')
+  expect(() => runtimeConfig(['api/beta=true'])).toThrow('enables by default')
   expect(runtimeConfig(['batch/v1beta1=false', 'api/beta=false'])).toBeDefined()
 })

@@ -23,7 +23,10 @@ export function runtimeConfig(entries: readonly string[]): Test | undefined {
     settings.delete(family)
     if (enabled === undefined) continue
     if (enabled && (family === 'api/beta' || family === 'api/alpha'))
-      throw new FlagError(`--runtime-config: ${family}=true: Quorate serves the versions that are on by default, no others`)
+      throw new FlagError(
+        `--runtime-config: cannot enable ${family}: Quorate serves only the API versions that Kubernetes enables by default`,
+        'Remove the entry.',
+      )
     rules.push([({ version }) => pattern.test(version), enabled])
   }
   const byLength = [...settings].toSorted(([a], [b]) => a.split('/').length - b.split('/').length)
@@ -34,7 +37,8 @@ export function runtimeConfig(entries: readonly string[]): Test | undefined {
 function settingOf(entry: string): [string, boolean] {
   const [key = '', value = 'true'] = entry.split('=')
   const parts = key.split('/').length
-  if (parts < 2 || parts > 3) throw new FlagError(`runtime-config invalid key ${key}`, 'For example batch/v1=false or api/all=false.')
+  if (parts < 2 || parts > 3)
+    throw new FlagError(`runtime-config invalid key ${key}`, 'Write each entry like batch/v1=false or api/all=false.')
   if (!/^(true|false|1|0|t|f|)$/i.test(value)) throw new FlagError(`invalid value of ${key}: ${value}`)
   return [key, !/^(false|0|f)$/i.test(value)]
 }
@@ -47,6 +51,9 @@ function testOf(key: string, enabled: boolean): Test {
   if (ofGroup.length === 0) throw new FlagError(`unknown api groups ${group}`)
   const test: Test = (info) => info.group === group && info.version === version && (resource === undefined || info.resource === resource)
   if (enabled && !ofGroup.some(test))
-    throw new FlagError(`--runtime-config: ${key} is not served by Quorate`, 'Leave it out; see discovery for what is served.')
+    throw new FlagError(
+      `--runtime-config: cannot enable ${key}: Quorate does not serve it`,
+      'Remove the entry. "kubectl api-versions" lists the versions that are served.',
+    )
   return test
 }

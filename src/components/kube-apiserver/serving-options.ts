@@ -36,12 +36,16 @@ export function tlsLimits(flags: Flags): TlsLimits {
   const version = flags.string('tls-min-version')
   const minVersion = versions[version]
   if (version !== '' && !minVersion)
-    throw new FlagError(`unknown or too old tls version ${JSON.stringify(version)}: there are ${Object.keys(versions).join(', ')}`)
+    throw new FlagError(
+      `--tls-min-version: unknown or unsupported TLS version ${JSON.stringify(version)}`,
+      `Specify ${Object.keys(versions).join(' or ')}.`,
+    )
   const names = flags.list('tls-cipher-suites')
   const ciphers = names.flatMap((name) => {
     if (alwaysOffered.includes(name)) return []
     const suite = Object.hasOwn(suites, name) ? suites[name] : undefined
-    if (!suite) throw new FlagError(`Cipher suite ${name} not supported or doesn't exist`, `There are ${Object.keys(suites).join(', ')}.`)
+    if (!suite)
+      throw new FlagError(`Cipher suite ${name} not supported or doesn't exist`, `Choose from: ${Object.keys(suites).join(', ')}.`)
     return [suite]
   })
   return {
@@ -81,7 +85,7 @@ export function allowedOrigins(flags: Flags): string[] {
     if (fault)
       throw new FlagError(
         `--cors-allowed-origins has an invalid regular expression: ${fault}`,
-        'For example ^https://console\\.example\\.com(:|$).',
+        'Specify a pattern such as ^https://console\\.example\\.com(:|$).',
       )
   }
   return patterns

@@ -70,7 +70,10 @@ export function controllerOptions(flags: Flags, deps: HostedDeps): ControllerOpt
   const clusterCidrs = listOf(flags.string('cluster-cidr'))
   const allocateNodeCidrs = flags.bool('allocate-node-cidrs')
   if (allocateNodeCidrs && clusterCidrs.length === 0)
-    throw new FlagError('--allocate-node-cidrs needs --cluster-cidr', 'For example --cluster-cidr=10.244.0.0/16.')
+    throw new FlagError(
+      '--cluster-cidr is required with --allocate-node-cidrs',
+      'Specify the pod network, for example --cluster-cidr=10.244.0.0/16.',
+    )
   const maskSize = (name: string, fallback: number) => flags.int(name) || fallback
   const common = flags.int('node-cidr-mask-size')
   return {
@@ -117,7 +120,7 @@ function clusterSigning(flags: Flags, deps: HostedDeps): ClusterSigning {
       readFlagFile(flags, `${stem}-key-file`, deps.resolvePath),
     ]
     if ((cert === undefined) !== (key === undefined))
-      throw new FlagError(`--${stem}-cert-file and --${stem}-key-file must be given together`)
+      throw new FlagError(`--${stem}-cert-file and --${stem}-key-file are both required if either is set`)
     return cert !== undefined && key !== undefined ? { cert, key } : undefined
   }
   const common = pairOf('cluster-signing')
@@ -130,7 +133,10 @@ function clusterSigning(flags: Flags, deps: HostedDeps): ClusterSigning {
     if (pair) pairs[signer] = pair
   }
   if (common && ownPairs > 0)
-    throw new FlagError('--cluster-signing-cert-file is for all signers: it cannot be given together with a certificate of one signer')
+    throw new FlagError(
+      '--cluster-signing-cert-file cannot be combined with the certificate flags of individual signers',
+      'Specify one CA for all signers, or a CA for each signer.',
+    )
   return { durationMs: flags.durationMs('cluster-signing-duration'), pairs }
 }
 

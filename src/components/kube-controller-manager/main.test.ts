@@ -66,10 +66,10 @@ describe('kube-controller-manager', () => {
   })
 
   it.each([
-    [['--controllers=*,tpyo'], /tpyo not known/],
-    [['--controllers=*,selinux-warning-controller'], /selinux-warning-controller known to .* not implemented/],
-    [['--kube-api-qps=5'], /--kube-api-qps is known to kube-controller-manager but not implemented/],
-    [['--kubeconfig='], /--kubeconfig must be specified/],
+    [['--controllers=*,tpyo'], /unknown controllers: tpyo/],
+    [['--controllers=*,selinux-warning-controller'], /cannot enable selinux-warning-controller: not implemented/],
+    [['--kube-api-qps=5'], /--kube-api-qps: the flag is not implemented in Quorate's kube-controller-manager/],
+    [['--kubeconfig='], /--kubeconfig is required/],
     [['--leader-elect-renew-deadline=20s'], /must be greater than --leader-elect-renew-deadline/],
   ])('refuses %s', (flags, message) => {
     const all = [`--kubeconfig=${kubeconfig}`, '--secure-port=0', ...flags]

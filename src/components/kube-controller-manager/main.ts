@@ -10,7 +10,7 @@ import { queueNameOf } from '../../controllers/queue-names.js'
 import { controllerMakers, makeControllers } from '../../controllers/registry.js'
 import definitionsJson from '../../node/flags/data/kube-controller-manager.json' with { type: 'json' }
 import { featuresOf } from '../../node/features/feature-gates.js'
-import { FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { FlagError, type FlagDefinition, type Flags, parseFlags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { concurrencyFlags, controllerFlags, controllerOptions, signerFlags } from './controller-options.js'
@@ -20,13 +20,17 @@ import { queueMetrics, requestMetrics } from '../../client/client-metrics.js'
 import { serve, type Serving } from '../../apiserver/component-server/serve.js'
 import { versionLine } from '../../api/version.js'
 import { componentMetrics } from '../../node/process-metrics.js'
+import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 
 const name = 'kube-controller-manager'
 const definitions = definitionsJson as readonly FlagDefinition[]
 const concurrency = concurrencyFlags(definitions)
 
-const table: FlagTable = {
+const table: DocumentedFlags = {
   component: name,
+  description: 'Run the built-in Kubernetes controllers, which move the cluster toward the state that its objects describe.',
+  example: '--kubeconfig=/etc/kubernetes/controller-manager.conf --use-service-account-credentials',
+  reference: 'https://kubernetes.io/docs/reference/command-line-tools-reference/kube-controller-manager/',
   definitions,
   implemented: new Set([
     ...servingFlags,
@@ -56,12 +60,16 @@ const table: FlagTable = {
 export const kubeControllerManager: ComponentMain = {
   name,
   version: versionLine,
-  help: () => usage(table, 'The controllers of a Kubernetes cluster: they drive its objects towards their specs.'),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     const enabled = enabledControllers(flags)
     if (flags.string('kubeconfig') === '')
-      throw new FlagError('--kubeconfig must be specified', 'For example --kubeconfig=/etc/kubernetes/controller-manager.conf.')
+      throw new FlagError(
+        '--kubeconfig is required',
+        'Specify a kubeconfig file, for example --kubeconfig=/etc/kubernetes/controller-manager.conf.',
+      )
     checkElection(flags)
     return running((fail) => startManager(flags, enabled, deps, fail))
   },
@@ -69,10 +77,14 @@ export const kubeControllerManager: ComponentMain = {
 
 function enabledControllers(flags: Flags): ReadonlySet<string> {
   const { enabled, named, unknown } = selectControllers(flags.list('controllers'))
-  if (unknown.length > 0) throw new FlagError(`--controllers: ${unknown.join(', ')} not known`, `Known are: ${controllerNames.join(', ')}.`)
+  if (unknown.length > 0)
+    throw new FlagError(`--controllers: unknown controllers: ${unknown.join(', ')}`, `Choose from: ${controllerNames.join(', ')}.`)
   const missing = [...named].filter((each) => controllerMakers[each] === undefined)
   if (missing.length > 0)
-    throw new FlagError(`--controllers: ${missing.join(', ')} known to ${name} but not implemented by Quorate`, 'Leave them out.')
+    throw new FlagError(
+      `--controllers: cannot enable ${missing.join(', ')}: not implemented in Quorate`,
+      'Remove these names from --controllers.',
+    )
   return enabled
 }
 
@@ -82,9 +94,9 @@ function checkElection(flags: Flags): void {
     flags.durationMs(`leader-elect-${each}`),
   )
   if ((lease ?? 0) <= (deadline ?? 0))
-    throw new FlagError('--leader-elect-lease-duration must be greater than --leader-elect-renew-deadline')
+    throw new FlagError('invalid --leader-elect-lease-duration: must be greater than --leader-elect-renew-deadline')
   if ((deadline ?? 0) <= (retry ?? 0) * 1.2)
-    throw new FlagError('--leader-elect-renew-deadline must be greater than 1.2 times --leader-elect-retry-period')
+    throw new FlagError('invalid --leader-elect-renew-deadline: must be greater than 1.2 times --leader-elect-retry-period')
 }
 
 async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: HostedDeps, fail: (error: Error) => void) {
@@ -93,7 +105,7 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
   featuresOf(flags, { component: name, logger }).measure(metrics)
   const observeQueue = queueMetrics(metrics, clock)
   const observe = requestMetrics(metrics, clock)
-  const leads = metrics.gauge('leader_election_master_status', 'Whether this process leads: 1, or waits: 0.', ['name'])
+  const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])
   const options = controllerOptions(flags, deps)
   const kubeconfig = flags.string('kubeconfig')
   const client = connectKubeconfig(kubeconfig, deps, { userAgent: name, observe })

@@ -20,7 +20,10 @@ function readDocument(file: string, { resolvePath, logger }: HostedDeps): Docume
   const parse = (text: string) => parseShapedFile(text, file, { shape: kubeProxyConfigShape, logger })
   const document = parseFlagPath('config', resolvePath(file), parse, 'BadConfig')
   if (document.kind !== 'KubeProxyConfiguration' || document.apiVersion !== apiVersion)
-    throw new QuorateError('BadConfig', `--config: ${file}: no KubeProxyConfiguration of ${apiVersion}`)
+    throw new QuorateError(
+      'BadConfig',
+      `--config: invalid file ${file}: it must have kind KubeProxyConfiguration and apiVersion ${apiVersion}`,
+    )
   return document
 }
 

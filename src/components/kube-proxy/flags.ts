@@ -1,9 +1,14 @@
 /** The flags of `quorate kube-proxy`. */
 import definitions from '../../node/flags/data/kube-proxy.json' with { type: 'json' }
-import type { FlagDefinition, FlagTable } from '../../node/flags/flags.js'
+import type { FlagDefinition } from '../../node/flags/flags.js'
+import type { DocumentedFlags } from '../../node/flags/usage.js'
 
-export const table: FlagTable = {
+export const table: DocumentedFlags = {
   component: 'kube-proxy',
+  description:
+    'Route Service traffic on this node to the endpoints of each Service. Only the nftables proxy mode is supported. Requires root.',
+  example: '--kubeconfig=/var/lib/kube-proxy/kubeconfig.conf --cluster-cidr=10.244.0.0/16',
+  reference: 'https://kubernetes.io/docs/reference/command-line-tools-reference/kube-proxy/',
   definitions: definitions as readonly FlagDefinition[],
   implemented: new Set([
     'config',

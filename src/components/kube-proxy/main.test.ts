@@ -104,7 +104,7 @@ describe('quorate kube-proxy', () => {
   it('says by path what is wrong with a configuration', () => {
     const fault = (document: object) => expect(() => ofFile(document))
     fault({ clusterCIDR: '10.244.0.0' }).toThrow('KubeProxyConfiguration.clusterCIDR: Invalid value: "10.244.0.0"')
-    fault({ mode: 'iptables' }).toThrow('the proxy mode "iptables" is known to kube-proxy but not implemented')
+    fault({ mode: 'iptables' }).toThrow('cannot use proxy mode "iptables": Quorate implements only nftables')
     fault({ nodePortAddresses: ['primary', '10.0.0.0/8'] }).toThrow('KubeProxyConfiguration.nodePortAddresses')
     fault({ detectLocalMode: 'BridgeInterface' }).toThrow('KubeProxyConfiguration.detectLocal.bridgeInterface')
     fault({ detectLocalMode: 'BridgeInterface', detectLocal: { bridgeInterface: 'x" accept' } }).toThrow('bridgeInterface')
@@ -112,7 +112,7 @@ describe('quorate kube-proxy', () => {
     fault({ nftables: { masqueradeBit: 32 } }).toThrow('KubeProxyConfiguration.nftables.masqueradeBit')
     fault({ healthzBindAddress: 'localhost' }).toThrow('KubeProxyConfiguration.healthzBindAddress')
     fault({ bindAddress: 'eth0' }).toThrow('KubeProxyConfiguration.bindAddress')
-    fault({ kind: 'KubeletConfiguration' }).toThrow('no KubeProxyConfiguration')
+    fault({ kind: 'KubeletConfiguration' }).toThrow('must have kind KubeProxyConfiguration')
     expect(() => config('--config=/absent.conf')).toThrow('/absent.conf')
   })
 
@@ -125,10 +125,10 @@ describe('quorate kube-proxy', () => {
 
   it('refuses flags that it does not implement by name, and needs a kubeconfig', () => {
     expect(() => kubeProxy.start(['--ipvs-scheduler=rr'], deps)).toThrow(
-      'the flag --ipvs-scheduler is known to kube-proxy but not implemented',
+      "cannot use --ipvs-scheduler: the flag is not implemented in Quorate's kube-proxy",
     )
     expect(() => kubeProxy.start(['--no-such-flag'], deps)).toThrow('unknown flag')
-    expect(() => kubeProxy.start([], deps)).toThrow('neither --kubeconfig nor clientConnection.kubeconfig')
+    expect(() => kubeProxy.start([], deps)).toThrow('--kubeconfig is required, or clientConnection.kubeconfig')
     expect(kubeProxy.help()).toContain('--cluster-cidr')
   })
 })

@@ -10,7 +10,7 @@ import { startProgram } from '../../proxy/program.js'
 import { Proxier } from '../../proxy/proxier.js'
 import { proxyMetrics } from '../../proxy/proxy-metrics.js'
 import { type Features, featuresOf } from '../../node/features/feature-gates.js'
-import { FlagError, parseFlags, usage } from '../../node/flags/flags.js'
+import { FlagError, parseFlags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { healthPages, metricPages, servePlain } from '../../proxy/pages.js'
@@ -22,13 +22,15 @@ import { componentMetrics } from '../../node/process-metrics.js'
 import { kubeProxyConfig } from './config.js'
 import { addressFamilies, prepareKernel, removeTables } from '../../proxy/kernel-setup.js'
 import { table } from './flags.js'
+import { usage } from '../../node/flags/usage.js'
 
 const name = 'kube-proxy'
 
 export const kubeProxy: ComponentMain = {
   name,
   version: versionLine,
-  help: () => usage(table, "The Kubernetes network proxy: brings traffic for Services to their endpoints, by this node's nftables."),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     const features = featuresOf(flags, { component: name, logger: deps.logger })
@@ -37,8 +39,8 @@ export const kubeProxy: ComponentMain = {
     if (flags.bool('init-only')) return task(prepareKernel(config, deps))
     if (config.kubeconfig === '')
       throw new FlagError(
-        'neither --kubeconfig nor clientConnection.kubeconfig of --config is specified',
-        'For example --kubeconfig=/var/lib/kube-proxy/kubeconfig.conf.',
+        '--kubeconfig is required, or clientConnection.kubeconfig if you use --config',
+        'Specify a kubeconfig file, for example --kubeconfig=/var/lib/kube-proxy/kubeconfig.conf.',
       )
     return running(() => startProxy(config, deps, features))
   },

@@ -57,7 +57,7 @@ describe('quorate kube-scheduler', () => {
 
   it('refuses what it could not do as asked: unknown flags, no kubeconfig, a configuration of another kind', async () => {
     expect(() => kubeScheduler.start(['--no-such-flag'], deps)).toThrow('unknown flag')
-    expect(() => kubeScheduler.start([], deps)).toThrow('--kubeconfig or --config must be specified')
+    expect(() => kubeScheduler.start([], deps)).toThrow('--kubeconfig or --config is required')
     writeFileSync(join(dir, 'wrong.yaml'), 'apiVersion: kubescheduler.config.k8s.io/v1beta3\nkind: KubeSchedulerConfiguration\n')
     await expect(scheduler('--config=/wrong.yaml').ready).rejects.toThrow('no kind "KubeSchedulerConfiguration" is registered')
   })

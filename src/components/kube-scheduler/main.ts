@@ -10,7 +10,7 @@ import { schedulerConfigShape } from '../../scheduler/config/shape.js'
 import { type RunningScheduler, runScheduler } from '../../scheduler/scheduler.js'
 import definitions from '../../node/flags/data/kube-scheduler.json' with { type: 'json' }
 import { featuresOf } from '../../node/features/feature-gates.js'
-import { durationMs, FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { durationMs, FlagError, type FlagDefinition, type Flags, parseFlags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
@@ -20,11 +20,15 @@ import { serve } from '../../apiserver/component-server/serve.js'
 import { versionLine } from '../../api/version.js'
 import { componentMetrics } from '../../node/process-metrics.js'
 import { parseFlagPath } from '../../node/flags/flag-files.js'
+import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 
 const name = 'kube-scheduler'
 
-const table: FlagTable = {
+const table: DocumentedFlags = {
   component: name,
+  description: 'Run the Kubernetes scheduler, which assigns pods to nodes.',
+  example: '--kubeconfig=/etc/kubernetes/scheduler.conf',
+  reference: 'https://kubernetes.io/docs/reference/command-line-tools-reference/kube-scheduler/',
   definitions: definitions as readonly FlagDefinition[],
   implemented: new Set([
     ...servingFlags,
@@ -48,11 +52,15 @@ const table: FlagTable = {
 export const kubeScheduler: ComponentMain = {
   name,
   version: versionLine,
-  help: () => usage(table, 'The Kubernetes scheduler: finds a node for every pod that has none.'),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     if (flags.string('kubeconfig') === '' && flags.string('config') === '')
-      throw new FlagError('--kubeconfig or --config must be specified', 'For example --kubeconfig=/etc/kubernetes/scheduler.conf.')
+      throw new FlagError(
+        '--kubeconfig or --config is required',
+        'Specify a kubeconfig file, for example --kubeconfig=/etc/kubernetes/scheduler.conf.',
+      )
     return running((fail) => startScheduler(flags, deps, fail))
   },
 }
@@ -62,10 +70,13 @@ async function startScheduler(flags: Flags, deps: HostedDeps, fail: (error: Erro
   const config = readConfig(flags, deps)
   const election = electionOf(flags, config, deps)
   const kubeconfig = config.kubeconfig || flags.string('kubeconfig')
-  if (kubeconfig === '') throw new QuorateError('FlagMissing', 'neither the configuration nor --kubeconfig names a kubeconfig')
+  if (kubeconfig === '')
+    throw new QuorateError('FlagMissing', 'a kubeconfig file is required', {
+      remedy: 'Pass --kubeconfig, or set clientConnection.kubeconfig in the --config file.',
+    })
   const metrics = componentMetrics()
   featuresOf(flags, { component: name, logger }).measure(metrics)
-  const leads = metrics.gauge('leader_election_master_status', 'Whether this process leads: 1, or waits: 0.', ['name'])
+  const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])
   const client = connectKubeconfig(kubeconfig, deps, { userAgent: name, observe: requestMetrics(metrics, clock) })
   const ending = new AbortController()
   // Upstream's events come from the scheduler by its name in pods, not from the program.
@@ -133,9 +144,9 @@ function electionOf(flags: Flags, { leaderElection: config }: SchedulerConfig, {
     retryPeriodMs: durationMs(text('leader-elect-retry-period', config.retryPeriod)),
   }
   if (election.leaseDurationMs <= election.renewDeadlineMs)
-    throw new FlagError('--leader-elect-lease-duration must be greater than --leader-elect-renew-deadline')
+    throw new FlagError('invalid --leader-elect-lease-duration: must be greater than --leader-elect-renew-deadline')
   if (election.renewDeadlineMs <= election.retryPeriodMs * 1.2)
-    throw new FlagError('--leader-elect-renew-deadline must be greater than 1.2 times --leader-elect-retry-period')
+    throw new FlagError('invalid --leader-elect-renew-deadline: must be greater than 1.2 times --leader-elect-retry-period')
   return election
 }
 

@@ -35,7 +35,8 @@ export interface ReadOptions {
 export function readKubeletConfiguration({ flags, definitions, resolvePath }: ReadOptions): ReadConfiguration {
   const file = flags.string('config')
   const directory = flags.string('config-dir')
-  if (directory !== '' && file === '') throw new FlagError('--config-dir needs --config: drop-ins go over a file')
+  if (directory !== '' && file === '')
+    throw new FlagError('--config is required with --config-dir', 'Specify the base file that the drop-in files override.')
   let document: Document = file === '' ? laxDefaults : readDocument('config', resolvePath(file))
   for (const dropIn of directory === '' ? [] : dropIns(resolvePath(directory)))
     document = merged(document, readDocument('config-dir', dropIn))
@@ -129,7 +130,11 @@ function flagValue(flags: Flags, flag: string, field: Field): unknown {
 /** "memory.available<100Mi" of eviction thresholds, "cpu=100m" of the rest. */
 function pairOf(flag: string, pair: string): [string, string] {
   const at = pair.search(/[=<]/)
-  if (at <= 0) throw new FlagError(`--${flag}: "${pair}" is no pair of a name and a value`)
+  if (at <= 0)
+    throw new FlagError(
+      `--${flag}: invalid entry "${pair}"`,
+      'Write each entry as NAME=VALUE, or as SIGNAL<VALUE for an eviction threshold.',
+    )
   return [pair.slice(0, at).trim(), pair.slice(at + 1).trim()]
 }
 

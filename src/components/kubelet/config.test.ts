@@ -92,6 +92,6 @@ test('taints as --register-with-taints has them', () => {
 })
 
 test('a flag of the real kubelet that does nothing here is refused by name', () => {
-  expect(() => kubelet.start(['--kubeconfig=x', '--runonce'], deps)).toThrow('--runonce is known to kubelet but not implemented')
-  expect(() => kubelet.start([], deps)).toThrow('--kubeconfig must be specified')
+  expect(() => kubelet.start(['--kubeconfig=x', '--runonce'], deps)).toThrow("--runonce: the flag is not implemented in Quorate's kubelet")
+  expect(() => kubelet.start([], deps)).toThrow('--kubeconfig is required')
 })

@@ -35,8 +35,8 @@ export interface KubeletConfig {
   readonly document: Readonly<Record<string, unknown>>
 }
 
-/** Fields that do something, or ask for what there is anyhow. */
-const implemented = new Set([
+/** The top-level fields that a file may set without a warning. */
+export const supportedFields = new Set([
   'address',
   'port',
   'healthzBindAddress',
@@ -92,13 +92,18 @@ const implemented = new Set([
   'imageGCLowThresholdPercent',
   'imageMinimumGCAge',
   'imageMaximumGCAge',
+  'imagePullCredentialsVerificationPolicy',
+  'preloadedImagesVerificationAllowlist',
+  'nodeStatusMaxImages',
+  'allowedUnsafeSysctls',
+  'userNamespaces',
 ])
 
 export function readKubeletConfig(flags: Flags, { resolvePath, logger }: HostedDeps): KubeletConfig {
   const read = readKubeletConfiguration({ flags, definitions: definitions as readonly FlagDefinition[], resolvePath })
   const { configuration, document } = read
-  const ignored = read.given.filter((field) => !implemented.has(field) && !isZero(document[field]))
-  if (ignored.length > 0) logger.warn('Fields of the configuration are not implemented', { fields: ignored.join(',') })
+  const ignored = read.given.filter((field) => !supportedFields.has(field) && !isZero(document[field]))
+  if (ignored.length > 0) logger.warn('Ignoring KubeletConfiguration fields that Quorate does not implement', { fields: ignored.join(',') })
   const { authentication, authorization } = configuration
   return {
     address: configuration.address,

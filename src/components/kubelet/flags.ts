@@ -1,9 +1,15 @@
 /** The flags of `quorate kubelet`. */
-import type { FlagDefinition, FlagTable } from '../../node/flags/flags.js'
+import type { FlagDefinition } from '../../node/flags/flags.js'
 import definitions from '../../node/flags/data/kubelet.json' with { type: 'json' }
+import type { DocumentedFlags } from '../../node/flags/usage.js'
 
-export const table: FlagTable = {
+export const table: DocumentedFlags = {
   component: 'kubelet',
+  description:
+    'Run the Kubernetes node agent, which registers a node and runs its pods. Pods are simulated unless you set a container runtime endpoint. The endpoint "process:" runs them as host processes.',
+  example:
+    '--kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml --container-runtime-endpoint=unix:///run/containerd/containerd.sock',
+  reference: 'https://kubernetes.io/docs/reference/command-line-tools-reference/kubelet/',
   definitions: definitions as readonly FlagDefinition[],
   implemented: new Set([
     'config',

@@ -20,7 +20,7 @@ import { MixedRuntime } from '../../kubelet/runtimes/mixed-runtime.js'
 import { SimRuntime } from '../../kubelet/runtimes/sim/sim-runtime.js'
 import type { KubeletServerOptions } from '../../kubelet/server/kubelet-server.js'
 import { featuresOf } from '../../node/features/feature-gates.js'
-import { FlagError, type Flags, parseFlags, usage } from '../../node/flags/flags.js'
+import { FlagError, type Flags, parseFlags } from '../../node/flags/flags.js'
 import { packageVersion, versionLine } from '../../api/version.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
@@ -42,6 +42,7 @@ import { nativeProgram, programOf } from '../../node/components/programs.js'
 import { table } from './flags.js'
 import { componentMetrics } from '../../node/process-metrics.js'
 import { readFlagPath } from '../../node/flags/flag-files.js'
+import { usage } from '../../node/flags/usage.js'
 
 /** A kubelet, and what the process around it may do to what it runs. */
 export interface KubeletComponent extends RunningComponent {
@@ -56,7 +57,8 @@ export interface KubeletComponent extends RunningComponent {
 export const kubelet: ComponentMain = {
   name: 'kubelet',
   version: versionLine,
-  help: () => usage(table, 'The node agent: runs the pods of its node, and keeps the node registered.'),
+  flags: table,
+  help: () => usage(table),
   start: startKubeletComponent,
 }
 
@@ -76,7 +78,11 @@ interface Parts {
 
 export function startKubeletComponent(argv: readonly string[], deps: HostedDeps): KubeletComponent {
   const flags = parseFlags(table, argv)
-  if (flags.string('kubeconfig') === '') throw new FlagError('--kubeconfig must be specified: standalone mode is not implemented')
+  if (flags.string('kubeconfig') === '')
+    throw new FlagError(
+      '--kubeconfig is required: standalone mode is not implemented',
+      'Specify a kubeconfig file, for example --kubeconfig=/etc/kubernetes/kubelet.conf.',
+    )
   let parts: Parts | undefined
   const component = running(async (fail, signal) => {
     const started = await start(flags, deps, { fail, signal })
@@ -222,7 +228,7 @@ async function start(
     const measured = features?.measured
     gates.measure(metrics)
     certificates.measure(metrics)
-    metrics.gauge('kubelet_node_name', 'The name of the node, always 1.', ['node']).set([node.name], 1)
+    metrics.gauge('kubelet_node_name', 'The name of the node in the label. The value is always 1.', ['node']).set([node.name], 1)
     const served = { kubelet, runtime: mixed, client, deps, measured, certificates, metrics, probes: counted.probes }
     const api = config.port > 0 ? await serveApi(config, served) : undefined
     if (api) servers.push(api)

@@ -7,43 +7,81 @@ import { readServers, writeServers } from '../../lb/api-servers/file.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import { type Backend, type Balancer, startBalancer } from '../../lb/balancer.js'
 import { readyzCheck } from '../../lb/readyz.js'
-import { FlagError, type FlagDefinition, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { FlagError, type FlagDefinition, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
+import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 
 const definitions: readonly FlagDefinition[] = [
-  { name: 'listen', type: 'string', default: '127.0.0.1:6443', section: 'lb', help: 'Where clients connect to.' },
-  { name: 'backends', type: 'strings', default: '', section: 'lb', help: 'The API servers: NAME=HOST:PORT, separated by commas.' },
-  { name: 'ca-file', type: 'string', section: 'lb', help: "The authority of the API servers' certificates: their /readyz is asked." },
-  { name: 'kubeconfig', type: 'string', section: 'lb', help: 'Follow the API servers that the cluster has, as this user.' },
-  { name: 'servers-file', type: 'string', section: 'lb', help: 'With --kubeconfig: where the servers are kept over a restart.' },
+  {
+    name: 'listen',
+    type: 'string',
+    default: '127.0.0.1:6443',
+    section: 'load balancer',
+    help: 'Address to accept client connections on, as HOST:PORT.',
+  },
+  {
+    name: 'backends',
+    type: 'strings',
+    default: '',
+    section: 'load balancer',
+    help: 'Comma-separated API servers, each as NAME=HOST:PORT. Required.',
+  },
+  {
+    name: 'ca-file',
+    type: 'string',
+    section: 'load balancer',
+    help: 'Path to the CA certificate that verifies the API servers during /readyz checks. Required.',
+  },
+  {
+    name: 'kubeconfig',
+    type: 'string',
+    section: 'load balancer',
+    help: "Path to a kubeconfig file. If set, the load balancer discovers the cluster's API servers, and uses --backends only to reach the cluster initially or after a failure.",
+  },
+  {
+    name: 'servers-file',
+    type: 'string',
+    section: 'load balancer',
+    help: 'Path of a file that saves the discovered API servers across restarts. Use it with --kubeconfig.',
+  },
   {
     name: 'check-interval',
     type: 'duration',
     default: '1s',
-    section: 'lb',
-    help: 'How often an API server that is well is asked for its health.',
+    section: 'load balancer',
+    help: 'Time between health checks of a healthy API server.',
   },
-  { name: 'v', type: 'int', default: '0', section: 'logging' },
+  verbosityFlag,
 ]
 
-const table: FlagTable = { component: 'lb', definitions, implemented: new Set(definitions.map(({ name }) => name)) }
+const table: DocumentedFlags = {
+  component: 'lb',
+  description: 'Run a TCP load balancer that forwards connections to healthy API servers.',
+  example: '--backends=cp-1=192.0.2.11:6443,cp-2=192.0.2.12:6443 --ca-file=/etc/kubernetes/pki/ca.crt',
+  definitions,
+  implemented: new Set(definitions.map(({ name }) => name)),
+}
 
 export const lb: ComponentMain = {
   name: 'lb',
-  help: () => usage(table, 'A TCP load balancer with health checks in front of API servers.'),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const { clock, logger, resolvePath } = deps
     const flags = parseFlags(table, argv)
     const [host, port] = hostPort('listen', flags.string('listen'))
     const backends = flags.list('backends').map(backendOf)
-    if (backends.length === 0) throw new FlagError('--backends must be specified', 'For example cp-1=127.0.0.1:6444,cp-2=127.0.0.1:6445.')
+    if (backends.length === 0)
+      throw new FlagError('--backends is required', 'List the API servers, for example --backends=cp-1=127.0.0.1:6444,cp-2=127.0.0.1:6445.')
     const ca = readFlagFile(flags, 'ca-file', resolvePath)
-    if (ca === undefined) throw new FlagError('--ca-file must be specified', 'For example /etc/kubernetes/pki/ca.crt.')
+    if (ca === undefined)
+      throw new FlagError('--ca-file is required', 'Specify the cluster CA, for example --ca-file=/etc/kubernetes/pki/ca.crt.')
     const limits = { checkEveryMs: flags.durationMs('check-interval') }
-    if (limits.checkEveryMs <= 0) throw new FlagError('--check-interval must be greater than zero', 'For example 1s.')
+    if (limits.checkEveryMs <= 0)
+      throw new FlagError('invalid --check-interval: must be greater than zero', 'Specify a duration such as 1s.')
     const [kubeconfig, file] = [flags.string('kubeconfig'), flags.string('servers-file')]
     return running(async () => {
       const remembered = file === '' ? [] : readServers(resolvePath(file), logger)
@@ -86,7 +124,7 @@ function follow(balancer: Balancer, { known, backends, kubeconfig, file, signal 
     connect: () => connectKubeconfig(kubeconfig, deps, { userAgent: 'quorate-lb' }),
     onServers(servers) {
       last = servers
-      logger.info('The API servers of the cluster', { servers: servers.map(({ name }) => name).join(',') })
+      logger.info('Updated the list of API servers', { servers: servers.map(({ name }) => name).join(',') })
       balancer.setBackends(servers)
       if (file !== '') writeServers(resolvePath(file), servers)
     },
@@ -105,6 +143,6 @@ function hostPort(flag: string, text: string): [string, number] {
   const at = text.lastIndexOf(':')
   const port = Number(text.slice(at + 1))
   if (at <= 0 || !Number.isInteger(port) || port < 0 || port > 65_535)
-    throw new FlagError(`--${flag}: ${JSON.stringify(text)} is no HOST:PORT`, 'For example 127.0.0.1:6443.')
+    throw new FlagError(`--${flag}: invalid address ${JSON.stringify(text)}`, 'Write the address as HOST:PORT, for example 127.0.0.1:6443.')
   return [text.slice(0, at), port]
 }

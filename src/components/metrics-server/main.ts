@@ -3,7 +3,7 @@ import { Metrics } from '../../base/metrics.js'
 import { Health } from '../../apiserver/health.js'
 import { patientTransport } from '../../client/patient-transport.js'
 import { restClient } from '../../client/rest-client.js'
-import { type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import { metricsServerManifests, outsideManifests } from '../../metrics-server/manifests.js'
 import { Scraper } from '../../metrics-server/scraper.js'
 import { UsageStore } from '../../metrics-server/usage.js'
@@ -17,37 +17,54 @@ import { printedManifests } from '../printed-manifests.js'
 import { serve } from '../../apiserver/component-server/serve.js'
 import { metricsRoutes } from '../../metrics-server/routes.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
+import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 
 const name = 'metrics-server'
 
 const definitions: readonly FlagDefinition[] = [
-  { name: 'kubeconfig', type: 'string', help: 'Kubeconfig to use. Without one: the service account of the pod that this runs in.' },
-  { name: 'bind-address', type: 'string', default: '0.0.0.0', help: 'The address to listen on.' },
-  { name: 'secure-port', type: 'int', default: '10250', help: 'The port of the HTTPS server.' },
-  { name: 'tls-cert-file', type: 'string', help: 'Its certificate; made at the start when left out.' },
-  { name: 'tls-private-key-file', type: 'string', help: 'The key of --tls-cert-file.' },
-  { name: 'metric-resolution', type: 'duration', default: '15s', help: 'How often kubelets are asked.' },
-  { name: 'kubelet-insecure-tls', type: 'bool', help: 'Take any certificate of a kubelet.' },
+  {
+    name: 'kubeconfig',
+    type: 'string',
+    help: 'Path to a kubeconfig file. Defaults to the ServiceAccount of the pod that runs this command.',
+  },
+  { name: 'bind-address', type: 'string', default: '0.0.0.0', help: 'IP address to listen on.' },
+  { name: 'secure-port', type: 'int', default: '10250', help: 'Port to serve HTTPS on.' },
+  { name: 'tls-cert-file', type: 'string', help: 'Path to the PEM serving certificate. If not set, one is generated at startup.' },
+  { name: 'tls-private-key-file', type: 'string', help: 'Path to the private key for --tls-cert-file.' },
+  { name: 'metric-resolution', type: 'duration', default: '15s', help: 'Time between scrapes of each kubelet.' },
+  { name: 'kubelet-insecure-tls', type: 'bool', help: "Do not verify the kubelets' serving certificates." },
   {
     name: 'kubelet-preferred-address-types',
     type: 'stringSlice',
     default: 'InternalIP,ExternalIP,Hostname',
-    help: 'Which address of a node to use, the first that it has.',
+    help: 'Comma-separated node address types for connecting to a kubelet, in order of preference.',
   },
   {
     name: 'through-api-server',
     type: 'bool',
-    help: 'Ask kubelets by way of the API server: for nodes whose addresses are only simulated ("quorate up").',
+    help: "Reach the kubelets through the API server's node proxy. Use this with local clusters, whose node addresses are simulated.",
   },
-  { name: 'print-manifests', type: 'bool', help: 'Print what makes it part of a cluster, for "kubectl apply -f -", and end.' },
-  { name: 'v', type: 'int', default: '0' },
+  {
+    name: 'print-manifests',
+    type: 'bool',
+    help: 'Print the manifests that install this component in a cluster, and exit. With --through-api-server, the manifests only register a metrics-server that you run on the same host as the API servers.',
+  },
+  verbosityFlag,
 ]
 
-const table: FlagTable = { component: name, definitions, implemented: new Set(definitions.map((definition) => definition.name)) }
+const table: DocumentedFlags = {
+  component: name,
+  description:
+    'Collect CPU and memory usage from the kubelets and serve it as the metrics.k8s.io API, which kubectl top and the HorizontalPodAutoscaler use.',
+  example: '--print-manifests | kubectl apply -f -',
+  definitions,
+  implemented: new Set(definitions.map((definition) => definition.name)),
+}
 
 export const metricsServer: ComponentMain = {
   name,
-  help: () => usage(table, 'Serves what nodes and pods use (metrics.k8s.io).'),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     if (flags.bool('print-manifests'))

@@ -8,13 +8,13 @@ const deps = { clock: new VirtualClock(), random: seededRandom(1), logger: silen
 
 describe('quorate network', () => {
   it.each([
-    [[], '--kubeconfig must be specified'],
+    [[], '--kubeconfig is required'],
     [['--iface=eth0'], 'unknown flag: --iface'],
-    [['--backend=wireguard'], '--backend: "wireguard" is none of auto, host-gw, vxlan'],
-    [['--mtu=500'], '--mtu: 500 is not between 1280 and 65535'],
-    [['--vxlan-port=70000'], '--vxlan-port: 70000 is not between 1 and 65535'],
-    [['--bridge=a/b'], '--bridge: "a/b" is no name of a device'],
-    [['--kubeconfig=x', '--healthz-bind-address=localhost'], '--healthz-bind-address: "localhost" is no IP:PORT'],
+    [['--backend=wireguard'], '--backend: unknown backend "wireguard": must be auto, host-gw or vxlan'],
+    [['--mtu=500'], '--mtu: invalid value 500: must be between 1280 and 65535'],
+    [['--vxlan-port=70000'], '--vxlan-port: invalid value 70000: must be between 1 and 65535'],
+    [['--bridge=a/b'], '--bridge: invalid interface name "a/b"'],
+    [['--kubeconfig=x', '--healthz-bind-address=localhost'], '--healthz-bind-address: invalid address "localhost"'],
   ])('refuses %j: %s', (argv, message) => {
     expect(() => network.start(argv, deps)).toThrow(message)
   })

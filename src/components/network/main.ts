@@ -8,64 +8,91 @@ import { localHost } from '../../network/host/local-host.js'
 import { type NetworkOptions, removeNetwork, runNetwork } from '../../network/agent.js'
 import { pluginsNeeded } from '../../network/cni/conflist.js'
 import type { Backend } from '../../network/routes/plan.js'
-import { FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { FlagError, type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { requestMetrics } from '../../client/client-metrics.js'
 import { servePlain } from '../../apiserver/component-server/plain.js'
 import { componentMetrics } from '../../node/process-metrics.js'
+import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 
 const name = 'network'
 
 /** Names as users of kube-proxy, the kubelet and flannel know them. */
 const definitions: readonly FlagDefinition[] = [
-  { name: 'kubeconfig', type: 'string', section: 'network', help: 'How to reach the API server.' },
-  { name: 'hostname-override', type: 'string', section: 'network', help: "The node's name, where it is not the machine's." },
+  { name: 'kubeconfig', type: 'string', section: 'network', help: 'Path to a kubeconfig file. Required, except with --cleanup.' },
+  { name: 'hostname-override', type: 'string', section: 'network', help: 'Name of this node. Defaults to the host name.' },
   {
     name: 'backend',
     type: 'string',
     default: 'auto',
     section: 'network',
-    help: 'How nodes are reached: host-gw (all on one link), vxlan, or auto: directly on one link, by vxlan elsewhere.',
+    help: 'How pod traffic reaches other nodes: "host-gw" (direct routes, for nodes on the same link), "vxlan" (an overlay), or "auto" (direct routes where possible, and VXLAN otherwise).',
   },
-  { name: 'vxlan-vni', type: 'int', default: '1', section: 'network', help: 'The VXLAN network identifier; one for all nodes.' },
-  { name: 'vxlan-port', type: 'int', default: '8472', section: 'network', help: 'The UDP port of VXLAN; one for all nodes.' },
-  { name: 'mtu', type: 'int', default: '0', section: 'network', help: "Of pods; 0: the uplink's, minus what VXLAN adds." },
-  { name: 'ip-masq', type: 'bool', default: 'true', section: 'network', help: 'Pods leave the cluster under the address of their node.' },
-  { name: 'network-policy', type: 'bool', default: 'true', section: 'network', help: 'NetworkPolicies are enforced.' },
-  { name: 'bridge', type: 'string', default: 'cni0', section: 'network', help: "The bridge of this node's pods." },
+  { name: 'vxlan-vni', type: 'int', default: '1', section: 'network', help: 'VXLAN network identifier. It must be the same on all nodes.' },
+  { name: 'vxlan-port', type: 'int', default: '8472', section: 'network', help: 'UDP port for VXLAN. It must be the same on all nodes.' },
+  {
+    name: 'mtu',
+    type: 'int',
+    default: '0',
+    section: 'network',
+    help: "MTU of pod interfaces, in bytes. 0 means the MTU of the node's uplink minus any VXLAN overhead.",
+  },
+  {
+    name: 'ip-masq',
+    type: 'bool',
+    default: 'true',
+    section: 'network',
+    help: "Masquerade pod traffic that leaves the cluster, so that its source is the node's address.",
+  },
+  { name: 'network-policy', type: 'bool', default: 'true', section: 'network', help: 'Enforce NetworkPolicies.' },
+  { name: 'bridge', type: 'string', default: 'cni0', section: 'network', help: "Name of the bridge that this node's pods attach to." },
   {
     name: 'cni-conf-dir',
     type: 'string',
     default: '/etc/cni/net.d',
     section: 'network',
-    help: 'Where runtimes look for CNI configurations.',
+    help: 'Directory to write the CNI configuration to. The container runtime must read it from there.',
   },
   {
     name: 'cni-bin-dir',
     type: 'strings',
     default: '/opt/cni/bin,/usr/lib/cni',
     section: 'network',
-    help: 'Where CNI plugins may be; missing ones are named in the log.',
+    help: 'Comma-separated directories to check for CNI plugins at startup. Missing plugins are logged.',
   },
-  { name: 'sync-period', type: 'duration', default: '30s', section: 'network', help: 'How often the kernel is looked at without a cause.' },
-  { name: 'cleanup', type: 'bool', default: 'false', section: 'network', help: 'Remove what the network has made on this node, and exit.' },
+  {
+    name: 'sync-period',
+    type: 'duration',
+    default: '30s',
+    section: 'network',
+    help: "Time between periodic checks of the kernel's network configuration.",
+  },
+  { name: 'cleanup', type: 'bool', default: 'false', section: 'network', help: 'Remove the pod network from this node and exit.' },
   {
     name: 'healthz-bind-address',
     type: 'string',
     default: '127.0.0.1:10264',
     section: 'serving',
-    help: 'Where /healthz, /livez, /readyz and /metrics are served.',
+    help: 'Address to serve /healthz, /livez, /readyz and /metrics on, as IP:PORT.',
   },
-  { name: 'v', type: 'int', default: '0', section: 'logging' },
+  verbosityFlag,
 ]
 
-const table: FlagTable = { component: name, definitions, implemented: new Set(definitions.map((definition) => definition.name)) }
+const table: DocumentedFlags = {
+  component: name,
+  description:
+    'Set up the pod network on this node. It writes the CNI configuration, adds routes to the other nodes and enforces NetworkPolicies. Requires root.',
+  example: '--kubeconfig=/var/lib/quorate-network/kubeconfig.conf --backend=vxlan',
+  definitions,
+  implemented: new Set(definitions.map((definition) => definition.name)),
+}
 
 export const network: ComponentMain = {
   name,
-  help: () => usage(table, 'The built-in pod network of a node: CNI configuration, routes between nodes, NetworkPolicy.'),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     const options = optionsOf(flags, deps)
@@ -74,7 +101,10 @@ export const network: ComponentMain = {
       return { ready: done, done, stop: () => done.catch(() => undefined) }
     }
     if (flags.string('kubeconfig') === '')
-      throw new FlagError('--kubeconfig must be specified', 'For example --kubeconfig=/var/lib/quorate-network/kubeconfig.conf.')
+      throw new FlagError(
+        '--kubeconfig is required',
+        'Specify a kubeconfig file, for example --kubeconfig=/var/lib/quorate-network/kubeconfig.conf.',
+      )
     const [host, port] = hostPort('healthz-bind-address', flags.string('healthz-bind-address'))
     return running(async () => {
       const { clock, random, logger } = deps
@@ -104,16 +134,20 @@ export const network: ComponentMain = {
 
 function optionsOf(flags: Flags, { hostname: machine = hostname(), resolvePath }: HostedDeps): NetworkOptions {
   const backend = flags.string('backend')
-  if (!isBackend(backend)) throw new FlagError(`--backend: ${JSON.stringify(backend)} is none of auto, host-gw, vxlan`)
+  if (!isBackend(backend)) throw new FlagError(`--backend: unknown backend ${JSON.stringify(backend)}: must be auto, host-gw or vxlan`)
   const within = (flag: string, least: number, most: number) => {
     const value = flags.int(flag)
-    if (value < least || value > most) throw new FlagError(`--${flag}: ${value} is not between ${least} and ${most}`)
+    if (value < least || value > most) throw new FlagError(`--${flag}: invalid value ${value}: must be between ${least} and ${most}`)
     return value
   }
   // IPv6 asks for 1280 at least (RFC 8200).
   const mtu = flags.int('mtu') === 0 ? 0 : within('mtu', 1280, 65_535)
   const bridge = flags.string('bridge')
-  if (!/^[A-Za-z0-9_.-]{1,15}$/.test(bridge)) throw new FlagError(`--bridge: ${JSON.stringify(bridge)} is no name of a device`)
+  if (!/^[A-Za-z0-9_.-]{1,15}$/.test(bridge))
+    throw new FlagError(
+      `--bridge: invalid interface name ${JSON.stringify(bridge)}`,
+      'Use up to 15 letters, digits, dots, hyphens and underscores.',
+    )
   return {
     nodeName: (flags.string('hostname-override') || machine).trim().toLowerCase(),
     backend,
@@ -134,13 +168,13 @@ function isBackend(text: string): text is Backend {
 
 async function cleanUp(options: NetworkOptions, { clock, logger }: HostedDeps): Promise<void> {
   await removeNetwork({ host: localHost({ clock }), network: options, logger })
-  logger.info('The network of this node has been removed')
+  logger.info('Removed the pod network from this node')
 }
 
 function tellMissingPlugins(dirs: readonly string[], { resolvePath, logger }: HostedDeps): void {
   const missing = pluginsNeeded.filter((plugin) => !dirs.some((dir) => existsSync(join(resolvePath(dir), plugin))))
   if (missing.length > 0)
-    logger.error('CNI plugins are missing: pods cannot be connected', { missing: missing.join(','), dirs: dirs.join(',') })
+    logger.error('CNI plugins are missing, so pods cannot join the network', { missing: missing.join(','), dirs: dirs.join(',') })
 }
 
 function hostPort(flag: string, text: string): [string, number] {
@@ -148,6 +182,6 @@ function hostPort(flag: string, text: string): [string, number] {
   const host = match?.[1] ?? match?.[2] ?? ''
   const port = Number(match?.[3])
   if (isIP(host) === 0 || port > 65_535)
-    throw new FlagError(`--${flag}: ${JSON.stringify(text)} is no IP:PORT`, 'For example 127.0.0.1:10264.')
+    throw new FlagError(`--${flag}: invalid address ${JSON.stringify(text)}`, 'Write the address as IP:PORT, for example 127.0.0.1:10264.')
   return [host, port]
 }

@@ -7,48 +7,83 @@ import { isAnyReady, readyzCheck } from '../../lb/readyz.js'
 import { linkAddress, linkFor } from '../../lb/virtual-ip/address.js'
 import { holdVirtualIp } from '../../lb/virtual-ip/virtual-ip.js'
 import { localHost } from '../../network/host/local-host.js'
-import { FlagError, type FlagDefinition, type Flags, type FlagTable, parseFlags, usage } from '../../node/flags/flags.js'
+import { FlagError, type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { readFlagPath } from '../../node/flags/flag-files.js'
+import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 
 const name = 'virtual-ip'
 
 const definitions: readonly FlagDefinition[] = [
-  { name: 'address', type: 'string', section: name, help: 'The IPv4 address, one of the network that the control planes share.' },
-  { name: 'kubeconfig', type: 'string', section: name, help: "How to reach this machine's own API server." },
-  { name: 'ca-file', type: 'string', section: name, help: "The authority of the API servers' certificates." },
-  { name: 'hostname-override', type: 'string', section: name, help: "The node's name, where it is not the machine's." },
+  {
+    name: 'address',
+    type: 'string',
+    section: 'virtual IP',
+    help: 'The virtual IP: an unused IPv4 address in the network that the control plane nodes share. Required.',
+  },
+  {
+    name: 'kubeconfig',
+    type: 'string',
+    section: 'virtual IP',
+    help: "Path to a kubeconfig file that points to this node's own API server. Required.",
+  },
+  {
+    name: 'ca-file',
+    type: 'string',
+    section: 'virtual IP',
+    help: 'Path to the CA certificate that verifies the API servers during /readyz checks. Required.',
+  },
+  { name: 'hostname-override', type: 'string', section: 'virtual IP', help: 'Name of this node. Defaults to the host name.' },
   {
     name: 'leader-elect-lease-duration',
     type: 'duration',
     default: '3s',
-    section: name,
-    help: 'How long others wait for a holder that does not renew.',
+    section: 'virtual IP',
+    help: 'Time that other nodes wait after the last renewal of the Lease before they take over the address.',
   },
   {
     name: 'leader-elect-renew-deadline',
     type: 'duration',
     default: '2s',
-    section: name,
-    help: 'After so long without a renewal the holder gives the address up.',
+    section: 'virtual IP',
+    help: 'Time without a successful renewal after which the holder releases the address.',
   },
-  { name: 'leader-elect-retry-period', type: 'duration', default: '500ms', section: name, help: 'Between renewals.' },
-  { name: 'v', type: 'int', default: '0', section: 'logging' },
+  {
+    name: 'leader-elect-retry-period',
+    type: 'duration',
+    default: '500ms',
+    section: 'virtual IP',
+    help: 'Time between attempts to acquire or renew the Lease.',
+  },
+  verbosityFlag,
 ]
 
-const table: FlagTable = { component: name, definitions, implemented: new Set(definitions.map((definition) => definition.name)) }
+const table: DocumentedFlags = {
+  component: name,
+  description:
+    'Keep a virtual IP for the API servers on one control plane node at a time. Run it as root on each control plane node. The node that holds a Lease has the address.',
+  example: '--address=192.0.2.100 --kubeconfig=/etc/kubernetes/virtual-ip.conf --ca-file=/etc/kubernetes/pki/ca.crt',
+  definitions,
+  implemented: new Set(definitions.map((definition) => definition.name)),
+}
 const readyTimeoutMs = 1_000
 
 export const virtualIp: ComponentMain = {
   name,
-  help: () => usage(table, 'Holds one address for all API servers on one control plane at a time.'),
+  flags: table,
+  help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     const address = flags.string('address')
-    if (parseIp(address)?.family !== 'IPv4') throw new FlagError(`--address: ${JSON.stringify(address)} is no IPv4 address`)
-    if (flags.string('kubeconfig') === '') throw new FlagError('--kubeconfig must be specified')
+    if (parseIp(address)?.family !== 'IPv4')
+      throw new FlagError(
+        `--address: invalid IPv4 address ${JSON.stringify(address)}`,
+        "Specify an unused address in the control plane nodes' network.",
+      )
+    if (flags.string('kubeconfig') === '')
+      throw new FlagError('--kubeconfig is required', "Specify a kubeconfig file that points to this node's API server.")
     return running(() => start(address, flags, deps))
   },
 }

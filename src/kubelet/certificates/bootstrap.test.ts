@@ -100,7 +100,10 @@ it('asks in the name of its node, and writes what it was granted with a kubeconf
 
 it('ends with the reason when it is denied', async () => {
   const done = bootstrapKubelet(options(), deps(), new AbortController().signal)
-  const denied = expect(done).rejects.toMatchObject({ code: 'RequestDenied', message: expect.stringContaining('was failed: not that one') })
+  const denied = expect(done).rejects.toMatchObject({
+    code: 'RequestDenied',
+    message: expect.stringMatching(/^the CertificateSigningRequest \S+ failed: not that one/),
+  })
   await answer(() => ({ conditions: [{ type: 'Failed', status: 'True', reason: 'SignerValidationFailure', message: 'not that one' }] }))
   await denied
 })

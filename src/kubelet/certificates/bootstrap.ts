@@ -33,9 +33,13 @@ export function bootstrapKubelet(options: KubeletBootstrap, deps: HostedDeps, si
   const fault = faultOf(options, deps)
   if (fault === undefined) return undefined
   if (!existsSync(deps.resolvePath(options.bootstrapKubeconfig)))
-    throw new QuorateError('NoCredentials', `${fault}, and there is no ${options.bootstrapKubeconfig} to ask for another with`, {
-      remedy: 'Join the node again: "quorate token create --print-join-command" on a control plane says how.',
-    })
+    throw new QuorateError(
+      'NoCredentials',
+      `${fault}, and the kubelet cannot request a certificate because ${options.bootstrapKubeconfig} does not exist`,
+      {
+        remedy: 'Join the node again. To get the command, run "quorate token create --print-join-command" on a control plane node.',
+      },
+    )
   return ask(options, deps, signal)
 }
 
@@ -46,12 +50,12 @@ async function ask(options: KubeletBootstrap, deps: HostedDeps, signal: AbortSig
     try {
       const wish = { nodeName: options.nodeName, signerName: 'kubernetes.io/kube-apiserver-client-kubelet' } as const
       writeCredentials(options, await requestCertificate(client, wish, clock, signal), deps)
-      logger.info('The client certificate was granted', { node: options.nodeName })
+      logger.info('Received a client certificate', { node: options.nodeName })
       return
     } catch (error) {
       if (signal.aborted) throw error
       if (error instanceof QuorateError && error.code === 'RequestDenied') throw error
-      logger.warn('No client certificate yet', { error: messageOf(error) })
+      logger.warn('Failed to get a client certificate, retrying', { error: messageOf(error) })
       await clock.sleep(Math.min(1_000 * 2 ** failures, 10_000), signal)
     } finally {
       await client.close()
@@ -62,14 +66,14 @@ async function ask(options: KubeletBootstrap, deps: HostedDeps, signal: AbortSig
 /** Undefined: there is a certificate in force, or something else to be known by, which is left alone. */
 function faultOf({ kubeconfig, certDir }: KubeletBootstrap, { clock, resolvePath }: HostedDeps): string | undefined {
   const file = resolvePath(kubeconfig)
-  if (!existsSync(file)) return `there is no ${kubeconfig}`
+  if (!existsSync(file)) return `${kubeconfig} does not exist`
   try {
     const { cert, ca } = readKubeconfig(file, resolvePath)
     if (cert === undefined || isInForce(cert, clock.now())) return undefined
     // It may have been renewed beside the kubeconfig since.
     const renewed = storedPair(resolvePath(certDir), 'kubelet-client')?.cert
     if (renewed !== undefined && succeeds(renewed, cert, ca) && isInForce(renewed, clock.now())) return undefined
-    return `the client certificate of ${kubeconfig} expired on ${new Date(lifetimeOf(cert).toMs).toUTCString()}`
+    return `the client certificate in ${kubeconfig} expired on ${new Date(lifetimeOf(cert).toMs).toUTCString()}`
   } catch (error) {
     return messageOf(error)
   }

@@ -171,10 +171,12 @@ it('says which fault of a certificate makes a cluster refuse it', async () => {
   const fault = (cert: string, nodeName = 'worker-1') => certificateFault({ cert, ca: authority.cert, nodeName, nowMs: clock.now() })
   const good = await leaf(10)
   expect(fault(good.cert)).toBeUndefined()
-  expect(fault(good.cert, 'worker-2')).toMatch(/is for "O=system:nodes, CN=system:node:worker-1"; this node needs CN=system:node:worker-2/)
+  expect(fault(good.cert, 'worker-2')).toMatch(
+    /has the subject "O=system:nodes, CN=system:node:worker-1", but this node needs CN=system:node:worker-2/,
+  )
   expect(fault((await leaf(10, { organizations: ['dev'] })).cert)).toContain('needs CN=system:node:worker-1 and O=system:nodes')
   const other = await createAuthority('another', { nowMs: clock.now() })
-  expect(fault((await leaf(10, {}, other)).cert)).toContain('is not signed by the authority of its kubeconfig: its issuer is "CN=another"')
+  expect(fault((await leaf(10, {}, other)).cert)).toContain('is not signed by the CA in its kubeconfig: its issuer is "CN=another"')
   await clock.advance(11 * dayMs)
-  expect(fault(good.cert)).toContain('is in force from')
+  expect(fault(good.cert)).toContain('is valid only from')
 })

@@ -70,12 +70,12 @@ export function kubeletCertificates(options: KubeletCertificatesOptions): Kubele
     },
     measure(metrics) {
       const measured = (which: string, errors: string, rotation: () => CertificateRotation | undefined) => {
-        metrics.counterOf(errors, `Renewals of the kubelet's ${which} certificate that failed.`, [], () => [
+        metrics.counterOf(errors, `Number of failed renewals of the kubelet's ${which} certificate.`, [], () => [
           [[], rotation()?.failures ?? 0],
         ])
         metrics.gaugeOf(
           `kubelet_certificate_manager_${which}_ttl_seconds`,
-          `How long the kubelet's ${which} certificate is still in force.`,
+          `Time until the kubelet's ${which} certificate expires, in seconds.`,
           [],
           () => [[[], rotation()?.ttlSeconds ?? Number.POSITIVE_INFINITY]],
         )

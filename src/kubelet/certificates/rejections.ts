@@ -18,13 +18,13 @@ export interface CertificateCheck {
 export function certificateFault({ cert, ca, nodeName, nowMs }: CertificateCheck): string | undefined {
   const own = new X509Certificate(cert)
   if (!isInForce(cert, nowMs))
-    return `the kubelet's client certificate is in force from ${own.validFrom} to ${own.validTo}, and it is ${new Date(nowMs).toUTCString()} now`
+    return `the kubelet's client certificate is valid only from ${own.validFrom} to ${own.validTo}, and the current time is ${new Date(nowMs).toUTCString()}`
   if (ca !== undefined && !isSignedBy(cert, ca))
-    return `the kubelet's client certificate is not signed by the authority of its kubeconfig: its issuer is "${oneLine(own.issuer)}"`
+    return `the kubelet's client certificate is not signed by the CA in its kubeconfig: its issuer is "${oneLine(own.issuer)}"`
   const { commonName, organizations } = readCertificateNames(own)
   const [name, group] = [`CN=system:node:${nodeName}`, 'O=system:nodes']
   if (commonName !== `system:node:${nodeName}` || !organizations.includes('system:nodes'))
-    return `the kubelet's client certificate is for "${oneLine(own.subject)}"; this node needs ${name} and ${group}`
+    return `the kubelet's client certificate has the subject "${oneLine(own.subject)}", but this node needs ${name} and ${group}`
   return undefined
 }
 
@@ -34,7 +34,8 @@ function oneLine(name: string): string {
 
 /** How often the same reason is said. */
 const repeatMs = 60_000
-const remedy = 'Renew it: remove the kubeconfig and join again, or put a certificate there that the cluster has signed for this node.'
+const remedy =
+  "Delete the kubelet's kubeconfig and join the node again, or install a certificate that the cluster CA has signed for this node."
 
 /** Says on the log why requests are refused, when it is the certificate. */
 export function explainRefusals(
@@ -46,7 +47,7 @@ export function explainRefusals(
     if ((status !== 401 && status !== 403) || clock.monotonic() - saidAtMs < repeatMs) return
     saidAtMs = clock.monotonic()
     const reason = fault()
-    if (reason) logger.error('The cluster refuses this kubelet', { reason, remedy })
+    if (reason) logger.error('The API server rejects this kubelet because its client certificate is invalid', { reason, remedy })
   }
   const seen = async <R extends { readonly status: number }>(answer: Promise<R>): Promise<R> => {
     const result = await answer

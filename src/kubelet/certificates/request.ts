@@ -44,15 +44,19 @@ export async function requestCertificate(client: Client, wish: CertificateWish, 
     if (refusal)
       throw new QuorateError(
         'RequestDenied',
-        `the certificate request ${metadata.name ?? ''} was ${refusal.type === 'Denied' ? 'denied' : 'failed'}: ${refusal.message ?? refusal.reason ?? ''}`,
+        `the CertificateSigningRequest ${metadata.name ?? ''} ${refusal.type === 'Denied' ? 'was denied' : 'failed'}: ${refusal.message ?? refusal.reason ?? ''}`,
         {
-          remedy: sh`See "kubectl describe csr ${metadata.name}".`,
+          remedy: sh`Run "kubectl describe csr ${metadata.name}" for details.`,
         },
       )
     if (clock.monotonic() >= deadline)
-      throw new QuorateError('RequestNotGranted', `nobody has granted the certificate request ${metadata.name ?? ''}`, {
-        remedy: sh`Grant it with "kubectl certificate approve ${metadata.name}", or see that the controllers run.`,
-      })
+      throw new QuorateError(
+        'RequestNotGranted',
+        `timed out waiting for the CertificateSigningRequest ${metadata.name ?? ''} to be approved and signed`,
+        {
+          remedy: sh`Approve it with "kubectl certificate approve ${metadata.name}", and check that kube-controller-manager is running.`,
+        },
+      )
     await clock.sleep(pauseMs, signal)
   }
 }

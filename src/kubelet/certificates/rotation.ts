@@ -88,7 +88,7 @@ export class CertificateRotation {
       } catch (error) {
         if (signal.aborted) return
         this.failures++
-        logger.error('The certificate could not be renewed', { certificate: name, error: messageOf(error) })
+        logger.error('Failed to renew the certificate', { certificate: name, error: messageOf(error) })
         await clock.sleep(Math.min(retryMs.first * 2 ** failures, retryMs.last), signal).catch(() => undefined)
       }
     }

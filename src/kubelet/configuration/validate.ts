@@ -39,7 +39,7 @@ export function configurationFaults(config: KubeletConfiguration): string[] {
   )
   expect(
     isQuantity(config.containerLogMaxSize),
-    `containerLogMaxSize (--container-log-max-size) ${config.containerLogMaxSize} is no quantity`,
+    `containerLogMaxSize (--container-log-max-size) ${config.containerLogMaxSize} is not a valid quantity`,
   )
   expect(
     config.shutdownGracePeriod >= config.shutdownGracePeriodCriticalPods,
@@ -70,7 +70,7 @@ export function configurationFaults(config: KubeletConfiguration): string[] {
   for (const field of ['kubeReserved', 'systemReserved'] as const)
     for (const [resource, value] of Object.entries(config[field])) {
       expect(reservable.has(resource), `cannot reserve "${resource}" resource`)
-      expect(isQuantity(value) && !value.startsWith('-'), `${field}[${resource}] "${value}" must be a quantity that is not negative`)
+      expect(isQuantity(value) && !value.startsWith('-'), `${field}[${resource}] "${value}" must be a non-negative quantity`)
     }
   return faults
 }

@@ -22,6 +22,6 @@ const nodeShape: Shape = {
 export function parseFleetNodes(text: string, file: string, logger: Logger): FleetNode[] {
   const { nodes } = parseShapedFile(text, file, { shape: { fields: { nodes: { list: nodeShape } } }, logger })
   if (!Array.isArray(nodes) || !nodes.every((node) => typeof (node as FleetNode)?.name === 'string'))
-    throw new Error(`${file}: no list "nodes" with names`)
+    throw new Error(`${file}: a "nodes" list is required, and each entry must have a name`)
   return nodes as FleetNode[]
 }

@@ -185,7 +185,7 @@ function nativeInSandbox(
     async program(name, { pod, container }) {
       const uid = pod.metadata.uid ?? ''
       const sandboxPid = await cri.sandboxPid(uid)
-      if (sandboxPid === undefined) throw new RuntimeError('CreateContainerError', 'the process of the sandbox is not known')
+      if (sandboxPid === undefined) throw new RuntimeError('CreateContainerError', "cannot find the process ID of the pod's sandbox")
       const ips = cri.pod(uid)?.ips ?? []
       const [environment, mounts] = await Promise.all([
         volumes.environment(pod, container, ips, hostIps()),
@@ -213,7 +213,9 @@ function nativeInSandbox(
 function socketOf(endpoint: string): string {
   if (endpoint.startsWith('unix://')) return endpoint.slice('unix://'.length)
   if (endpoint.startsWith('/')) return endpoint
-  throw new QuorateError('BadEndpoint', `--container-runtime-endpoint: "${endpoint}" is not a Unix socket (unix:///...)`)
+  throw new QuorateError('BadEndpoint', `invalid CRI endpoint "${endpoint}": it must be a Unix socket`, {
+    remedy: 'Set --container-runtime-endpoint and --image-service-endpoint to URLs such as unix:///run/containerd/containerd.sock.',
+  })
 }
 
 async function connected(cri: CriClient, endpoint: string, { clock, logger }: HostedDeps) {
@@ -227,7 +229,7 @@ async function connected(cri: CriClient, endpoint: string, { clock, logger }: Ho
         cri.close()
         throw new QuorateError('RuntimeUnavailable', message, { cause: error })
       }
-      if (!told) logger.warn('The container runtime does not answer; it is waited for', { error: message })
+      if (!told) logger.warn('Waiting for the container runtime to respond', { error: message })
       await clock.sleep(retryMs)
     }
   }

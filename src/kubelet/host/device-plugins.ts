@@ -45,7 +45,7 @@ export function openDevicePlugins(rootDir: string, { clock, logger }: HostedDeps
         try {
           manager.register(request)
         } catch (error) {
-          logger.error('A device plugin was refused', { error: messageOf(error) })
+          logger.error('Failed to register a device plugin', { error: messageOf(error) })
           throw error
         }
         return nothing

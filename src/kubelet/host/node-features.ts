@@ -292,12 +292,14 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
           return container ? dynamic.claims.claimedBy(pod, container) : []
         },
       }
-      plugins.start(pods).catch((error: unknown) => logger.error('Device plugins cannot register', { error: messageOf(error) }))
+      plugins
+        .start(pods)
+        .catch((error: unknown) => logger.error('Failed to open the device plugin and pod resources sockets', { error: messageOf(error) }))
       dynamic.drivers.start()
       dynamic.claims.start((uid) => !started.synced || pods.active().some(({ metadata }) => metadata.uid === uid))
       registry
         .start()
-        .catch((error: unknown) => logger.warn('Drivers of volumes and devices are not looked for', { error: messageOf(error) }))
+        .catch((error: unknown) => logger.warn('Failed to watch for CSI, DRA and device plugins', { error: messageOf(error) }))
     },
     async stop() {
       pressure.stop()
@@ -319,7 +321,7 @@ function tellOfMemory({ clock, logger }: HostedDeps, victim: (victim: OomVictim)
   try {
     return followKernelLog(clock, victim)
   } catch (error) {
-    logger.info('The kernel log cannot be read: nothing will be told of memory that runs out', { error: messageOf(error) })
+    logger.info('Cannot read the kernel log, so SystemOOM events are disabled', { error: messageOf(error) })
     return () => undefined
   }
 }
@@ -393,7 +395,7 @@ async function startCgroups(cgroups: PodCgroups, { cgroupsPerQOS }: KubeletConfi
     await cgroups.start()
     return true
   } catch (error) {
-    logger.warn('The cgroups of pods could not be made; pods run without limits of their own as a whole', { error: messageOf(error) })
+    logger.warn('Failed to create the cgroups for pods, so pod-level limits are not enforced', { error: messageOf(error) })
     return false
   }
 }

@@ -28,7 +28,7 @@ export function sweepRegularly(real: OtherRuntime, kubelet: Kubelet, { clock, lo
     cancel = clock.timer(sweepMs, () => {
       const sweep = kubelet.synced ? real.sweep(new KnownPods(kubelet)) : Promise.resolve()
       sweep
-        .catch((error: unknown) => logger.warn('What no pod needs could not be cleared', { error: messageOf(error) }))
+        .catch((error: unknown) => logger.warn('Failed to clean up after deleted pods', { error: messageOf(error) }))
         .then(() => {
           if (!stopped) next()
         })

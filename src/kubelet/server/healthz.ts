@@ -13,7 +13,7 @@ export async function serveHealthz(host: string, port: number): Promise<{ close(
       reject(
         new QuorateError('ListenFailed', `the kubelet cannot listen on ${host}:${port}: ${error.message}`, {
           cause: error,
-          remedy: 'End what listens there, or choose another port with --healthz-port.',
+          remedy: 'Stop the process that is using the port, or choose another port with --healthz-port.',
         }),
       ),
     )

@@ -1,22 +1,30 @@
+/**
+ * The contract of a component. The same value runs as the command `quorate NAME`, as a static pod in a node's process, and in tests.
+ * Each implementation is in src/components/NAME/main.ts.
+ */
 import type { RunningComponent } from '../../base/component.js'
 import { QuorateError } from '../../base/errors.js'
 import { nextTurn } from '../../base/next-turn.js'
 import type { HostedDeps } from '../../client/hosted.js'
+import type { DocumentedFlags } from '../flags/usage.js'
 
-/** A component as `quorate NAME` or a static pod runs it. */
+/** The entry point of a component. */
 export interface ComponentMain {
   readonly name: string
-  /** What --help prints. */
+  /** The component's flags. Absent if the component passes its arguments to another program. */
+  readonly flags?: DocumentedFlags
+  /** Returns the text that --help prints. */
   help(): string
-  /** What --version prints. Absent: there is no such flag, or the component answers it itself. */
+  /** The text that --version prints. Absent if the component has no such flag or handles it in `start`. */
   readonly version?: string
-  /** Throws FlagError synchronously; everything else rejects `ready`. */
+  /** Starts the component. It may throw for invalid flags or configuration. Any later failure to start rejects `ready`. */
   start(argv: readonly string[], deps: HostedDeps): RunningComponent
 }
 
 /**
- * Wraps an asynchronous start in a RunningComponent. `stop` aborts `stopping`: a start that waits for something outside the process
- * must then release what it holds, such as its port, and reject. A graceful stop waits for that; a crash waits for one turn at most.
+ * Wraps an asynchronous start in a RunningComponent. `stop` aborts `stopping`: a start that is waiting for something outside the process
+ * must then release its resources, such as its port, and reject. A graceful stop waits for that. A crash waits for at most one turn of
+ * the event loop. The component calls `fail` to report a fatal error after it has started.
  */
 export function running(
   start: (fail: (error: Error) => void, stopping: AbortSignal) => Promise<{ stop(how?: { crash?: boolean }): Promise<void> }>,
@@ -44,7 +52,7 @@ export function running(
     ready,
     done,
     async stop(how) {
-      stopping.abort(new QuorateError('StartInterrupted', 'stopped before it was ready'))
+      stopping.abort(new QuorateError('StartInterrupted', 'the component was stopped before it became ready'))
       if (how?.crash && isStarting) {
         // A start that hangs (its store is gone) must not keep alive what is to die.
         await Promise.race([started.then((component) => component.stop(how)).catch(() => undefined), nextTurn()])

@@ -1,4 +1,4 @@
-/** The components of this package by name. Each is loaded when it is first run: a process holds only what it needs. */
+/** The table of all components. Each is loaded when it first runs, so that a process holds only the code that it needs. */
 import type { ComponentMain } from './component.js'
 
 const mains: Readonly<Record<string, () => Promise<ComponentMain>>> = {
@@ -18,25 +18,25 @@ const mains: Readonly<Record<string, () => Promise<ComponentMain>>> = {
   'host-path-provisioner': async () => (await import('../../components/host-path-provisioner/main.js')).hostPathProvisionerMain,
 }
 
-/** What each is for, in the order of --help. */
+/** The one-line description of each component, in the order in which `quorate --help` lists them. */
 export const componentPurposes: Readonly<Record<string, string>> = {
-  'kube-apiserver': "the API server, with upstream's flags",
-  'kube-controller-manager': "the controllers, with upstream's flags",
-  'kube-scheduler': "the scheduler, with upstream's flags",
-  kubelet: "the node agent, with upstream's flags",
-  'kube-proxy': "Services in a node's nftables, with upstream's flags",
-  coredns: "the cluster's DNS server, with CoreDNS's flags and Corefile",
-  network: 'the pod network of a node, and NetworkPolicies',
-  'metrics-server': 'what `kubectl top` and autoscaling ask',
-  'host-path-provisioner': 'volumes out of directories of the nodes',
-  fleet: 'simulated nodes, as many as you like',
-  lb: 'a load balancer with health checks for API servers',
-  'virtual-ip': 'one address for all API servers, held by one of them at a time',
-  etcd: 'the embedded store as a server of the etcd v3 API',
-  'etcd-host': "the host's own etcd, with its flags, as a static pod runs it",
+  'kube-apiserver': 'Run the Kubernetes API server',
+  'kube-controller-manager': 'Run the built-in Kubernetes controllers',
+  'kube-scheduler': 'Run the Kubernetes scheduler',
+  kubelet: 'Run the Kubernetes node agent',
+  'kube-proxy': 'Route Service traffic on a node with nftables',
+  coredns: 'Run the cluster DNS server, configured by a Corefile',
+  network: "Set up a node's pod network and enforce NetworkPolicies",
+  'metrics-server': 'Serve resource metrics for kubectl top and autoscaling',
+  'host-path-provisioner': 'Provision PersistentVolumes from node directories',
+  fleet: 'Simulate many nodes in one process',
+  lb: 'Run a load balancer for the API servers',
+  'virtual-ip': 'Keep a virtual IP on one control plane node at a time',
+  etcd: 'Serve the embedded store over the etcd v3 API',
+  'etcd-host': 'Run the etcd binary that is installed on this host',
 }
 
-/** undefined when there is no component of this name. */
+/** Loads a component by name. Returns undefined if there is no such component. */
 export function componentMain(name: string): Promise<ComponentMain> | undefined {
   return Object.hasOwn(mains, name) ? (mains[name] as () => Promise<ComponentMain>)() : undefined
 }

@@ -31,7 +31,7 @@ describe('--feature-gates', () => {
     ['WatchList', 'missing bool value for WatchList'],
     ['WatchList=maybe', 'invalid value of WatchList=maybe'],
     ['NodeSwap=false', 'cannot set feature gate NodeSwap to false, feature is locked to true'],
-    ['KMSv1=true', 'not implemented by Quorate'],
+    ['KMSv1=true', 'not implemented in Quorate'],
     ['constructor=true', 'unrecognized feature gate'],
   ])('refuses %s', (value, why) => expect(() => features(value)).toThrow(why))
 })

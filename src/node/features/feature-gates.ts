@@ -24,8 +24,8 @@ export const featureGates: ReadonlyMap<string, FeatureGate> = new Map(
   }),
 )
 
-/** Gates of upstream's inside: how it caches, queues, encodes or logs. Here either value is the same. */
-const alike: ReadonlySet<string> = new Set([
+/** Gates for Kubernetes internals, such as caching, queuing and logging, and for Windows nodes. Either value is accepted and has no effect. */
+export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'APIServingWithRoutine',
   'ConcurrentWatchObjectDecode',
   'DeclarativeValidationBeta',
@@ -69,10 +69,10 @@ export function featuresOf(flags: Flags, { component, switched = [], logger }: S
     const { gate, value } = parse(text)
     if (gate.locked && value !== gate.enabled)
       throw refusal(`cannot set feature gate ${gate.name} to ${value}, feature is locked to ${gate.enabled}`)
-    if (value !== gate.enabled && !switched.includes(gate.name) && !alike.has(gate.name))
+    if (value !== gate.enabled && !switched.includes(gate.name) && !gatesWithoutEffect.has(gate.name))
       throw new FlagError(
-        `the feature gate ${gate.name}=${value} is known to ${component} but not implemented by Quorate`,
-        `Leave it out, or give it its default, ${gate.enabled}.`,
+        `cannot set feature gate ${gate.name}=${value}: changing it is not implemented in Quorate's ${component}`,
+        `Remove the gate from --feature-gates, or set it to ${gate.enabled}.`,
       )
     const isStable = gate.stage === ''
     if (isStable || gate.stage === 'DEPRECATED')
@@ -83,7 +83,10 @@ export function featuresOf(flags: Flags, { component, switched = [], logger }: S
   return {
     isEnabled,
     measure(metrics) {
-      const gauge = metrics.gauge('kubernetes_feature_enabled', 'Whether a feature is enabled: 1, or not: 0.', ['name', 'stage'])
+      const gauge = metrics.gauge('kubernetes_feature_enabled', '1 if the feature gate is enabled, and 0 if it is disabled.', [
+        'name',
+        'stage',
+      ])
       for (const { name, stage } of featureGates.values()) gauge.set([name, stage], isEnabled(name) ? 1 : 0)
     },
   }

@@ -36,8 +36,8 @@ describe('flags', () => {
     ['--count=many', /invalid argument "many" for "--count"/],
     ['--wait=soon', /invalid duration/],
     ['--name', /flag needs an argument/],
-    ['stray', /unexpected argument/],
-    ['--exotic=other', /--exotic is known to kube-test but not implemented/],
+    ['stray', /invalid argument "stray": expected a flag/],
+    ['--exotic=other', /--exotic: the flag is not implemented in Quorate's kube-test/],
   ])('refuse %s', (argument, message) => {
     expect(() => parseFlags(table, [argument])).toThrow(FlagError)
     expect(() => parseFlags(table, [argument])).toThrow(message)

@@ -1,28 +1,43 @@
 /**
- * Flags as Go's pflag reads them: --name=value, --name value, --bool, repeated lists. Every flag of the real component is
- * known by name; one that Quorate does not implement is refused unless it is given its own default, never ignored.
+ * Parses component flags with the syntax of Go's pflag: --name=value, --name value, a bare boolean, and lists that are repeated or
+ * comma-separated. The tables in data/ hold every flag of the Kubernetes components. A flag that Quorate does not implement is accepted
+ * only at its default value.
  */
 import { parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
 
+/** One flag of a component. */
 export interface FlagDefinition {
   readonly name: string
+  /** The type as pflag prints it, such as "bool", "duration" or "strings". */
   readonly type: string
   readonly default?: string
+  /** The heading under which --help lists the flag. */
   readonly section?: string
   readonly short?: string
   readonly deprecated?: boolean
-  /** For flags of Quorate's own; upstream's have none here. */
+  /** The description in --help. Kubernetes flags have none, because kubernetes.io documents them. */
   readonly help?: string
 }
 
+/** The flags that a component recognizes. */
 export interface FlagTable {
   readonly component: string
   readonly definitions: readonly FlagDefinition[]
-  /** Names of the flags that do something (or whose whole effect is a default that Quorate has too). */
+  /** The names of the flags that may have any value. The other flags must have their default. */
   readonly implemented: ReadonlySet<string>
 }
 
+/** The --v flag of Quorate's own components. The code that starts a component reads it to create the logger. */
+export const verbosityFlag: FlagDefinition = {
+  name: 'v',
+  type: 'int',
+  default: '0',
+  section: 'logging',
+  help: 'Log verbosity. 4 or more adds debug messages.',
+}
+
+/** An error in a command line. Its code is BadFlag, so the command exits with status 2. */
 export class FlagError extends QuorateError {
   constructor(message: string, remedy?: string) {
     super('BadFlag', message, remedy ? { remedy } : {})
@@ -45,7 +60,7 @@ const listTypes = new Set([
 /** Types of lists whose values may have commas: the flag is repeated instead. */
 const wholeValues = new Set(['stringArray', 'namedCertKey'])
 
-/** Throws FlagError: unknown flag, missing value, wrong type, not implemented, or a stray argument. */
+/** Parses a command line. Throws FlagError for an unknown or unimplemented flag, a missing or invalid value, or a positional argument. */
 export function parseFlags(table: FlagTable, argv: readonly string[]): Flags {
   const known = new Map(table.definitions.map((definition) => [definition.name, definition]))
   const short = new Map(table.definitions.flatMap((definition) => (definition.short ? [[definition.short, definition] as const] : [])))
@@ -54,10 +69,13 @@ export function parseFlags(table: FlagTable, argv: readonly string[]): Flags {
     const argument = argv[at] as string
     const match = /^(--?)([^=]+)(?:=(.*))?$/s.exec(argument)
     if (!match)
-      throw new FlagError(`${table.component}: unexpected argument ${JSON.stringify(argument)}; flags are written as --name=value`)
+      throw new FlagError(
+        `${table.component}: invalid argument ${JSON.stringify(argument)}: expected a flag`,
+        'Write each flag as --name=value.',
+      )
     const [, dashes, name = '', inline] = match
     const definition = dashes === '--' ? known.get(name) : short.get(name)
-    if (!definition) throw new FlagError(`unknown flag: ${dashes}${name}`, `Run ${table.component} --help for the flags there are.`)
+    if (!definition) throw new FlagError(`unknown flag: ${dashes}${name}`, `Run "quorate ${table.component} --help" to list the flags.`)
     let value = inline
     if (value === undefined) {
       const next = argv[at + 1]
@@ -72,8 +90,8 @@ export function parseFlags(table: FlagTable, argv: readonly string[]): Flags {
     checkValue(definition, value)
     if (!table.implemented.has(definition.name) && !isNoChange(definition, value)) {
       throw new FlagError(
-        `the flag --${definition.name} is known to ${table.component} but not implemented by Quorate`,
-        'Leave it out, or give it its default.',
+        `cannot use --${definition.name}: the flag is not implemented in Quorate's ${table.component}`,
+        'Remove the flag, or set it to its default value.',
       )
     }
     const values = given.get(definition.name) ?? []
@@ -87,9 +105,9 @@ function valueWhenBare(type: string): string | undefined {
   return type === 'bool' ? 'true' : /\[=(.*)\]$/.exec(type)?.[1]
 }
 
-/** How a component's bytes are written, which nobody sees from outside: every value that upstream takes changes nothing. */
 const mediaTypes = ['', 'application/json', 'application/vnd.kubernetes.protobuf']
-const alike: Readonly<Record<string, readonly string[]>> = {
+/** Unimplemented flags that accept these values too, because the choice of encoding is invisible to clients. */
+export const equivalentValues: Readonly<Record<string, readonly string[]>> = {
   'storage-media-type': [...mediaTypes, 'application/yaml'],
   'kube-api-content-type': mediaTypes,
 }
@@ -98,7 +116,7 @@ function isNoChange({ name, type, default: standard = '' }: FlagDefinition, valu
   return (
     value === standard ||
     (type === 'bool' && standard === '' && value === 'false') ||
-    (Object.hasOwn(alike, name) && alike[name]?.includes(value) === true)
+    (Object.hasOwn(equivalentValues, name) && equivalentValues[name]?.includes(value) === true)
   )
 }
 
@@ -112,7 +130,7 @@ function checkValue({ name, type }: FlagDefinition, value: string): void {
   if (type === 'duration') durationMs(value, () => refuse(`time: invalid duration ${JSON.stringify(value)}`))
 }
 
-/** Go's duration text ("1h30m", "250ms", "0") in milliseconds. */
+/** Converts a Go duration such as "1h30m" or "250ms" to milliseconds. Throws the result of `failure` if the text is invalid. */
 export function durationMs(
   text: string,
   failure: () => Error = () => new FlagError(`time: invalid duration ${JSON.stringify(text)}`),
@@ -122,7 +140,7 @@ export function durationMs(
   return ms
 }
 
-/** The values of a command line; a flag that was not given has its default. */
+/** The parsed values of a command line. A flag that was not passed has its default value. */
 export class Flags {
   readonly #known: ReadonlyMap<string, FlagDefinition>
   readonly #given: ReadonlyMap<string, readonly string[]>
@@ -132,11 +150,12 @@ export class Flags {
     this.#given = given
   }
 
+  /** Returns whether the flag was passed on the command line. */
   has(name: string): boolean {
     return this.#given.has(name)
   }
 
-  /** '' when neither given nor defaulted. */
+  /** Returns the flag's last value, or its default, or '' if it has neither. */
   string(name: string): string {
     return this.#given.get(name)?.at(-1) ?? this.#definition(name).default ?? ''
   }
@@ -153,7 +172,7 @@ export class Flags {
     return durationMs(this.string(name) || '0')
   }
 
-  /** Repeated and comma-separated values as one list. */
+  /** Returns the repeated and comma-separated values of a flag as one list. */
   list(name: string): string[] {
     const given = this.#given.get(name)
     if (!given) return listOf(this.#definition(name).default ?? '')
@@ -170,28 +189,4 @@ export class Flags {
 function listOf(text: string): string[] {
   const inner = text.startsWith('[') && text.endsWith(']') ? text.slice(1, -1) : text
   return inner === '' ? [] : inner.split(',').map((item) => item.trim())
-}
-
-/** What --help prints: sections, flags, defaults; those that are not implemented are left out. */
-export function usage({ component, definitions, implemented }: FlagTable, purpose: string): string {
-  const lines = [purpose, '', `Usage:\n  quorate ${component} [flags]`]
-  const bySection = new Map<string, FlagDefinition[]>()
-  for (const definition of definitions) {
-    if (!implemented.has(definition.name)) continue
-    const section = definition.section ?? 'general'
-    bySection.set(section, [...(bySection.get(section) ?? []), definition])
-  }
-  for (const [section, found] of bySection) {
-    lines.push('', `${section[0]?.toUpperCase()}${section.slice(1)} flags:`, '')
-    for (const { name, type, default: standard, help } of found) {
-      lines.push(
-        `      --${name} ${type === 'bool' ? '' : type}`.trimEnd() +
-          (standard ? ` (default ${standard})` : '') +
-          (help ? `\n            ${help}` : ''),
-      )
-    }
-  }
-  if (definitions.some(({ name }) => !implemented.has(name)))
-    lines.push('', 'Other flags of the real component are known by name and refused until they are implemented.')
-  return `${lines.join('\n')}\n`
 }

@@ -18,12 +18,12 @@ export function logAppender({ file, lineOf, print = printToStdout, logger }: Aud
     const lines = events.map(lineOf)
     try {
       if (file) file.append(`${lines.join('\n')}\n`)
-      else if (!lines.every((line) => print(line))) throw new Error('the output of the API server cannot be written')
+      else if (!lines.every((line) => print(line))) throw new Error("cannot write to the API server's output")
     } catch (error) {
       dropped += events.length
       throw error
     }
-    if (dropped > 0) logger.warn('The audit log can be written again', { dropped })
+    if (dropped > 0) logger.warn('Resumed writing the audit log', { dropped })
     dropped = 0
   }
 }

@@ -10,7 +10,7 @@ export function guardProcess(runtime: NativeRuntime, { logger }: HostedDeps): ()
   const events = ['uncaughtException', 'unhandledRejection'] as const
   if (events.some((event) => process.listenerCount(event) > 0)) return () => undefined
   const panic = (error: unknown) => {
-    logger.error('An error was not caught; every component of the node is started anew', {
+    logger.error('Restarting all components on this node after an uncaught error', {
       error: error instanceof Error ? (error.stack ?? error.message) : String(error),
     })
     runtime.panic(error)
