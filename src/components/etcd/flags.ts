@@ -98,7 +98,13 @@ const definitions: readonly FlagDefinition[] = [
     section: 'security',
     help: 'Reject TLS clients that have no valid client certificate.',
   },
-  { name: 'log-level', type: 'string', default: 'info', section: 'logging', help: 'Lowest severity to log: debug, info, warn or error.' },
+  {
+    name: 'log-level',
+    type: 'string',
+    default: 'info',
+    section: 'logging',
+    help: 'Lowest severity to log: debug, info, warn or error. Debug messages also need --v=4.',
+  },
   verbosityFlag,
 ]
 const notImplemented = new Set(['auto-compaction-mode'])

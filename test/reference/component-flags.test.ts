@@ -1,0 +1,174 @@
+// Generates docs/component-flags.md from the components' flag tables, and fails when the page is out of date.
+import { expect, test } from 'vitest'
+import { switchedGates } from '../../src/components/kube-apiserver/flags.js'
+import { supportedFields } from '../../src/components/kubelet/config.js'
+import { componentMain, componentPurposes } from '../../src/node/components/mains.js'
+import { featureGates, gatesWithoutEffect } from '../../src/node/features/feature-gates.js'
+import { equivalentValues, type FlagDefinition, parseFlags } from '../../src/node/flags/flags.js'
+import type { DocumentedFlags } from '../../src/node/flags/usage.js'
+
+const code = (text: string) => `\`${text}\``
+const codes = (texts: Iterable<string>) => [...texts].map(code).join(', ')
+const flagNames = (definitions: readonly FlagDefinition[]) => codes(definitions.map(({ name }) => `--${name}`))
+const byName = (a: FlagDefinition, b: FlagDefinition) => (a.name < b.name ? -1 : 1)
+
+/** Kubernetes flags that are accepted with any value although no component acts on them. */
+const withoutEffect = new Set([
+  'allow-privileged',
+  'audit-log-truncate-max-batch-size',
+  'audit-webhook-truncate-max-batch-size',
+  'authentication-tolerate-lookup-failure',
+  'cluster-name',
+  'config-sync-period',
+  'configure-cloud-routes',
+  'enable-aggregator-routing',
+  'fail-swap-on',
+  'kube-api-burst',
+  'kube-api-content-type',
+  'kube-api-qps',
+  'logging-format',
+  'profiling',
+])
+
+/** The command handles these before it parses the other flags. */
+const handledByCommand = new Set(['help', 'version'])
+
+/** Paragraphs about each component's configuration files. */
+const configuration: Record<string, string[]> = {
+  'kube-apiserver': [
+    table(
+      ['Flag', 'Kind of file', 'Reloaded when it changes'],
+      [
+        ['`--admission-control-config-file`', 'AdmissionConfiguration, for the PodSecurity plugin only', 'No'],
+        ['`--audit-policy-file`', 'Audit Policy', 'No'],
+        ['`--authentication-config`', 'AuthenticationConfiguration', 'Yes, its JWT authenticators'],
+        ['`--authorization-config`', 'AuthorizationConfiguration', 'Yes'],
+        ['`--encryption-provider-config`', 'EncryptionConfiguration', 'With `--encryption-provider-config-automatic-reload`'],
+      ],
+    ),
+    'See [security.md](security.md) for how to use these files.',
+  ],
+  'kube-scheduler': [
+    '`--config` names a KubeSchedulerConfiguration (`kubescheduler.config.k8s.io/v1`). Unknown fields are logged and ignored. Leader election flags override the file.',
+  ],
+  kubelet: [
+    '`--config` names a KubeletConfiguration (`kubelet.config.k8s.io/v1beta1`). The `*.conf` files under `--config-dir` override it in name order, and flags override both. An unknown field is an error.',
+    `The supported fields are ${codes([...supportedFields].sort())}. Of these, \`logging\` and \`memorySwap\` have no effect. The kubelet ignores the other fields, and logs a warning if one has a non-zero value.`,
+  ],
+  'kube-proxy': [
+    '`--config` names a KubeProxyConfiguration (`kubeproxy.config.k8s.io/v1alpha1`). The file replaces all configuration flags except `--hostname-override`. Unknown fields are logged and ignored. Fields for other proxy modes have no effect.',
+  ],
+  coredns: ['`--conf` names a Corefile. See [dns.md](dns.md) for the supported plugins.'],
+  fleet: [
+    '`--config` names a file with a `nodes` list. Each entry has a `name`, and optionally `ip`, `labels`, `annotations`, `taints`, `capacity`, `allocatable`, `unschedulable` and `stopped`. A node with `stopped: true` behaves as if it were powered off.',
+  ],
+}
+
+/** Differences from Kubernetes that the flag tables do not show. */
+const differences: Record<string, string> = {
+  'kube-apiserver':
+    'Privileged containers are allowed whatever the value of `--allow-privileged`. Use Pod Security admission to restrict them. The default of `--cert-dir` is not used: without the flag, a generated certificate is kept only in memory.',
+  kubelet:
+    'The default of `--container-runtime-endpoint` is not used: the kubelet connects to a runtime only if the flag or the configuration file names one. With `--config`, the defaults of KubeletConfiguration replace those of the flags. They disable anonymous requests and enable webhook authentication and authorization.',
+}
+
+function table(header: string[], rows: string[][]) {
+  const line = (cells: string[]) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
+  return [line(header), `|${'---|'.repeat(header.length)}`, ...rows.map(line)].join('\n')
+}
+
+/** Formats the flags, paths and URLs of a help text as code. */
+const prose = (text: string) => text.replace(/(?<=^|[ (])(--[a-z][\w.=-]*\w|[a-z+]+:\/\/[\w:/]*|\/\w+|pipe:NAME)/g, code)
+
+function flagRow({ name, type, default: standard }: FlagDefinition) {
+  return [code(`--${name}`), code(type), standard && standard !== '[]' ? code(standard) : '']
+}
+
+function flagParagraphs({ definitions, implemented, reference }: DocumentedFlags) {
+  const accepted = definitions.filter(({ name }) => implemented.has(name))
+  const others = definitions.filter(({ name }) => !implemented.has(name) && !handledByCommand.has(name)).sort(byName)
+  const ignored = reference ? accepted.filter(({ name }) => withoutEffect.has(name)) : []
+  ignored.push(...others.filter(({ name }) => name in equivalentValues))
+  const atDefault = others.filter((flag) => !ignored.includes(flag))
+  const supported = reference
+    ? [
+        `The [Kubernetes reference](${reference}) describes these flags.`,
+        table(
+          ['Flag', 'Type', 'Default'],
+          accepted
+            .filter((flag) => !ignored.includes(flag))
+            .sort(byName)
+            .map(flagRow),
+        ),
+      ]
+    : [
+        table(
+          ['Flag', 'Type', 'Default', 'Description'],
+          accepted.map((flag) => [...flagRow(flag), prose(flag.help ?? '')]),
+        ),
+      ]
+  return [
+    ...supported,
+    ...(ignored.length > 0 ? [`**Accepted, but without effect:** ${flagNames(ignored.sort(byName))}.`] : []),
+    ...(atDefault.length > 0 ? [`**Accepted only at the default value:** ${flagNames(atDefault)}.`] : []),
+  ]
+}
+
+function section(name: string, flags: DocumentedFlags | undefined) {
+  if (!flags) return [`## ${name}`, `${componentPurposes[name]}. All flags are passed to etcd. \`quorate ${name} --help\` lists them.`]
+  const files = configuration[name]
+  return [
+    `## ${name}`,
+    flags.description,
+    `\`\`\`sh\nquorate ${name} ${flags.example}\n\`\`\``,
+    ...flagParagraphs(flags),
+    ...(differences[name] ? [differences[name]] : []),
+    ...(files ? [`### Configuration files of ${name}`, ...files] : []),
+  ]
+}
+
+const components = await Promise.all(
+  Object.keys(componentPurposes).map(async (name) => ({ name, flags: (await componentMain(name))?.flags })),
+)
+const tables = components.flatMap(({ flags }) => flags ?? [])
+
+function page() {
+  const changeable = (gates: Iterable<string>) => codes([...gates].filter((gate) => !featureGates.get(gate)?.locked).sort())
+  const paragraphs = [
+    '# Component flags',
+    '<!-- page not run: the examples start components on real hosts -->',
+    'This page lists the flags, feature gates and configuration files of each component that you can run as `quorate COMPONENT`. It is generated from the source: to update it, run `make docs` instead of editing it.',
+    table(
+      ['Component', 'Purpose'],
+      components.map(({ name }) => [`[${name}](#${name})`, componentPurposes[name] ?? '']),
+    ),
+    'Write a flag as `--name=value` or `--name value`. A boolean flag takes its value only after `=`, and means true without one. Durations are written like `500ms` or `1h30m`. Every component accepts `--help`, and the five Kubernetes components and `etcd` also accept `--version`.',
+    'The Kubernetes components recognize every flag of Kubernetes v1.36. If you set a flag that Quorate does not implement to a value other than its default, the component exits with an error that names the flag.',
+    '## Feature gates',
+    'The Kubernetes components accept `--feature-gates` and recognize every gate of v1.36. You can set any gate to its default value. Any other value is an error, with these exceptions:',
+    [
+      `- kube-apiserver implements both values of ${changeable(switchedGates)}.`,
+      `- Gates for Kubernetes internals and for Windows nodes accept both values and have no effect: ${changeable(gatesWithoutEffect)}.`,
+    ].join('\n'),
+    ...components.flatMap(({ name, flags }) => section(name, flags)),
+  ]
+  return `${paragraphs.join('\n\n')}\n`
+}
+
+test('docs/component-flags.md is up to date (run "make docs" to update it)', async () => {
+  await expect(page()).toMatchFileSnapshot('../../docs/component-flags.md')
+})
+
+test.each(tables)('the example of $component has valid flags', (flags) => {
+  const [command = ''] = flags.example.split(' | ')
+  expect(() => parseFlags(flags, command.split(' '))).not.toThrow()
+})
+
+test("each of Quorate's own flags has a description", () => {
+  const undescribed = tables
+    .filter(({ reference }) => !reference)
+    .flatMap(({ component, definitions, implemented }) =>
+      definitions.filter(({ name, help }) => implemented.has(name) && !help).map(({ name }) => `${component} --${name}`),
+    )
+  expect(undescribed).toEqual([])
+})
