@@ -1,0 +1,41 @@
+/** Runs the manual's examples. To run one page: `npx vitest run test/docs -t getting-started`. */
+import { expect, it } from 'vitest'
+import { isOnPath } from '../programs.js'
+import { readManual, scriptOf } from './pages.js'
+import { runModules, runScript, scriptTimeoutMs } from './run-examples.js'
+
+/** Programs that a machine may lack, each with the text that shows that a script needs it. */
+const optionalPrograms = {
+  bash: /./,
+  kubectl: /\bkubectl /,
+  etcd: /--etcd[ =](stacked|external)/,
+  etcdctl: /\betcdctl /,
+  curl: /\bcurl /,
+  helm: /\bhelm /,
+  jq: /\bjq /,
+  openssl: /\bopenssl /,
+}
+
+/** The tests may run as root, so a forgotten "not run" marker must not let an example reconfigure the machine. */
+const changesHost =
+  /^[^#\n]*\b(sudo|systemctl|apt-get|ssh \S+@|quorate (init|join|reset|upgrade|etcd (install|rejoin)))\b(?!.*--(help|dry-run)).*/m
+
+const timeout = scriptTimeoutMs + 60_000
+
+for (const { path, blocks } of readManual()) {
+  const script = blocks
+    .filter(({ runs }) => runs)
+    .map(scriptOf)
+    .join('\n')
+    .trim()
+  const modules = blocks.filter(({ language }) => language === 'ts')
+  const missing = Object.entries(optionalPrograms).flatMap(([name, use]) => (use.test(script) && !isOnPath(name) ? [name] : []))
+
+  if (script !== '')
+    it(`${path} has commands that succeed in order`, { timeout }, async ({ skip }) => {
+      expect(changesHost.exec(script)?.[0], 'this command changes the host, so mark its block as not run').toBeUndefined()
+      skip(missing.length > 0, `needs ${missing.join(', ')}`)
+      await runScript(script)
+    })
+  if (modules.length > 0) it(`${path} has TypeScript that compiles and runs`, { timeout }, () => runModules(modules))
+}

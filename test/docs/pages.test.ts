@@ -1,0 +1,57 @@
+/** Checks the manual without starting a cluster: links, code blocks, command lines and the SDK reference. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { parseAllDocuments } from 'yaml'
+import { declaredNames } from '../compatibility/sdk-names.js'
+import { commandLines, usageError } from './command-lines.js'
+import { parsePage, readManual, root } from './pages.js'
+
+/** Other names for a shell, such as `bash`, are left out because their blocks would escape the tests. */
+const languages = ['sh', 'console', 'text', 'ts', 'yaml', 'json', 'go']
+
+function resolves(target: string): boolean {
+  const [path = '', anchor] = target.split('#')
+  return existsSync(join(root, path)) && (anchor === undefined || parsePage(path).anchors.includes(anchor))
+}
+
+for (const { path, blocks, links } of readManual()) {
+  describe(path, () => {
+    it('has relative links that resolve', () => {
+      const targetOf = (link: string) => (link.startsWith('#') ? path + link : posix.join(posix.dirname(path), link))
+      expect(links.filter((link) => !URL.canParse(link) && !resolves(targetOf(link)))).toEqual([])
+    })
+
+    it(`labels every code block as one of ${languages.join(', ')}`, () => {
+      expect(blocks.filter(({ language }) => !languages.includes(language)).map(({ text }) => text)).toEqual([])
+    })
+
+    it('has YAML and JSON that parse', () => {
+      for (const { language, text } of blocks) {
+        if (language === 'json') expect(() => JSON.parse(text), text).not.toThrow()
+        if (language === 'yaml') expect(parseAllDocuments(text).flatMap(({ errors }) => errors.map(String))).toEqual([])
+      }
+    })
+
+    it('has command lines that quorate accepts', { timeout: 60_000 }, async () => {
+      for (const argv of blocks.flatMap(commandLines)) expect.soft(await usageError(argv), `quorate ${argv.join(' ')}`).toBeUndefined()
+    })
+  })
+}
+
+it('has every page and anchor that the source mentions', () => {
+  const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
+  const broken = files.flatMap((file) => {
+    const mentions = readFileSync(join(root, 'src', file), 'utf8').match(/(?<![\w/])docs\/[\w-]+\.md(#[\w-]+)?/g) ?? []
+    return mentions.filter((mention) => !resolves(mention)).map((mention) => `src/${file}: ${mention}`)
+  })
+  expect(broken).toEqual([])
+})
+
+it('docs/sdk.md names every export of the SDK, with its members and options', { timeout: 60_000 }, () => {
+  const identifiers = (text: string) => text.match(/[A-Za-z]\w*/g) ?? []
+  const documented = new Set(parsePage('docs/sdk.md').spans.flatMap(identifiers))
+  const declared = new Set(declaredNames(root).flatMap(identifiers))
+  expect(declared).toContain('startCluster')
+  expect([...declared].filter((name) => !documented.has(name))).toEqual([])
+})

@@ -1,0 +1,85 @@
+/** Runs a page's examples in a temporary home directory, against the built command and the built SDK. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { delimiter, join } from 'node:path'
+import { transform } from 'esbuild'
+import { quote } from 'shell-quote'
+import { command } from '../cluster.js'
+import { must } from '../programs.js'
+import { type Block, root } from './pages.js'
+
+export const scriptTimeoutMs = 240_000
+
+/** Runs the script in bash and rejects with its output if a command fails. Its clusters and background jobs are always removed. */
+export async function runScript(script: string): Promise<void> {
+  const home = mkdtempSync(join(tmpdir(), 'quorate-docs-'))
+  const bin = join(home, '.bin')
+  mkdirSync(bin)
+  writeFileSync(join(bin, 'quorate'), `#!/bin/sh\nexec ${quote([process.execPath, command])} "$@"\n`, { mode: 0o755 })
+  const env = {
+    HOME: home,
+    QUORATE_HOME: join(home, '.quorate'),
+    KUBECONFIG: join(home, '.kube/config'),
+    PATH: `${bin}${delimiter}${process.env['PATH']}`,
+  }
+  try {
+    await runBash(script, home, env)
+  } finally {
+    const clusters = JSON.parse(await must(process.execPath, [command, 'list', '-o', 'json'], { env })) as { name: string }[]
+    for (const { name } of clusters) await must(process.execPath, [command, 'delete', name], { env })
+    rmSync(home, { recursive: true, force: true })
+  }
+}
+
+async function runBash(script: string, cwd: string, env: Record<string, string>): Promise<void> {
+  // The output goes to a file, because a background job would hold a pipe open.
+  const log = join(cwd, '.output')
+  const output = openSync(log, 'a')
+  const strict = `set -e -o pipefail; trap 'echo "exit code $?: $BASH_COMMAND"' ERR`
+  const bash = spawn('bash', ['-c', `${strict}\n${script}`], {
+    cwd,
+    env: { ...process.env, ...env },
+    stdio: ['ignore', output, output],
+    detached: true,
+    timeout: scriptTimeoutMs,
+    killSignal: 'SIGKILL',
+  })
+  closeSync(output)
+  const [code] = await once(bash, 'exit')
+  try {
+    process.kill(-Number(bash.pid), 'SIGKILL')
+  } catch {
+    // The script left no process in its group.
+  }
+  if (code !== 0) throw new Error(`${code === null ? 'the script timed out' : 'a command failed'}:\n${readFileSync(log, 'utf8')}`)
+}
+
+/** Type-checks each block as a module of a project that depends on Quorate, then runs the blocks that are meant to run. */
+export async function runModules(blocks: readonly Block[]): Promise<void> {
+  const parent = mkdtempSync(join(tmpdir(), 'quorate-docs-'))
+  const project = join(parent, 'project')
+  try {
+    mkdirSync(join(project, 'node_modules'), { recursive: true })
+    symlinkSync(root, join(project, 'node_modules/quorate'))
+    // Examples may also import Quorate's development dependencies.
+    symlinkSync(join(root, 'node_modules'), join(parent, 'node_modules'))
+    for (const [at, { text }] of blocks.entries()) writeFileSync(join(project, `block-${at + 1}.mts`), text)
+    // The source stands in for dist/types, which an ordinary build does not generate.
+    const compilerOptions = { paths: { quorate: [join(root, 'src/testing/index.ts')] }, noUnusedLocals: false }
+    writeFileSync(
+      join(project, 'tsconfig.json'),
+      JSON.stringify({ extends: join(root, 'tsconfig.json'), compilerOptions, include: ['*.mts'] }),
+    )
+    await must(process.execPath, [join(root, 'node_modules/typescript/bin/tsc')], { cwd: project })
+    for (const [at, { text, runs }] of blocks.entries()) {
+      if (!runs) continue
+      const file = join(project, `block-${at + 1}.mjs`)
+      writeFileSync(file, (await transform(text, { loader: 'ts', target: 'node20' })).code)
+      await must(process.execPath, [file], { cwd: project, env: { HOME: project } })
+    }
+  } finally {
+    rmSync(parent, { recursive: true, force: true })
+  }
+}
