@@ -5,12 +5,12 @@
  */
 import { isStringInShape, type Shape, shaped } from '../../api/codec/config-shape.js'
 import { type FieldPath, parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
-import type { Fault } from '../../api/status.js'
+import type { FieldError } from '../../api/status.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { kubeProxyConfigShape } from '../../proxy/config-shape.js'
 import { endpointApiVersion, endpointKind, endpointShape } from '../endpoint/configuration.js'
-import { kubeletFields } from '../../node/components/kubelet-configuration/kubelet-fields.js'
-import { isStringField, knownPart, readFields } from '../../node/components/kubelet-configuration/read.js'
+import { kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
+import { isStringField, knownPart, readFields } from '../../kubelet/configuration/read.js'
 import { isRecord } from '../../base/record.js'
 import { fromV1beta3, oldStartTimeout } from './migrate.js'
 import { type DocumentKind, schemas } from './schemas.js'
@@ -123,7 +123,7 @@ function isKind(kind: unknown): kind is DocumentKind {
   return typeof kind === 'string' && Object.hasOwn(schemas, kind)
 }
 
-export function faultText({ path, reason, value, detail }: Fault): string {
+export function faultText({ path, reason, value, detail }: FieldError): string {
   const words =
     reason === 'FieldValueRequired' ? 'Required value' : reason === 'FieldValueNotSupported' ? 'Unsupported value' : 'Invalid value'
   const shown = value === undefined || reason === 'FieldValueRequired' ? '' : `: ${JSON.stringify(value)}`

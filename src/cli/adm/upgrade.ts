@@ -24,7 +24,7 @@ import { type UpgradeSettings, readUpgradeSettings } from '../../adm/upgrade/con
 import { kubeletService } from '../../adm/service/choose.js'
 import { manifestDiff } from '../../adm/upgrade/manifests.js'
 import { planUpgrade, planWorkerUpgrade } from '../../adm/upgrade/plan.js'
-import { gitVersion, kubernetesVersion } from '../../node/version.js'
+import { gitVersion, kubernetesVersion } from '../../api/version.js'
 import { ask } from './confirm.js'
 import { configOption, dryRunOption, examples, idleOptions, ignoredErrorsOption, listOption, patchesOption, readText } from './options.js'
 import { addPhases } from './phase-commands.js'
@@ -133,7 +133,14 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
       isControlPlane ? planUpgrade(client, gitVersion) : planWorkerUpgrade(client, { targetText: gitVersion, name }),
     ])
     await work({
-      ...{ plan, isControlPlane, launcher, files, clock, nowMs: clock.now(), hostname: hostname(), etcdVersion: machineEtcd },
+      plan,
+      isControlPlane,
+      launcher,
+      files,
+      clock,
+      nowMs: clock.now(),
+      hostname: hostname(),
+      etcdVersion: machineEtcd,
       init: defaultInit({ nodeRegistration: { name, criSocket }, localAPIEndpoint: endpoint, timeouts: flags.timeouts }, machineFacts()),
       cluster: { ...configuration, kubernetesVersion },
       endpoint: ownEndpoint,
@@ -141,7 +148,9 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
       service: kubeletService(files, launcher),
       ignoredErrors: flags.ignorePreflightErrors ?? [],
       uploadCerts: false,
-      ...{ renewsCertificates: flags.certificateRenewal !== false, changesEtcd: flags.etcdUpgrade !== false, force: flags.force === true },
+      renewsCertificates: flags.certificateRenewal !== false,
+      changesEtcd: flags.etcdUpgrade !== false,
+      force: flags.force === true,
       client: async () => client,
       confirmed: async () => flags.yes === true || flags.force === true || ask('[upgrade] Are you sure you want to proceed? [y/N]: '),
       say: (line) => console.log(line),

@@ -15,8 +15,8 @@ import { contextName } from '../../local/credentials.js'
 import { listClusterNames } from '../../local/cluster-state.js'
 import { hostsOf } from '../../local/hosts.js'
 import { kubeconfigFiles } from '../../local/kubeconfig-merge.js'
-import { accessTransport, userAgentOf } from '../../node/components/kubeconfig-client.js'
-import { type ContextAccess, isNodeOf, readKubeconfig, readUserKubeconfig } from '../../node/components/kubeconfig-file.js'
+import { accessTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
+import { type ContextAccess, isNodeOf, readKubeconfig, readUserKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { outputOption, table } from '../local/output.js'
@@ -80,7 +80,10 @@ function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen 
   if (cluster !== undefined) return readKubeconfig(openCluster(context, cluster).paths.kubeconfig, asIs)
   const { platform, kubeconfigVariable } = context
   const files = kubeconfigFiles({
-    ...{ given: kubeconfig, variable: kubeconfigVariable, listSeparator: platform.listSeparator, home: platform.home() },
+    given: kubeconfig,
+    variable: kubeconfigVariable,
+    listSeparator: platform.listSeparator,
+    home: platform.home(),
   })
   const access = readUserKubeconfig(files, { context: chosen, env: process.env })
   if (!access)

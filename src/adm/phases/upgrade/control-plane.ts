@@ -4,7 +4,7 @@ import type { Container } from '../../../api/types/core-v1.js'
 import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { networkProbe } from '../../../kubelet/runtimes/native/network-probe.js'
-import type { StaticPod } from '../../../node/static-pods/static-pod.js'
+import type { StaticPod } from '../../../manifests/static-pod.js'
 import { renew, renewableNames } from '../../certs/renew.js'
 import { etcdAccess } from '../../etcd/access.js'
 import { clusterStateOf } from '../../etcd/cluster-state.js'
@@ -58,7 +58,8 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
 export function manifestChanges(context: UpgradeContext): ManifestChange[] {
   const { files, changesEtcd, cluster } = context
   return wantedManifests({
-    ...{ owner: ownerOf(context), files },
+    owner: ownerOf(context),
+    files,
     ...(changesEtcd && cluster.etcd.local ? { etcdVersion: context.etcdVersion() } : {}),
     patch: (target, pod) => patched(context, target, pod),
   })
