@@ -1,9 +1,12 @@
 import type { ObjectMeta } from './types/meta-v1.js'
 
-/** Any object of the API, in its JSON form: timestamps and quantities are strings, int-or-string a union. */
+/** A KubeObject is any API object in its JSON form, in which timestamps and quantities are strings. */
 export interface KubeObject {
+  /** Names the API group and version, such as `apps/v1`. */
   apiVersion?: string
+  /** Names the object's kind, such as `Deployment`. */
   kind?: string
+  /** Holds the object's name, namespace, labels and other standard metadata. */
   metadata: ObjectMeta
 }
 
@@ -12,15 +15,19 @@ export type JsonObject = { [key: string]: JsonValue }
 export type JsonValue = string | number | bigint | boolean | null | JsonValue[] | JsonObject
 export type UnknownObject = KubeObject & { [key: string]: unknown }
 
-/** Names a served resource. `group` is '' for core. */
+/** A GroupVersionResource identifies a resource that the API server serves. */
 export interface GroupVersionResource {
+  /** Names the API group, such as `apps`. The core group is `''`. */
   readonly group: string
+  /** Names the API version, such as `v1`. */
   readonly version: string
+  /** Names the resource in lowercase plural form, such as `deployments`. */
   readonly resource: string
 }
 
-/** A resource whose objects the compiler knows: the second member carries their type and is never there. */
+/** A TypedResource identifies a resource and gives TypeScript the type of its objects. */
 export interface TypedResource<T extends KubeObject> extends GroupVersionResource {
+  /** Carries the type for the compiler. It does not exist at run time. */
   readonly objectType?: T
 }
 

@@ -1,24 +1,25 @@
 /**
- * Time, passed in. Nothing in Quorate calls Date.now or setTimeout itself, so a test can hold a cluster's clock
- * still, and a drill can bend it.
+ * A Clock is a source of time and timers. Components receive one instead of calling `Date.now` or `setTimeout`, so that a test can control
+ * the cluster's time.
  */
 export interface Clock {
-  /** Wall time in milliseconds since 1970 (UTC). */
+  /** Returns the time in milliseconds since the Unix epoch. */
   now(): number
-  /** Milliseconds from an arbitrary start; never goes back. Use it for durations and timeouts. */
+  /** Returns the milliseconds since an arbitrary starting point. It never decreases, so use it for durations and timeouts. */
   monotonic(): number
-  /** Resolves after `ms`. Rejects with the signal's reason when aborted first. */
+  /** Resolves after `ms` milliseconds. If the signal is aborted first, it rejects with the signal's reason. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>
-  /** Calls `fn` once after `ms` (also when 0: never synchronously). The returned function cancels; calling it twice is fine. */
+  /** Calls `fn` once after `ms` milliseconds, and never synchronously. Returns a function that cancels the timer. */
   timer(ms: number, fn: () => void): Cancel
   /**
-   * How long to wait for what is done every `ms` or so: until the moment of a second that all such work of a machine shares, half a second
-   * earlier or later at most (under a second: `ms`). Its processes then wake once for all of it, and find their code and data in the
-   * processor's caches; measured, a cluster that idles takes a fifth less of it. Linux rounds such timers, too (round_jiffies).
+   * Returns the delay to use for work that repeats about every `ms` milliseconds. The delay is within half a second of `ms`, and ends at a
+   * point in the second that all periodic work on the host shares. An idle process then wakes once for all of that work, which saves CPU.
+   * An interval under one second is returned unchanged.
    */
   roughly(ms: number): number
 }
 
+/** Cancels a timer. It is safe to call more than once. */
 export type Cancel = () => void
 
 /** `sleep` in terms of `timer`, shared by every clock. */

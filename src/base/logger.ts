@@ -1,13 +1,18 @@
-/** Structured logging: a constant message plus fields. Secrets never go into a field. */
+/** A Logger writes structured logs: each entry has a constant message and optional fields. Never put a secret in a field. */
 export interface Logger {
+  /** Logs a detail that is useful only for debugging. */
   debug(message: string, fields?: LogFields): void
+  /** Logs a normal event. */
   info(message: string, fields?: LogFields): void
+  /** Logs a problem that the component can work around. */
   warn(message: string, fields?: LogFields): void
+  /** Logs a failure. */
   error(message: string, fields?: LogFields): void
-  /** A logger that adds `fields` to each of its lines. */
+  /** Returns a logger that adds `fields` to every entry. */
   child(fields: LogFields): Logger
 }
 
+/** LogFields are the named values of a log entry. */
 export type LogFields = Readonly<Record<string, unknown>>
 
 export const logLevels = ['debug', 'info', 'warn', 'error'] as const

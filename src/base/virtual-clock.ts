@@ -7,30 +7,35 @@ interface Due {
   fn: (() => void) | undefined
 }
 
-/** A clock that stands still until `advance` moves it. Timers of one instant fire in the order they were set. */
+/** A VirtualClock moves only when you call `advance`. Timers that are due at the same time fire in the order in which they were set. */
 export class VirtualClock implements Clock {
   #nowMs: number
   readonly #startMs: number
   #order = 0
   readonly #due = new Heap<Due>((a, b) => a.at - b.at || a.order - b.order)
 
+  /** Creates a clock that shows `startMs`, in milliseconds since the Unix epoch. Defaults to midnight UTC on January 1, 2026. */
   constructor(startMs = Date.UTC(2026, 0, 1)) {
     this.#nowMs = startMs
     this.#startMs = startMs
   }
 
+  /** Returns the virtual time in milliseconds since the Unix epoch. */
   now(): number {
     return this.#nowMs
   }
 
+  /** Returns the milliseconds by which the clock has advanced since it was created. */
   monotonic(): number {
     return this.#nowMs - this.#startMs
   }
 
+  /** Resolves when the clock has advanced by `ms`. If the signal is aborted first, it rejects with the signal's reason. */
   sleep(ms: number, signal?: AbortSignal): Promise<void> {
     return sleepWith(this, ms, signal)
   }
 
+  /** Calls `fn` once when the clock has advanced by `ms`. Returns a function that cancels the timer. */
   timer(ms: number, fn: () => void): () => void {
     const due: Due = { at: this.#nowMs + Math.max(0, ms), order: this.#order++, fn }
     this.#due.push(due)
@@ -39,18 +44,21 @@ export class VirtualClock implements Clock {
     }
   }
 
-  /** To the millisecond: a test counts on it. */
+  /** Returns `ms` unchanged, so that tests can rely on exact intervals. */
   roughly(ms: number): number {
     return ms
   }
 
-  /** When the next timer is due (ms since 1970), or undefined when none is set. */
+  /** Returns the time at which the next timer is due, in milliseconds since the Unix epoch, or undefined if no timer is set. */
   nextDue(): number | undefined {
     this.#dropCancelled()
     return this.#due.peek()?.at
   }
 
-  /** Moves time by `ms`, firing what falls due and letting promise callbacks (and immediates) run between instants. */
+  /**
+   * Moves the clock forward by `ms` and fires the timers that become due. Pending promise callbacks and immediates run before each step
+   * forward.
+   */
   async advance(ms: number): Promise<void> {
     const target = this.#nowMs + ms
     await settle()

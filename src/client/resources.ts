@@ -56,7 +56,7 @@ const networking = of('networking.k8s.io', 'v1')
 const admission = of('admissionregistration.k8s.io', 'v1')
 const dra = of('resource.k8s.io', 'v1')
 
-/** The built-in resources that Quorate's own components use, each with the type of its objects. */
+/** Identifies the common built-in resources, each with the type of its objects. Pass an entry to `Client.resource`. */
 export const resources = {
   pods: core<Pod>('pods'),
   nodes: core<Node>('nodes'),

@@ -1,9 +1,9 @@
 /**
- * A whole cluster inside one process, for tests: the API server on a store in memory, every controller, the scheduler and
- * simulated nodes, as the same code that `quorate up` runs. Components reach the API server without the wire.
+ * Runs a whole cluster in one process, for tests: an API server with an in-memory store, the controllers, the scheduler and simulated
+ * nodes. It uses the same code as `quorate up`, but the components call the API server directly instead of over the network.
  *
- * With a VirtualClock nothing that takes time happens until the test advances it; what takes none runs by itself. One process
- * has one of everything: what several control planes do for each other is for `quorate up`.
+ * With a VirtualClock, work that waits for a timer runs only when the test advances the clock. All other work runs automatically. There is
+ * one instance of each component, so tests of leader election or failover need `quorate up`.
  */
 import { remoteServers } from '../apiserver/aggregation/remote-server.js'
 import { webhookCaller } from '../apiserver/webhooks/webhook-caller.js'
@@ -39,33 +39,43 @@ import { validAtAnyTime } from './validity.js'
 export type { UserInfo } from '../apiserver/authn/authenticator.js'
 export type { FleetNode } from '../kubelet/fleet/fleet-node.js'
 
+/** These options configure `startCluster`. All of them are optional. */
 export interface ClusterOptions {
-  /** How many simulated nodes (`node-1` ...), or which. Default 1. */
+  /** Sets the simulated nodes. A number creates nodes named `node-1`, `node-2` and so on. Defaults to 1. */
   readonly nodes?: number | readonly FleetNode[]
-  /** Default: the real one. */
+  /** Sets the cluster's source of time. Pass a `VirtualClock` to control it. Defaults to the system clock. */
   readonly clock?: Clock
-  /** Of everything random in the cluster: names, jitter, ties. Default 1. */
+  /** Seeds the cluster's generated names, jitter and tie-breaking. Defaults to 1. */
   readonly seed?: number
+  /** Receives the components' logs. By default, they are discarded. */
   readonly logger?: Logger
-  /** As kube-controller-manager's --controllers. Default: all that are on by default. */
+  /**
+   * Selects the controllers to run, like kube-controller-manager's `--controllers` flag: `'*'` selects the default controllers, a name
+   * enables one, and a name with a leading `-` disables one. Unknown names are ignored. Defaults to `['*']`.
+   */
   readonly controllers?: readonly string[]
-  /** Default true. */
+  /** Specifies whether the scheduler runs. Defaults to true. */
   readonly scheduler?: boolean
-  /** Serve HTTPS on 127.0.0.1 for clients outside of this process; a port, or true for any free one. Default false. */
+  /** Serves HTTPS on 127.0.0.1 for other clients. Pass true for a free port, or a port number. Defaults to false. */
   readonly serve?: boolean | number
 }
 
+/** A Cluster is a running cluster in the current process. Call `stop` when the test is done. */
 export interface Cluster {
-  /** As a member of system:masters. */
+  /** This client has full permissions, as a member of `system:masters`. */
   readonly client: Client
+  /** This clock is the cluster's source of time. */
   readonly clock: Clock
-  /** A client that acts as somebody else. */
+  /** Returns a client that is authenticated as `user`. Its requests are subject to authorization. */
   clientAs(user: UserInfo): Client
-  /** There when `serve` was asked for. */
+  /** Describes the HTTPS endpoint. It is undefined unless the `serve` option was set. */
   readonly served: ServedCluster | undefined
-  /** The nodes that are simulated from now on; one with `stopped: true` is a machine that is off. */
+  /**
+   * Replaces the list of simulated nodes. A node with `stopped: true` is powered off. A node that you omit is no longer simulated, but its
+   * Node object remains.
+   */
   setNodes(nodes: readonly FleetNode[]): void
-  /** Ends everything. A second call does nothing. */
+  /** Stops all components and discards the data. It is safe to call more than once. */
   stop(): Promise<void>
 }
 
@@ -79,7 +89,10 @@ const limits = {
   requestTimeoutMs: 60_000,
 }
 
-/** Resolves when the nodes are registered and everything runs. Rejects with the cause when something cannot start. */
+/**
+ * Starts a cluster in the current process. The promise resolves when the controllers are running and the nodes are registered. It rejects
+ * if a component cannot start.
+ */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const { clock = realClock(), seed = 1, logger = silentLogger } = options
   const deps = { clock, logger, random: seededRandom(seed) }

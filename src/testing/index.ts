@@ -1,4 +1,4 @@
-/** The library: what `import ... from 'quorate'` gives. */
+/** The public SDK: everything that users can import from 'quorate'. docs/sdk.md documents each export. */
 export type { ConfigMap, Namespace, Node, Pod, Secret, Service } from '../api/types/core-v1.js'
 export type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../api/types/apps-v1.js'
 export type { CronJob, Job } from '../api/types/batch-v1.js'

@@ -1,4 +1,4 @@
-/** A cluster of this process on the network: HTTPS on the loopback address, and a kubeconfig for its administrator. */
+/** Serves a test cluster over HTTPS on the loopback address, and creates a kubeconfig for its administrator. */
 import { ClientCertificates } from '../apiserver/http/certificate.js'
 import { listen } from '../apiserver/http/listen.js'
 import type { ApiServer } from '../apiserver/server.js'
@@ -7,10 +7,13 @@ import { createLeaf, type KeyPair } from '../pki/certificates.js'
 import { createKubeconfig, kubeconfigText } from '../pki/kubeconfig.js'
 import { validAtAnyTime } from './validity.js'
 
+/** A ServedCluster is the HTTPS endpoint of a cluster that was started with the `serve` option. */
 export interface ServedCluster {
+  /** This is the API server's URL, such as `https://127.0.0.1:41234`. */
   readonly url: string
-  /** Text of a kubeconfig whose user is a member of system:masters. It holds a private key. */
+  /** Holds the contents of a kubeconfig file for a member of `system:masters`. It includes a private key. */
   readonly kubeconfig: string
+  /** Stops serving HTTPS. The cluster keeps running. `Cluster.stop` calls this method for you. */
   close(): Promise<void>
 }
 

@@ -1,8 +1,12 @@
-/** Who asks. */
+/** A UserInfo identifies the user who sends a request. */
 export interface UserInfo {
+  /** Holds the username. For a ServiceAccount, it is `system:serviceaccount:NAMESPACE:NAME`. */
   readonly name: string
+  /** Identifies the user uniquely, even if the name is reused. */
   readonly uid?: string
+  /** Lists all of the user's groups. Include `system:authenticated` if the user needs that group's permissions. */
   readonly groups: readonly string[]
+  /** Holds additional attributes for authorizers and admission webhooks. */
   readonly extra?: Readonly<Record<string, readonly string[]>>
 }
 

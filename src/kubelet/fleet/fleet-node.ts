@@ -2,18 +2,25 @@ import type { Node, NodeSystemInfo, Taint } from '../../api/types/core-v1.js'
 import type { NodeDescription } from '../nodes/node-object.js'
 import { digest } from '../runtimes/sim/names.js'
 
-/** A simulated node as its configuration describes it; what is left out has a default. */
+/** A FleetNode describes a simulated node. Only `name` is required. */
 export interface FleetNode {
+  /** Sets the name of the Node. */
   readonly name: string
-  /** Its address in a network that is only simulated. Default: one made of its name. */
+  /** Sets the node's IP address. Nothing listens on it. By default, it is derived from the name. */
   readonly ip?: string
+  /** Adds labels to the Node. */
   readonly labels?: Readonly<Record<string, string>>
+  /** Adds annotations to the Node. */
   readonly annotations?: Readonly<Record<string, string>>
+  /** Sets the Node's taints. */
   readonly taints?: readonly Taint[]
+  /** Overrides or extends the default capacity of 4 CPUs, 8Gi of memory, 100Gi of ephemeral storage and 110 pods. */
   readonly capacity?: Readonly<Record<string, string>>
+  /** Sets the resources that are available to pods. Defaults to the capacity. */
   readonly allocatable?: Readonly<Record<string, string>>
+  /** If true, the node registers as cordoned. */
   readonly unschedulable?: boolean
-  /** The machine is off: no heartbeats, no containers. */
+  /** If true, the node is powered off. It sends no heartbeats and runs no containers. */
   readonly stopped?: boolean
 }
 
