@@ -1,6 +1,6 @@
 /** Shows that the manual's checks find mistakes, so that they cannot pass by overlooking an example. */
 import { existsSync } from 'node:fs'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { isOnPath } from '../programs.js'
 import { commandLines, usageError } from './command-lines.js'
 import { parsePage } from './pages.js'
@@ -52,11 +52,16 @@ describe('command lines', () => {
 })
 
 describe('running examples', () => {
-  it.skipIf(!isOnPath('bash'))('stops at a failed command and removes the home (skipped without bash)', async () => {
-    const output = await runScript('echo "home=$HOME"\nsleep 600 &\nfalse | cat\necho reached').catch(String)
+  it.skipIf(!isOnPath('bash'))('stops at a failed command and cleans up (skipped without bash)', { timeout: 120_000 }, async () => {
+    const script = ['quorate up --control-planes 1', 'quorate status -o json', 'echo "home=$HOME"', 'false | cat', 'echo reached']
+    const output = String(await runScript(script.join('\n')).catch(String))
     expect(output).toContain('exit code 1')
     expect(output).not.toContain('reached')
-    expect(existsSync(/home=(.*)/.exec(output ?? '')?.[1] ?? '.')).toBe(false)
+    expect(existsSync(/home=(.*)/.exec(output)?.[1] ?? '.')).toBe(false)
+    const pids = [...output.matchAll(/"pid":(\d+)/g)].map(([, pid]) => Number(pid))
+    expect(pids).not.toEqual([])
+    // An exited process remains visible until its parent has collected it.
+    await vi.waitFor(() => pids.forEach((pid) => expect(() => process.kill(pid, 0)).toThrow('ESRCH')), 20_000)
   })
 
   it('rejects TypeScript that misuses the SDK', { timeout: 60_000 }, async () => {
