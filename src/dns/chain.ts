@@ -130,7 +130,6 @@ function setUpPlugin(plugin: Plugin, directives: readonly Directive[], setup: Se
 function known(directive: Directive): void {
   const { name } = directive
   if (pluginOf(name)) return
-  if (knownPlugins.includes(name))
-    throw new CorefileError(directive, `the plugin '${name}' is known to CoreDNS but not implemented by Quorate`)
+  if (knownPlugins.includes(name)) throw new CorefileError(directive, `Quorate does not implement the CoreDNS plugin '${name}'`)
   throw new CorefileError(directive, `Unknown directive '${name}'`)
 }

@@ -28,8 +28,8 @@ const page = (address: string, path: string) => network.pages.get(address)?.(pat
 describe('a Corefile', () => {
   it.each([
     ['. {\n kuberntes cluster.local\n}', "Corefile:2 - Error during parsing: Unknown directive 'kuberntes'"],
-    ['. {\n dnssec\n}', "Corefile:2 - Error during parsing: the plugin 'dnssec' is known to CoreDNS but not implemented by Quorate"],
-    ['', 'Corefile:1 - Error during parsing: there is no server block'],
+    ['. {\n dnssec\n}', "Corefile:2 - Error during parsing: Quorate does not implement the CoreDNS plugin 'dnssec'"],
+    ['', 'Corefile:1 - Error during parsing: the Corefile has no server block'],
     ['. {\n health {\n lame 5s\n }\n}', "plugin/health: Corefile:3 - Error during parsing: unknown property 'lame'"],
     ['. {\n log {\n class some\n }\n}', "plugin/log: Corefile:3 - Error during parsing: unknown class 'some'"],
     ['. {\n loadbalance weighted\n}', "the policy 'weighted' is not implemented"],

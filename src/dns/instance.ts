@@ -50,7 +50,7 @@ export class DnsInstance {
   async start(): Promise<void> {
     const { log, banner, quiet } = this.#options
     const read = this.#read()
-    assert(read, 'nothing runs yet')
+    assert(read, 'the first read must return a configuration')
     await this.#take(read.configured, read.hash)
     if (quiet) return
     for (const { host, server, zones } of read.configured.endpoints)
@@ -92,7 +92,7 @@ export class DnsInstance {
     })
     const hash = digest.digest('hex')
     if (hash === this.#hash) return undefined
-    if (blocks.length === 0) throw new CorefileError({ file: options.file, line: 1 }, 'there is no server block')
+    if (blocks.length === 0) throw new CorefileError({ file: options.file, line: 1 }, 'the Corefile has no server block')
     return { configured: configure(blocks, this.#deps), hash }
   }
 

@@ -58,6 +58,6 @@ describe("the cluster's DNS objects", () => {
   it('have the tenth address of the first service network', () => {
     expect(dnsServiceIp('10.96.0.0/12')).toBe('10.96.0.10')
     expect(dnsServiceIp('fd00:10::/108,10.96.0.0/12')).toBe('fd00:10::a')
-    expect(() => dnsServiceIp('10.0.0.0/29')).toThrow('has no tenth address')
+    expect(() => dnsServiceIp('10.0.0.0/29')).toThrow('is too small: the DNS Service uses its tenth address')
   })
 })

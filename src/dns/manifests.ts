@@ -26,9 +26,10 @@ export function dnsManifests(options: DnsManifestOptions): UnknownObject[] {
 /** The tenth address of the service network. Throws QuorateError when it has not so many. */
 export function dnsServiceIp(serviceSubnet: string): string {
   const cidr = parseCidr(serviceSubnet.split(',')[0]?.trim() ?? '')
-  if (!cidr) throw new QuorateError('BadSubnet', `the service subnet ${JSON.stringify(serviceSubnet)} is no CIDR`)
+  if (!cidr) throw new QuorateError('BadSubnet', `the service subnet ${JSON.stringify(serviceSubnet)} is not a valid CIDR`)
   const value = cidr.first + dnsAddress
-  if (value > cidr.last) throw new QuorateError('BadSubnet', `the service subnet ${serviceSubnet} has no tenth address for the DNS service`)
+  if (value > cidr.last)
+    throw new QuorateError('BadSubnet', `the service subnet ${serviceSubnet} is too small: the DNS Service uses its tenth address`)
   return formatIp({ family: cidr.family, value })
 }
 

@@ -128,7 +128,7 @@ export function unknownProperty({ file, line, name }: Directive): CorefileError 
 
 /** A property that CoreDNS has. */
 export function notImplemented({ file, line, name }: Directive): CorefileError {
-  return new CorefileError({ file, line }, `the property '${name}' is known to CoreDNS but not implemented by Quorate`)
+  return new CorefileError({ file, line }, `Quorate does not implement the CoreDNS property '${name}'`)
 }
 
 export function fault(place: Place, message: string): CorefileError {

@@ -91,7 +91,9 @@ export class DnsServer {
   #broken(error: unknown): Answer {
     const { metrics, log } = this.#options
     metrics.panics.inc()
-    log.error(`Recovered from a fault in the server: ${error instanceof Error ? (error.stack ?? error.message) : messageOf(error)}`)
+    log.error(
+      `Recovered from an internal error in the server: ${error instanceof Error ? (error.stack ?? error.message) : messageOf(error)}`,
+    )
     return failure(rcodes.SERVFAIL)
   }
 

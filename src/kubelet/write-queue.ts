@@ -84,7 +84,7 @@ export class WriteQueue {
     if (this.#stopped) return
     if (!isPassing(error)) {
       this.#failures.delete(key)
-      this.#logger.warn('A write was refused', { key, error: messageOf(error) })
+      this.#logger.warn('A write to the API server failed, will not retry', { key, error: messageOf(error) })
       return
     }
     const failures = (this.#failures.get(key) ?? 0) + 1
@@ -92,7 +92,7 @@ export class WriteQueue {
     const asked = error instanceof StatusError ? (error.status.details?.retryAfterSeconds ?? 0) * 1000 : 0
     const delayMs = Math.max(asked, Math.min(200 * 2 ** Math.min(failures - 1, 10), 5_000))
     if (failures === 1 || failures % 10 === 0)
-      this.#logger.info('A write failed and is tried again', { key, failures, error: messageOf(error) })
+      this.#logger.info('A write to the API server failed, will retry', { key, failures, error: messageOf(error) })
     if (this.#waiting.has(key)) return
     this.#retries.set(
       key,

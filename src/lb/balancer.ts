@@ -159,12 +159,12 @@ async function serve(client: Socket, { targets, limits, options }: Serving): Pro
         if (await firstAnswer(client, upstream, said)) return join(client, upstream)
         upstream.destroy()
       }
-      if (target.healthy) fall(target, 'it refuses connections', logger)
+      if (target.healthy) fall(target, 'a connection to it failed', logger)
     }
     if (clock.monotonic() >= deadline) break
     await clock.sleep(retryMs)
   }
-  logger.warn('No API server takes connections')
+  logger.warn('Cannot connect to any API server')
   client.destroy()
 }
 
@@ -234,20 +234,20 @@ function recovered(target: Target, { clock, logger }: BalancerOptions): void {
 
 function left(target: Target, logger: Logger): void {
   target.failedChecks = 0
-  if (target.healthy) fall(target, 'it takes no new connections', logger)
+  if (target.healthy) fall(target, 'it is not accepting new connections', logger)
 }
 
 function failed(target: Target, { targets, limits, options }: Serving): void {
   if (++target.failedChecks === 1) target.failingSinceMs = options.clock.monotonic()
   if (target.failedChecks < limits.checksToFall) return
-  if (target.healthy) fall(target, 'it fails its health checks', options.logger)
+  if (target.healthy) fall(target, 'it failed its health checks', options.logger)
   // When all fail together the fault lies behind them (the store's quorum is lost): their clients are to get its answer.
   if (targets.some((other) => other.wellAtMs > target.failingSinceMs)) for (const connection of target.connections) connection.destroy()
 }
 
 /** Nothing behind the servers, that they would have in common, makes a machine silent: one that was well meanwhile is proof enough. */
 function gone(target: Target, targets: readonly Target[], { startedAtMs, logger }: { startedAtMs: number; logger: Logger }): void {
-  if (target.healthy) fall(target, 'its machine does not answer', logger)
+  if (target.healthy) fall(target, 'its host is unreachable', logger)
   if (targets.some((other) => other.wellAtMs > startedAtMs)) for (const connection of target.connections) connection.destroy()
 }
 
@@ -263,11 +263,11 @@ async function checked(
 ): Promise<BackendHealth | 'gone'> {
   const ending = new AbortController()
   let verdict: 'failing' | 'gone' = 'failing'
-  const cancelTimeout = clock.timer(checkTimeoutMs, () => ending.abort(new Error(`no answer within ${checkTimeoutMs} ms`)))
+  const cancelTimeout = clock.timer(checkTimeoutMs, () => ending.abort(new Error(`no response within ${checkTimeoutMs} ms`)))
   const doubt = async () => {
     if (await isThere(backend)) return
     verdict = 'gone'
-    ending.abort(new Error('its machine does not answer'))
+    ending.abort(new Error('its host is unreachable'))
   }
   const cancelDoubt = clock.timer(doubtMs, () => void doubt())
   try {

@@ -88,7 +88,7 @@ describe('the health check of an API server', () => {
     const stranger = await createAuthority('kubernetes', { nowMs: Date.now() })
     await expect(readyzCheck(stranger.cert)(backend(), signal())).rejects.toThrow()
     answer = 'nothing'
-    await expect(readyzCheck(ca.cert)(backend(), AbortSignal.timeout(50))).rejects.toThrow('no answer in time')
+    await expect(readyzCheck(ca.cert)(backend(), AbortSignal.timeout(50))).rejects.toThrow('the health check timed out')
     await expect(readyzCheck(ca.cert)(refusing, signal())).rejects.toThrow(/ECONNREFUSED/)
   })
 })

@@ -92,7 +92,7 @@ function untilEvent<A extends unknown[], T>(
     }
     const onError = (error: Error) => finish(() => reject(error))
     const onClose = () => finish(() => reject(new Error('the connection was closed')))
-    const onAbort = () => finish(() => reject(new Error('no answer in time')))
+    const onAbort = () => finish(() => reject(new Error('the health check timed out')))
     const finish = (end: () => void) => {
       socket.off(event, onEvent).off('error', onError).off('close', onClose)
       signal.removeEventListener('abort', onAbort)

@@ -72,7 +72,7 @@ describe('the agent', () => {
     await addNode('two', '192.0.2.2', '10.244.1.0/24')
     await addNode('far', '198.51.100.3', '10.244.2.0/24')
     start()
-    expect(() => agent.check()).toThrow('the node one has not been seen')
+    expect(() => agent.check()).toThrow('the node one has not been found in the API yet')
     await agent.up
     const order = ['nft', 'link add quorate.1', 'fdb replace', 'route replace 10.244.1.0/24 via 192.0.2.2 dev eth0 proto 81']
     const at = order.map((text) => host.changes.findIndex((change) => change.includes(text)))

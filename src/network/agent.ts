@@ -115,7 +115,7 @@ class Agent implements NetworkAgent {
   check(): void {
     if (this.#stoodBackFor !== undefined) return
     const { nodeName } = this.#options.network
-    if (!this.#nodes.has(nodeName)) throw new Error(`the node ${nodeName} has not been seen`)
+    if (!this.#nodes.has(nodeName)) throw new Error(`the node ${nodeName} has not been found in the API yet`)
     for (const { error } of [this.#routeLoop, this.#rulesetLoop]) if (error !== undefined) throw new Error(error)
     if (!this.#wasUp) throw new Error('the network is not up yet')
   }
@@ -157,11 +157,14 @@ class Agent implements NetworkAgent {
     if (!this.#nodesSynced) return
     const other = otherNetwork(await this.#confDir.files())
     if (other !== undefined) return this.#standBack(other)
-    if (this.#stoodBackFor !== undefined) logger.info('The other network is gone', { file: this.#stoodBackFor })
+    if (this.#stoodBackFor !== undefined)
+      logger.info('The CNI configuration of the other pod network was removed', { file: this.#stoodBackFor })
     this.#stoodBackFor = undefined
     const local = this.#nodes.get(network.nodeName)
     if (!local || local.podCidrs.length === 0) {
-      logger.warn('The node has no pod range yet: the controller manager gives one with --allocate-node-cidrs', { node: network.nodeName })
+      logger.warn('The node has no pod CIDR yet. kube-controller-manager assigns one when --allocate-node-cidrs is set', {
+        node: network.nodeName,
+      })
       return
     }
     const families = [...new Set(local.podCidrs.map(({ family }) => family))]
@@ -208,7 +211,7 @@ class Agent implements NetworkAgent {
   async #standBack(other: string): Promise<void> {
     if (this.#stoodBackFor === other) return
     const { logger, host } = this.#options
-    logger.info('Another network has its CNI configuration here: the built-in one stands back', { file: other })
+    logger.info('Found the CNI configuration of another pod network, disabling the built-in network', { file: other })
     this.#stoodBackFor = other
     await this.#rulesetLoop.idle()
     this.#feed?.feed(undefined)
@@ -237,5 +240,6 @@ function podDevices(bridge: string): RegExp {
 export async function removeNetwork({ host, network, logger }: Pick<NetworkAgentOptions, 'host' | 'network' | 'logger'>): Promise<void> {
   await removeRoutes({ host, network, confDir: new ConfDir(network.cniConfDir) })
   await removeTable(host)
-  if (!(await removeIdleBridge(host, network.bridge))) logger.warn('Pods are still connected: the bridge stays', { bridge: network.bridge })
+  if (!(await removeIdleBridge(host, network.bridge)))
+    logger.warn('Keeping the bridge because pods are still connected to it', { bridge: network.bridge })
 }

@@ -80,7 +80,7 @@ export class Loop {
       this.#failures++
       this.#lastError = messageOf(error)
       if (!this.#options.signal.aborted)
-        this.#options.logger.error('The pod network could not be brought up to date', { what: this.#options.name, error: messageOf(error) })
+        this.#options.logger.error('Failed to sync the pod network', { what: this.#options.name, error: messageOf(error) })
     }
     this.#isRunning = false
     for (const resolve of this.#waiting.splice(0)) resolve()

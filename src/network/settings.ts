@@ -10,8 +10,8 @@ interface Setting {
 }
 
 function settingsOf(families: readonly IpFamily[]): Setting[] {
-  const forwarding = 'packets of pods are not forwarded'
-  const bridge = 'policies do not hold between pods of this node, nor do Services'
+  const forwarding = 'pod traffic is not forwarded'
+  const bridge = 'NetworkPolicies and Services do not work between pods on this node'
   return [
     ...(families.includes('IPv4') ? [{ path: 'net/ipv4/ip_forward', why: forwarding }] : []),
     ...(families.includes('IPv6') ? [{ path: 'net/ipv6/conf/all/forwarding', why: forwarding }] : []),
@@ -33,7 +33,7 @@ export async function applySettings(host: NetworkHost, logger: Logger, families:
     try {
       await host.writeSetting(path, '1')
     } catch (error) {
-      logger.error('A kernel setting cannot be made', { setting: path.replaceAll('/', '.'), consequence: why, error: messageOf(error) })
+      logger.error('Failed to set a kernel parameter', { setting: path.replaceAll('/', '.'), consequence: why, error: messageOf(error) })
     }
   }
 }

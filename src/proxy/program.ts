@@ -20,7 +20,10 @@ export class ProgramError extends QuorateError {
   readonly exitCode: number | null
 
   constructor(program: string, exitCode: number | null, stderr: string) {
-    super('ProgramFailed', `${program} ended with ${exitCode ?? 'a signal'}: ${stderr.trim()}`)
+    super(
+      'ProgramFailed',
+      `${program} ${exitCode === null ? 'was terminated by a signal' : `failed with exit code ${exitCode}`}: ${stderr.trim()}`,
+    )
     this.exitCode = exitCode
   }
 }

@@ -238,7 +238,7 @@ export class Proxier {
       metrics.conntrackDeleted.inc([rules.family], await deleteStaleFlows(this.#run, rules.family, live, nodeIps))
       metrics.conntrackSyncs.observe([rules.family], (clock.monotonic() - startedMs) / 1000)
     } catch (error) {
-      logger.error('Stale connections could not be deleted', { family: rules.family, error: messageOf(error) })
+      logger.error('Failed to delete stale conntrack entries', { family: rules.family, error: messageOf(error) })
     }
   }
 
@@ -250,7 +250,7 @@ export class Proxier {
       try {
         await this.#run('nft', ['list', 'chain', dialectOf(family).ip, tableName, 'services'])
       } catch (error) {
-        logger.warn('The table is gone, writing it anew', { family, error: messageOf(error) })
+        logger.warn('Cannot find the nftables table, recreating it', { family, error: messageOf(error) })
         this.#replace = true
         this.#changed()
         return

@@ -13,28 +13,37 @@ export function proxyMetrics(metrics: Metrics, families: readonly IpFamily[]) {
   const family = ['ip_family']
   const sync = 'kubeproxy_sync_proxy_rules'
   const all = {
-    syncs: metrics.histogram(`${sync}_duration_seconds`, 'How long syncs of the rules took.', family, exponential),
-    fullSyncs: metrics.histogram('kubeproxy_sync_full_proxy_rules_duration_seconds', 'How long full syncs took.', family, exponential),
-    partialSyncs: metrics.histogram(
-      'kubeproxy_sync_partial_proxy_rules_duration_seconds',
-      'How long syncs of differences took.',
+    syncs: metrics.histogram(`${sync}_duration_seconds`, 'Duration of rule syncs, in seconds.', family, exponential),
+    fullSyncs: metrics.histogram(
+      'kubeproxy_sync_full_proxy_rules_duration_seconds',
+      'Duration of full rule syncs, in seconds.',
       family,
       exponential,
     ),
-    lastSync: metrics.gauge(`${sync}_last_timestamp_seconds`, 'When the rules were last written with success.', family),
-    lastQueued: metrics.gauge(`${sync}_last_queued_timestamp_seconds`, 'When a sync was last asked for.', family),
+    partialSyncs: metrics.histogram(
+      'kubeproxy_sync_partial_proxy_rules_duration_seconds',
+      'Duration of partial rule syncs, in seconds.',
+      family,
+      exponential,
+    ),
+    lastSync: metrics.gauge(`${sync}_last_timestamp_seconds`, 'Time of the last successful sync, in seconds since the Unix epoch.', family),
+    lastQueued: metrics.gauge(
+      `${sync}_last_queued_timestamp_seconds`,
+      'Time when a sync was last requested, in seconds since the Unix epoch.',
+      family,
+    ),
     programming: metrics.histogram(
       'kubeproxy_network_programming_duration_seconds',
-      'From the change of an endpoint until packets follow it.',
+      'Seconds from an endpoint change until the rules were updated.',
       family,
       programming,
     ),
-    endpointsPending: metrics.gauge(`${sync}_endpoint_changes_pending`, 'EndpointSlice changes that are not written yet.'),
-    endpointsTotal: metrics.counter(`${sync}_endpoint_changes_total`, 'EndpointSlice changes seen.'),
-    servicesPending: metrics.gauge(`${sync}_service_changes_pending`, 'Service changes that are not written yet.'),
-    servicesTotal: metrics.counter(`${sync}_service_changes_total`, 'Service changes seen.'),
-    syncFailures: metrics.counter(`${sync}_nftables_sync_failures_total`, 'Syncs that nft refused.', family),
-    cleanupFailures: metrics.counter(`${sync}_nftables_cleanup_failures_total`, 'Cleanups that nft refused.', family),
+    endpointsPending: metrics.gauge(`${sync}_endpoint_changes_pending`, 'EndpointSlice changes that have not been synced yet.'),
+    endpointsTotal: metrics.counter(`${sync}_endpoint_changes_total`, 'EndpointSlice changes received.'),
+    servicesPending: metrics.gauge(`${sync}_service_changes_pending`, 'Service changes that have not been synced yet.'),
+    servicesTotal: metrics.counter(`${sync}_service_changes_total`, 'Service changes received.'),
+    syncFailures: metrics.counter(`${sync}_nftables_sync_failures_total`, 'Failed nftables syncs.', family),
+    cleanupFailures: metrics.counter(`${sync}_nftables_cleanup_failures_total`, 'Failed nftables cleanups.', family),
     noLocalEndpoints: metrics.gauge(
       `${sync}_no_local_endpoints_total`,
       'Services with a Local traffic policy and no endpoint on this node.',
@@ -42,13 +51,13 @@ export function proxyMetrics(metrics: Metrics, families: readonly IpFamily[]) {
     ),
     conntrackSyncs: metrics.histogram(
       'kubeproxy_conntrack_reconciler_sync_duration_seconds',
-      'How long looking for stale connections took.',
+      'Duration of checks for stale conntrack entries, in seconds.',
       family,
       exponential,
     ),
-    conntrackDeleted: metrics.counter('kubeproxy_conntrack_reconciler_deleted_entries_total', 'Stale connections deleted.', family),
-    healthz: metrics.counter('kubeproxy_proxy_healthz_total', 'Answers of /healthz by code.', ['code']),
-    livez: metrics.counter('kubeproxy_proxy_livez_total', 'Answers of /livez by code.', ['code']),
+    conntrackDeleted: metrics.counter('kubeproxy_conntrack_reconciler_deleted_entries_total', 'Stale conntrack entries deleted.', family),
+    healthz: metrics.counter('kubeproxy_proxy_healthz_total', 'Responses from /healthz, by status code.', ['code']),
+    livez: metrics.counter('kubeproxy_proxy_livez_total', 'Responses from /livez, by status code.', ['code']),
   }
   for (const counter of [all.endpointsPending, all.endpointsTotal, all.servicesPending, all.servicesTotal]) counter.inc([], 0)
   for (const each of families) {

@@ -71,7 +71,7 @@ export class SyncRunner {
         (error: unknown) => {
           this.#failures++
           this.#asked = true
-          this.#options.logger.error('The rules could not be written, trying again', { error: messageOf(error) })
+          this.#options.logger.error('Failed to sync the proxy rules, will retry', { error: messageOf(error) })
         },
       )
       .finally(() => {

@@ -33,7 +33,7 @@ export async function setConntrack(settings: ConntrackSettings, logger: Logger, 
       const current = (await readFile(file, 'utf8')).trim()
       if (current !== String(value)) await writeFile(file, String(value))
     } catch (error) {
-      logger.warn('A kernel setting could not be made', { name, value, error: messageOf(error) })
+      logger.warn('Failed to set a kernel parameter', { name, value, error: messageOf(error) })
     }
   }
 }

@@ -19,18 +19,18 @@ export function schedulerMetrics(metrics: Metrics): SchedulerMetrics {
   return {
     attempts: metrics.counter(
       'scheduler_schedule_attempts_total',
-      "Number of attempts to schedule pods, by the result. 'unschedulable' means a pod could not be scheduled, 'error' that something failed.",
+      "Number of attempts to schedule pods, by result. 'unschedulable' means that no node fit the pod, and 'error' means that the attempt failed.",
       ['profile', 'result'],
     ),
     attemptSeconds: metrics.histogram(
       'scheduler_scheduling_attempt_duration_seconds',
-      'How long an attempt took: scheduling and binding.',
+      'Duration of scheduling attempts in seconds, including binding.',
       ['profile', 'result'],
       milliseconds,
     ),
     algorithmSeconds: metrics.histogram(
       'scheduler_scheduling_algorithm_duration_seconds',
-      'How long finding a node took.',
+      'Seconds taken to find a node for a pod.',
       [],
       exponential(0.00001, 2, 18),
     ),
@@ -40,17 +40,22 @@ export function schedulerMetrics(metrics: Metrics): SchedulerMetrics {
     ]),
     attemptsPerPod: metrics.histogram(
       'scheduler_pod_scheduling_attempts',
-      'Number of attempts until a pod was scheduled.',
+      'Number of attempts needed to schedule a pod.',
       [],
       [1, 2, 4, 8, 16],
     ),
     sliSeconds: metrics.histogram(
       'scheduler_pod_scheduling_sli_duration_seconds',
-      'How long a pod waited from its entry into the queue until it was scheduled.',
+      'Seconds from when a pod entered the queue until it was scheduled.',
       ['attempts'],
       exponential(0.01, 2, 20),
     ),
-    preemptionAttempts: metrics.counter('scheduler_preemption_attempts_total', 'Number of preemptions so far.'),
-    preemptionVictims: metrics.histogram('scheduler_preemption_victims', 'Number of victims of a preemption.', [], exponential(1, 2, 7)),
+    preemptionAttempts: metrics.counter('scheduler_preemption_attempts_total', 'Number of preemption attempts.'),
+    preemptionVictims: metrics.histogram(
+      'scheduler_preemption_victims',
+      'Number of victims selected in each preemption.',
+      [],
+      exponential(1, 2, 7),
+    ),
   }
 }

@@ -98,7 +98,7 @@ export class PodStatusWriter {
     } catch (error) {
       // Gone, or another pod under its name: nobody is left to tell.
       if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict') || signal.aborted) return
-      logger.warn('The status of a pod could not be written', { pod: keyOf(pod), error: messageOf(error) })
+      logger.warn('Failed to update the status of a pod', { pod: keyOf(pod), error: messageOf(error) })
     }
   }
 }

@@ -107,7 +107,7 @@ class Scheduler {
     this.#budgets = this.#informers.informer<PodDisruptionBudget>(resources.podDisruptionBudgets).lister
     this.#cycle = new Cycle(this.#snapshot, this.#nominator, random)
     this.#statuses = new PodStatusWriter({ client, clock, logger, signal })
-    options.metrics?.gaugeOf('scheduler_pending_pods', 'Number of pending pods, by the queue they wait in.', ['queue'], () =>
+    options.metrics?.gaugeOf('scheduler_pending_pods', 'Number of pending pods, by queue.', ['queue'], () =>
       (['active', 'backoff', 'unschedulable', 'gated'] as const).map((place) => [[place], this.#queue.count(place)] as const),
     )
     options.metrics?.gaugeOf('scheduler_cache_size', 'Number of nodes, pods and assumed pods in the cache.', ['type'], () => [
@@ -133,7 +133,8 @@ class Scheduler {
     this.#running = true
     this.#cancelFlush = this.#every(flushEveryMs, () => {
       this.#queue.flushOld()
-      for (const { key } of this.#cache.expire(clock.monotonic())) logger.warn('A bound pod was never shown by the watch', { pod: key })
+      for (const { key } of this.#cache.expire(clock.monotonic()))
+        logger.warn('Removed an assumed pod from the cache because the watch never confirmed its binding', { pod: key })
     })
     this.#wake()
   }
@@ -341,7 +342,7 @@ class Scheduler {
     const current = this.#pods.get(info.key)
     const isGone = hasReason(error, 'NotFound') || !current || current.metadata.uid !== info.uid
     if (isGone || current.spec?.nodeName) return this.#queue.delete(info.key)
-    logger.warn('A pod could not be bound', { pod: info.key, node, error: messageOf(error) })
+    logger.warn('Failed to bind a pod', { pod: info.key, node, error: messageOf(error) })
     this.#failed(queued, profile, messageOf(error), startedMs)
   }
 

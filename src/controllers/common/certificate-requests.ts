@@ -54,7 +54,7 @@ function usagesFault(usages: readonly string[], purpose: string): string | undef
   const asked = new Set(usages)
   asked.delete('key encipherment')
   if (asked.size === 2 && asked.has('digital signature') && asked.has(purpose)) return undefined
-  return `usages did not match digital signature, ${purpose} and, if wanted, key encipherment`
+  return `usages must be digital signature, ${purpose} and, optionally, key encipherment`
 }
 
 function isOnly(values: readonly string[], value: string): boolean {

@@ -158,7 +158,11 @@ class Run {
   #parse(): Schedule | undefined {
     const { schedule, timeZone } = this.#cronJob.spec
     if (namesZone(schedule))
-      this.#say('Warning', 'UnsupportedSchedule', 'CRON_TZ or TZ used in schedule is not officially supported, see the timeZone field')
+      this.#say(
+        'Warning',
+        'UnsupportedSchedule',
+        'CRON_TZ or TZ used in schedule is not officially supported, use the timeZone field instead',
+      )
     try {
       return parseSchedule(schedule, timeZone)
     } catch (error) {
@@ -199,7 +203,7 @@ class Run {
       const job = await this.#read(active)
       if (!job) {
         this.#say('Warning', 'FailedGet', `Get job: ${active.name} not found`)
-        throw new Error(`could not replace job ${this.#namespace}/${active.name}: it is gone`)
+        throw new Error(`could not replace job ${this.#namespace}/${active.name}: the job no longer exists`)
       }
       if (!(await this.#delete(job))) throw new Error(`could not replace job ${this.#namespace}/${active.name}`)
     }

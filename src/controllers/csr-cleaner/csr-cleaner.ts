@@ -35,7 +35,7 @@ async function clean(requests: readonly Request[], { client, logger }: View): Pr
     await client.resource(resources.certificateSigningRequests).delete('', name, { preconditions: { uid } })
   })
   for (const error of errors)
-    if (!hasReason(error, 'NotFound')) logger.warn('A certificate request was not deleted', { error: messageOf(error) })
+    if (!hasReason(error, 'NotFound')) logger.warn('Failed to delete a CertificateSigningRequest', { error: messageOf(error) })
 }
 
 /** An hour after it was granted, denied or failed; a day after it was made and nobody cared; when the certificate has expired. */

@@ -23,7 +23,7 @@ export async function presentRevision(view: View, set: DaemonSet, sorted: readon
   // Noted first, so that whoever goes on from here hashes with the same count.
   const status = { ...emptyStatus, ...set.status, collisionCount: collisionCount + 1 }
   await view.client.resource<DaemonSet>(resources.daemonSets).updateStatus({ ...set, status })
-  throw new Error(`the revision name ${wanted.metadata.name} is taken; hashing anew`)
+  throw new Error(`the ControllerRevision name ${wanted.metadata.name} is already in use; retrying with a new hash`)
 }
 
 const emptyStatus = { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 }

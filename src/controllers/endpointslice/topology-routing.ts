@@ -35,7 +35,7 @@ export class TopologyRouting {
 
   hinted(key: string, { service, family, changes, unchanged }: Routing): SliceChanges {
     if (!asksForTopology(service)) {
-      if (this.#isOn.get(key)) this.#say(key, service, family, 'The Service asks for no hints by zone')
+      if (this.#isOn.get(key)) this.#say(key, service, family, 'The Service no longer requests topology aware routing')
       this.forget(key)
       return withHints(changes, unchanged, service.spec?.trafficDistribution)
     }
@@ -56,7 +56,13 @@ export class TopologyRouting {
     this.#isOn.set(key, isOn)
     if (isOn && wasOn) return
     const about = { ...service, apiVersion: 'v1', kind: 'Service' }
-    if (isOn) this.#view.events.event(about, 'Normal', 'TopologyAwareHintsEnabled', `Endpoints have hints by zone (${family})`)
+    if (isOn)
+      this.#view.events.event(
+        about,
+        'Normal',
+        'TopologyAwareHintsEnabled',
+        `Topology aware hints are enabled for the endpoints of this Service (${family})`,
+      )
     else this.#view.events.event(about, 'Warning', 'TopologyAwareHintsDisabled', `${off} (${family})`)
   }
 }

@@ -65,6 +65,8 @@ describe('topology aware routing (KEP-2433)', () => {
     const { create } = withTopologyHints({ ...none, create: [slice('a', 'a', 'b', 'b')] }, [], even).changes
     const { changes, off } = withTopologyHints(none, create, undefined)
     expect([hints(changes.update), changes.update.length, off !== undefined]).toEqual([{}, 1, true])
-    expect(withTopologyHints({ ...none, create: [slice('a', undefined, 'b', 'b')] }, [], even).off).toBe('An endpoint has no zone')
+    expect(withTopologyHints({ ...none, create: [slice('a', undefined, 'b', 'b')] }, [], even).off).toBe(
+      'Topology aware hints require every ready endpoint to have a zone',
+    )
   })
 })

@@ -58,11 +58,12 @@ export interface Routed {
 
 export function withTopologyHints(changes: SliceChanges, unchanged: readonly EndpointSlice[], shares: Shares | undefined): Routed {
   const off = (why: string): Routed => ({ changes: withHints(changes, unchanged, undefined), off: why })
-  if (!shares) return off('Nodes of at least two zones with known CPU are needed')
+  if (!shares)
+    return off('Topology aware hints require at least two zones, and a zone label and allocatable CPU on every ready worker node')
   const all = [...changes.create, ...changes.update, ...unchanged].flatMap(({ endpoints }) => endpoints ?? []).filter(isReady)
-  if (all.some(({ zone }) => !zone)) return off('An endpoint has no zone')
+  if (all.some(({ zone }) => !zone)) return off('Topology aware hints require every ready endpoint to have a zone')
   const allocations = allocate(shares, all.length)
-  if (!allocations) return off(`Too few endpoints: ${all.length} for ${shares.size} zones`)
+  if (!allocations) return off(`Too few endpoints for topology aware hints: ${all.length} for ${shares.size} zones`)
   const zones = new Zones(allocations)
   const stale = unchanged.filter((slice) => !zones.keep(slice))
   const create = changes.create.map((slice) => zones.assign(slice))

@@ -115,7 +115,7 @@ export class Collector {
   async #verify({ identity }: Node): Promise<void> {
     const found = await this.#live(identity)
     if (!found) return this.#deps.graph.absent(identity)
-    throw new Undecided(`${identity.kind} ${identity.name} is there and has not been seen by the watch yet`)
+    throw new Undecided(`${identity.kind} ${identity.name} exists, but the watch has not reported it yet`)
   }
 
   /** undefined: absent, by a live read. */
@@ -138,14 +138,14 @@ export class Collector {
   async #live(identity: Identity): Promise<KubeObject | undefined> {
     const resource = await this.#deps.kinds.find(identity.apiVersion, identity.kind)
     // Also a kind that is gone for good ends here: what it owned stays, as upstream has it.
-    if (!resource) throw new Undecided(`nothing serves the kind ${identity.kind} of ${identity.apiVersion}`)
+    if (!resource) throw new Undecided(`the API server does not serve the kind ${identity.kind} in ${identity.apiVersion}`)
     // A cluster-scoped object cannot have a namespaced owner; there is no namespace in which to look for it.
     if (resource.namespaced && identity.namespace === '')
-      throw new Undecided(`the cluster-scoped dependent of ${identity.kind} ${identity.name} names a namespaced owner`)
+      throw new Undecided(`a cluster-scoped object cannot have the namespaced owner ${identity.kind} ${identity.name}`)
     try {
       return await readLive(this.#deps.client, located({ ...identity, namespace: resource.namespaced ? identity.namespace : '' }, resource))
     } catch (error) {
-      if (hasReason(error, 'MethodNotAllowed')) throw new Undecided(`${identity.kind} objects cannot be read`)
+      if (hasReason(error, 'MethodNotAllowed')) throw new Undecided(`${identity.kind} objects do not support the get verb`)
       throw error
     }
   }

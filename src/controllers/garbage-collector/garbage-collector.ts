@@ -80,7 +80,7 @@ async function attempt(key: string, { graph, collector }: Running): Promise<void
 function later(key: string, why: Undecided, undecided: Map<string, number>, { logger }: View): Outcome {
   const tries = undecided.get(key) ?? 0
   undecided.set(key, tries + 1)
-  logger.debug('A reference cannot be judged now', { key, why: why.message })
+  logger.debug('Cannot verify an owner reference yet, will retry', { key, why: why.message })
   return { requeueAfterMs: Math.min(retryMsMax, retryMsMin * 2 ** tries) }
 }
 

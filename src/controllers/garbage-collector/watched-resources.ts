@@ -88,7 +88,7 @@ export class WatchedResources {
       this.kinds.set(discovery)
       this.#follow(discovery)
     } catch (error) {
-      if (!signal.aborted) logger.warn('Discovery failed; what is watched stays', { error: messageOf(error) })
+      if (!signal.aborted) logger.warn('API discovery failed, keeping the current watches', { error: messageOf(error) })
     }
   }
 

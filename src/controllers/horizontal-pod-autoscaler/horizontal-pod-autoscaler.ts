@@ -206,7 +206,7 @@ class Look {
       }
     }
     if (!highest || (failures.length > 0 && highest.replicas < current)) {
-      const [first = new MetricFailure('InvalidMetricSourceType', 'no metric is asked for')] = failures
+      const [first = new MetricFailure('InvalidMetricSourceType', 'the HPA specifies no metrics')] = failures
       const { reason, message, metric } = first
       this.#condition('ScalingActive', 'False', reason, `the HPA was unable to compute the replica count: ${message}`)
       const cause = metric ? `failed to get ${metric}: ${message}` : message

@@ -78,7 +78,7 @@ export async function proposalOf(spec: MetricSpec, input: MetricsInput): Promise
       nounOf(spec),
     )
   }
-  throw new MetricFailure('InvalidMetricSourceType', `the metric of type ${spec.type} says nothing`)
+  throw new MetricFailure('InvalidMetricSourceType', `the metric of type ${spec.type} does not specify its source`)
 }
 
 function nounOf({ type, resource, containerResource, external }: MetricSpec): string {

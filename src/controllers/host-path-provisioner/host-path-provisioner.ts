@@ -84,7 +84,7 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
   const nodeName = claim.metadata.annotations?.[selectedNode]
   if (nodeName === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return
   if (nodeName === undefined && options.helper)
-    return refuse('configuration error, no node was specified: the class must have volumeBindingMode WaitForFirstConsumer')
+    return refuse('configuration error, no node was specified: the StorageClass must have volumeBindingMode WaitForFirstConsumer')
   const node = nodeName === undefined ? undefined : view.lister<Node>(resources.nodes).get(nodeName)
   if (nodeName !== undefined && !node) return refuse(`node "${nodeName}" not found`)
   const path = directoryOf(claim, storageClass, options)
@@ -92,8 +92,8 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
     view.events.event(about, 'Normal', 'Provisioning', `External provisioner is provisioning volume for claim "${keyOf(claim)}"`),
   )
   if (outcome === 'failed') {
-    refuse(`the directory ${path} could not be made on node ${nodeName}`)
-    throw new Error(`no directory ${path} on node ${nodeName}`)
+    refuse(`failed to create the directory ${path} on node ${nodeName}`)
+    throw new Error(`failed to create the directory ${path} on node ${nodeName}`)
   }
   if (outcome !== 'done') return
   try {
@@ -119,8 +119,8 @@ async function reclaim(name: string, view: View, options: HostPathOptions): Prom
     const outcome = await runHelper({ task: 'delete', volume: name, path, node, options }, view)
     if (outcome === 'failed') {
       const about = { ...volume, apiVersion: 'v1', kind: 'PersistentVolume' }
-      view.events.event(about, 'Warning', 'VolumeFailedDelete', `the directory ${path} could not be removed on node ${hostname}`)
-      throw new Error(`the directory ${path} stays on node ${hostname}`)
+      view.events.event(about, 'Warning', 'VolumeFailedDelete', `failed to remove the directory ${path} on node ${hostname}`)
+      throw new Error(`failed to remove the directory ${path} on node ${hostname}`)
     }
     if (outcome !== 'done') return
   }

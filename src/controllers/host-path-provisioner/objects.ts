@@ -52,9 +52,10 @@ export function directoryOf(claim: PersistentVolumeClaim, storageClass: StorageC
 
 /** Why no volume can be made for a claim; undefined when one can. */
 export function claimFault({ spec }: PersistentVolumeClaim): string | undefined {
-  if (spec?.volumeMode === 'Block') return 'block volumes are not provisioned: a directory is no device'
+  if (spec?.volumeMode === 'Block') return 'block volumes are not supported, because this provisioner creates directories'
   const shared = (spec?.accessModes ?? []).find((mode) => mode !== 'ReadWriteOnce' && mode !== 'ReadWriteOncePod')
-  if (shared) return `only ReadWriteOnce and ReadWriteOncePod volumes are provisioned, not ${shared}: a directory is on one node`
+  if (shared)
+    return `access mode ${shared} is not supported, because each volume is a directory on one node. Use ReadWriteOnce or ReadWriteOncePod.`
   if (spec?.selector) return 'claim.Spec.Selector is not supported'
   return undefined
 }

@@ -71,7 +71,7 @@ async function clean(view: View, horizonMs: number): Promise<void> {
   })
   for (const error of errors)
     if (!hasReason(error, 'NotFound') && !hasReason(error, 'Conflict'))
-      logger.warn('An unused token of a service account was not cleaned up', { error: messageOf(error) })
+      logger.warn('Failed to clean up an unused ServiceAccount token', { error: messageOf(error) })
 }
 
 const accountKeyOf = ({ metadata: { namespace, annotations = {} } }: Secret) =>

@@ -70,7 +70,7 @@ class Manager implements ControllerManager {
         options.onLeading?.(true)
         this.#run()
       },
-      onNewLeader: (identity) => logger.info('A leader was seen', { leader: identity }),
+      onNewLeader: (identity) => logger.info('Observed a new leader', { leader: identity }),
     })
     this.ended = this.#election.ended.then((how) => {
       this.#working.abort(new Error(how === 'lost' ? 'leadership was lost' : 'the controllers were stopped'))
@@ -119,7 +119,7 @@ class Manager implements ControllerManager {
     if (!this.#running) return
     const late = new AbortController()
     const limit = clock.sleep(shutdownTimeoutMs, late.signal).then(
-      () => logger.warn('Some reconciles have not ended in time'),
+      () => logger.warn('Timed out waiting for running reconciles to finish'),
       () => undefined,
     )
     await Promise.race([this.#running.stopped, limit])

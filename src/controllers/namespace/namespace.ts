@@ -88,7 +88,9 @@ async function empty(found: Namespace, own: Progress, view: View): Promise<Outco
   const namespace = stays ? await writeConditions(found, report, view) : found
   if (isEmpty) return finalize(namespace, view)
   if (report.estimateSeconds > 0) return { requeueAfterMs: Math.min((report.estimateSeconds / 2 + 1) * 1000, lookMsMin * 2 ** own.looks++) }
-  throw new Error(`not everything could be deleted: ${[...report.deletionFailures, ...report.discoveryFailures.keys()].join('; ')}`)
+  throw new Error(
+    `failed to delete some resources in the namespace: ${[...report.deletionFailures, ...report.discoveryFailures.keys()].join('; ')}`,
+  )
 }
 
 async function writeConditions(namespace: Namespace, report: ContentReport, { client, clock }: View): Promise<Namespace> {

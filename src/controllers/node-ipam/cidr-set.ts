@@ -15,12 +15,13 @@ export class CidrSet {
 
   constructor(text: string, maskSize: number) {
     const cidr = parseCidr(text)
-    if (!cidr) throw new Error(`"${text}" is no network in CIDR notation`)
+    if (!cidr) throw new Error(`"${text}" is not a valid CIDR`)
     const bits = cidr.family === 'IPv4' ? 32 : 128
     this.#shift = BigInt(bits - maskSize)
     const count = (cidr.last - cidr.first + 1n) >> this.#shift
-    if (maskSize > bits || count < 1n) throw new Error(`a mask of ${maskSize} bits is none of a network within ${text}`)
-    if (count > networksMax) throw new Error(`a mask of ${maskSize} bits makes more than ${networksMax} networks of ${text}`)
+    if (maskSize > bits || count < 1n) throw new Error(`invalid node CIDR mask size: /${maskSize} is not a subnet of ${text}`)
+    if (count > networksMax)
+      throw new Error(`invalid node CIDR mask size: /${maskSize} divides ${text} into more than ${networksMax} subnets`)
     this.cidr = cidr
     this.#maskSize = maskSize
     this.size = Number(count)

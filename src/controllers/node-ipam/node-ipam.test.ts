@@ -27,7 +27,7 @@ describe('the networks of a cluster network', () => {
     expect([set.size, set.allocate(), set.allocate()]).toEqual([65536, 'fd00::/64', 'fd00:0:0:1::/64'])
   })
   it('need a mask that fits', () => {
-    expect(() => new CidrSet('10.0.0.0/16', 8)).toThrow('a mask of 8 bits')
+    expect(() => new CidrSet('10.0.0.0/16', 8)).toThrow('/8 is not a subnet of 10.0.0.0/16')
     expect(() => new CidrSet('fd00::/32', 64)).toThrow('more than 65536')
   })
 })

@@ -98,7 +98,7 @@ class Allocator {
     if (this.#waiting.has(name)) return
     this.#waiting.add(name)
     say(node, 'CIDRNotAvailable', view)
-    view.logger.warn('No pod network is left for a node', { node: name })
+    view.logger.warn('Cannot allocate a pod CIDR for the node: the cluster CIDR is exhausted', { node: name })
   }
 
   #allocate(): string[] | undefined {

@@ -201,7 +201,7 @@ export class Monitor {
         try {
           await writeTaints(view, node, noExecuteChange(ready))
         } catch (error) {
-          view.logger.warn('A node could not be tainted', { node: name, error: messageOf(error) })
+          view.logger.warn('Failed to update the taints of a node', { node: name, error: messageOf(error) })
           queue.retry(name)
         }
       }
@@ -237,7 +237,7 @@ export class Monitor {
     const nowMs = view.clock.monotonic()
     for (const [zone, rate] of step.rates) this.#queueOf(zone).setRate(rate, nowMs)
     if (step.turn === 'everything-down') {
-      view.logger.info('No node is ready: pods are left where they are')
+      view.logger.info('No node is ready, pausing pod evictions')
       await concurrently(nodes, writersMax, (node) => this.#guard(view, node, () => this.#reachable(node, view)))
     }
     // Every node gets its grace period anew: while everything was down, no sign of life could be seen.
@@ -261,7 +261,7 @@ export class Monitor {
       await work()
     } catch (error) {
       if (hasReason(error, 'NotFound')) return
-      view.logger.warn('A node could not be tended', { node: node.metadata.name, error: messageOf(error) })
+      view.logger.warn('Failed to update a node or its pods', { node: node.metadata.name, error: messageOf(error) })
     }
   }
 

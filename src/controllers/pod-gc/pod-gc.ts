@@ -73,7 +73,7 @@ async function isGone(name: string, view: View): Promise<boolean> {
     return false
   } catch (error) {
     if (hasReason(error, 'NotFound')) return true
-    view.logger.warn('Whether a node is gone could not be learned', { node: name, error: messageOf(error) })
+    view.logger.warn('Failed to check whether a node exists', { node: name, error: messageOf(error) })
     return false
   }
 }
@@ -84,7 +84,7 @@ async function removeAll(pods: readonly Pod[], view: View, isOrphan = false): Pr
       await remove(pod, view, isOrphan)
     } catch (error) {
       if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) return
-      view.logger.warn('A pod could not be removed', { pod: pod.metadata.name, namespace: pod.metadata.namespace, error: messageOf(error) })
+      view.logger.warn('Failed to delete a pod', { pod: pod.metadata.name, namespace: pod.metadata.namespace, error: messageOf(error) })
     }
   })
 }

@@ -103,7 +103,7 @@ export class ControllerRun {
     for (const watch of this.#controller.watches) this.#listen(watch)
     this.#open = true
     this.#wake()
-    logger.debug('The controller has started')
+    logger.debug('Started the controller')
   }
 
   #listen(watch: Watch): void {
@@ -178,13 +178,13 @@ export class ControllerRun {
     const { logger, signal } = this.#options
     if (signal.aborted) return
     if (error instanceof TerminalError) {
-      logger.error('A key is given up', { key, error: error.message })
+      logger.error('Reconcile failed, will not retry', { key, error: error.message })
       this.#queue.forget(key)
       return
     }
     // A conflict says only that the cache was behind: the event that brings it up to date is on its way.
-    if (hasReason(error, 'Conflict')) logger.debug('A key is tried again after a conflict', { key })
-    else logger.warn('A key is tried again', { key, failures: this.#queue.failures(key) + 1, error: messageOf(error) })
+    if (hasReason(error, 'Conflict')) logger.debug('Reconcile had a conflict, will retry', { key })
+    else logger.warn('Reconcile failed, will retry', { key, failures: this.#queue.failures(key) + 1, error: messageOf(error) })
     this.#queue.retry(key)
   }
 }

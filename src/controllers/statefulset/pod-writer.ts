@@ -26,7 +26,7 @@ export class PodWriter {
     const name = podName(this.#set, ordinal)
     if (this.#claims(ordinal).some(({ there }) => there && isStaleClaim(this.#set, name, undefined, there))) {
       // Its deletion does not wake this set: look again.
-      throw new Error(`claims of the former pod ${name} are still there`)
+      throw new Error(`the PVCs of the previous pod ${name} have not been deleted yet`)
     }
     let pod: Pod
     try {

@@ -104,7 +104,7 @@ class Decision {
     if (!old || old.done) return
     const { namespace, name } = splitKey(key)
     this.#say(pod ?? { metadata: { namespace, name } }, `Cancelling deletion of Pod ${key}`)
-    view.logger.info('An eviction was called off', { pod: key })
+    view.logger.info('Canceled the eviction of a pod', { pod: key })
   }
 
   async #evict(pod: Pod): Promise<void> {

@@ -29,7 +29,8 @@ export function volumeExpandController(): Controller {
       const claim = view.lister<PersistentVolumeClaim>(resources.persistentVolumeClaims).get(key)
       if (!claim || !asksForMore(claim)) return Promise.resolve()
       const volume = view.lister<PersistentVolume>(resources.persistentVolumes).get(claim.spec?.volumeName ?? '')
-      if (volume?.spec?.claimRef?.uid !== claim.metadata.uid) return Promise.reject(new Error(`volume of claim ${key} is not bound to it`))
+      if (volume?.spec?.claimRef?.uid !== claim.metadata.uid)
+        return Promise.reject(new Error(`cannot expand PVC ${key}: its PersistentVolume is not bound to it`))
       const about = { ...claim, apiVersion: 'v1', kind: 'PersistentVolumeClaim' }
       view.events.event(about, 'Normal', 'ExternalExpanding', 'waiting for an external controller to expand this PVC')
       return Promise.resolve()

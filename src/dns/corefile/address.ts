@@ -16,7 +16,7 @@ export function serverKeys(text: string, defaultPort: number): ServerKey[] {
   const scheme = /^([a-z0-9]+):\/\//i.exec(text)?.[1]?.toLowerCase()
   if (scheme !== undefined) {
     if (otherSchemes.includes(scheme))
-      throw new Error(`the scheme "${scheme}" of ${JSON.stringify(text)} is not implemented; there is dns://`)
+      throw new Error(`the scheme "${scheme}" in ${JSON.stringify(text)} is not implemented; only dns:// is supported`)
     if (scheme !== 'dns') throw new Error(`unknown scheme "${scheme}" in ${JSON.stringify(text)}`)
     rest = text.slice(scheme.length + 3)
   }
@@ -39,7 +39,7 @@ export function zonesOf(text: string): string[] {
   const cidr = text.includes('/') ? parseCidr(text) : undefined
   if (cidr) return reverseZones(cidr.family, cidr.first, Number(text.slice(text.indexOf('/') + 1)))
   const zone = keyOfName(absolute(text === '' ? '.' : text))
-  if (zone !== '.' && !isName(zone)) throw new Error(`${JSON.stringify(text)} is no zone`)
+  if (zone !== '.' && !isName(zone)) throw new Error(`${JSON.stringify(text)} is not a valid zone`)
   return [zone]
 }
 

@@ -91,8 +91,8 @@ describe('faults name file, line and word', () => {
     ['tls://. {\n}', 'the scheme "tls" of "tls://." is not implemented'],
     ['what://. {\n}', 'unknown scheme "what"'],
     ['.:http {\n}', 'invalid port "http" in ".:http"'],
-    ['a..b {\n}', '"a..b" is no zone'],
-    ['. {\n log "abc\n}', 'Corefile:2 - Error during parsing: the quote before "abc\\n}" has no end'],
+    ['a..b {\n}', '"a..b" is not a valid zone'],
+    ['. {\n log "abc\n}', 'Corefile:2 - Error during parsing: missing closing quote for the string that starts with "abc\\n}"'],
   ])('%j', (text, message) => {
     expect(() => parse(text)).toThrow(message)
   })

@@ -83,12 +83,12 @@ class Parser {
       row = token.row
       this.#at++
     }
-    if (names.length === 0) throw new CorefileError(first, "a server block's address is expected before '{'")
+    if (names.length === 0) throw new CorefileError(first, "expected a server block address before '{'")
     const [name] = names
     const isSnippet = names.length === 1 && /^\(.+\)$/.test(name?.text ?? '')
     const braced = isOpen(this.#tokens[this.#at])
     if (isSnippet) {
-      if (!braced) throw new CorefileError(first, `the snippet ${first.text} has no '{'`)
+      if (!braced) throw new CorefileError(first, `expected '{' after the snippet name ${first.text}`)
       this.#snippets.set(first.text.slice(1, -1), this.#skipBlock())
       return undefined
     }
@@ -119,7 +119,7 @@ class Parser {
       if (isOpen(token)) depth++
       else if (isClose(token) && --depth === 0) return this.#tokens.slice(from, this.#at++)
     }
-    throw new CorefileError(open, "Unexpected EOF: '{' has no '}'")
+    throw new CorefileError(open, "Unexpected EOF: '{' has no matching '}'")
   }
 
   #directives(braced: boolean, open: Place, depth: number): Directive[] {
@@ -139,7 +139,7 @@ class Parser {
       }
       directives.push(this.#directive(token, depth))
     }
-    if (braced) throw new CorefileError(open, "Unexpected EOF: '{' has no '}'")
+    if (braced) throw new CorefileError(open, "Unexpected EOF: '{' has no matching '}'")
     return directives
   }
 

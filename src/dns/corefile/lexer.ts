@@ -37,7 +37,10 @@ export function tokensOf(text: string, file: string, environment: Environment): 
         at++
       }
       if (at >= text.length)
-        throw new CorefileError({ file, line: startLine }, `the quote before ${JSON.stringify(word.slice(0, 20))} has no end`)
+        throw new CorefileError(
+          { file, line: startLine },
+          `missing closing quote for the string that starts with ${JSON.stringify(word.slice(0, 20))}`,
+        )
       at++
       push(word, startLine, true)
     } else {

@@ -6,7 +6,7 @@ import type { Directive } from './corefile.js'
 import { CorefileError, type Place } from './error.js'
 
 export function integer(place: Place, text: string | undefined, min = 0, max = Number.MAX_SAFE_INTEGER): number {
-  if (text === undefined || !/^[+-]?\d+$/.test(text)) throw new CorefileError(place, `${JSON.stringify(text ?? '')} is no whole number`)
+  if (text === undefined || !/^[+-]?\d+$/.test(text)) throw new CorefileError(place, `${JSON.stringify(text ?? '')} is not a whole number`)
   const value = Number(text)
   if (value < min || value > max)
     throw new CorefileError(place, `${text} must be in range [${min}, ${max === Number.MAX_SAFE_INTEGER ? '…' : max}]`)

@@ -56,7 +56,7 @@ async function bindUdp(host: string, port: number): Promise<UdpSocket> {
       throw listenError('udp', host, port, error)
     }
   }
-  throw new Error('assertion failed: a family was tried')
+  throw new Error('assertion failed: at least one IP family must be tried')
 }
 
 function receive(socket: UdpSocket, serve: Serve): void {

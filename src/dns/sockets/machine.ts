@@ -40,7 +40,7 @@ function httpStatus(host: string, port: number, path: string, timeoutMs: number)
       response.resume()
       resolve(response.statusCode ?? 0)
     })
-    request.on('timeout', () => request.destroy(new Error('no answer in time')))
+    request.on('timeout', () => request.destroy(new Error('the request timed out')))
     request.on('error', reject)
   })
 }

@@ -65,7 +65,7 @@ export function streamPeer({ host, port, tls }: Peer, { message, closed }: PeerH
   }
   socket.setNoDelay(true)
   socket.on('error', end)
-  socket.on('close', () => end(new Error('the connection was closed by the upstream')))
+  socket.on('close', () => end(new Error('the upstream server closed the connection')))
   socket.on('data', unframer(message))
   return {
     send: (bytes) => void (ended || socket.write(framed(bytes))),

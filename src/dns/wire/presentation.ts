@@ -10,7 +10,7 @@ const isUint32 = (value: number): boolean => value >>> 0 === value
 export function parseRecord(text: string): Rr {
   const words = wordsOf(text)
   const [name, ...rest] = words
-  if (name === undefined || !isName(absolute(name.text))) throw new Error(`no record: ${JSON.stringify(text)}`)
+  if (name === undefined || !isName(absolute(name.text))) throw new Error(`not a valid DNS record: ${JSON.stringify(text)}`)
   let ttl = defaultTtl
   let cls: number = classes.IN
   // Time to live and class are in either order, or left out.

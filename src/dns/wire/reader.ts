@@ -30,7 +30,7 @@ export interface Message {
 /** A name has at most 127 labels, and needs no more pointers than labels. Longer chains only cost time. */
 const pointersMax = 127
 
-const truncated = () => new WireError('the message ends early')
+const truncated = () => new WireError('the message is truncated')
 
 class WireReader {
   readonly bytes: Buffer
@@ -87,14 +87,14 @@ class WireReader {
       if (length >= 0xc0) {
         if (at + 1 >= bytes.length) throw truncated()
         const target = ((length & 0x3f) << 8) | (bytes[at + 1] as number)
-        if (target >= floor || target < headerBytes) throw new WireError('a compression pointer does not lead back')
+        if (target >= floor || target < headerBytes) throw new WireError('a compression pointer does not point to an earlier name')
         if (++pointers > pointersMax) throw new WireError('a name has too many compression pointers')
         if (next < 0) next = at + 2
         floor = target
         at = target
         continue
       }
-      if (length >= 0x40) throw new WireError('a label of an unknown kind')
+      if (length >= 0x40) throw new WireError('a label has an unknown type')
       total += length + 1
       if (total > nameBytesMax) throw new WireError('a name is longer than 255 bytes')
       if (at + 1 + length > bytes.length) throw truncated()
@@ -123,7 +123,7 @@ class WireReader {
       if (field === 'name') data.push(this.name())
       else if (field === 'text') data.push(this.take((this.bytes[this.at] ?? 0) + 1))
       else data.push(this.take(field))
-      if (this.at > end) throw new WireError('a record is longer than it says')
+      if (this.at > end) throw new WireError('a record is longer than its declared length')
     }
     if (this.at < end) data.push(this.take(end - this.at))
     return data

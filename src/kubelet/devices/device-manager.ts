@@ -67,7 +67,7 @@ export class DeviceManager implements PluginHandler {
       // Until their plugin has registered again they are there, and nobody new gets one.
       for (const [name, ids] of registered) this.#resources.set(name, resourceOf(ids.map((id) => ({ id, healthy: false }))))
     } catch (error) {
-      options.logger.error('The checkpoint of devices cannot be read; it is begun anew', { error: messageOf(error) })
+      options.logger.error('Failed to read the device checkpoint, starting with an empty one', { error: messageOf(error) })
     }
   }
 
@@ -77,7 +77,7 @@ export class DeviceManager implements PluginHandler {
     if (version !== apiVersion)
       throw new Error(`requested API version "${version}" is not supported by kubelet. Supported version is ["${apiVersion}"]`)
     if (!resourceName.test(name)) throw new Error(`the ResourceName "${name}" is invalid`)
-    if (endpoint === '' || endpoint.includes('/')) throw new Error(`the endpoint "${endpoint}" is not the name of a socket`)
+    if (endpoint === '' || endpoint.includes('/')) throw new Error(`the endpoint "${endpoint}" is not a valid socket file name`)
     this.#open(name, endpoint, options)
   }
 
@@ -97,7 +97,7 @@ export class DeviceManager implements PluginHandler {
     resource.plugin?.close()
     const plugin = this.#options.connect(endpoint)
     resource.plugin = plugin
-    this.#options.logger.info('A device plugin was registered', { resource: name, endpoint })
+    this.#options.logger.info('Registered a device plugin', { resource: name, endpoint })
     void this.#follow(name, resource, plugin, options)
   }
 
@@ -110,9 +110,9 @@ export class DeviceManager implements PluginHandler {
         resource.devices = devices
         this.#changed()
       }
-      logger.warn('A device plugin has ended', { resource: name })
+      logger.warn('A device plugin disconnected', { resource: name })
     } catch (error) {
-      logger.warn('A device plugin cannot be reached', { resource: name, error: messageOf(error) })
+      logger.warn('Cannot reach a device plugin', { resource: name, error: messageOf(error) })
     }
     if (resource.plugin !== plugin) return
     plugin.close()
@@ -208,7 +208,7 @@ export class DeviceManager implements PluginHandler {
     const uid = pod.metadata.uid ?? ''
     const known = this.#entries.find((entry) => entry.uid === uid && entry.container === container.name && entry.resource === name)
     const plugin = this.#resources.get(name)?.plugin
-    if (!plugin) throw new Error(`the device plugin of ${name} is not there`)
+    if (!plugin) throw new Error(`the device plugin for ${name} is not connected`)
     const ids = known?.ids ?? (await this.#choose(pod, name, count, plugin))
     const response = known?.response ?? (await plugin.allocate(ids))
     if (!known) {

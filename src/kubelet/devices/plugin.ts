@@ -58,7 +58,7 @@ export class DevicePlugin {
   /** What a container with these devices is to be given (messages.ts: readGrant). */
   async allocate(ids: readonly string[]): Promise<Uint8Array> {
     const response = containerResponse(await this.#call('Allocate', allocateRequest(ids)))
-    if (!response) throw new Error('the device plugin answered for no container')
+    if (!response) throw new Error("the device plugin's Allocate response contains no container")
     return response
   }
 

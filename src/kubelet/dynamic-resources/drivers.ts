@@ -189,7 +189,7 @@ export class DraDrivers implements PluginHandler {
         .resource(resources.resourceSlices)
         .deleteCollection({ fieldSelector })
         .catch((error: unknown) => {
-          logger.debug('The ResourceSlices of a driver that is away could not be deleted', { driver, error: messageOf(error) })
+          logger.debug('Failed to delete the ResourceSlices of an unavailable driver', { driver, error: messageOf(error) })
           if (this.#wipes.has(driver)) this.#wipe(driver, againMs, Math.min(againMs * 2, retryMs.last))
         })
     }

@@ -51,7 +51,7 @@ export class DynamicResources {
       const gone = new Set([...this.#claims.values()].flatMap(({ pods }) => [...pods]).filter((uid) => !isActive(uid)))
       for (const uid of gone)
         this.unprepare(uid).catch((error: unknown) =>
-          this.#options.logger.warn('The devices of a pod that is gone could not be given back', { uid, error: messageOf(error) }),
+          this.#options.logger.warn('Failed to release the devices of an inactive pod', { uid, error: messageOf(error) }),
         )
       this.start(isActive)
     })

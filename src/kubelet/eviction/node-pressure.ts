@@ -107,7 +107,7 @@ export class NodePressure {
       if (this.#stillWaits()) return this.#plan(cleanupPollMs)
       this.#waitingFor = undefined
       void this.synchronize()
-        .catch((error: unknown) => this.#options.logger.warn('The node could not be looked at', { error: messageOf(error) }))
+        .catch((error: unknown) => this.#options.logger.warn('Failed to check the node for resource pressure', { error: messageOf(error) }))
         .finally(() => this.#plan(this.#waitingFor ? cleanupPollMs : intervalMs))
     })
   }
@@ -121,7 +121,7 @@ export class NodePressure {
     const { pressures, reclaim: short } = manager.observe(observations, clock.now())
     this.#show(pressures, host)
     if (short) {
-      logger.warn('The node runs out of something', { signal: short.signal })
+      logger.warn('The node is low on a resource', { signal: short.signal })
       host.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${short.resource}`)
       if (pressureOf(short.signal) === 'DiskPressure' && reclaim) {
         await reclaim(short.signal)
@@ -131,7 +131,7 @@ export class NodePressure {
     const isFull = short !== undefined && pressureOf(short.signal) === 'DiskPressure'
     for (const { pod, message, graceSeconds, signal } of manager.evictions(await candidates(isFull), observations)) {
       const uid = pod.metadata.uid ?? ''
-      logger.warn('A pod is evicted', { pod: `${pod.metadata.namespace}/${pod.metadata.name}`, message })
+      logger.warn('Evicting a pod', { pod: `${pod.metadata.namespace}/${pod.metadata.name}`, message })
       host.evict(uid, { reason: 'Evicted', message, graceSeconds, disruption: message })
       onEviction?.(signal)
       this.#waitingFor = { uid, untilMs: clock.now() + cleanupMs }

@@ -23,7 +23,8 @@ export function staticPodOf(text: string, { nodeName, file, seenAtMs, warn }: Ma
   const { name = '', namespace = 'default', annotations, ...metadata } = pod.metadata
   if (name === '') throw new Error('metadata.name: Required value: name or generateName is required')
   const fullName = `${name}-${nodeName.toLowerCase()}`
-  if (fullName.length > nameMax) throw new Error(`metadata.name: must be no more than ${nameMax} characters with the node's name`)
+  if (fullName.length > nameMax)
+    throw new Error(`metadata.name: must be no more than ${nameMax} characters, including the node name suffix`)
   checkContainers(pod)
   const uid = createHash('md5').update(`host:${nodeName};file:${file};`).update(JSON.stringify(pod)).digest('hex')
   return {
@@ -56,12 +57,12 @@ export function staticPodOf(text: string, { nodeName, file, seenAtMs, warn }: Ma
 /** Returns the Pod of a manifest with its defaults. Throws if the manifest is not a v1 Pod. */
 export function parsePodManifest(text: string, file: string, warn: (message: string) => void = () => undefined): Pod {
   const codec = kindCodec({ group: '', version: 'v1', kind: 'Pod' })
-  assert(codec, 'the API has pods')
+  assert(codec, 'the API must have a codec for pods')
   const value = parseYamlFile(text, file, { onDuplicateKey: warn, isString: (word) => isStringInSchema(codec.schema, word) })
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new Error('the manifest is no object')
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new Error('the manifest is not a YAML or JSON object')
   if (value.apiVersion !== 'v1' || value.kind !== 'Pod')
     throw new Error(
-      `no kind "${String(value.kind ?? '')}" of version "${String(value.apiVersion ?? '')}" can be run from a manifest, only a v1 Pod`,
+      `cannot run kind "${String(value.kind ?? '')}" of version "${String(value.apiVersion ?? '')}": a static pod manifest must contain a v1 Pod`,
     )
   const pod = codec.decode(value, (path) => warn(`${file}: unknown field "${path}"`))
   codec.applyDefaults(pod)

@@ -138,13 +138,13 @@ export class ImageCollector {
       this.#seen.delete(id)
       return true
     } catch (error) {
-      this.#options.logger.warn('An image could not be removed', { image: id, error: messageOf(error) })
+      this.#options.logger.warn('Failed to remove an image', { image: id, error: messageOf(error) })
       return false
     }
   }
 
   #fault(message: string): void {
-    this.#options.logger.warn('Images were not collected', { error: message })
+    this.#options.logger.warn('Image garbage collection failed', { error: message })
     this.#options.onFault?.('FreeDiskSpaceFailed', message)
   }
 }

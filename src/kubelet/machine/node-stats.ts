@@ -36,7 +36,7 @@ export class NodeSampler {
   start(): void {
     const { clock, logger } = this.#options
     void this.sample()
-      .catch((error: unknown) => logger.warn('The machine could not be measured', { error: messageOf(error) }))
+      .catch((error: unknown) => logger.warn('Failed to collect node statistics', { error: messageOf(error) }))
       .finally(() => {
         if (!this.#stopped) this.#cancel = clock.timer(periodMs, () => this.start())
       })

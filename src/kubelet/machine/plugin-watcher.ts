@@ -119,7 +119,7 @@ export class PluginWatcher {
     for (const [path, inode] of present) {
       if (this.#sockets.has(path) || this.#stopped) continue
       await this.#register(path, inode).catch((error: unknown) =>
-        logger.warn('A plugin could not be registered', { socket: path, error: messageOf(error) }),
+        logger.warn('Failed to register a plugin', { socket: path, error: messageOf(error) }),
       )
     }
   }
@@ -149,7 +149,7 @@ export class PluginWatcher {
         throw error
       }
       await tell()
-      logger.info('A plugin was registered', { type, name, endpoint })
+      logger.info('Registered a plugin', { type, name, endpoint })
     } finally {
       registrar.close()
     }

@@ -38,11 +38,11 @@ export interface Present {
 
 /** Of what is there now. */
 export function presentMetrics(metrics: Metrics, { runtime, records }: Present): void {
-  metrics.gaugeOf('kubelet_running_pods', 'Pods that have a sandbox that runs.', [], () => {
+  metrics.gaugeOf('kubelet_running_pods', 'Pods that have a running sandbox.', [], () => {
     const ended = new Set([...records()].flatMap(({ uid, sandboxEnded }) => (sandboxEnded ? [uid] : [])))
     return [[[], [...runtime.pods()].filter(({ uid, sandboxLost }) => !sandboxLost && !ended.has(uid)).length]]
   })
-  metrics.gaugeOf('kubelet_running_containers', 'Containers that the runtime has, by state.', ['container_state'], () => {
+  metrics.gaugeOf('kubelet_running_containers', 'Containers known to the runtime, by state.', ['container_state'], () => {
     const counts = { running: 0, created: 0, exited: 0 }
     for (const { containers } of runtime.pods()) for (const { state } of containers) counts[state]++
     return Object.entries(counts).map(([state, count]) => [[state], count] as const)
@@ -54,13 +54,13 @@ export function presentMetrics(metrics: Metrics, { runtime, records }: Present):
   }
   metrics.gaugeOf(
     'kubelet_desired_pods',
-    'Pods that the kubelet is to run, static ones apart.',
+    'Pods that the kubelet should run. Static pods are counted separately.',
     ['static'],
     byOrigin(() => true),
   )
   metrics.gaugeOf(
     'kubelet_active_pods',
-    'Pods that count when the kubelet decides whether it takes another, static ones apart.',
+    'Pods that the kubelet counts when it admits a new pod. Static pods are counted separately.',
     ['static'],
     byOrigin(({ gone, verdict, sandboxEnded }) => !gone && !verdict && !sandboxEnded),
   )

@@ -21,34 +21,42 @@ export class NodeMetrics {
   constructor(metrics: Metrics, clock: Clock) {
     this.#clock = clock
     const type = ['operation_type']
-    this.#calls = metrics.counter('kubelet_runtime_operations_total', 'Calls of the container runtime.', type)
-    this.#failedCalls = metrics.counter('kubelet_runtime_operations_errors_total', 'Calls of the container runtime that failed.', type)
+    this.#calls = metrics.counter('kubelet_runtime_operations_total', 'Calls to the container runtime.', type)
+    this.#failedCalls = metrics.counter('kubelet_runtime_operations_errors_total', 'Failed calls to the container runtime.', type)
     this.#callSeconds = metrics.histogram(
       'kubelet_runtime_operations_duration_seconds',
-      'How long calls of the container runtime took.',
+      'Duration of calls to the container runtime, in seconds.',
       type,
       Array.from({ length: 14 }, (_, at) => 0.005 * 2.5 ** at),
     )
     const relist = 'kubelet_pleg_relist'
-    this.#relistSeconds = metrics.histogram(`${relist}_duration_seconds`, 'How long listing the pods took.', [], defaultBuckets)
-    this.#relistInterval = metrics.histogram(`${relist}_interval_seconds`, 'From one list of the pods to the next.', [], defaultBuckets)
-    this.#relistedAt = metrics.gauge('kubelet_pleg_last_seen_seconds', 'When the pods were last listed, in seconds since 1970.')
+    this.#relistSeconds = metrics.histogram(`${relist}_duration_seconds`, "Seconds taken to list the runtime's pods.", [], defaultBuckets)
+    this.#relistInterval = metrics.histogram(
+      `${relist}_interval_seconds`,
+      "Seconds between two listings of the runtime's pods.",
+      [],
+      defaultBuckets,
+    )
+    this.#relistedAt = metrics.gauge(
+      'kubelet_pleg_last_seen_seconds',
+      "Time when the runtime's pods were last listed, in seconds since the Unix epoch.",
+    )
     this.#pullSeconds = metrics.histogram(
       'kubelet_image_pull_duration_seconds',
-      'How long pulls of images took, waiting included, by the size of the image.',
+      'Duration of image pulls in seconds, including time in the queue, by image size.',
       ['image_size_in_bytes'],
       [1, 5, 10, 20, 30, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600],
     )
-    this.#evictions = metrics.counter('kubelet_evictions', 'Pods that were evicted, by what there was too little of.', ['eviction_signal'])
+    this.#evictions = metrics.counter('kubelet_evictions', 'Evicted pods, by eviction signal.', ['eviction_signal'])
     this.#cgroupSeconds = metrics.histogram(
       'kubelet_cgroup_manager_duration_seconds',
-      'How long changes of the cgroups of pods took.',
+      'Duration of operations on pod cgroups, in seconds.',
       type,
       defaultBuckets,
     )
     this.#storageSeconds = metrics.histogram(
       'storage_operation_duration_seconds',
-      'How long operations on volumes took.',
+      'Duration of volume operations, in seconds.',
       ['volume_plugin', 'operation_name', 'status', 'migrated'],
       [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600],
     )

@@ -21,11 +21,11 @@ export class NodeStart {
       })
     const [booted, started] = [() => bootedMs, () => this.#startedMs]
     const [tried, registered, ready] = [() => this.#triedMs, () => this.#registeredMs, () => this.#readyMs]
-    gauge('pre_kubelet_', 'From the start of the machine to that of the kubelet.', booted, started)
-    gauge('pre_registration_', 'From the start of the kubelet until it registered its node.', started, tried)
-    gauge('registration_', 'How long the registration of the node took.', tried, registered)
-    gauge('post_registration_', 'From the registration of the node until it was ready.', registered, ready)
-    gauge('', 'From the start of the machine until its node was ready.', booted, ready)
+    gauge('pre_kubelet_', 'Seconds from host boot until the kubelet started.', booted, started)
+    gauge('pre_registration_', 'Seconds from kubelet start until node registration began.', started, tried)
+    gauge('registration_', 'Duration of node registration, in seconds.', tried, registered)
+    gauge('post_registration_', 'Seconds from node registration until the node was ready.', registered, ready)
+    gauge('', 'Seconds from host boot until the node was ready.', booted, ready)
   }
 
   /** The node is about to be registered. */

@@ -32,28 +32,28 @@ export class PodMetrics implements PodObserver {
   constructor(metrics: Metrics, clock: Clock) {
     this.#clock = clock
     const type = 'container_type'
-    this.#startedPods = metrics.counter('kubelet_started_pods_total', 'Pod sandboxes that were to be made.')
-    this.#startedPodErrors = metrics.counter('kubelet_started_pods_errors_total', 'Pod sandboxes that could not be made.')
-    this.#startedContainers = metrics.counter('kubelet_started_containers_total', 'Containers that were to be started.', [type])
+    this.#startedPods = metrics.counter('kubelet_started_pods_total', 'Attempts to create a pod sandbox.')
+    this.#startedPodErrors = metrics.counter('kubelet_started_pods_errors_total', 'Failed attempts to create a pod sandbox.')
+    this.#startedContainers = metrics.counter('kubelet_started_containers_total', 'Attempts to start a container.', [type])
     this.#startedContainerErrors = metrics.counter(
       'kubelet_started_containers_errors_total',
-      'Containers that could not be started, by the reason that their status gives.',
+      'Failed attempts to start a container, by the reason in the container status.',
       [type, 'code'],
     )
-    this.#terminated = metrics.counter('kubelet_terminated_containers_total', 'Containers that have ended, each attempt once.', [
-      type,
-      'exit_code',
-      'reason',
-    ])
+    this.#terminated = metrics.counter(
+      'kubelet_terminated_containers_total',
+      'Container terminations. Each run of a container counts once.',
+      [type, 'exit_code', 'reason'],
+    )
     this.#startSeconds = metrics.histogram(
       'kubelet_pod_start_duration_seconds',
-      'From when the kubelet first saw a pod until it ran.',
+      'Seconds from when the kubelet first saw a pod until the pod was running.',
       [],
       startBuckets,
     )
     this.#workSeconds = metrics.histogram(
       'kubelet_pod_worker_duration_seconds',
-      'How long looks at a pod took, with all that they set going, by what they were for: create, update, sync or kill.',
+      'Duration of pod syncs in seconds, including the work that they start, by operation: create, update, sync or kill.',
       ['operation_type'],
       defaultBuckets,
     )

@@ -25,13 +25,13 @@ export class PodStarts {
     this.#clock = clock
     this.#total = metrics.histogram(
       'kubelet_pod_start_total_duration_seconds',
-      'From the creation of a pod until all its containers were seen to run.',
+      'Seconds from pod creation until all its containers were running.',
       [],
       startBuckets,
     )
     this.#sli = metrics.histogram(
       'kubelet_pod_start_sli_duration_seconds',
-      'From the creation of a pod until all its containers were seen to run, without pulls of images and init containers.',
+      'Seconds from pod creation until all its containers were running, excluding image pulls and init containers.',
       [],
       startBuckets,
     )

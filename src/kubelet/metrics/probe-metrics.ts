@@ -10,10 +10,10 @@ export class ProbeMetrics {
 
   constructor() {
     const labels = ['probe_type', 'result', 'container', 'pod', 'namespace', 'pod_uid']
-    this.#total = this.#page.counter('prober_probe_total', 'Probes of a container, by type and result.', labels)
+    this.#total = this.#page.counter('prober_probe_total', 'Container probes, by type and result.', labels)
     this.#seconds = this.#page.histogram(
       'prober_probe_duration_seconds',
-      'How long probes took that did not fail.',
+      'Duration of probes that did not fail, in seconds.',
       ['probe_type', 'container', 'pod', 'namespace'],
       defaultBuckets,
     )

@@ -27,7 +27,12 @@ export function servedRequests(
 ): (request: { readonly method: string; readonly path: string }) => () => void {
   const labels = ['method', 'path', 'server_type', 'long_running']
   const total = metrics.counter('kubelet_http_requests_total', 'Requests to the kubelet.', labels)
-  const seconds = metrics.histogram('kubelet_http_requests_duration_seconds', 'How long requests took.', labels, defaultBuckets)
+  const seconds = metrics.histogram(
+    'kubelet_http_requests_duration_seconds',
+    'Duration of requests to the kubelet, in seconds.',
+    labels,
+    defaultBuckets,
+  )
   const inFlight = metrics.gauge('kubelet_http_inflight_requests', 'Requests that are being served.', labels)
   return ({ method, path }) => {
     const [, first = '', second] = path.split('/')

@@ -30,25 +30,30 @@ export class VolumeMetrics {
 
   constructor(metrics: Metrics, options: VolumeMetricsOptions) {
     this.#options = options
-    metrics.gaugeOf('volume_manager_total_volumes', 'Volumes of pods that are to be there, and that are.', ['plugin_name', 'state'], () => {
-      const counts = new Map<string, number>()
-      const count = (plugin: string, state: string) => counts.set(`${plugin} ${state}`, (counts.get(`${plugin} ${state}`) ?? 0) + 1)
-      for (const { ready } of options.volumes()) {
-        count(ready?.plugin ?? 'N/A', 'desired_state_of_world')
-        if (ready) count(ready.plugin, 'actual_state_of_world')
-      }
-      return [...counts].map(([key, value]) => [key.split(' '), value] as const)
-    })
+    metrics.gaugeOf(
+      'volume_manager_total_volumes',
+      'Pod volumes, by plugin and by state (desired or actual).',
+      ['plugin_name', 'state'],
+      () => {
+        const counts = new Map<string, number>()
+        const count = (plugin: string, state: string) => counts.set(`${plugin} ${state}`, (counts.get(`${plugin} ${state}`) ?? 0) + 1)
+        for (const { ready } of options.volumes()) {
+          count(ready?.plugin ?? 'N/A', 'desired_state_of_world')
+          if (ready) count(ready.plugin, 'actual_state_of_world')
+        }
+        return [...counts].map(([key, value]) => [key.split(' '), value] as const)
+      },
+    )
     const gauge = (name: string, help: string, value: (size: FileSystemStats) => number) =>
       metrics.gaugeOf(`kubelet_volume_stats_${name}`, help, ['namespace', 'persistentvolumeclaim'], () =>
         this.#sizes.map(([labels, size]) => [labels, value(size)]),
       )
-    gauge('capacity_bytes', 'Size of the volume.', ({ capacityBytes }) => capacityBytes)
-    gauge('available_bytes', 'Free bytes of the volume.', ({ availableBytes }) => availableBytes)
-    gauge('used_bytes', 'Used bytes of the volume.', ({ usedBytes }) => usedBytes)
-    gauge('inodes', 'Inodes of the volume.', ({ inodes }) => inodes)
-    gauge('inodes_free', 'Free inodes of the volume.', ({ inodesFree }) => inodesFree)
-    gauge('inodes_used', 'Used inodes of the volume.', ({ inodes, inodesFree }) => inodes - inodesFree)
+    gauge('capacity_bytes', 'Capacity of the volume, in bytes.', ({ capacityBytes }) => capacityBytes)
+    gauge('available_bytes', 'Bytes available on the volume.', ({ availableBytes }) => availableBytes)
+    gauge('used_bytes', 'Bytes used on the volume.', ({ usedBytes }) => usedBytes)
+    gauge('inodes', 'Total inodes on the volume.', ({ inodes }) => inodes)
+    gauge('inodes_free', 'Free inodes on the volume.', ({ inodesFree }) => inodesFree)
+    gauge('inodes_used', 'Used inodes on the volume.', ({ inodes, inodesFree }) => inodes - inodesFree)
   }
 
   /** To be called before the page is read. */

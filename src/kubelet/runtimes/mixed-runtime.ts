@@ -131,7 +131,8 @@ export class MixedRuntime implements Runtime {
 
   async portForwardStreams(uid: string, connection: ByteStream): Promise<void> {
     const runtime = this.#of(uid)
-    if (!runtime.portForwardStreams) throw new RuntimeError('PortForwardError', runtime.noPortForward ?? 'SPDY streams are not served')
+    if (!runtime.portForwardStreams)
+      throw new RuntimeError('PortForwardError', runtime.noPortForward ?? 'this runtime does not support port forwarding over SPDY')
     await runtime.portForwardStreams(uid, connection)
   }
 

@@ -58,7 +58,7 @@ export async function acceptChannels(reply: ServerReply): Promise<ChannelSocket 
   const { socket, head, message } = reply.takeOver()
   const offered = message.headers['sec-websocket-protocol']?.split(/\s*,\s*/)
   if (message.headers.upgrade?.toLowerCase() !== 'websocket' || offered?.every((one) => !protocols.includes(one))) {
-    const why = `unable to upgrade: this kubelet speaks WebSocket with ${protocols.join(' or ')}\n`
+    const why = `unable to upgrade: this kubelet requires a WebSocket connection with the subprotocol ${protocols.join(' or ')}\n`
     socket.end(
       `HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: ${Buffer.byteLength(why)}\r\nConnection: close\r\n\r\n${why}`,
     )

@@ -207,7 +207,7 @@ export class KubeletServer {
 }
 
 const onlyChannels =
-  'port-forward of this node is served over WebSockets that name their ports in the query (v4.channel.k8s.io); SPDY streams are not served'
+  'this node does not support port forwarding over SPDY. Use a WebSocket client (v4.channel.k8s.io) that lists the ports in the query string.'
 
 /** The streams that a command is to have: standard input only when somebody will write to it. */
 function asked({ stdin, ...streams }: CommandStreams, query: URLSearchParams): Streams {

@@ -58,7 +58,9 @@ export class ShutdownManager {
         if (isEnding) void this.#end(host)
         else notice.hold()
       })
-      .catch((error: unknown) => logger.error('Pods will not be ended before the machine is', { error: messageOf(error) }))
+      .catch((error: unknown) =>
+        logger.error('Failed to set up graceful node shutdown, pods will not terminate gracefully', { error: messageOf(error) }),
+      )
   }
 
   /** For the node's status; undefined: it is not going down. */
@@ -76,7 +78,7 @@ export class ShutdownManager {
 
   async #end(host: ShutdownHost): Promise<void> {
     const { clock, logger, notice, periods } = this.#options
-    logger.warn('The machine is about to go down; its pods are ended')
+    logger.warn('The host is shutting down, terminating its pods')
     host.event('Shutdown manager detected shutdown event')
     for (const { pods, graceSeconds } of shutdownGroups(host.pods(), periods)) {
       if (!this.#isEnding) return

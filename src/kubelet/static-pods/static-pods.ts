@@ -40,7 +40,8 @@ export class StaticPods {
     this.#wanted = new Map()
     for (const pod of pods) {
       const name = nameOf(pod)
-      if (this.#wanted.has(name)) this.#options.logger.error('Two manifests name one pod; the first one is run', { pod: name })
+      if (this.#wanted.has(name))
+        this.#options.logger.error('Two manifests define the same static pod, running only the first', { pod: name })
       else this.#wanted.set(name, pod)
     }
     for (const [name, uid] of [...this.#active]) if (this.#wanted.get(name)?.metadata.uid !== uid) this.#options.workers.vanished(uid)

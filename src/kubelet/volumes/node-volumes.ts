@@ -242,7 +242,7 @@ export class NodeVolumes implements PodResources {
     for (const uid of await names(join(this.#options.rootDir, 'pods'))) {
       if (uids.has(uid) || this.#pods.has(uid)) continue
       await this.remove(uid).catch((error: unknown) =>
-        this.#options.logger.warn('What a pod left behind could not be removed', { uid, error: messageOf(error) }),
+        this.#options.logger.warn('Failed to clean up the directory of an orphaned pod', { uid, error: messageOf(error) }),
       )
     }
   }
@@ -381,10 +381,10 @@ export class NodeVolumes implements PodResources {
     const target = join(this.#podDirectory(pod.metadata.uid ?? ''), 'volume-subpaths', mount.name, container.name, String(index))
     try {
       if (ownFiles) return await placeOfSubPath(path, subPath)
-      if (!mounter) throw new Error('a subPath needs a kubelet that may mount (root, or CAP_SYS_ADMIN)')
+      if (!mounter) throw new Error('subPath requires a kubelet that has permission to mount (root or CAP_SYS_ADMIN)')
       return await bindSubPath({ volume: path, subPath, target, mounter })
     } catch (error) {
-      logger.warn('A subPath could not be bound', { pod: pod.metadata.name, volume: mount.name, error: messageOf(error) })
+      logger.warn('Failed to bind mount a subPath', { pod: pod.metadata.name, volume: mount.name, error: messageOf(error) })
       const what = `failed to prepare subPath for volumeMount "${mount.name}" of container "${container.name}"`
       throw configError(mounter ? what : `${what}: ${messageOf(error)}`, error)
     }
@@ -433,7 +433,7 @@ export class NodeVolumes implements PodResources {
         if (!type.follows) continue
         await this.#setUpOne(state.pod, { ...spec, volume: volumeOf(state.pod, spec) }, type).catch((error: unknown) => {
           const { onFault, logger } = this.#options
-          logger.warn('Files of a volume could not be brought up to date', { pod: state.pod.metadata.name, error: messageOf(error) })
+          logger.warn('Failed to update the files of a volume', { pod: state.pod.metadata.name, error: messageOf(error) })
           onFault?.(state.pod, 'FailedMount', messageOf(error))
         })
       }
@@ -491,7 +491,7 @@ export class NodeVolumes implements PodResources {
     const { mounter } = this.#options
     if (!mounter || !(await stat(directory).catch(() => undefined))) return
     const left = (await mounter.mounts()).filter(({ path }) => path === directory || path.startsWith(`${directory}/`))
-    if (left.length > 0) throw new Error(`something is still mounted at ${left.map(({ path }) => path).join(', ')}`)
+    if (left.length > 0) throw new Error(`these paths are still mounted: ${left.map(({ path }) => path).join(', ')}`)
   }
 }
 

@@ -204,7 +204,7 @@ export class PodWorkers {
         this.#sync(record)
         this.#options.observer?.looked(record, sinceMs)
       } catch (error) {
-        this.#options.logger.error('A pod could not be synced', { pod: podText(record.pod), error: messageOf(error) })
+        this.#options.logger.error('Failed to sync a pod', { pod: podText(record.pod), error: messageOf(error) })
         this.#agenda.set(uid, this.#options.clock.now() + sandboxRetryMs)
       }
     }
@@ -355,7 +355,7 @@ export class PodWorkers {
     if (failure && failure.retryAtMs > clock.now()) return wanted(record, failure.retryAtMs)
     const failed = (error: unknown) => {
       const message = messageOf(error)
-      logger.warn('Something that a pod waits for could not be done', { pod: podText(record.pod), reason, error: message })
+      logger.warn('A pod cleanup step failed, will retry', { pod: podText(record.pod), reason, error: message })
       fail(record, key, startFailed(failure, { reason, message }, clock.now()))
     }
     this.#operate(record, key, run, failed, () => void record.startFailures?.delete(key))
@@ -517,7 +517,7 @@ export class PodWorkers {
     record.sandboxEnded = true
     this.#giveBack(record)
     void this.#options.runtime.endPod(record.uid).catch((error: unknown) => {
-      this.#options.logger.warn('A sandbox could not be ended', { pod: podText(record.pod), error: messageOf(error) })
+      this.#options.logger.warn('Failed to stop a pod sandbox', { pod: podText(record.pod), error: messageOf(error) })
     })
   }
 
@@ -583,7 +583,7 @@ export class PodWorkers {
     this.#resizes.forget(record)
     this.#giveBack(record)
     await this.#options.runtime.removePod(record.uid).catch((error: unknown) => {
-      this.#options.logger.warn('A pod could not be removed', { pod: podText(record.pod), error: messageOf(error) })
+      this.#options.logger.warn('Failed to remove a pod from the runtime', { pod: podText(record.pod), error: messageOf(error) })
     })
     this.#options.onForget?.(record)
   }

@@ -11,7 +11,7 @@ export function readServers(file: string, logger: Logger): Backend[] {
     const value = JSON.parse(readIfPresent(file) ?? '[]') as unknown
     return Array.isArray(value) ? value.filter(isBackend) : []
   } catch (error) {
-    logger.warn('The API servers that were known last cannot be read', { file, error: messageOf(error) })
+    logger.warn('Failed to read the saved list of API servers', { file, error: messageOf(error) })
     return []
   }
 }

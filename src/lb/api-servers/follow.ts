@@ -33,7 +33,7 @@ export async function followApiServers(options: FollowOptions): Promise<void> {
       await watchOnce(options)
     } catch (error) {
       if (signal.aborted) return
-      logger.warn('The list of API servers cannot be followed', { error: messageOf(error) })
+      logger.warn('Failed to watch the list of API servers', { error: messageOf(error) })
       options.onFailure?.()
       await clock.sleep(retryMs, signal).catch(() => undefined)
     }

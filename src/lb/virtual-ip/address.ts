@@ -40,8 +40,8 @@ export async function linkFor(address: string, run: RunProgram): Promise<Link> {
       const subnet = parseCidr(`${local}/${prefixlen}`)
       if (ip && subnet && prefixlen < 32 && contains(subnet, ip)) return { device: ifname, subnet }
     }
-  throw new QuorateError('LinkUnknown', `no link of this machine is in the network of ${address}`, {
-    remedy: 'A virtual address is one of the network that the control planes share, and that nobody else has.',
+  throw new QuorateError('LinkUnknown', `cannot use the virtual IP ${address}: no network interface on this host is in its subnet`, {
+    remedy: 'Choose an unused address in the subnet that the control plane nodes share.',
   })
 }
 

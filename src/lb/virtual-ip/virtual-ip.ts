@@ -105,7 +105,7 @@ class Holder implements VirtualIp {
         if (await this.#mayHold()) await this.#hold()
         else if (this.isHeld) await this.#drop()
       } catch (error) {
-        logger.error('The virtual address cannot be kept', { error: messageOf(error) })
+        logger.error('Failed to update the virtual IP on this host', { error: messageOf(error) })
       }
       await clock.sleep(refreshMs, AbortSignal.any([signal, this.#wake.signal])).catch(() => undefined)
     }
@@ -123,7 +123,7 @@ class Holder implements VirtualIp {
     if (this.#stopping.signal.aborted) return
     // A second more: the kernel counts whole ones.
     await address.hold(Math.ceil(leaseDurationMs / 1000) + 1)
-    if (this.#heldFor++ === 0) logger.info('The virtual address is here')
+    if (this.#heldFor++ === 0) logger.info('Acquired the virtual IP')
     if (this.#heldFor <= firstAnnouncements || this.#heldFor % announceEvery === 0) await address.announce()
   }
 
@@ -131,8 +131,8 @@ class Holder implements VirtualIp {
     const wasHeld = this.isHeld
     this.#heldFor = 0
     await this.#options.address.drop().catch((error: unknown) => {
-      this.#options.logger.error('The virtual address cannot be taken away; it runs out by itself', { error: messageOf(error) })
+      this.#options.logger.error('Failed to remove the virtual IP, which will expire automatically', { error: messageOf(error) })
     })
-    if (wasHeld) this.#options.logger.info('The virtual address has been given up')
+    if (wasHeld) this.#options.logger.info('Released the virtual IP')
   }
 }

@@ -115,7 +115,7 @@ export class Choices {
     const kept = this.#known(selection)
     kept.users--
     if (kept.users > 0) return
-    assert(kept.outputs.size === 0, 'nobody uses the sets of a choice that is released')
+    assert(kept.outputs.size === 0, 'the sets of a selection must be released before the selection')
     this.#kept.delete(selection.key)
     const place = this.#placeOf(selection)
     place.delete(kept)
@@ -146,7 +146,7 @@ export class Choices {
     const kept = this.#known(selection)
     const key = outputKey(port)
     const output = kept.outputs.get(key)
-    assert(output, 'the sets that are released were acquired')
+    assert(output, 'sets must be acquired before they are released')
     output.users--
     if (output.users === 0) {
       for (const name of Object.values(output.names)) this.#options.ruleset.drop(name)
@@ -193,7 +193,7 @@ export class Choices {
 
   #known(selection: Selection): Kept {
     const kept = this.#kept.get(selection.key)
-    assert(kept, 'the choice that is released was acquired')
+    assert(kept, 'a selection must be acquired before it is used')
     return kept
   }
 }

@@ -43,7 +43,8 @@ export class RouteKeeper {
     const { host, network, client, clock, logger, confDir } = this.#options
     const [main] = local.addresses
     const uplink = main && (await linkOf(host, main.text))
-    if (!main || !uplink) throw new Error(`no device has the address of this node, ${main?.text ?? 'which has no InternalIP'}`)
+    if (!main || !uplink)
+      throw new Error(main ? `no network interface has this node's IP address ${main.text}` : 'this node has no InternalIP')
     if (!this.#areSettingsMade) {
       const families = [...new Set(local.podCidrs.map(({ family }) => family))]
       await applySettings(host, logger, families)
@@ -57,13 +58,13 @@ export class RouteKeeper {
     const plan = planRoutes(local, others, reach, network)
     const overlay = { vxlanName: vxlanName(network.vxlan.id), mtu: vxlanMtu(uplink.mtu, main.family) }
     if (await applyRoutes(host, plan, overlay))
-      logger.info('Routes have been changed', { routes: plan.routes.length, tunnels: plan.tunnels.length })
+      logger.info('Updated the routes', { routes: plan.routes.length, tunnels: plan.tunnels.length })
     this.tunnels = plan.tunnels.length
     this.#tellFaults(plan)
     const mtu = network.mtu || podMtu(uplink.mtu, plan, network, main.family)
     const text = conflist({ bridge: network.bridge, podCidrs: local.podCidrs, mtu, leases: network.leases })
     if (await confDir.write(text))
-      logger.info('The CNI configuration has been written', { mtu, ranges: local.podCidrs.map((cidr) => cidr.text).join(',') })
+      logger.info('Wrote the CNI configuration', { mtu, ranges: local.podCidrs.map((cidr) => cidr.text).join(',') })
     if (this.#isSaid) return
     const gone = this.#nodesGone
     await setNetworkAvailable(client, clock, network.nodeName)
@@ -86,7 +87,7 @@ export class RouteKeeper {
     const text = faults.join('; ')
     if (text === this.#faults) return
     this.#faults = text
-    for (const fault of faults) this.#options.logger.warn('A node is out of reach', { fault })
+    for (const fault of faults) this.#options.logger.warn('Cannot route to the pods of a node', { fault })
   }
 }
 

@@ -53,11 +53,11 @@ describe('auto', () => {
 
   it('names what it cannot reach, and why', () => {
     expect(plan('auto', [far], new Map()).faults).toEqual([
-      '10.244.2.0/24 of c cannot be reached: there is no route to 198.51.100.3',
-      'fd00:a:0:2::/64 of c cannot be reached: there is no route to 198.51.100.3',
+      'pod CIDR 10.244.2.0/24 of node c is unreachable: there is no route to 198.51.100.3',
+      'pod CIDR fd00:a:0:2::/64 of node c is unreachable: there is no route to 198.51.100.3',
     ])
     expect(plan('auto', [nodeOf('d', ['10.244.3.0/24'], [])]).faults).toEqual([
-      '10.244.3.0/24 of d cannot be reached: the node has no InternalIP',
+      'pod CIDR 10.244.3.0/24 of node d is unreachable: the node has no InternalIP',
     ])
   })
 
@@ -76,7 +76,9 @@ describe('a backend that is told', () => {
     const { vxlan, routes, faults } = plan('host-gw')
     expect(vxlan).toBeUndefined()
     expect(routes.map(({ to }) => to)).toEqual(['10.244.1.0/24', 'fd00:a:0:1::/64'])
-    expect(faults[0]).toBe('10.244.2.0/24 of c cannot be reached: 198.51.100.3 is not on the same link, and the backend is host-gw')
+    expect(faults[0]).toBe(
+      'pod CIDR 10.244.2.0/24 of node c is unreachable: 198.51.100.3 is not on the same link as this node, which the host-gw backend requires',
+    )
   })
 })
 

@@ -88,7 +88,7 @@ class Plan {
       if (!this.#local.podCidrs.some(({ family }) => family === cidr.family)) continue
       if (this.#direct(node, cidr)) continue
       const to = this.#tunnelEnd(node)
-      if (!to) this.#faults.push(`${cidr.text} of ${node.name} cannot be reached: ${this.#whyNot(node)}`)
+      if (!to) this.#faults.push(`pod CIDR ${cidr.text} of node ${node.name} is unreachable: ${this.#whyNot(node)}`)
       else {
         if (!isTunnelled) this.#tunnels.push({ mac: macOf(node), to })
         isTunnelled = true
@@ -129,9 +129,10 @@ class Plan {
 
   #whyNot({ addresses }: NetworkNode): string {
     if (addresses.length === 0) return 'the node has no InternalIP'
-    if (this.#options.backend === 'host-gw') return `${addresses[0]?.text} is not on the same link, and the backend is host-gw`
+    if (this.#options.backend === 'host-gw')
+      return `${addresses[0]?.text} is not on the same link as this node, which the host-gw backend requires`
     const [main] = this.#local.addresses
-    if (!addresses.some(({ family }) => family === main?.family)) return `it has no ${main?.family} InternalIP`
+    if (!addresses.some(({ family }) => family === main?.family)) return `the node has no ${main?.family} InternalIP`
     return `there is no route to ${addresses[0]?.text}`
   }
 }

@@ -63,7 +63,7 @@ export class Ruleset {
 
   /** Names are never used twice: a set that was dropped is another one than the next. */
   define(definition: SetDefinition): void {
-    assert(!this.#sets.has(definition.name) && !this.#goneSets.has(definition.name), `the set ${definition.name} is new`)
+    assert(!this.#sets.has(definition.name) && !this.#goneSets.has(definition.name), `the set ${definition.name} must be new`)
     const state = { definition, counts: new Map(), verdicts: new Map(), applied: false, before: new Map() }
     this.#sets.set(definition.name, state)
     this.#changedSets.add(state)
@@ -86,7 +86,7 @@ export class Ruleset {
   remove(name: string, element: string): void {
     const state = this.#set(name)
     const count = state.counts.get(element) ?? 0
-    assert(count > 0, `${name} has the element ${element}`)
+    assert(count > 0, `the set ${name} must contain ${element}`)
     if (count > 1) {
       state.counts.set(element, count - 1)
       return
@@ -116,7 +116,7 @@ export class Ruleset {
 
   dropChain(name: string): void {
     const state = this.#chains.get(name)
-    assert(state, `there is a chain ${name}`)
+    assert(state, `the chain ${name} must exist`)
     this.#chains.delete(name)
     if (state.applied) this.#goneChains.add(name)
   }
@@ -210,7 +210,7 @@ export class Ruleset {
 
   #set(name: string): SetState {
     const state = this.#sets.get(name)
-    assert(state, `there is a set ${name}`)
+    assert(state, `the set ${name} must exist`)
     return state
   }
 }

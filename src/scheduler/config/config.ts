@@ -62,7 +62,7 @@ export const defaultConfig: SchedulerConfig = {
 
 export class ConfigError extends QuorateError {
   constructor(message: string) {
-    super('BadSchedulerConfiguration', message, { remedy: 'Correct the file given by --config.' })
+    super('BadSchedulerConfiguration', message, { remedy: 'Correct the file that --config specifies.' })
   }
 }
 

@@ -10,7 +10,7 @@ export const bind: Plugin = {
       for (const property of directive.block ?? []) throw unknownProperty(property)
       for (const address of directive.args) {
         if (!parseIp(address.split('%')[0] ?? ''))
-          throw fault(directive, `not a valid IP address: ${address}; names of interfaces are not implemented`)
+          throw fault(directive, `not a valid IP address: ${address}; interface names are not supported`)
         hosts.push(address)
       }
     }

@@ -149,7 +149,7 @@ export class Exchange {
   }
 
   #freeId(pending: ReadonlyMap<number, Pending>): number {
-    if (pending.size >= idsPerSocketMax) throw new Error('too many queries under way')
+    if (pending.size >= idsPerSocketMax) throw new Error('too many concurrent queries')
     for (;;) {
       const id = Math.floor(this.#options.random.next() * 65_536)
       if (!pending.has(id)) return id
@@ -230,6 +230,6 @@ function receive(bytes: Buffer, pending: ReadonlyMap<number, Pending>): void {
     entry.settle(message)
   } catch (error) {
     if (!(error instanceof WireError)) throw error
-    entry.settle(new Error(`a malformed answer: ${error.message}`))
+    entry.settle(new Error(`malformed response: ${error.message}`))
   }
 }

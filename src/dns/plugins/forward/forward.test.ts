@@ -210,8 +210,8 @@ describe('where to', () => {
     ['forward . https://10.0.0.1', "unsupported scheme 'https'"],
     ['forward . 10.0.0.1 {\n polcy random\n}', "unknown property 'polcy'"],
     ['forward . 10.0.0.1 {\n policy best\n}', "unknown policy 'best'"],
-    ['forward . 10.0.0.1 {\n next NXDOMAIN\n}', "the property 'next' is known to CoreDNS but not implemented"],
-    ['forward . 10.0.0.1\nforward . 10.0.0.2', 'the zone . is forwarded already'],
+    ['forward . 10.0.0.1 {\n next NXDOMAIN\n}', "Quorate does not implement the CoreDNS property 'next'"],
+    ['forward . 10.0.0.1\nforward . 10.0.0.2', 'the zone . is already forwarded'],
     ['forward . /etc/resolv.conf', 'no nameservers found in /etc/resolv.conf'],
   ])('%j is refused', async (text, message) => {
     await expect(start(text, { files: { '/etc/resolv.conf': 'search a\n' } })).rejects.toThrow(`plugin/forward: Corefile:`)

@@ -22,7 +22,7 @@ export const forward: Plugin = {
     const forwarders = directives.map((directive) => new Forwarder(forwardOptions(directive, setup), setup))
     const froms = forwarders.map(({ from }) => from)
     const twice = froms.findIndex((from, at) => froms.indexOf(from) !== at)
-    if (twice >= 0) throw fault(directives[twice] as (typeof directives)[number], `the zone ${froms[twice]} is forwarded already`)
+    if (twice >= 0) throw fault(directives[twice] as (typeof directives)[number], `the zone ${froms[twice]} is already forwarded`)
     return {
       handler: (next) => (query) => {
         for (const forwarder of forwarders) if (forwarder.takes(query)) return forwarder.answer(query)

@@ -184,7 +184,7 @@ function upstreamsOf(
 ): UpstreamAddress[] {
   const scheme = /^([a-z0-9]+):\/\//i.exec(text)?.[1]?.toLowerCase()
   if (scheme !== undefined && scheme !== 'dns' && scheme !== 'tls')
-    throw fault(directive, `unsupported scheme '${scheme}' in ${text}; there are dns:// and tls://`)
+    throw fault(directive, `unsupported scheme '${scheme}' in ${text}; only dns:// and tls:// are supported`)
   const bare = scheme === undefined ? text : text.slice(scheme.length + 3)
   const [host, serverName] = splitServerName(bare)
   const peer = peerOf(host, scheme === 'tls' ? tlsPort : 53)

@@ -374,7 +374,7 @@ describe('options', () => {
     ['pods maybe', 'wrong value for pods: maybe, must be one of: disabled, verified, insecure'],
     ['ttl 4000', 'ttl must be in range [0, 3600]: 4000'],
     ['upstream', "unknown property 'upstream'"],
-    ['zonal', "the property 'zonal' is known to CoreDNS but not implemented by Quorate"],
+    ['zonal', "Quorate does not implement the CoreDNS property 'zonal'"],
   ])('%s is refused by name', async (property, message) => {
     await expect(testDns(corefile(property), { client: api.client })).rejects.toThrow(
       `plugin/kubernetes: Corefile:4 - Error during parsing: ${message}`,

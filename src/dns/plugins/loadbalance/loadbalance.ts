@@ -7,7 +7,7 @@ export const loadbalance: Plugin = {
   setup(directives): Link {
     const directive = onlyOne(directives)
     const [policy = 'round_robin'] = argsOf(directive, 0, 2)
-    if (policy !== 'round_robin') throw fault(directive, `the policy '${policy}' is not implemented; there is round_robin`)
+    if (policy !== 'round_robin') throw fault(directive, `the policy '${policy}' is not implemented; only round_robin is supported`)
     for (const property of directive.block ?? []) throw unknownProperty(property)
     return {
       handler: (next) => (query) =>

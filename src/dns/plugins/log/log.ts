@@ -48,7 +48,7 @@ function ruleOf(directive: Directive): Rule {
     if (property.name !== 'class') throw unknownProperty(property)
     if (property.args.length === 0) throw argumentError(property)
     for (const each of property.args) {
-      if (!classes.includes(each)) throw fault(property, `unknown class '${each}'; there are ${classes.join(', ')}`)
+      if (!classes.includes(each)) throw fault(property, `unknown class '${each}'; valid classes are ${classes.join(', ')}`)
       chosen.add(each as Class)
     }
   }

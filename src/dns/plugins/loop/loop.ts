@@ -72,7 +72,7 @@ class LoopLink implements Link {
     fail(
       new QuorateError('ForwardingLoop', `plugin/loop: ${text}`, {
         remedy:
-          'Let the Corefile forward to servers that do not forward to this one, or give the kubelet a --resolv-conf without a local resolver.',
+          "Change the Corefile to forward to servers that do not forward back to this one, or set the kubelet's --resolv-conf to a file that lists no local resolver.",
       }),
     )
   }

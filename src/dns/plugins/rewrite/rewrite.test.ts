@@ -102,7 +102,7 @@ describe('rules', () => {
     ['rewrite name regex ( b', 'invalid regex pattern "("'],
     ['rewrite name suffix a b reply auto', "unexpected 'reply'"],
     ['rewrite type ANY NONSENSE', "invalid type 'NONSENSE'"],
-    ['rewrite edns0 local set 0xffee abc', "the field 'edns0' is known to CoreDNS but not implemented"],
+    ['rewrite edns0 local set 0xffee abc', "Quorate does not implement the CoreDNS field 'edns0'"],
   ])('%j is refused', async (rule, message) => {
     await expect(testDns(`. {\n${rule}\n}`)).rejects.toThrow(message)
   })

@@ -17,7 +17,8 @@ export const rewrite: Plugin = {
         for (const rule of rules) {
           const change = rule.apply(asked)
           if (!change) continue
-          if (change.query && Object.keys(change.query).length === 0) return failure(rcodes.FORMERR, 'the rewritten name is no name')
+          if (change.query && Object.keys(change.query).length === 0)
+            return failure(rcodes.FORMERR, 'the rewritten name is not a valid DNS name')
           changes.push(change)
           if (change.query) asked = asked.asking(change.query)
           if (rule.stop) break

@@ -43,7 +43,7 @@ export function ruleOf(directive: Directive): Rule {
     case 'rcode':
       return { stop, apply: rcodeRule(at, words) }
     case 'edns0':
-      throw fault(at, "the field 'edns0' is known to CoreDNS but not implemented by Quorate")
+      throw fault(at, "Quorate does not implement the CoreDNS field 'edns0'")
     case undefined:
       throw argumentError(at)
     default:
@@ -87,7 +87,7 @@ function answerRules(at: Directive, words: readonly string[], reverse: Renaming 
   const values: Renaming[] = []
   let auto: Renaming[] | undefined
   const rest = [...words]
-  if (rest.length > 0 && rest[0] !== 'answer') throw fault(at, `unexpected '${rest[0]}'; options begin with 'answer'`)
+  if (rest.length > 0 && rest[0] !== 'answer') throw fault(at, `unexpected '${rest[0]}'; options must start with 'answer'`)
   while (rest.length > 0) {
     const word = rest.shift()
     if (word === 'answer') continue
@@ -98,7 +98,7 @@ function answerRules(at: Directive, words: readonly string[], reverse: Renaming 
     }
     const [from, to] = rest.splice(0, 2)
     if ((word !== 'name' && word !== 'value') || from === undefined || to === undefined)
-      throw fault(at, `invalid option '${word}' of the answer; there are auto, name FROM TO, value FROM TO`)
+      throw fault(at, `invalid answer option '${word}'; valid options are auto, name FROM TO and value FROM TO`)
     ;(word === 'name' ? owners : values).push(byPattern(at, from, to))
   }
   return { owners, values, auto }

@@ -32,7 +32,7 @@ export function compileTemplate(text: string): Template {
 
 function textOf(value: Value): string {
   if (typeof value === 'string' || typeof value === 'number') return String(value)
-  throw new Error('a list or map is no text; use index')
+  throw new Error('cannot print a list or map; use index to select one element')
 }
 
 const fields: Readonly<Record<string, Expression>> = {
@@ -80,7 +80,8 @@ function call(reader: Words, action: string): Expression {
     if (!text || !base || !bits) throw refused(action)
     return (data) => {
       const value = Number.parseInt(String(text(data)), Number(base(data)))
-      if (!Number.isInteger(value) || value >= 2 ** Number(bits(data))) throw new Error(`parseInt: ${String(text(data))} is no such number`)
+      if (!Number.isInteger(value) || value >= 2 ** Number(bits(data)))
+        throw new Error(`parseInt: ${String(text(data))} is not a valid number for this base and bit size`)
       return value
     }
   }

@@ -29,63 +29,83 @@ type Several = readonly [
 ]
 
 const singles: readonly Single[] = [
-  ['container_last_seen', 'gauge', 'When it was last seen.', (_, nowMs) => Math.floor(nowMs / 1000)],
+  [
+    'container_last_seen',
+    'gauge',
+    'Time when the container was last seen, in seconds since the Unix epoch.',
+    (_, nowMs) => Math.floor(nowMs / 1000),
+  ],
   [
     'container_start_time_seconds',
     'gauge',
-    'When it started, in seconds since 1970.',
+    'Time when the container started, in seconds since the Unix epoch.',
     ({ startedAtMs }) => startedAtMs && Math.floor(startedAtMs / 1000),
   ],
-  ['container_cpu_user_seconds_total', 'counter', 'CPU time used outside the kernel.', ({ cpuUserSeconds }) => cpuUserSeconds],
-  ['container_cpu_system_seconds_total', 'counter', 'CPU time used in the kernel.', ({ cpuSystemSeconds }) => cpuSystemSeconds],
-  ['container_cpu_cfs_periods_total', 'counter', 'Periods of the CPU quota so far.', ({ throttling }) => throttling?.periods],
+  ['container_cpu_user_seconds_total', 'counter', 'CPU time used in user mode, in seconds.', ({ cpuUserSeconds }) => cpuUserSeconds],
+  [
+    'container_cpu_system_seconds_total',
+    'counter',
+    'CPU time used in kernel mode, in seconds.',
+    ({ cpuSystemSeconds }) => cpuSystemSeconds,
+  ],
+  ['container_cpu_cfs_periods_total', 'counter', 'Elapsed CPU quota periods.', ({ throttling }) => throttling?.periods],
   [
     'container_cpu_cfs_throttled_periods_total',
     'counter',
-    'Periods in which the CPU quota was used up.',
+    'CPU quota periods in which the container was throttled.',
     ({ throttling }) => throttling?.throttledPeriods,
   ],
   [
     'container_cpu_cfs_throttled_seconds_total',
     'counter',
-    'How long it was held up by the CPU quota.',
+    'Time for which the container was throttled, in seconds.',
     ({ throttling }) => throttling?.throttledSeconds,
   ],
-  ['container_memory_usage_bytes', 'gauge', 'All memory, used lately or not.', ({ memoryUsageBytes }) => memoryUsageBytes],
+  [
+    'container_memory_usage_bytes',
+    'gauge',
+    'Total memory usage in bytes, including inactive page cache.',
+    ({ memoryUsageBytes }) => memoryUsageBytes,
+  ],
   [
     'container_memory_working_set_bytes',
     'gauge',
-    'Memory without the page cache that was not used lately.',
+    'Working set in bytes: memory usage minus inactive page cache.',
     ({ memoryWorkingSetBytes }) => memoryWorkingSetBytes,
   ],
-  ['container_memory_rss', 'gauge', 'Memory of processes themselves.', ({ memoryRssBytes }) => memoryRssBytes],
-  ['container_memory_cache', 'gauge', 'Page cache.', ({ memoryCacheBytes }) => memoryCacheBytes],
-  ['container_memory_mapped_file', 'gauge', 'Files mapped into memory.', ({ memoryMappedFileBytes }) => memoryMappedFileBytes],
-  ['container_memory_swap', 'gauge', 'Swap space in use.', ({ memorySwapBytes }) => memorySwapBytes],
-  ['container_memory_max_usage_bytes', 'gauge', 'The most memory so far.', ({ memoryMaxUsageBytes }) => memoryMaxUsageBytes],
-  ['container_oom_events_total', 'counter', 'Processes killed for want of memory.', ({ oomKills }) => oomKills],
+  ['container_memory_rss', 'gauge', 'Resident set size (RSS), in bytes.', ({ memoryRssBytes }) => memoryRssBytes],
+  ['container_memory_cache', 'gauge', 'Page cache usage, in bytes.', ({ memoryCacheBytes }) => memoryCacheBytes],
+  ['container_memory_mapped_file', 'gauge', 'Size of memory-mapped files, in bytes.', ({ memoryMappedFileBytes }) => memoryMappedFileBytes],
+  ['container_memory_swap', 'gauge', 'Swap usage, in bytes.', ({ memorySwapBytes }) => memorySwapBytes],
+  ['container_memory_max_usage_bytes', 'gauge', 'Peak memory usage, in bytes.', ({ memoryMaxUsageBytes }) => memoryMaxUsageBytes],
+  ['container_oom_events_total', 'counter', 'Processes killed by the out-of-memory (OOM) killer.', ({ oomKills }) => oomKills],
   ['container_threads', 'gauge', 'Threads.', ({ threads }) => threads],
-  ['container_threads_max', 'gauge', 'How many threads there may be, 0 for any number.', ({ limits }) => limits?.threads],
+  ['container_threads_max', 'gauge', 'Maximum number of threads, or 0 if there is no limit.', ({ limits }) => limits?.threads],
   ...(['cpu', 'memory', 'io'] as const).flatMap((what): Single[] => [
     [
       `container_pressure_${what}_waiting_seconds_total`,
       'counter',
-      `How long some processes waited for ${what}.`,
+      `Seconds during which at least one process waited for ${what}.`,
       ({ pressure }) => pressure?.[what]?.waitingSeconds,
     ],
     [
       `container_pressure_${what}_stalled_seconds_total`,
       'counter',
-      `How long all processes waited for ${what}.`,
+      `Seconds during which all processes waited for ${what}.`,
       ({ pressure }) => pressure?.[what]?.stalledSeconds,
     ],
   ]),
-  ['container_spec_cpu_period', 'gauge', 'Length of a period of the CPU quota, in microseconds.', ({ limits }) => limits?.cpuPeriodUs],
+  ['container_spec_cpu_period', 'gauge', 'Length of a CPU quota period, in microseconds.', ({ limits }) => limits?.cpuPeriodUs],
   // As upstream has it: without a quota there is no series.
-  ['container_spec_cpu_quota', 'gauge', 'CPU time in a period, in microseconds.', ({ limits }) => limits?.cpuQuotaUs || undefined],
-  ['container_spec_cpu_shares', 'gauge', 'Share of the CPU when others want it, too.', ({ limits }) => limits?.cpuShares],
-  ['container_spec_memory_limit_bytes', 'gauge', 'Limit of memory, 0 for none.', ({ limits }) => limits?.memoryBytes],
-  ['container_spec_memory_swap_limit_bytes', 'gauge', 'Limit of swap space, 0 for none.', ({ limits }) => limits?.swapBytes],
+  [
+    'container_spec_cpu_quota',
+    'gauge',
+    'CPU time allowed in each quota period, in microseconds.',
+    ({ limits }) => limits?.cpuQuotaUs || undefined,
+  ],
+  ['container_spec_cpu_shares', 'gauge', 'Relative share of CPU time when containers compete for it.', ({ limits }) => limits?.cpuShares],
+  ['container_spec_memory_limit_bytes', 'gauge', 'Memory limit in bytes, or 0 if there is no limit.', ({ limits }) => limits?.memoryBytes],
+  ['container_spec_memory_swap_limit_bytes', 'gauge', 'Swap limit in bytes, or 0 if none is set.', ({ limits }) => limits?.swapBytes],
 ]
 
 const ofDisks = (value: (disk: NonNullable<GroupUsage['disks']>[number]) => number) => (usage: GroupUsage) =>
@@ -97,17 +117,23 @@ const ofInterfaces = (value: (each: InterfaceUse) => number) => (usage: GroupUsa
 
 const several: readonly Several[] = [
   [
-    ...(['container_cpu_usage_seconds_total', 'counter', 'CPU time used.', 'cpu'] as const),
+    ...(['container_cpu_usage_seconds_total', 'counter', 'Total CPU time used, in seconds.', 'cpu'] as const),
     ({ cpuSeconds }) => (cpuSeconds === undefined ? undefined : [['total', cpuSeconds]]),
   ],
-  ['container_fs_reads_total', 'counter', 'Reads of a disk.', 'device', ofDisks(({ reads }) => reads)],
-  ['container_fs_reads_bytes_total', 'counter', 'Bytes read of a disk.', 'device', ofDisks(({ readBytes }) => readBytes)],
-  ['container_fs_writes_total', 'counter', 'Writes to a disk.', 'device', ofDisks(({ writes }) => writes)],
-  ['container_fs_writes_bytes_total', 'counter', 'Bytes written to a disk.', 'device', ofDisks(({ writtenBytes }) => writtenBytes)],
-  ['container_fs_limit_bytes', 'gauge', 'Size of a file system.', 'device', ofFileSystems(({ capacityBytes }) => capacityBytes)],
-  ['container_fs_usage_bytes', 'gauge', 'Bytes in use on a file system.', 'device', ofFileSystems(({ usedBytes }) => usedBytes)],
-  ['container_fs_inodes_total', 'gauge', 'Inodes of a file system.', 'device', ofFileSystems(({ inodes }) => inodes)],
-  ['container_fs_inodes_free', 'gauge', 'Free inodes of a file system.', 'device', ofFileSystems(({ inodesFree }) => inodesFree)],
+  ['container_fs_reads_total', 'counter', 'Read operations on the device.', 'device', ofDisks(({ reads }) => reads)],
+  ['container_fs_reads_bytes_total', 'counter', 'Bytes read from the device.', 'device', ofDisks(({ readBytes }) => readBytes)],
+  ['container_fs_writes_total', 'counter', 'Write operations on the device.', 'device', ofDisks(({ writes }) => writes)],
+  ['container_fs_writes_bytes_total', 'counter', 'Bytes written to the device.', 'device', ofDisks(({ writtenBytes }) => writtenBytes)],
+  [
+    'container_fs_limit_bytes',
+    'gauge',
+    'Capacity of the file system, in bytes.',
+    'device',
+    ofFileSystems(({ capacityBytes }) => capacityBytes),
+  ],
+  ['container_fs_usage_bytes', 'gauge', 'Bytes used on the file system.', 'device', ofFileSystems(({ usedBytes }) => usedBytes)],
+  ['container_fs_inodes_total', 'gauge', 'Total inodes on the file system.', 'device', ofFileSystems(({ inodes }) => inodes)],
+  ['container_fs_inodes_free', 'gauge', 'Free inodes on the file system.', 'device', ofFileSystems(({ inodesFree }) => inodesFree)],
   ...(['receive', 'transmit'] as const).flatMap((way): Several[] => {
     const of = (traffic: (each: Traffic) => number) =>
       ofInterfaces(({ received, transmitted }) => traffic(way === 'receive' ? received : transmitted))
@@ -116,7 +142,7 @@ const several: readonly Several[] = [
     return [
       [`${name}_bytes_total`, 'counter', `Bytes ${verb}.`, 'interface', of(({ bytes }) => bytes)],
       [`${name}_packets_total`, 'counter', `Packets ${verb}.`, 'interface', of(({ packets }) => packets)],
-      [`${name}_packets_dropped_total`, 'counter', `Packets dropped that were to be ${verb}.`, 'interface', of(({ dropped }) => dropped)],
+      [`${name}_packets_dropped_total`, 'counter', `Packets dropped while being ${verb}.`, 'interface', of(({ dropped }) => dropped)],
       [`${name}_errors_total`, 'counter', `Packets that could not be ${verb}.`, 'interface', of(({ errors }) => errors)],
     ]
   }),
@@ -131,7 +157,9 @@ export function cadvisorPage({ machine, groups, nowMs }: CadvisorInput): string 
   const labelled = groups.map((group) => ({ usage: group.usage, labels: labelsOf(group) }))
   const { kernelVersion, osVersion } = machine
   const versions = { cadvisorRevision: '', cadvisorVersion: '', dockerVersion: '', kernelVersion, osVersion }
-  family('cadvisor_version_info', 'gauge', 'Versions of what is measured, always 1.', [`cadvisor_version_info{${labelText(versions)}} 1`])
+  family('cadvisor_version_info', 'gauge', 'Kernel and operating system versions, in the labels. The value is always 1.', [
+    `cadvisor_version_info{${labelText(versions)}} 1`,
+  ])
   for (const [name, type, help, valueOf] of singles) {
     const samples = labelled.flatMap(({ usage, labels }) => {
       const value = valueOf(usage, nowMs)
@@ -145,10 +173,12 @@ export function cadvisorPage({ machine, groups, nowMs }: CadvisorInput): string 
     )
     family(name, type, help, samples)
   }
-  family('container_scrape_error', 'gauge', 'Whether containers could not be measured.', ['container_scrape_error 0'])
+  family('container_scrape_error', 'gauge', '1 if collecting container metrics failed, otherwise 0.', ['container_scrape_error 0'])
   const machineLabels = labelText({ boot_id: machine.bootId, machine_id: machine.id, system_uuid: machine.systemUuid })
-  family('machine_cpu_cores', 'gauge', 'CPUs of the machine.', [`machine_cpu_cores{${machineLabels}} ${machine.cpus}`])
-  family('machine_memory_bytes', 'gauge', 'Memory of the machine.', [`machine_memory_bytes{${machineLabels}} ${machine.memoryBytes}`])
+  family('machine_cpu_cores', 'gauge', 'Number of CPUs on the host.', [`machine_cpu_cores{${machineLabels}} ${machine.cpus}`])
+  family('machine_memory_bytes', 'gauge', 'Total memory of the host, in bytes.', [
+    `machine_memory_bytes{${machineLabels}} ${machine.memoryBytes}`,
+  ])
   return `${lines.join('\n')}\n`
 }
 

@@ -166,7 +166,7 @@ export class ContainerStarts {
     }
     await this.#dropOld(entry, name)
     if (failure === undefined) return
-    logger.warn('A container could not be started', { pod: entry.name, container: name, error: messageOf(failure) })
+    logger.warn('Failed to start a container', { pod: entry.name, container: name, error: messageOf(failure) })
     throw new RuntimeError('RunContainerError', wordsOf(failure), { cause: failure })
   }
 

@@ -111,7 +111,7 @@ export class ContainerStops {
       await client.stopContainer(criId, Math.ceil(graceMs / 1000))
       await stopped(stop.uid, stop.entry)
     } catch (error) {
-      logger.warn('A container could not be stopped; it is tried again', { container: view.name, error: messageOf(error) })
+      logger.warn('Failed to stop a container, will retry', { container: view.name, error: messageOf(error) })
       clock.timer(retryMs, () => void this.#signal(stop))
     }
   }

@@ -217,7 +217,7 @@ export class CriRuntime implements Runtime {
     // Files of a pod that ran before this process are kept up to date from now on.
     if (first && this.#cache.get(uid)?.view.containers.some(({ state }) => state !== 'exited') && !resources.mounted(uid))
       resources.setUp(pod).catch((error: unknown) => {
-        logger.warn('The volumes of a running pod could not be taken over', { pod: pod.metadata.name, error: messageOf(error) })
+        logger.warn('Failed to set up the volumes of a pod that was already running', { pod: pod.metadata.name, error: messageOf(error) })
       })
     resources.observed(pod)
   }
@@ -347,7 +347,7 @@ export class CriRuntime implements Runtime {
 
   #readySandbox(uid: string): string {
     const sandbox = this.#cache.get(uid)?.sandboxes[0]
-    if (!sandbox?.ready) throw new RuntimeError('PortForwardError', 'the pod does not run')
+    if (!sandbox?.ready) throw new RuntimeError('PortForwardError', 'the pod is not running')
     return sandbox.id
   }
 

@@ -41,7 +41,7 @@ export class Housekeeping {
       await stats.collect()
       await this.#rotateLogs()
     } catch (error) {
-      logger.debug('Housekeeping is put off', { error: messageOf(error) })
+      logger.debug('Housekeeping failed, will retry', { error: messageOf(error) })
     }
     if (!this.#stopped) this.#cancel = clock.timer(periodMs, () => void this.run())
   }

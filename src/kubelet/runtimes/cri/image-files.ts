@@ -12,7 +12,7 @@ export function imageFiles(socket: string, runtime: () => CriRuntime): ImageFile
   const ctr = async (...args: string[]) => {
     const { name } = runtime()
     if (name !== 'containerd')
-      throw new RuntimeError('FailedMount', `volumes of images need containerd; the container runtime of this node is ${name}`)
+      throw new RuntimeError('FailedMount', `image volumes require containerd, but this node's container runtime is ${name}`)
     await run('ctr', ['--address', socket, '--namespace', 'k8s.io', 'images', ...args], { timeout: timeoutMs })
   }
   return {

@@ -111,7 +111,7 @@ export class Images {
     const image = await turn.catch((error: unknown) => {
       throw new RuntimeError('ErrImagePull', messageOf(error), { cause: error })
     })
-    if (!image) throw new RuntimeError('ErrImagePull', `image "${asked}" is not there although it was pulled`)
+    if (!image) throw new RuntimeError('ErrImagePull', `the container runtime cannot find image "${asked}" after pulling it`)
     const nowMs = clock.monotonic()
     const [took, waited] = [seconds(nowMs - beganMs), seconds(nowMs - askedMs)]
     const { size: sizeBytes = 0 } = image

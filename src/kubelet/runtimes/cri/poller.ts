@@ -72,7 +72,7 @@ export class Poller {
       for (const { uid } of [...cache.values()]) if (!listed.has(uid) && cache.believes(uid, since)) this.#vanished(uid)
       await Promise.all([...listed.values()].map((pod) => this.#take(pod, since)))
     } catch (error) {
-      if (!this.#failing) logger.error('The container runtime does not list its pods', { error: messageOf(error) })
+      if (!this.#failing) logger.error('Failed to list pods from the container runtime', { error: messageOf(error) })
       this.#failing = true
       throw error
     }

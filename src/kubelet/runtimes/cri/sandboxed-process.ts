@@ -30,14 +30,14 @@ const script = `set -eu
 base="$1" root="$1/root" count="$2"; shift 2
 mount -t overlay overlay -o "lowerdir=/,upperdir=$base/upper,workdir=$base/work" "$root"
 for each in proc sys dev; do mount --rbind "/$each" "$root/$each"; done
-# An overlay shows one file system: programs and libraries may lie on others.
+# An overlay shows one file system: programs and libraries may be on others.
 for each in usr bin sbin lib lib64 opt; do
   if mountpoint -q "/$each"; then mount --rbind "/$each" "$root/$each"; fi
 done
 while [ "$count" -gt 0 ]; do
-  # Links are followed as they are in there (/var/run leads to /run), not out of it.
+  # Resolve symbolic links inside the new root (/var/run points to /run), so that none leads outside it.
   how="$1" from="$2" to="$root$(chroot "$root" readlink -m "$3")"; shift 3; count=$((count - 1))
-  # As containerd does it for a hostPath that is not there.
+  # Like containerd, create a hostPath that does not exist.
   [ -e "$from" ] || mkdir -p "$from"
   if [ -d "$from" ]; then mkdir -p "$to"; else mkdir -p "$(dirname "$to")"; [ -e "$to" ] || : > "$to"; fi
   mount --rbind "$from" "$to"

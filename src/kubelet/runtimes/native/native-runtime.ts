@@ -162,7 +162,7 @@ export class NativeRuntime implements Runtime {
     if (!program)
       throw new RuntimeError(
         'ErrImagePull',
-        `rpc error: code = NotFound desc = failed to pull and unpack image "${image}": this node runs images quorate/COMPONENT:TAG only`,
+        `rpc error: code = NotFound desc = failed to pull and unpack image "${image}": this node can run only images named quorate/COMPONENT:TAG`,
       )
     const [command] = container.command ?? []
     const base = command?.slice(command.lastIndexOf('/') + 1)
@@ -335,7 +335,7 @@ export class NativeRuntime implements Runtime {
 
   async exec(uid: string, container: string, request: ExecRequest): Promise<ExitStatus> {
     this.#running(uid, container)
-    const why = `the container "${container}" is a component of Quorate inside its node's process: there is nothing to run a command in`
+    const why = `cannot run a command in container "${container}": it is a Quorate component that runs inside the node's process`
     request.stderr(new TextEncoder().encode(`${why}\n`))
     return { exitCode: 126 }
   }

@@ -40,7 +40,7 @@ test('connections of one client reach ports of this machine side by side; one th
   const answers = await Promise.all([ask(client, '0', echo), ask(client, '1', 1), ask(client, '2', echo)])
   expect(answers).toEqual([
     { data: 'hello', error: '' },
-    { data: '', error: expect.stringContaining('nothing answers on port 1') },
+    { data: '', error: expect.stringContaining('cannot connect to port 1') },
     { data: 'hello', error: '' },
   ])
   client.close()

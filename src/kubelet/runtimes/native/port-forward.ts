@@ -11,7 +11,7 @@ export async function forwardPort(port: number, connection: ByteStream): Promise
   const socket = connect({ host: '127.0.0.1', port, allowHalfOpen: true })
   await new Promise<void>((resolve, reject) => {
     socket.once('connect', resolve)
-    socket.once('error', (error) => reject(new RuntimeError('PortForwardError', `nothing answers on port ${port}: ${error.message}`)))
+    socket.once('error', (error) => reject(new RuntimeError('PortForwardError', `cannot connect to port ${port}: ${error.message}`)))
   }).catch((error: unknown) => {
     connection.end()
     throw error

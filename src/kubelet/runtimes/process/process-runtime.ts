@@ -168,17 +168,16 @@ function isExecutable(file: string, path: string, cwd: string): boolean {
 
 /** A process of this user is his, has no image and sees the machine's files: what asks for anything else must not seem to get it. */
 function refuseImpossible({ spec }: Pod, { name, image, command, securityContext, volumeDevices }: Container): void {
-  const refuse = (why: string) =>
-    new RuntimeError('CreateContainerConfigError', `container "${name}" cannot run as a process of this machine: ${why}`)
+  const refuse = (why: string) => new RuntimeError('CreateContainerConfigError', `container "${name}" cannot run as a host process: ${why}`)
   if (!command?.length)
     throw new RuntimeError(
       'ErrImagePull',
-      `failed to pull image "${image}": this node has no images, its containers are processes of the machine: give "${name}" a command`,
+      `failed to pull image "${image}": this node runs containers as host processes and cannot use images. Specify a command for container "${name}".`,
     )
   const user = securityContext?.runAsUser ?? spec?.securityContext?.runAsUser
   const own = process.getuid?.()
   if (user !== undefined && user !== own)
-    throw refuse(`runAsUser is ${user}, and the processes here are those of user ${own ?? 'of this session'}`)
-  if (securityContext?.privileged) throw refuse('nothing here can be privileged')
-  if (volumeDevices?.length) throw refuse('it has no block devices')
+    throw refuse(`runAsUser is ${user}, but this node runs all containers as ${own === undefined ? 'the current user' : `user ${own}`}`)
+  if (securityContext?.privileged) throw refuse('privileged containers are not supported')
+  if (volumeDevices?.length) throw refuse('block devices (volumeDevices) are not supported')
 }

@@ -43,8 +43,7 @@ export function linesOf(source: LogSource, nowMs: number): Line[] {
   const beats = Math.floor((untilMs - startedAtMs) / heartbeatMs)
   for (let beat = Math.max(1, beats - linesMax); beat <= beats; beat++)
     lines.push({ atMs: startedAtMs + beat * heartbeatMs, text: `${source.container}: alive for ${beat} min` })
-  if (finishedAtMs !== undefined)
-    lines.push({ atMs: finishedAtMs, text: `${source.container}: ended with exit code ${source.exitCode ?? 0}` })
+  if (finishedAtMs !== undefined) lines.push({ atMs: finishedAtMs, text: `${source.container}: exited with code ${source.exitCode ?? 0}` })
   return lines
 }
 

@@ -298,7 +298,7 @@ export class SimRuntime implements Runtime {
       return { exitCode: script.execCode }
     }
     // 126 is a shell's "found, but cannot be run".
-    const why = `the container "${name}" is simulated and runs no commands; the annotation sim.quorate.dev/exec-reply scripts an answer`
+    const why = `the container "${name}" is simulated and cannot run commands. To simulate a command's output, set the pod annotation sim.quorate.dev/exec-reply.`
     request.stderr(encoder.encode(`${why}\n`))
     return { exitCode: 126 }
   }
@@ -317,7 +317,7 @@ export class SimRuntime implements Runtime {
 
   portForward(_uid: string, port: number, connection: ByteStream): Promise<void> {
     connection.end()
-    return Promise.reject(new RuntimeError('PortForwardError', `the pod is simulated and listens on no port (${port})`))
+    return Promise.reject(new RuntimeError('PortForwardError', `the pod is simulated, and nothing listens on port ${port}`))
   }
 
   logs(uid: string, name: string, options: LogOptions): AsyncIterable<Uint8Array> {

@@ -103,7 +103,7 @@ async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: Volum
   const inline = spec.volume.csi
   const source: CSIPersistentVolumeSource | undefined =
     spec.persistent?.spec?.csi ?? (inline ? { ...inline, volumeHandle: `csi-${sha256(uid + spec.name)}` } : undefined)
-  if (!source) throw new Error('the volume is no CSI volume')
+  if (!source) throw new Error('the volume is not a CSI volume')
   const driver = options.driver(source.driver)
   if (!driver)
     throw new Error(

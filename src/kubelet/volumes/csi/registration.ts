@@ -56,7 +56,7 @@ export class CsiDrivers implements PluginHandler {
     // Drivers of one name replace each other, as an update in place does.
     if (this.driver(driver.name)) return
     await this.#writeDrivers((drivers) => drivers.filter(({ name }) => name !== driver.name)).catch((error: unknown) =>
-      this.#options.logger.warn('A CSI driver could not be taken off its node', { driver: driver.name, error: messageOf(error) }),
+      this.#options.logger.warn('Failed to remove a CSI driver from the CSINode object', { driver: driver.name, error: messageOf(error) }),
     )
   }
 

@@ -69,6 +69,6 @@ function hugePageSize({ spec }: Pod): string {
     ),
   )
   const [only] = sizes
-  if (only === undefined || sizes.size > 1) throw new Error('medium HugePages needs requests for huge pages of exactly one size')
+  if (only === undefined || sizes.size > 1) throw new Error('medium HugePages requires the pod to request huge pages of exactly one size')
   return only.slice(prefix.length)
 }

@@ -10,7 +10,7 @@ export function hostPathVolume(resolve: (path: string) => string): VolumeType {
     handles: ({ volume, persistent }) => volume.hostPath !== undefined || persistent?.spec?.hostPath !== undefined,
     async setUp({ spec: { volume, persistent } }) {
       const source = volume.hostPath ?? persistent?.spec?.hostPath
-      if (!source) throw new Error('the volume is no hostPath')
+      if (!source) throw new Error('the volume is not a hostPath volume')
       if (source.path.split('/').includes('..')) throw new Error(`path must not contain '..': ${source.path}`)
       const path = resolve(source.path)
       await checkHostPath(path, source)

@@ -9,8 +9,8 @@ export function nfsVolume(mounter: Mounter | undefined): VolumeType {
     handles: ({ volume, persistent }) => volume.nfs !== undefined || persistent?.spec?.nfs !== undefined,
     async setUp({ spec, directory }) {
       const source = spec.volume.nfs ?? spec.persistent?.spec?.nfs
-      if (!source) throw new Error('the volume is no NFS share')
-      if (!mounter) throw new Error('an NFS share needs a kubelet that may mount (root, or CAP_SYS_ADMIN)')
+      if (!source) throw new Error('the volume is not an NFS volume')
+      if (!mounter) throw new Error('NFS volumes require a kubelet that has permission to mount (root or CAP_SYS_ADMIN)')
       const readOnly = spec.readOnly || source.readOnly === true
       if (!(await mounter.mounts()).some(({ path }) => path === directory)) {
         await mkdir(directory, { recursive: true, mode: 0o750 })

@@ -130,7 +130,7 @@ export class ObjectWatch {
     const seen = (object: Value) => {
       if (!object.immutable || watched.immutable) return
       watched.immutable = object
-      ending.abort(new Error('the object never changes'))
+      ending.abort(new Error('the object is immutable'))
     }
     const told = (initial?: boolean) => {
       if (!initial) this.#options.onChange(watched.users)
@@ -161,7 +161,7 @@ export class ObjectWatch {
     if (!watched) return
     watched.users.delete(uid)
     if (watched.users.size > 0) return
-    watched.ending?.abort(new Error('no pod uses the object any more'))
+    watched.ending?.abort(new Error('no pod uses the object anymore'))
     this.#watched.delete(key)
   }
 }

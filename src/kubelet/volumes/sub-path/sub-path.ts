@@ -80,7 +80,7 @@ async function openInside(base: string, subPath: string): Promise<FileHandle> {
       const found = await current.stat()
       // As open as the volume itself, whatever the mask of this process takes away; by the descriptor, so that it is this directory.
       if (isMade) await chmod(`/proc/self/fd/${current.fd}`, mode & 0o7777)
-      if (found.isSymbolicLink()) throw new Error(`subpath "${subPath}" is a link that has just been put there`)
+      if (found.isSymbolicLink()) throw new Error(`subpath "${subPath}" changed to a symbolic link while it was being opened`)
     }
     return current
   } catch (error) {

@@ -73,7 +73,8 @@ export class TokenManager {
     const { status } = await this.#client
       .resource(resources.serviceAccounts)
       .createSubresource<TokenRequest, TokenRequest>(namespace, serviceAccount, 'token', request)
-    if (!status?.token || !status.expirationTimestamp) throw new Error('the answer holds no token')
+    if (!status?.token || !status.expirationTimestamp)
+      throw new Error('the TokenRequest response is missing the token or its expiration time')
     const expiresAtMs = Date.parse(status.expirationTimestamp)
     return { token: status.token, expiresAtMs, refreshAtMs: this.#refreshAt(nowMs, expiresAtMs) }
   }

@@ -48,7 +48,7 @@ async function evictOne(
   } catch (error) {
     // Gone already, or another pod under its name.
     if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) return true
-    logger.warn('A victim could not be preempted', { pod: victim.key, preemptor: preemptor.key, error: messageOf(error) })
+    logger.warn('Failed to preempt a pod', { pod: victim.key, preemptor: preemptor.key, error: messageOf(error) })
     return false
   }
   const kind = { apiVersion: 'v1', kind: 'Pod' }

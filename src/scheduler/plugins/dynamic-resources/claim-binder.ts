@@ -63,7 +63,7 @@ export class ClaimBinder {
     for (const { claim, isExtended } of written) {
       const done = isExtended ? deleteClaim(claim, client) : withdrawReservation(claim, pod, client)
       done.catch((error: unknown) =>
-        logger.warn('A claim could not be taken back from a pod', { pod: pod.key, claim: keyOf(claim), error: messageOf(error) }),
+        logger.warn("Failed to release a pod's ResourceClaim", { pod: pod.key, claim: keyOf(claim), error: messageOf(error) }),
       )
     }
   }

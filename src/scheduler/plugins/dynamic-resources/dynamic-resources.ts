@@ -147,9 +147,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       const freed = unused ?? left
       if (!freed) return { message: 'still not schedulable', isLast: false }
       const done = unused ? deallocate(unused, client) : deleteClaim(freed, client)
-      done.catch((error: unknown) =>
-        logger.warn('The devices of a claim could not be given back', { claim: keyOf(freed), error: messageOf(error) }),
-      )
+      done.catch((error: unknown) => logger.warn('Failed to deallocate a ResourceClaim', { claim: keyOf(freed), error: messageOf(error) }))
       return { message: `${unused ? 'deallocation' : 'deletion'} of ResourceClaim completed`, isLast: false }
     },
     reserve(pod, slot) {

@@ -111,12 +111,12 @@ export class VolumeBinder {
   /** Throws when it will not be bound for this pod any more. */
   #isBound(key: string, node: string): boolean {
     const claim = this.#storage.claims.lister.get(key)
-    if (!claim) throw new QuorateError('VolumesNotBound', `binding volumes: the claim ${key} was deleted`)
+    if (!claim) throw new QuorateError('VolumesNotBound', `binding volumes: PVC ${key} was deleted`)
     if (isFullyBound(claim)) return true
     const selected = claim.metadata.annotations?.[selectedNode]
     // A provisioner that cannot make a volume on the node takes the selection back: another node must be found.
     if (selected !== undefined && selected !== node)
-      throw new QuorateError('VolumesNotBound', `binding volumes: the claim ${key} was given to another node`)
+      throw new QuorateError('VolumesNotBound', `binding volumes: PVC ${key} was assigned to another node`)
     return false
   }
 }

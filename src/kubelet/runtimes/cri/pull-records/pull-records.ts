@@ -91,7 +91,7 @@ export class PullRecords {
       this.ended(image)
     } catch (error) {
       // The pull goes on being under way, so that nobody has the image unasked.
-      this.#options.logger.error('Who may use an image could not be written down', { image, error: messageOf(error) })
+      this.#options.logger.error('Failed to record the credentials that pulled an image', { image, error: messageOf(error) })
     }
   }
 
