@@ -9,64 +9,70 @@ import type { Selection } from '../client/informers/informers.js'
 import type { RetryDelays } from '../client/work-queue/work-queue.js'
 
 /**
- * A controller drives one kind of object towards its spec. It is level-triggered: `reconcile` gets a key, reads the world
- * from listers, writes at most a few objects and returns. It is never called twice at once for one key.
+ * A controller moves one kind of object toward the state in its spec. It is level-triggered: `reconcile` receives a key, reads the current
+ * state from listers, writes a few objects at most, and returns. `reconcile` never runs concurrently for the same key.
  */
 export interface Controller {
-  /** Upstream's name in `--controllers`, such as "deployment-controller". */
+  /** The name that kube-controller-manager's `--controllers` flag uses, such as "deployment-controller". */
   readonly name: string
-  /** The `source.component` of its events where that is not the name ("node-controller"). */
+  /** The `source.component` of the controller's events, such as "node-controller". Defaults to `name`. */
   readonly eventSource?: string
-  /** What to look at, and which keys an object's change wakes. */
+  /** The resources to watch. Each watch maps a changed object to the keys to reconcile. */
   readonly watches: readonly Watch[]
-  /** How many keys may be reconciled at once (upstream's --concurrent-*-syncs). Default 5. */
+  /** The number of keys that can be reconciled concurrently, as in the `--concurrent-*-syncs` flags. Defaults to 5. */
   readonly workers?: number
-  /** Where a failure is tried again less eagerly than usual: each try may write an event. */
+  /** Overrides the retry backoff. Use it to retry less often when each attempt can record an event. */
   readonly retries?: RetryDelays
   /**
-   * Called once, when the caches of `watches` are filled, before the first `toKeys` and the first reconcile: adds indexes, timers,
-   * resyncs. Everything that is there already then comes through `toKeys` as an 'add'.
+   * Sets up indexes, timers and resyncs. It is called once, after the caches of `watches` have synced and before the first call to
+   * `toKeys` or `reconcile`. Every existing object is then passed to `toKeys` as an 'add'.
    */
   start?(view: View): void
-  /** Throwing puts the key back with exponential backoff (5 ms to 1000 s, or `retries`); a TerminalError is logged and dropped. */
+  /**
+   * Reconciles one key. If it throws, the key is retried with exponential backoff (5 ms to 1000 s, unless `retries` is set). A
+   * TerminalError is logged and not retried.
+   */
   reconcile(key: string, view: View): Promise<Outcome | void>
 }
 
 export interface Watch {
   readonly resource: GroupVersionResource
-  /** Only these objects: a cache of its own, for a few of a resource that has many or large ones. Also what `lister` then gives. */
+  /**
+   * Limits the watch to matching objects, in a separate cache. Use it when the controller needs only a few objects of a resource that has
+   * many or large ones. `lister` then returns only the matching objects too.
+   */
   readonly selection?: Selection
-  /** Keys to reconcile when this object is added, changed (called for the old and the new one) or deleted. */
+  /** Returns the keys to reconcile when an object is added, updated or deleted. An update calls it for both the old and the new object. */
   toKeys(object: KubeObject, view: View, change: 'add' | 'update' | 'delete'): readonly string[]
-  /** Skip an update that cannot matter (the default wakes for each). */
+  /** Returns false to ignore an update that cannot affect the controller. By default, every update is passed to `toKeys`. */
   changed?(object: KubeObject, old: KubeObject): boolean
 }
 
 export interface Outcome {
-  /** Reconcile this key again after so long, whatever happens before. */
+  /** Reconciles the key again after this delay, even if an event causes another reconcile first. */
   readonly requeueAfterMs?: number
 }
 
-/** What a controller sees of the world. */
+/** A controller's access to the cluster and to its own work queue. */
 export interface View {
   readonly client: Client
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
   readonly events: EventRecorder
-  /** Aborted when the controller must stop (leadership lost, shutdown). */
+  /** Aborted when the controller must stop, because the manager lost leadership or is shutting down. */
   readonly signal: AbortSignal
   /**
-   * The shared cache of a resource. Those among `watches` are filled before `start`. Another one (of a resource that is known only
-   * at run time) begins to fill when it is first asked for: see `informer(...).synced`.
+   * Returns the shared cache of a resource. The caches of `watches` are synced before `start`. The cache of any other resource, such as
+   * one that is discovered at run time, starts to sync on first use. Check `informer(...).synced` before relying on it.
    */
   lister<T extends KubeObject>(resource: GroupVersionResource): Lister<T>
   informer<T extends KubeObject>(resource: GroupVersionResource): Informer<T>
-  /** Puts a key on this controller's queue, now or later. */
+  /** Adds a key to this controller's queue, immediately or after a delay. */
   enqueue(key: string, afterMs?: number): void
 }
 
-/** An error that another try would not mend. */
+/** An error that a retry cannot fix. */
 export class TerminalError extends Error {
   override readonly name = 'TerminalError'
 }

@@ -1,6 +1,7 @@
 /**
- * Which controllers there are: one line each, by upstream's name (names.ts). A maker gives no controller when its options leave
- * it nothing to do (a signer without a key). Each call makes a new one: controllers keep state of their own run.
+ * Lists every controller under the name that kube-controller-manager uses for it (see names.ts). Each entry is a factory. It returns a new
+ * controller on every call, because a controller holds the state of one run. It returns undefined if the options leave the controller
+ * nothing to do, such as a signer that has no key.
  */
 import { issueForRequest, notAfterMsOf, readRequest } from '../pki/signing-requests.js'
 import { tokenSigner } from '../pki/token-signer.js'

@@ -1,6 +1,6 @@
 /**
- * From a Corefile's text to servers: each block's plugins are set up in CoreDNS's order, whatever their order in the file, and
- * linked into one chain that all its zones and ports share.
+ * Builds DNS servers from the server blocks of a parsed Corefile. The plugins of a block are set up in CoreDNS's fixed order, regardless
+ * of their order in the file. They form one chain, which all zones and ports of the block share.
  */
 import { failure, type Handler } from './answer.js'
 import type { Directive, ServerBlock } from './corefile/corefile.js'

@@ -1,83 +1,90 @@
 import type { Container, ContainerUser, EphemeralContainer, Pod, ResourceRequirements } from '../api/types/core-v1.js'
 
 /**
- * What a kubelet asks of whatever runs containers. Three implementations: sim (a state machine), native (components of this
- * package), cri (containerd). Guarantees that every implementation keeps, checked by runtime.contract.ts:
- * - reads (`pod`, `pods`) are synchronous, from the runtime's own memory, and never show a state older than one already shown;
- * - every change of a container's state that the caller did not wait for is followed by a call of the event handler;
- * - stopping is asked for and returns at once; that it happened shows in the state;
- * - each call is idempotent for a thing that is already so.
+ * The interface through which the kubelet runs containers. It has four implementations: `sim` simulates containers with a state machine,
+ * `native` runs Quorate's own components in the node's process, `process` runs containers as host processes, and `cri` uses a container
+ * runtime such as containerd.
+ *
+ * Every implementation makes these guarantees, which runtime.contract.ts tests:
+ * - `pod` and `pods` read synchronously from the runtime's memory. They never return an older state than they returned before.
+ * - The event handler is called after every container state change that the caller did not await.
+ * - `stopContainer` returns immediately. The container's state shows when it has stopped.
+ * - Calls are idempotent: requesting a state that has already been reached has no effect.
  */
 export interface Runtime {
-  /** As in Node.status.nodeInfo.containerRuntimeVersion and container ids: "sim://0.1.0". */
+  /** The prefix of container IDs and of the Node's `status.nodeInfo.containerRuntimeVersion`, such as "sim" in "sim://0.1.0". */
   readonly name: string
   readonly version: string
-  /** Whether the network of a pod is real, so that probes can be. When not, `ContainerState.ready` answers for them. */
+  /** Whether pods have a real network that the kubelet can probe. If not, `RuntimeContainer.ready` supplies the probe results. */
   readonly probes: 'real' | 'simulated'
 
   pod(uid: string): RuntimePod | undefined
   pods(): Iterable<RuntimePod>
-  /** Calls `handler` with a pod's uid after a change of its containers. One handler; returns its removal. */
+  /** Calls `handler` with a pod's UID after its containers change. Only one handler is supported. Returns a function that removes it. */
   events(handler: (uid: string) => void): () => void
 
-  /** Makes the pod's sandbox: its address and place on disk. Throws RuntimeError. */
+  /** Creates the pod's sandbox, including its IP address and its directory. Throws a RuntimeError on failure. */
   runPod(pod: Pod, sandbox: SandboxOptions): Promise<void>
-  /** Takes over what an earlier process of this kubelet ran, from the pod's status. False: nothing survived. */
+  /** Uses the pod's status to adopt a pod that an earlier kubelet process ran. Returns false if nothing of the pod survived. */
   adoptPod?(pod: Pod, sandbox: SandboxOptions): boolean
-  /** How many attempts of a container earlier processes of this node have begun, where the runtime can tell. */
+  /** Returns how many attempts of a container were started by earlier processes of this node. */
   attemptsBefore?(pod: Pod, container: string): number
   /**
-   * Starts the next attempt of a container. The attempt before it is kept as the previous one (logs, lastState) and anything
-   * older is dropped. Throws RuntimeError when it cannot be started at all; what fails later shows as an exit.
+   * Starts the next attempt of a container. The runtime keeps the previous attempt, for its logs and `lastState`, and drops older ones.
+   * Throws a RuntimeError if the container cannot start. A later failure appears as a container exit.
    */
   startContainer(pod: Pod, container: Container | EphemeralContainer, attempt: number): Promise<StartReport | void>
   /**
-   * Gives the containers that run the CPU and memory that the pod now says (in-place resize, KEP-1287). `had`: what they have, by name.
-   * Throws RuntimeError when they cannot have it now; some of it may be done then. Absent: nothing holds them to any limit.
+   * Resizes the running containers in place to the CPU and memory in the pod's spec (KEP-1287). `had` maps container names to their
+   * current resources. Throws a RuntimeError if the resize cannot be completed yet, in which case part of it may have been applied. A
+   * runtime that enforces no limits omits this method.
    */
   resizePod?(pod: Pod, had: ReadonlyMap<string, ResourceRequirements>): Promise<void>
-  /** Forgets these containers, which have ended, one after the other: they begin as if they had never run (KEP-5532). Their logs stay. */
+  /** Removes exited containers in the given order, so that they start again as if they had never run (KEP-5532). Their logs are kept. */
   forgetContainers(uid: string, names: readonly string[]): Promise<void>
-  /** Makes the pod's pending `startContainer` calls reject instead of waiting for an image pull or a hook. Absent: starts never wait long. */
+  /**
+   * Makes the pod's pending `startContainer` calls reject instead of waiting for an image pull or a hook. A runtime whose starts never
+   * wait long omits this method.
+   */
   cancelStarts?(uid: string): void
-  /** Begins to end a container: it has `graceMs` before it is killed. */
+  /** Starts to stop a container, and kills it if it is still running after `graceMs`. */
   stopContainer(uid: string, container: string, graceMs: number): void
-  /** Gives back what a pod that has ended holds of the node (its address); its states and logs stay. */
+  /** Releases the node resources of a terminated pod, such as its IP address. The container states and logs are kept. */
   endPod(uid: string): Promise<void>
-  /** Drops what is left of a pod. Containers that still run are killed. */
+  /** Removes everything that remains of a pod, and kills any of its containers that are still running. */
   removePod(uid: string): Promise<void>
 
   exec(uid: string, container: string, request: ExecRequest): Promise<ExitStatus>
   attach(uid: string, container: string, streams: Streams): Promise<ExitStatus>
   portForward(uid: string, port: number, connection: ByteStream): Promise<void>
-  /** Throws RuntimeError when there is no such container or attempt. */
+  /** Streams a container's log. Throws a RuntimeError if the container or the attempt does not exist. */
   logs(uid: string, container: string, options: LogOptions): AsyncIterable<Uint8Array>
   stats(uid: string): readonly ContainerStats[]
-  /** Measures now what `stats` tells; it is otherwise some seconds old. */
+  /** Updates the values that `stats` returns, which can otherwise be several seconds old. */
   refreshStats?(): Promise<void>
   images(): readonly RuntimeImage[]
 
   /**
-   * Forwards ports by SPDY/3.1 streams (portforward.k8s.io) that the connection carries, whole and unread. Absent: ports are forwarded one
-   * by one with `portForward`.
+   * Forwards ports over a connection that carries SPDY/3.1 streams (portforward.k8s.io). The kubelet passes the connection on without
+   * reading from it. If a runtime omits this method, ports can only be forwarded one at a time with `portForward`.
    */
   portForwardStreams?(uid: string, connection: ByteStream): Promise<void>
-  /** Where `portForwardStreams` is absent: what kubectl, which asks for nothing else, is told. */
+  /** The error message for kubectl if the runtime omits `portForwardStreams`. kubectl supports no other way to forward ports. */
   readonly noPortForward?: string
-  /** Runs a command to its end, as probes do. Throws RuntimeError when it cannot be run, or not in time. */
+  /** Runs a command and waits for it to exit, as an exec probe does. Throws a RuntimeError if the command cannot run or times out. */
   execSync?(uid: string, container: string, command: readonly string[], timeoutMs: number): Promise<CommandResult>
-  /** The pod as the API now has it: called whenever it is looked at. */
+  /** Receives the latest version of the pod each time that the kubelet syncs it. */
   observed?(pod: Pod): void
-  /** Tells what only the runtime knows while it works for a pod: one handler, that writes it as events. */
+  /** Registers the one handler for notices about the runtime's work on a pod. The kubelet records the notices as events. */
   notices?(handler: (uid: string, notice: Notice) => void): void
-  /** Why pods cannot be run now. Undefined: nothing is known to be wrong. */
+  /** Returns the problems that currently prevent pods from running. A runtime that omits this method is treated as healthy. */
   health?(): RuntimeHealth
-  /** Calls `handler` when `health` says something else, or `images`. */
+  /** Calls `handler` when the result of `health` or `images` changes. */
   healthChanges?(handler: () => void): void
 }
 
 export interface StartReport {
-  /** What became of the image and of the container has been told by `notices`. */
+  /** True if the runtime has already reported the image pull and the container start through `notices`. */
   readonly told: boolean
 }
 
@@ -88,23 +95,23 @@ export interface CommandResult {
 }
 
 export interface Notice {
-  /** The name of the container that it is about; left out: the pod. */
+  /** The name of the container that the notice is about. It is omitted if the notice is about the whole pod. */
   readonly container?: string
   readonly reason: string
   readonly message: string
   readonly warning: boolean
 }
 
-/** In the words of the Node's Ready condition. */
+/** The runtime's problems, as messages for the Node's Ready condition. */
 export interface RuntimeHealth {
   readonly runtime: readonly string[]
   readonly network: string | undefined
 }
 
 export interface SandboxOptions {
-  /** The addresses of the node, which host-network pods share. */
+  /** The node's IP addresses, which pods on the host network share. */
   readonly hostIps: readonly string[]
-  /** Node.spec.podCIDR, when it is known. */
+  /** The Node's `spec.podCIDR`, if it is known. */
   readonly podCidr: string | undefined
   readonly nodeName: string
 }
@@ -114,19 +121,19 @@ export interface RuntimePod {
   readonly namespace: string
   readonly name: string
   readonly ips: readonly string[]
-  /** Nothing listens on its addresses: what probes would say is in its containers' states. */
+  /** True if nothing listens on the pod's addresses. The states of its containers then supply the probe results. */
   readonly simulated?: boolean
-  /** The container that holds its namespaces, where the runtime has one. */
+  /** The ID of the container that holds the pod's Linux namespaces, if the runtime uses one. */
   readonly sandboxId?: string
-  /** Its sandbox has ended (a reboot, a crash): before anything of it can be started, `runPod` makes another. */
+  /** True if the sandbox stopped, as after a reboot or crash. `runPod` must create a new one before any container can start. */
   readonly sandboxLost?: boolean
-  /** Oldest attempt first; at most the current and the previous attempt of each container. */
+  /** The current and the previous attempt of each container, oldest first. */
   readonly containers: readonly RuntimeContainer[]
 }
 
 export interface RuntimeContainer {
   readonly name: string
-  /** "sim://…": as the API shows it. */
+  /** The container ID as it appears in the pod's status, such as "sim://…". */
   readonly id: string
   readonly image: string
   readonly imageId: string
@@ -136,20 +143,20 @@ export interface RuntimeContainer {
   readonly finishedAtMs?: number
   readonly exitCode?: number
   readonly signal?: number
-  /** "Completed", "Error", "OOMKilled", "ContainerCannotRun". */
+  /** The reason for the exit, such as "Completed", "Error", "OOMKilled" or "ContainerCannotRun". */
   readonly reason?: string
   /** The termination message. */
   readonly message?: string
-  /** Set by runtimes whose probes are simulated: what readiness and startup probes would say. */
+  /** A runtime that simulates probes sets `ready` and `started` to the results of the readiness and startup probes. */
   readonly ready?: boolean
   readonly started?: boolean
-  /** Of its first process, where the runtime tells it. */
+  /** The user of the container's first process, if the runtime reports it. */
   readonly user?: ContainerUser
-  /** It ran in a sandbox that is no more: its pod's init containers run again. */
+  /** True if the container ran in a sandbox that has since been lost. The pod's init containers must then run again. */
   readonly earlierSandbox?: boolean
 }
 
-/** Why a runtime could not do something; `reason` is what the API shows ("ErrImagePull", "CreateContainerError"). */
+/** A failed runtime operation. `reason` appears in the API, for example as "ErrImagePull" or "CreateContainerError". */
 export class RuntimeError extends Error {
   override readonly name = 'RuntimeError'
   readonly reason: string
@@ -164,7 +171,7 @@ export interface Streams {
   readonly stdin?: AsyncIterable<Uint8Array>
   stdout(chunk: Uint8Array): void
   stderr(chunk: Uint8Array): void
-  /** Terminal sizes, as they change. */
+  /** Yields the terminal size each time that it changes. */
   readonly resizes?: AsyncIterable<{ readonly width: number; readonly height: number }>
   readonly signal?: AbortSignal
 }
@@ -202,7 +209,7 @@ export interface ContainerStats {
   readonly cpuCoreNanoSeconds: number
   readonly memoryBytes: number
   readonly logBytes: number
-  /** What it wrote to its root file system, where that is known. */
+  /** The bytes that the container wrote to its root file system, if known. */
   readonly writableBytes?: number
   readonly writableInodes?: number
 }

@@ -1,10 +1,11 @@
 /**
- * A TCP load balancer in front of the API servers. TLS passes through it unopened. A new connection goes to the healthy backend
- * with the fewest connections; one that refuses it, or ends it without a word, is passed over for the next at once. A backend that
- * shuts down gets no new connections and ends those it has itself, once their requests are answered. One that fails its health
- * checks while another passes them loses its connections too, so that no client waits on a machine that hangs; sooner when the machine is
- * gone altogether, which its kernel's silence tells from one that is busy. With no backend healthy every one is tried and none loses its
- * connections: a check that is wrong must not take the cluster down.
+ * A TCP load balancer for the API servers. It passes TLS through without terminating it, and follows these rules:
+ * - A new connection goes to the healthy backend with the fewest connections. If that backend refuses the connection or closes it without
+ *   sending data, the next backend is tried immediately.
+ * - A backend that is shutting down receives no new connections. It closes its existing ones after it has finished their requests.
+ * - If a backend fails its health checks while another passes them, its connections are closed so that clients do not wait for a server
+ *   that hangs. This happens sooner if the host is down. A busy host still responds to a TCP handshake, and a host that is down does not.
+ * - If no backend is healthy, every backend is tried and no connections are closed. A faulty health check must not take the cluster down.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import type { Clock } from '../base/clock.js'

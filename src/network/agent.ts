@@ -1,6 +1,7 @@
 /**
- * The pod network of one node: its end of it (CNI configuration), the way to the others (routes), and who may talk to whom
- * (NetworkPolicy), kept as the cluster says. Where another network's CNI configuration comes first, all of it is left to that one.
+ * Runs the built-in pod network on one node. The agent writes the node's CNI configuration, maintains the routes to other nodes and
+ * enforces NetworkPolicies, and it keeps all three in sync with the API. If the CNI configuration of another pod network takes precedence
+ * on the node, the agent leaves all of this to that network.
  */
 import type { IpFamily } from '../api/ip.js'
 import type { KubeObject } from '../api/object.js'

@@ -1,7 +1,7 @@
 /**
- * Keeps a node's rules equal to the cluster's Services and EndpointSlices. The first sync replaces the table as a whole, in one
- * transaction, so that packets go on while a proxy restarts; every later one writes the difference. After a failure, or when the
- * table is found gone, the whole is written anew.
+ * Keeps a node's nftables rules in sync with the cluster's Services and EndpointSlices. The first sync replaces the whole table in one
+ * transaction, so traffic keeps flowing while kube-proxy restarts. Later syncs write only the changes. The whole table is written again
+ * after a failed sync, or if the table has been deleted.
  */
 import type { IpFamily } from '../api/ip.js'
 import type { KubeObject } from '../api/object.js'

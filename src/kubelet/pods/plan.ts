@@ -4,8 +4,8 @@ import { currentAttempt, ephemeralContainers, isActive, isSidecar, mainStageEnte
 import type { RestartBackoff } from './restart-backoff.js'
 
 /**
- * Decides what a pod needs next, from its spec and what runs: a function of values to values, without effects. The worker
- * carries a plan out and asks again until nothing is left to do.
+ * Decides which containers of a pod to start or stop next, based on the pod's spec and the runtime's state. The functions here are pure.
+ * The pod worker executes a plan and requests a new one until nothing is left to do.
  */
 export interface PodView {
   readonly pod: Pod

@@ -5,12 +5,12 @@ import type { Pod } from '../../api/types/core-v1.js'
 export const notAttached = 'VolumeNotAttached'
 
 /**
- * What a pod on a real node has beside its processes: its volumes, block devices and the environment of its containers. A runtime
- * that runs real containers is constructed with one. Guarantees:
- * - every call may be repeated: what is there already is recognised, also what an earlier process of this kubelet mounted;
- * - a failure is a RuntimeError with upstream's reason and text: FailedMount (what the event says) of the volumes,
- *   CreateContainerConfigError of mounts and environment; `notAttached` is no failure but a wait;
- * - files of ConfigMaps, Secrets, tokens and the downward API follow their objects from `setUp` until `tearDown`.
+ * Provides a pod on a real node with its volumes, block devices and container environments. A runtime that runs real containers receives a
+ * PodResources when it is created. The interface makes these guarantees:
+ * - Every call is idempotent. Existing mounts are reused, including mounts from an earlier kubelet process.
+ * - A failure is a RuntimeError with the reason and message that Kubernetes uses. The reason is FailedMount for volume setup, and
+ *   CreateContainerConfigError for a container's mounts and environment. The reason `notAttached` means that the caller must wait.
+ * - Files from ConfigMaps, Secrets, tokens and the downward API are kept up to date from `setUp` until `tearDown`.
  */
 export interface PodResources {
   /** Mounts every volume that a container of the pod uses. Before its sandbox runs, and for pods that ran before this process. */

@@ -1,7 +1,9 @@
 /**
- * One address for all API servers, held by one control plane at a time, by a Lease of the cluster. It guarantees: the address is on a link
- * only where the lease is held, and leaves a machine that dies by itself. When no API server can write (etcd has lost its quorum) nobody
- * could take it over: then it stays where it is, so that clients get the API's own answer instead of silence.
+ * Maintains one virtual IP for all API servers. The control plane node that holds a Lease assigns the IP to its network interface. The IP
+ * expires unless it is refreshed, so it is removed automatically if the holder crashes.
+ *
+ * Only the holder of the Lease has the IP, with one exception. If no API server is ready, as when etcd has lost quorum, no other node can
+ * acquire the Lease. The last holder then keeps the IP, so that clients receive an error from the API server instead of a timeout.
  */
 import type { ComponentDeps } from '../../base/component.js'
 import { messageOf } from '../../base/errors.js'

@@ -1,8 +1,10 @@
 /**
- * What a scheduling plugin is. Extension points and their order are upstream's (KEP-624); they work on whole sets of nodes. A
- * plugin that has nothing to say about a pod says so once, in `preFilter` or `score`, and costs nothing more.
+ * Defines the interface of a scheduler plugin. The extension points and their order follow the Kubernetes scheduling framework (KEP-624),
+ * but a plugin filters or scores a whole set of nodes in one call. A plugin that does not apply to a pod reports that once, from
+ * `preFilter` or `score`, and does no work for each node.
  *
- * A cycle is synchronous: `preEnqueue` to `reserve` never wait. Only `preBind` and the binding itself do.
+ * A scheduling cycle is synchronous: the extension points from `preEnqueue` to `reserve` never wait. Only `preBind` and the binding are
+ * asynchronous.
  */
 import type { Cache } from '../cache/cache.js'
 import type { NodeTable } from '../cache/node-table.js'
