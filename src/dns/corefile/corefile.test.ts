@@ -86,9 +86,9 @@ describe('imports', () => {
 
 describe('faults name file, line and word', () => {
   it.each([
-    ['. {\n errors\n', "Corefile:1 - Error during parsing: Unexpected EOF: '{' has no '}'"],
+    ['. {\n errors\n', "Corefile:1 - Error during parsing: Unexpected EOF: '{' has no matching '}'"],
     ['. {\n}\n}', "Corefile:3 - Error during parsing: unexpected '}'"],
-    ['tls://. {\n}', 'the scheme "tls" of "tls://." is not implemented'],
+    ['tls://. {\n}', 'the scheme "tls" in "tls://." is not implemented'],
     ['what://. {\n}', 'unknown scheme "what"'],
     ['.:http {\n}', 'invalid port "http" in ".:http"'],
     ['a..b {\n}', '"a..b" is not a valid zone'],
