@@ -25,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: ['20.19', '22', '24', '26']
+        node: ["20.19", "22", "24", "26"]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -35,7 +35,7 @@ jobs:
           node-version: ${{ matrix.node }}
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: "1.26"
           cache-dependency-path: test/**/go.sum
       # The system tests create network namespaces and run containerd, which needs root.
       - run: sudo env "PATH=$PATH" .ci/run
@@ -48,7 +48,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: ['20.19', '22', '24', '26']
+        node: ["20.19", "22", "24", "26"]
     steps:
       - uses: actions/checkout@v6
         with:

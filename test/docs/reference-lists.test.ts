@@ -1,0 +1,26 @@
+/** Checks that the handwritten reference pages list everything that the source defines. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { errorCodes } from '../compatibility/cli-names.js'
+import { parsePage, root } from './pages.js'
+
+function undocumented(page: string, names: readonly string[]): string[] {
+  const { spans } = parsePage(page)
+  return [...new Set(names)].filter((name) => !spans.includes(name))
+}
+
+it('docs/errors.md lists every error code', () => {
+  const codes = errorCodes(root)
+  expect(codes).toContain('ClusterUnknown')
+  expect(undocumented('docs/errors.md', codes)).toEqual([])
+})
+
+it("docs/environment.md lists every variable of Quorate's own", () => {
+  const variables = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+    .filter((file) => /(?<!\.test)\.ts$/.test(file))
+    .flatMap((file) => readFileSync(join(root, 'src', file), 'utf8').match(/\bQUORATE_[A-Z_]+/g) ?? [])
+  expect(variables).toContain('QUORATE_HOME')
+  // The build replaces QUORATE_VERSION with a constant, so it is never read from the environment.
+  expect(undocumented('docs/environment.md', variables)).toEqual(['QUORATE_VERSION'])
+})
