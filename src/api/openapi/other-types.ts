@@ -2,21 +2,21 @@
 import type { JsonSchema } from './type-schemas.js'
 
 const versionMembers: Readonly<Record<string, string>> = {
-  major: 'First number of the version.',
-  minor: 'Second number of the version.',
-  gitVersion: 'The whole version, such as v1.36.0.',
-  gitCommit: 'The commit that the server was built from.',
-  gitTreeState: 'Whether that commit had been changed.',
-  buildDate: 'When the server was built.',
-  goVersion: 'Version of Go, for a server that is built with it.',
-  compiler: 'What the server runs on.',
-  platform: 'Operating system and processor.',
+  major: 'Major version of Kubernetes that the API server implements.',
+  minor: 'Minor version of Kubernetes that the API server implements.',
+  gitVersion: 'Full version of the API server, such as v1.36.0.',
+  gitCommit: 'Git commit that the API server was built from.',
+  gitTreeState: 'Whether the source tree had uncommitted changes at build time: clean or dirty.',
+  buildDate: 'Time when the API server was built.',
+  goVersion: 'Go version that the API server was built with. Empty in Quorate, which runs on Node.js.',
+  compiler: 'Compiler or runtime of the API server. Quorate reports node.',
+  platform: 'Operating system and CPU architecture of the API server, such as linux/amd64.',
 }
 const compatibilityMembers: Readonly<Record<string, string>> = {
-  emulationMajor: 'First number of the version that the server acts as.',
-  emulationMinor: 'Second number of the version that the server acts as.',
-  minCompatibilityMajor: 'First number of the oldest version that it gets along with.',
-  minCompatibilityMinor: 'Second number of the oldest version that it gets along with.',
+  emulationMajor: 'Major version of Kubernetes that the API server emulates.',
+  emulationMinor: 'Minor version of Kubernetes that the API server emulates.',
+  minCompatibilityMajor: 'Major version of the oldest Kubernetes release that the API server is compatible with.',
+  minCompatibilityMinor: 'Minor version of the oldest Kubernetes release that the API server is compatible with.',
 }
 const texts = (members: Readonly<Record<string, string>>) =>
   Object.fromEntries(Object.entries(members).map(([name, description]) => [name, { description, type: 'string' }]))
@@ -24,12 +24,12 @@ const texts = (members: Readonly<Record<string, string>>) =>
 export const otherTypes: Readonly<Record<'Patch' | 'Info', { readonly id: string; readonly schema: JsonSchema }>> = {
   Patch: {
     id: 'io.k8s.apimachinery.pkg.apis.meta.v1.Patch',
-    schema: { description: 'Changes to an object, in one of the forms that Content-Type names.', type: 'object' },
+    schema: { description: 'The body of a PATCH request. The Content-Type header specifies the patch format.', type: 'object' },
   },
   Info: {
     id: 'io.k8s.apimachinery.pkg.version.Info',
     schema: {
-      description: 'What the server was built from, and the versions that it can act as.',
+      description: 'Version and build information of the API server.',
       type: 'object',
       properties: texts({ ...versionMembers, ...compatibilityMembers }),
       required: Object.keys(versionMembers),

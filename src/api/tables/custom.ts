@@ -9,7 +9,7 @@ import type { CustomResourceColumnDefinition } from '../types/apiextensions-v1.j
 import { ageOf } from './human-duration.js'
 
 const standard: readonly CustomResourceColumnDefinition[] = [
-  { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp', description: 'How long ago the object was made.' },
+  { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp', description: 'Time since the object was created.' },
 ]
 
 export interface CustomPrinter {

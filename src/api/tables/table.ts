@@ -74,7 +74,7 @@ type AnyPrinter = (object: UnknownObject) => unknown[]
 
 const fallbackColumns = [
   { name: 'Name', type: 'string', format: 'name', description: 'Name must be unique within a namespace.', priority: 0 },
-  { name: 'Age', type: 'date', format: '', description: 'How long ago the object was made.', priority: 0 },
+  { name: 'Age', type: 'date', format: '', description: 'Time since the object was created.', priority: 0 },
 ]
 
 function columnsOf({ columns }: ResourceInfo): unknown[] {

@@ -1,184 +1,255 @@
-/** Who somebody is, and what he may: authentication, authorization, rbac, certificates. */
+/** Describes the authentication, authorization, RBAC and certificates API groups. */
 import type { Descriptions } from './description.js'
 import { condition } from './shared.js'
 
 const user = {
   username: 'Name of the user.',
-  uid: 'Id of the user.',
-  groups: 'Groups of the user.',
-  extra: 'What else whoever authenticated him said.',
+  uid: 'Unique ID of the user.',
+  groups: 'Groups that the user belongs to.',
+  extra: 'Additional attributes of the user, as provided by the authenticator.',
 }
 
 export const authentication = (): Descriptions => ({
-  TokenRequest: ['Asks for a token of a ServiceAccount.', { spec: 'What token is wanted.', status: 'The token.' }],
-  TokenRequestSpec: [
-    'What token is wanted.',
+  TokenRequest: [
+    'Requests a token for a ServiceAccount.',
     {
-      audiences: 'Who the token is for; others must refuse it.',
-      expirationSeconds: 'How long it should be good for. The server may change it.',
-      boundObjectRef: 'A Pod, Secret or Node: when that is deleted the token is good no more.',
+      spec: 'Audiences, lifetime and bound object of the requested token.',
+      status: 'Issued token and its expiration time. Set by the API server.',
     },
   ],
-  TokenRequestStatus: ['A token.', { token: 'The token itself.', expirationTimestamp: 'Until when it is good.' }],
-  BoundObjectReference: [
-    'The object that a token is bound to.',
-    { apiVersion: 'Its group and version.', kind: 'Pod, Secret or Node.', name: 'Its name.', uid: 'Its uid.' },
+  TokenRequestSpec: [
+    'The properties of a requested token.',
+    {
+      audiences: 'Intended recipients of the token. Any other recipient must reject it.',
+      expirationSeconds:
+        'Requested lifetime of the token, in seconds. Must be at least 600, and defaults to 3600. The API server can choose a different lifetime.',
+      boundObjectRef: 'Pod, Secret or Node to bind the token to. The token becomes invalid when this object is deleted.',
+    },
   ],
-  TokenReview: ['Asks who a token belongs to.', { spec: 'The token.', status: 'The answer.' }],
+  TokenRequestStatus: [
+    'The token that the API server issued.',
+    { token: 'Issued bearer token.', expirationTimestamp: 'Time when the token expires.' },
+  ],
+  BoundObjectReference: [
+    'A reference to the object that a token is bound to.',
+    {
+      apiVersion: 'API group and version of the bound object.',
+      kind: 'Kind of the bound object: Pod, Secret or Node.',
+      name: 'Name of the bound object.',
+      uid: 'UID of the bound object.',
+    },
+  ],
+  TokenReview: [
+    'Authenticates a bearer token and returns the user that it identifies.',
+    { spec: 'Token to authenticate.', status: 'Result of the authentication. Set by the API server.' },
+  ],
   TokenReviewSpec: [
-    'A token to look at.',
-    { token: 'The token itself.', audiences: 'Whom it must be for. The API server when it is not set.' },
+    'The input of a TokenReview.',
+    {
+      token: 'Bearer token to authenticate.',
+      audiences: "Accepted audiences. The token must be intended for at least one of them. Defaults to the API server's audiences.",
+    },
   ],
   TokenReviewStatus: [
-    'Who a token belongs to.',
+    'The result of a TokenReview.',
     {
-      authenticated: 'Whether it is good.',
-      user: 'Whose it is.',
-      audiences: 'Which of the audiences asked for it is for.',
-      error: 'Why it could not be checked.',
+      authenticated: 'Whether the token is valid.',
+      user: 'User that the token identifies.',
+      audiences: 'Requested audiences for which the token is valid.',
+      error: 'Reason why the token could not be verified.',
     },
   ],
-  UserInfo: ['A user.', user],
-  SelfSubjectReview: ['Asks who you are to the API server. `kubectl auth whoami` does.', { status: 'The answer.' }],
-  SelfSubjectReviewStatus: ['Who you are.', { userInfo: 'Your name, groups and the rest.' }],
+  UserInfo: ['The identity of an authenticated user.', user],
+  SelfSubjectReview: [
+    'Returns the identity that the API server sees for the caller. `kubectl auth whoami` uses this API.',
+    { status: 'Identity of the caller. Set by the API server.' },
+  ],
+  SelfSubjectReviewStatus: [
+    'The result of a SelfSubjectReview.',
+    { userInfo: 'Username, UID, groups and additional attributes of the caller.' },
+  ],
 })
 
 const attributes = {
-  resourceAttributes: 'A request for objects. Either this or nonResourceAttributes.',
-  nonResourceAttributes: 'A request for another path.',
+  resourceAttributes: 'Resource request to check. Set either this field or nonResourceAttributes.',
+  nonResourceAttributes: 'Non-resource request to check, such as a GET of /metrics. Set either this field or resourceAttributes.',
 }
-const review = { spec: 'The question.', status: 'The answer.' }
+const review = { spec: 'Input of the authorization check.', status: 'Result of the authorization check. Set by the API server.' }
 
 export const authorization = (): Descriptions => ({
-  SubjectAccessReview: ['Asks whether somebody may do something.', review],
-  LocalSubjectAccessReview: ['Asks whether somebody may do something in one namespace. Who may ask can so be decided for each.', review],
-  SelfSubjectAccessReview: ['Asks whether you may do something. `kubectl auth can-i` does.', review],
-  SelfSubjectRulesReview: ['Asks for all that you may do in a namespace. For showing, not for deciding.', review],
+  SubjectAccessReview: ['Checks whether a user or group is authorized to perform an action.', review],
+  LocalSubjectAccessReview: [
+    'Checks whether a user or group is authorized to perform an action in one namespace. This resource is namespaced, so you can grant permission to use it per namespace.',
+    review,
+  ],
+  SelfSubjectAccessReview: ['Checks whether the caller is authorized to perform an action. `kubectl auth can-i` uses this API.', review],
+  SelfSubjectRulesReview: [
+    'Lists the actions that the caller can perform in a namespace. Use the result for display only, not for authorization decisions.',
+    review,
+  ],
   SubjectAccessReviewSpec: [
-    'Who wants to do what.',
+    'The user and the action to check.',
     { ...attributes, user: user.username, groups: user.groups, extra: user.extra, uid: user.uid },
   ],
-  SelfSubjectAccessReviewSpec: ['What you want to do.', attributes],
-  SelfSubjectRulesReviewSpec: ['Where.', { namespace: 'The namespace.' }],
+  SelfSubjectAccessReviewSpec: ['The action to check for the caller.', attributes],
+  SelfSubjectRulesReviewSpec: [
+    'The input of a SelfSubjectRulesReview.',
+    { namespace: "Namespace in which to list the caller's permissions." },
+  ],
   ResourceAttributes: [
-    'A request for objects.',
+    'The attributes of a request for an API resource.',
     {
-      namespace: 'The namespace. Empty: all of them, or none for kinds that are in none.',
-      verb: 'get, list, watch, create, update, patch, delete, deletecollection, proxy, or * for all.',
-      group: 'Group of the resource, or * for all.',
-      version: 'Version of the resource, or * for all.',
-      resource: 'Such as pods, or * for all.',
-      subresource: 'Such as log.',
-      name: 'Name of the object. Empty: all of them.',
-      fieldSelector: 'Fields that the request is limited to.',
-      labelSelector: 'Labels that the request is limited to.',
+      namespace: 'Namespace of the request. An empty value means all namespaces, or a cluster-scoped resource.',
+      verb: 'API verb of the request, such as get, list, watch, create, update, patch, delete, deletecollection or proxy. "*" means all verbs.',
+      group: 'API group of the resource. "*" means all groups.',
+      version: 'API version of the resource. "*" means all versions.',
+      resource: 'Resource name, such as pods. "*" means all resources.',
+      subresource: 'Subresource name, such as log. Empty for the main resource.',
+      name: 'Name of the requested object. An empty value means all objects.',
+      fieldSelector: 'Field selector that limits the request.',
+      labelSelector: 'Label selector that limits the request.',
     },
   ],
-  NonResourceAttributes: ['A request for another path.', { path: 'Such as /metrics.', verb: 'get, post and so on.' }],
+  NonResourceAttributes: [
+    'The attributes of a request for a URL path that is not an API resource.',
+    { path: 'URL path of the request, such as /metrics.', verb: 'HTTP method of the request in lowercase, such as get or post.' },
+  ],
   FieldSelectorAttributes: [
-    'Fields that a request is limited to.',
-    { rawSelector: 'The selector as it was sent.', requirements: 'The selector in parts. All hold.' },
+    'The field selector of a request. Set either rawSelector or requirements.',
+    {
+      rawSelector: 'Field selector as a string, as it appears in the query of the request.',
+      requirements: 'Field selector as a list of requirements, all of which must be met.',
+    },
   ],
   LabelSelectorAttributes: [
-    'Labels that a request is limited to.',
-    { rawSelector: 'The selector as it was sent.', requirements: 'The selector in parts. All hold.' },
+    'The label selector of a request. Set either rawSelector or requirements.',
+    {
+      rawSelector: 'Label selector as a string, as it appears in the query of the request.',
+      requirements: 'Label selector as a list of requirements, all of which must be met.',
+    },
   ],
   SubjectAccessReviewStatus: [
-    'Whether he may.',
+    'The result of an authorization check.',
     {
-      allowed: 'Whether he may.',
-      denied: 'Whether somebody forbids it. Not allowed and not denied: nobody said anything.',
-      reason: 'Why.',
-      evaluationError: 'What went wrong meanwhile. The answer may still be right.',
+      allowed: 'Whether the action is allowed.',
+      denied: 'Whether an authorizer explicitly denied the action. If allowed and denied are both false, no authorizer made a decision.',
+      reason: 'Human-readable explanation of the decision.',
+      evaluationError: 'Error that occurred during the check. The decision can still be valid.',
     },
   ],
   SubjectRulesReviewStatus: [
-    'What you may do.',
+    'The actions that the caller can perform in a namespace.',
     {
-      resourceRules: 'With objects.',
-      nonResourceRules: 'With other paths.',
-      incomplete: 'Whether there may be more, as when somebody else decides too.',
-      evaluationError: 'Why it is incomplete.',
+      resourceRules: 'Actions that the caller can perform on API resources.',
+      nonResourceRules: 'Actions that the caller can perform on non-resource URLs.',
+      incomplete: 'Whether the lists might be missing some permissions, for example because a webhook authorizer cannot list its rules.',
+      evaluationError: 'Error that occurred while listing the rules. If set, the lists might be incomplete.',
     },
   ],
   ResourceRule: [
-    'What you may do with objects.',
+    'Actions that the caller can perform on API resources.',
     {
-      verbs: 'The verbs, or *.',
-      apiGroups: 'The groups, or *.',
-      resources: 'The resources, or *.',
-      resourceNames: 'Names of objects. All when it is not set.',
+      verbs: 'Allowed API verbs, such as get and list. "*" means all verbs.',
+      apiGroups: 'API groups that the rule applies to. "*" means all groups.',
+      resources: 'Resources that the rule applies to. "*" means all resources.',
+      resourceNames: 'Names of the objects that the rule applies to. If empty, it applies to all objects.',
     },
   ],
   NonResourceRule: [
-    'What you may do with other paths.',
-    { verbs: 'The verbs, or *.', nonResourceURLs: 'The paths. * may stand at the end.' },
+    'Actions that the caller can perform on non-resource URLs.',
+    {
+      verbs: 'Allowed HTTP methods in lowercase, such as get. "*" means all methods.',
+      nonResourceURLs: 'URL paths that the rule applies to. A path can end with the wildcard "*".',
+    },
   ],
 })
 
 const binding = {
-  subjects: 'Users, groups and ServiceAccounts that get the role.',
-  roleRef: 'The role. It cannot be changed: delete the binding and make another.',
+  subjects: 'Users, groups and ServiceAccounts that receive the permissions of the role.',
+  roleRef: 'Role whose permissions are granted. Immutable: to use a different role, delete and recreate the binding.',
 }
 
 export const rbac = (): Descriptions => ({
-  Role: ['Things that may be done in a namespace.', { rules: 'What may be done.' }],
+  Role: [
+    'A set of permissions within one namespace. A RoleBinding grants them to users.',
+    { rules: 'Permissions that the Role contains.' },
+  ],
   ClusterRole: [
-    'Things that may be done in the whole cluster, or in any namespace that binds it.',
-    { rules: 'What may be done.', aggregationRule: 'Other ClusterRoles whose rules it takes. Rules of its own are then overwritten.' },
-  ],
-  AggregationRule: [
-    'Whose rules a ClusterRole takes.',
-    { clusterRoleSelectors: 'Labels of those ClusterRoles. One selector that matches is enough.' },
-  ],
-  PolicyRule: [
-    'What may be done with what.',
+    'A set of permissions that is not tied to a namespace. A ClusterRoleBinding grants them across the cluster, and a RoleBinding grants them in one namespace.',
     {
-      verbs: 'Such as get, list, watch and create, or * for all.',
-      apiGroups: 'Groups of the resources. "" is the core group, * all.',
-      resources: 'Such as pods or pods/log, or * for all.',
-      resourceNames: 'Names of objects. All when it is not set. Creating knows no name yet.',
-      nonResourceURLs: 'Paths such as /metrics, where * may stand at the end. Only in ClusterRoles that are bound in the whole cluster.',
+      rules: 'Permissions that the ClusterRole contains.',
+      aggregationRule:
+        'Selects other ClusterRoles whose rules are combined into this one. If set, a controller overwrites the rules field.',
     },
   ],
-  RoleBinding: ['Gives a role to somebody in one namespace.', binding],
-  ClusterRoleBinding: ['Gives a ClusterRole to somebody in the whole cluster.', binding],
-  RoleRef: ['Names a role.', { apiGroup: 'rbac.authorization.k8s.io.', kind: 'Role or ClusterRole.', name: 'Its name.' }],
-  Subject: [
-    'Names somebody.',
+  AggregationRule: [
+    'Selects the ClusterRoles to combine into an aggregated ClusterRole.',
+    { clusterRoleSelectors: 'Label selectors for the ClusterRoles to combine. A ClusterRole is included if it matches any selector.' },
+  ],
+  PolicyRule: [
+    'Allows a set of verbs on a set of resources or non-resource URLs.',
     {
-      kind: 'User, Group or ServiceAccount.',
-      apiGroup: 'rbac.authorization.k8s.io for users and groups, empty for ServiceAccounts.',
-      name: 'The name.',
-      namespace: 'Namespace of the ServiceAccount.',
+      verbs: 'Verbs that the rule allows, such as get, list, watch and create. "*" allows all verbs.',
+      apiGroups: 'API groups of the resources. "" is the core group, and "*" matches all groups.',
+      resources: 'Resources that the rule applies to, such as pods or pods/log. "*" matches all resources.',
+      resourceNames:
+        'Names of the objects that the rule applies to. If empty, it applies to all objects. Requests that create an object cannot be restricted by name.',
+      nonResourceURLs:
+        'URL paths that the rule applies to, such as /metrics. A path can end with the wildcard "*". Effective only in a ClusterRole that a ClusterRoleBinding grants.',
+    },
+  ],
+  RoleBinding: ['Grants the permissions of a Role or ClusterRole to users, groups or ServiceAccounts in one namespace.', binding],
+  ClusterRoleBinding: ['Grants the permissions of a ClusterRole to users, groups or ServiceAccounts across the cluster.', binding],
+  RoleRef: [
+    'A reference to a Role or ClusterRole.',
+    {
+      apiGroup: 'API group of the role. Must be rbac.authorization.k8s.io.',
+      kind: 'Kind of the role: Role or ClusterRole. A ClusterRoleBinding can refer only to a ClusterRole.',
+      name: 'Name of the role.',
+    },
+  ],
+  Subject: [
+    'A user, group or ServiceAccount that a binding applies to.',
+    {
+      kind: 'Kind of the subject: User, Group or ServiceAccount.',
+      apiGroup: 'API group of the subject: rbac.authorization.k8s.io for users and groups, and empty for ServiceAccounts.',
+      name: 'Name of the user, group or ServiceAccount.',
+      namespace: 'Namespace of the ServiceAccount. Not used for users and groups.',
     },
   ],
 })
 
 export const certificates = (): Descriptions => ({
   CertificateSigningRequest: [
-    'Asks for a certificate. Somebody approves it, then the signer signs it.',
-    { spec: 'What certificate is wanted.', status: 'Whether it was approved, and the certificate.' },
+    'A request for an X.509 certificate. After a user or controller approves the request, the signer issues the certificate.',
+    {
+      spec: 'Certificate request, its signer and the identity of the requester. Immutable.',
+      status: 'Approval state of the request, and the issued certificate.',
+    },
   ],
   CertificateSigningRequestSpec: [
-    'What certificate is wanted.',
+    'The details of a certificate request.',
     {
-      request: 'The request of PKCS #10, as PEM in base64.',
-      signerName: 'Who is to sign it, such as kubernetes.io/kube-apiserver-client.',
-      expirationSeconds: 'How long it should be good for, at least 600. The signer may make it shorter.',
-      usages: 'What it is for, such as "client auth".',
-      username: 'Who made this request. Set by the API server.',
-      uid: 'Id of who made it. Set by the API server.',
-      groups: 'Groups of who made it. Set by the API server.',
-      extra: 'What else is known of who made it. Set by the API server.',
+      request: 'PKCS #10 certificate request in PEM format, encoded in base64.',
+      signerName: 'Name of the signer that should issue the certificate, such as kubernetes.io/kube-apiserver-client.',
+      expirationSeconds:
+        'Requested lifetime of the certificate, in seconds. Must be at least 600. The signer can choose a different lifetime.',
+      usages: 'Key usages to include in the certificate, such as "client auth".',
+      username: 'Name of the user who created the request. Set by the API server.',
+      uid: 'UID of the user who created the request. Set by the API server.',
+      groups: 'Groups of the user who created the request. Set by the API server.',
+      extra: 'Additional attributes of the user who created the request. Set by the API server.',
     },
   ],
   CertificateSigningRequestStatus: [
-    'What came of the request.',
+    'The outcome of a certificate request.',
     {
-      conditions: 'Approved, Denied or Failed. They cannot be taken back.',
-      certificate: 'The certificate and what leads to its authority, as PEM in base64.',
+      conditions: 'Conditions of the request: Approved, Denied or Failed. These conditions cannot be removed once they are added.',
+      certificate: 'Issued certificate, followed by any intermediate CA certificates. The value is in PEM format, encoded in base64.',
     },
   ],
-  CertificateSigningRequestCondition: ['What came of a request.', { ...condition, lastUpdateTime: 'When it was last written.' }],
+  CertificateSigningRequestCondition: [
+    'A status condition of a CertificateSigningRequest, such as Approved.',
+    { ...condition, lastUpdateTime: 'Time when the condition was last updated.' },
+  ],
 })

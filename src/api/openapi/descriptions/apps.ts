@@ -1,183 +1,217 @@
 import type { Descriptions } from './description.js'
 import { condition } from './shared.js'
 
-const observedGeneration = 'The metadata.generation that this status is about.'
-const minReadySeconds = 'Seconds that a pod must be ready to count as available. 0 by default.'
-const revisionHistoryLimit = 'How many old revisions are kept to go back to. 10 by default.'
-const collisionCount = 'Makes names of revisions differ when two of them would have the same.'
-const template = 'The pods that are made.'
+const observedGeneration = 'The metadata.generation that this status reflects.'
+const minReadySeconds = 'Seconds that a new pod must stay ready before it counts as available. Defaults to 0.'
+const revisionHistoryLimit = 'Number of old revisions to keep for rollbacks. Defaults to 10.'
+const collisionCount =
+  'Number of hash collisions between revision names. The controller uses it to generate a unique name for the next revision.'
+const template = 'Template from which the controller creates pods.'
+const selector = 'Label selector for the pods that the controller manages. Must match the labels of the pod template. Immutable.'
 
 export const apps = (): Descriptions => ({
   Deployment: [
-    'Keeps a number of equal pods running, and replaces them step by step when their template changes.',
-    { spec: 'Which pods, how many, and how they are replaced.', status: 'How many there are.' },
+    'Keeps a specified number of identical pods running, and rolls out new pods when the pod template changes.',
+    {
+      spec: 'Desired state of the Deployment: its pod template, replica count and update strategy.',
+      status: 'Observed replica counts and rollout progress of the Deployment.',
+    },
   ],
   DeploymentSpec: [
-    'Which pods a Deployment keeps, and how it replaces them.',
+    'The desired state of a Deployment.',
     {
-      replicas: 'How many pods. 1 by default.',
-      selector: 'Labels of its pods, which the template must have. It cannot be changed.',
+      replicas: 'Desired number of pods. Defaults to 1.',
+      selector,
       template,
-      strategy: 'How old pods are replaced by new ones.',
+      strategy: 'How the Deployment replaces old pods when the pod template changes.',
       minReadySeconds,
       revisionHistoryLimit,
-      paused: 'Whether changes of the template wait.',
-      progressDeadlineSeconds: 'Seconds without progress after which the rollout counts as stuck. It goes on all the same. 600 by default.',
+      paused: 'Whether rollouts are paused. While this field is true, changes to the pod template are not rolled out.',
+      progressDeadlineSeconds:
+        'Seconds without progress after which the Deployment reports ProgressDeadlineExceeded. The controller keeps trying to finish the rollout. Defaults to 600.',
     },
   ],
   DeploymentStrategy: [
-    'How old pods are replaced by new ones.',
+    'The update strategy of a Deployment.',
     {
-      type: 'RollingUpdate (default) replaces them step by step; Recreate ends all old ones first.',
-      rollingUpdate: 'How large the steps are.',
+      type: 'How to replace pods. RollingUpdate (default) replaces them gradually. Recreate terminates all old pods before it creates new ones.',
+      rollingUpdate: 'Limits on unavailable and extra pods during a rolling update. Allowed only if type is RollingUpdate.',
     },
   ],
   RollingUpdateDeployment: [
-    'How large the steps of a rollout are. Not both may be 0.',
+    'The rolling update settings of a Deployment. maxUnavailable and maxSurge cannot both be 0.',
     {
-      maxUnavailable: 'How many pods may be missing meanwhile, as a number or a percentage, rounded down. 25% by default.',
-      maxSurge: 'How many pods there may be beyond replicas meanwhile, as a number or a percentage, rounded up. 25% by default.',
+      maxUnavailable:
+        'Maximum number of unavailable pods during a rolling update, as a count or as a percentage of replicas (rounded down). Defaults to 25%.',
+      maxSurge:
+        'Maximum number of pods in excess of replicas during a rolling update, as a count or as a percentage of replicas (rounded up). Defaults to 25%.',
     },
   ],
   DeploymentStatus: [
-    'How many pods a Deployment has.',
+    'The observed state of a Deployment.',
     {
       observedGeneration,
-      replicas: 'Pods that there are, old and new.',
-      updatedReplicas: 'Those of the present template.',
-      readyReplicas: 'Those that are ready.',
-      availableReplicas: 'Those that have been ready for minReadySeconds.',
-      unavailableReplicas: 'Those that are still missing.',
-      terminatingReplicas: 'Those that are ending, which replicas does not count.',
-      conditions: 'Available, Progressing and ReplicaFailure.',
+      replicas: 'Number of pods across all revisions, excluding terminating pods.',
+      updatedReplicas: 'Number of pods that use the current pod template.',
+      readyReplicas: 'Number of pods that are ready.',
+      availableReplicas: 'Number of pods that have been ready for at least minReadySeconds.',
+      unavailableReplicas: 'Number of desired pods that are not available or have not been created yet.',
+      terminatingReplicas: 'Number of pods that are terminating. They are not included in replicas.',
+      conditions: 'Conditions of the Deployment: Available, Progressing and ReplicaFailure.',
       collisionCount,
     },
   ],
-  DeploymentCondition: ['One aspect of a Deployment, such as Progressing.', { ...condition, lastUpdateTime: 'When it was last written.' }],
+  DeploymentCondition: [
+    'A status condition of a Deployment, such as Progressing.',
+    { ...condition, lastUpdateTime: 'Time when the condition was last updated.' },
+  ],
   ReplicaSet: [
-    'Keeps a number of equal pods running. Usually made by a Deployment, which you change instead.',
-    { spec: 'Which pods, and how many.', status: 'How many there are.' },
+    'Keeps a specified number of identical pods running. A Deployment usually manages the ReplicaSet. In that case, edit the Deployment instead.',
+    {
+      spec: 'Desired number of pods, and the template to create them from.',
+      status: 'Observed replica counts and conditions of the ReplicaSet.',
+    },
   ],
   ReplicaSetSpec: [
-    'Which pods a ReplicaSet keeps, and how many.',
+    'The desired state of a ReplicaSet.',
     {
-      replicas: 'How many. 1 by default.',
+      replicas: 'Desired number of pods. Defaults to 1.',
       minReadySeconds,
-      selector: 'Labels of its pods, which the template must have. It cannot be changed.',
+      selector,
       template,
     },
   ],
   ReplicaSetStatus: [
-    'How many pods a ReplicaSet has.',
+    'The observed state of a ReplicaSet.',
     {
-      replicas: 'Pods that there are.',
-      fullyLabeledReplicas: 'Those that have all labels of the template.',
-      readyReplicas: 'Those that are ready.',
-      availableReplicas: 'Those that have been ready for minReadySeconds.',
-      terminatingReplicas: 'Those that are ending, which replicas does not count.',
+      replicas: 'Number of pods that the ReplicaSet currently has, excluding terminating pods.',
+      fullyLabeledReplicas: 'Number of pods that have all the labels of the pod template.',
+      readyReplicas: 'Number of pods that are ready.',
+      availableReplicas: 'Number of pods that have been ready for at least minReadySeconds.',
+      terminatingReplicas: 'Number of pods that are terminating. They are not included in replicas.',
       observedGeneration,
-      conditions: 'What is in the way.',
+      conditions: 'Conditions of the ReplicaSet. ReplicaFailure reports that pods could not be created or deleted.',
     },
   ],
-  ReplicaSetCondition: ['What is in the way of a ReplicaSet.', condition],
+  ReplicaSetCondition: ['A status condition of a ReplicaSet, such as ReplicaFailure.', condition],
   StatefulSet: [
-    'Keeps pods that are not alike: each has its own name, which stays, and its own volumes.',
-    { spec: 'Which pods, how many, and with what volumes.', status: 'How many there are.' },
+    'Manages pods that need a stable identity. Each pod keeps its name and its own persistent volumes when it is replaced.',
+    {
+      spec: 'Desired state of the StatefulSet: its pod template, replica count and volume claim templates.',
+      status: 'Observed replica counts and revisions of the StatefulSet.',
+    },
   ],
   StatefulSetSpec: [
-    'Which pods a StatefulSet keeps.',
+    'The desired state of a StatefulSet.',
     {
-      replicas: 'How many. 1 by default.',
-      selector: 'Labels of its pods, which the template must have. It cannot be changed.',
-      template: 'The pods that are made, as NAME-0, NAME-1 and so on.',
-      volumeClaimTemplates: 'Claims that each pod gets for itself. They outlive it.',
-      serviceName: 'The headless Service below which DNS names the pods. You make it yourself.',
-      podManagementPolicy: 'OrderedReady (default) starts one after another; Parallel all at once. It does not matter for updates.',
-      updateStrategy: 'How pods are replaced when the template changes.',
+      replicas: 'Desired number of pods. Defaults to 1.',
+      selector,
+      template:
+        'Template from which the controller creates pods. The pods are named after the StatefulSet and their ordinal, such as web-0 and web-1.',
+      volumeClaimTemplates:
+        'Templates for PersistentVolumeClaims (PVCs). Each pod gets its own PVC from each template, and the PVC outlives the pod.',
+      serviceName: 'Name of the headless Service that provides DNS names for the pods. You must create this Service yourself.',
+      podManagementPolicy:
+        'How pods are created and deleted during scaling. OrderedReady (default) handles one pod at a time, in order. Parallel handles all pods concurrently. Updates follow updateStrategy.',
+      updateStrategy: 'How the StatefulSet replaces pods when the pod template changes.',
       revisionHistoryLimit,
       minReadySeconds,
-      persistentVolumeClaimRetentionPolicy: 'What becomes of claims that are no longer needed. They are kept by default.',
-      ordinals: 'What numbers the pods have.',
+      persistentVolumeClaimRetentionPolicy:
+        'Whether to delete the PersistentVolumeClaims from volumeClaimTemplates when the StatefulSet is deleted or scaled down. By default, they are retained.',
+      ordinals: 'How the pods of the StatefulSet are numbered.',
     },
   ],
-  StatefulSetOrdinals: ['What numbers the pods have.', { start: 'Number of the first pod. 0 by default.' }],
+  StatefulSetOrdinals: ["The numbering of a StatefulSet's pods.", { start: 'Ordinal of the first pod. Defaults to 0.' }],
   StatefulSetPersistentVolumeClaimRetentionPolicy: [
-    'What becomes of claims that are no longer needed: Retain (default) or Delete.',
-    { whenDeleted: 'When the StatefulSet is deleted.', whenScaled: 'When there are fewer replicas, of the pods that go.' },
+    'Controls whether a StatefulSet deletes the PersistentVolumeClaims (PVCs) that it no longer needs.',
+    {
+      whenDeleted: 'Action to take on the PVCs when the StatefulSet is deleted: Retain (default) or Delete.',
+      whenScaled: 'Action to take on the PVCs of removed pods when the StatefulSet is scaled down: Retain (default) or Delete.',
+    },
   ],
   StatefulSetUpdateStrategy: [
-    'How pods are replaced when the template changes.',
+    'The update strategy of a StatefulSet.',
     {
-      type: 'RollingUpdate (default) from the last to the first; OnDelete leaves it to you to delete them.',
-      rollingUpdate: 'More about RollingUpdate.',
+      type: 'How to replace pods. RollingUpdate (default) replaces them from the highest ordinal to the lowest. OnDelete replaces a pod only after you delete it.',
+      rollingUpdate: 'Settings for a rolling update. Allowed only if type is RollingUpdate.',
     },
   ],
   RollingUpdateStatefulSetStrategy: [
-    'How far and how fast pods are replaced.',
+    'The rolling update settings of a StatefulSet.',
     {
-      partition: 'Pods with a lower number keep the old template. 0 by default.',
-      maxUnavailable: 'How many may be replaced at once, as a number or a percentage. 1 by default.',
+      partition: 'Lowest ordinal to update. Pods with a lower ordinal keep the previous pod template. Defaults to 0.',
+      maxUnavailable:
+        'Maximum number of unavailable pods during a rolling update, as a count or as a percentage of replicas. Defaults to 1.',
     },
   ],
   StatefulSetStatus: [
-    'How many pods a StatefulSet has.',
+    'The observed state of a StatefulSet.',
     {
       observedGeneration,
-      replicas: 'Pods that there are.',
-      readyReplicas: 'Those that are ready.',
-      currentReplicas: 'Those of currentRevision.',
-      updatedReplicas: 'Those of updateRevision.',
-      currentRevision: 'The revision that pods had before the rollout.',
-      updateRevision: 'The revision of the present template.',
+      replicas: 'Number of pods that the StatefulSet currently has.',
+      readyReplicas: 'Number of pods that are ready.',
+      currentReplicas: 'Number of pods that use currentRevision.',
+      updatedReplicas: 'Number of pods that use updateRevision.',
+      currentRevision: 'Revision that the pods used before the rollout began. Equals updateRevision after the rollout completes.',
+      updateRevision: 'Revision that corresponds to the current pod template.',
       collisionCount,
-      conditions: 'Whatever controllers say of it.',
-      availableReplicas: 'Those that have been ready for minReadySeconds.',
+      conditions: 'Conditions that controllers report for the StatefulSet.',
+      availableReplicas: 'Number of pods that have been ready for at least minReadySeconds.',
     },
   ],
-  StatefulSetCondition: ['One aspect of a StatefulSet.', condition],
-  DaemonSet: ['Runs a pod on each node, or on each that fits.', { spec: 'Which pods, and where.', status: 'On how many nodes they are.' }],
-  DaemonSetSpec: [
-    'Which pods a DaemonSet runs.',
+  StatefulSetCondition: ['A status condition of a StatefulSet.', condition],
+  DaemonSet: [
+    'Runs one copy of a pod on every eligible node.',
     {
-      selector: 'Labels of its pods, which the template must have. It cannot be changed.',
-      template: 'The pods that are made. Its nodeSelector and affinity choose the nodes.',
-      updateStrategy: 'How pods are replaced when the template changes.',
+      spec: 'Desired state of the DaemonSet: its pod template and update strategy.',
+      status: 'Observed state of the DaemonSet, including the number of nodes that run its pod.',
+    },
+  ],
+  DaemonSetSpec: [
+    'The desired state of a DaemonSet.',
+    {
+      selector,
+      template:
+        'Template from which the controller creates pods. Its nodeSelector, node affinity and tolerations determine which nodes run a pod.',
+      updateStrategy: 'How the DaemonSet replaces pods when the pod template changes.',
       minReadySeconds,
       revisionHistoryLimit,
     },
   ],
   DaemonSetUpdateStrategy: [
-    'How pods are replaced when the template changes.',
+    'The update strategy of a DaemonSet.',
     {
-      type: 'RollingUpdate (default) replaces them by itself; OnDelete leaves it to you to delete them.',
-      rollingUpdate: 'More about RollingUpdate.',
+      type: 'How to replace pods. RollingUpdate (default) replaces them automatically. OnDelete replaces a pod only after you delete it.',
+      rollingUpdate: 'Settings for a rolling update. Used only if type is RollingUpdate.',
     },
   ],
   RollingUpdateDaemonSet: [
-    'On how many nodes pods are replaced at once. One of the two is 0.',
+    'The rolling update settings of a DaemonSet. Exactly one of maxUnavailable and maxSurge must be 0.',
     {
-      maxUnavailable: 'On how many nodes the pod may be missing, as a number or a percentage. 1 by default.',
-      maxSurge: 'On how many nodes the new pod may start beside the old one, as a number or a percentage. 0 by default.',
+      maxUnavailable:
+        'Maximum number of nodes whose pod can be unavailable during a rolling update, as a count or a percentage (rounded up). Defaults to 1.',
+      maxSurge:
+        'Maximum number of nodes that can run a new pod alongside the old pod during a rolling update, as a count or a percentage (rounded up). Defaults to 0.',
     },
   ],
   DaemonSetStatus: [
-    'On how many nodes the pods are.',
+    'The observed state of a DaemonSet.',
     {
-      currentNumberScheduled: 'Nodes that have the pod, and should.',
-      numberMisscheduled: 'Nodes that have the pod, and should not.',
-      desiredNumberScheduled: 'Nodes that should have it.',
-      numberReady: 'Nodes where it is ready.',
+      currentNumberScheduled: 'Number of eligible nodes that run the daemon pod.',
+      numberMisscheduled: 'Number of nodes that run the daemon pod although they are not eligible.',
+      desiredNumberScheduled: 'Number of nodes that should run the daemon pod.',
+      numberReady: 'Number of eligible nodes whose daemon pod is ready.',
       observedGeneration,
-      updatedNumberScheduled: 'Nodes where it is of the present template.',
-      numberAvailable: 'Nodes where it has been ready for minReadySeconds.',
-      numberUnavailable: 'Nodes where it should be and is not available.',
+      updatedNumberScheduled: 'Number of nodes whose daemon pod uses the current pod template.',
+      numberAvailable: 'Number of eligible nodes whose daemon pod has been ready for at least minReadySeconds.',
+      numberUnavailable: 'Number of eligible nodes that have no available daemon pod.',
       collisionCount,
-      conditions: 'Whatever controllers say of it.',
+      conditions: 'Conditions that controllers report for the DaemonSet.',
     },
   ],
-  DaemonSetCondition: ['One aspect of a DaemonSet.', condition],
+  DaemonSetCondition: ['A status condition of a DaemonSet.', condition],
   ControllerRevision: [
-    'An old state of a StatefulSet or DaemonSet, to go back to. They are kept by their controllers; others leave them alone.',
-    { data: 'The state.', revision: 'Number of the state; higher ones are newer.' },
+    'A snapshot of the pod template of a StatefulSet or DaemonSet, used for updates and rollbacks. Controllers manage these objects, so do not edit them.',
+    { data: 'Serialized state that the revision records. Immutable.', revision: 'Number of the revision. Higher numbers are newer.' },
   ],
 })

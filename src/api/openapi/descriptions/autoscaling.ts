@@ -3,25 +3,32 @@ import { condition } from './shared.js'
 
 const reference: Descriptions = {
   CrossVersionObjectReference: [
-    'Names an object of this namespace.',
-    { apiVersion: 'Its group and version.', kind: 'Its kind.', name: 'Its name.' },
+    "A reference to an object in the autoscaler's namespace.",
+    {
+      apiVersion: 'API group and version of the referenced object.',
+      kind: 'Kind of the referenced object.',
+      name: 'Name of the referenced object.',
+    },
   ],
 }
 const spec = {
-  scaleTargetRef: 'What is scaled: a Deployment or anything else with a scale subresource.',
-  minReplicas: 'The fewest replicas. 1 by default; 0 needs a metric of kind Object or External.',
-  maxReplicas: 'The most replicas.',
+  scaleTargetRef: 'Workload to scale, such as a Deployment. It must have a scale subresource.',
+  minReplicas: 'Lowest replica count that the autoscaler can set. Defaults to 1. A value of 0 requires an Object or External metric.',
+  maxReplicas: 'Highest replica count that the autoscaler can set. Must be at least minReplicas.',
 }
 const status = {
-  observedGeneration: 'The metadata.generation that this status is about.',
-  lastScaleTime: 'When it last changed the number of replicas.',
-  currentReplicas: 'How many there were when it last looked.',
-  desiredReplicas: 'How many there should be.',
+  observedGeneration: 'The metadata.generation that this status reflects.',
+  lastScaleTime: 'Time when the autoscaler last changed the replica count.',
+  currentReplicas: 'Replica count of the workload when the autoscaler last checked it.',
+  desiredReplicas: 'Replica count that the autoscaler last computed.',
 }
 const kind: Descriptions = {
   HorizontalPodAutoscaler: [
-    'Changes the number of replicas by how much they have to do.',
-    { spec: 'What is scaled, and by what.', status: 'What it last decided.' },
+    'Adjusts the replica count of a workload automatically, based on metrics such as CPU utilization.',
+    {
+      spec: 'Workload to scale, its replica limits and the metric targets.',
+      status: 'Latest metrics and replica counts that the autoscaler observed and computed.',
+    },
   ],
 }
 
@@ -29,100 +36,131 @@ export const autoscalingOne = (): Descriptions => ({
   ...reference,
   ...kind,
   HorizontalPodAutoscalerSpec: [
-    'What is scaled, and how far.',
+    'The desired behavior of a HorizontalPodAutoscaler.',
     {
       ...spec,
-      targetCPUUtilizationPercentage: 'How busy the pods should be on average, in percent of the CPU that they request. 80 by default.',
+      targetCPUUtilizationPercentage:
+        'Target for the average CPU usage of the pods, as a percentage of their CPU requests. Defaults to 80.',
     },
   ],
   HorizontalPodAutoscalerStatus: [
-    'What the autoscaler last decided.',
-    { ...status, currentCPUUtilizationPercentage: 'How busy the pods are on average, in percent of the CPU that they request.' },
+    'The observed state of a HorizontalPodAutoscaler.',
+    { ...status, currentCPUUtilizationPercentage: 'Current average CPU usage of the pods, as a percentage of their CPU requests.' },
   ],
-  Scale: ['The number of replicas of a workload, whatever its kind.', { spec: 'How many there should be.', status: 'How many there are.' }],
-  ScaleSpec: ['How many replicas there should be.', { replicas: 'The number.' }],
-  ScaleStatus: ['How many replicas there are.', { replicas: 'The number.', selector: 'Labels of their pods, as a selector in text.' }],
+  Scale: [
+    'The scale subresource, which exposes the replica count of any scalable workload.',
+    { spec: 'Desired replica count of the workload.', status: 'Observed replica count of the workload.' },
+  ],
+  ScaleSpec: ['The desired scale of a workload.', { replicas: 'Desired number of replicas.' }],
+  ScaleStatus: [
+    'The observed scale of a workload.',
+    { replicas: 'Current number of replicas.', selector: "Label selector for the workload's pods, as a string such as app=web." },
+  ],
 })
 
-const resource = { name: 'Name of the resource, such as cpu.' }
-const container = { container: 'Name of the container.' }
-const metric = { metric: 'Which metric.' }
-const target = { target: 'What it should be.' }
-const current = { current: 'What it is.' }
-const object = { describedObject: 'The object.' }
+const resource = { name: 'Name of the resource, such as cpu or memory.' }
+const container = { container: 'Name of the container to measure in each pod.' }
+const metric = { metric: 'Name and label selector of the metric.' }
+const target = { target: 'Value that the autoscaler tries to maintain for the metric.' }
+const current = { current: 'Latest observed value of the metric.' }
+const object = { describedObject: 'Object that the metric describes.' }
 const sources = {
-  type: 'Object, Pods, Resource, ContainerResource or External. The field of that name goes with it.',
-  object: 'A metric of one object, such as requests to an Ingress.',
-  pods: 'A metric of each pod, on average.',
-  resource: 'CPU or memory of each pod, on average.',
-  containerResource: 'CPU or memory of one container of each pod, on average.',
-  external: 'A metric of something outside the cluster, such as the length of a queue.',
+  type: 'Source of the metric: Object, Pods, Resource, ContainerResource or External. The field of the same name holds the details.',
+  object: 'Metric that describes a single object, such as the request rate of an Ingress.',
+  pods: 'Custom metric that each pod reports, averaged across the pods.',
+  resource: 'CPU or memory usage, averaged across the pods.',
+  containerResource: 'CPU or memory usage of one container in each pod, averaged across the pods.',
+  external: 'Metric from outside the cluster, such as the length of a queue.',
 }
 
 export const autoscalingTwo = (): Descriptions => ({
   ...reference,
   ...kind,
   HorizontalPodAutoscalerSpec: [
-    'What is scaled, by which metrics, and how fast.',
+    'The desired behavior of a HorizontalPodAutoscaler.',
     {
       ...spec,
-      metrics: 'What it looks at. The one that wants most replicas counts. CPU at 80 percent when it is not set.',
-      behavior: 'How fast it goes up and down.',
+      metrics:
+        'Metrics used to compute the replica count. The highest count across all metrics wins. Defaults to 80% average CPU utilization.',
+      behavior: 'Limits on how quickly the autoscaler scales up and down.',
     },
   ],
   HorizontalPodAutoscalerStatus: [
-    'What the autoscaler last decided.',
-    { ...status, currentMetrics: 'What it last saw.', conditions: 'Whether it can scale, and whether a bound holds it back.' },
-  ],
-  HorizontalPodAutoscalerCondition: ['One aspect of an autoscaler, such as ScalingActive.', condition],
-  HorizontalPodAutoscalerBehavior: [
-    'How fast replicas are added and taken away.',
+    'The observed state of a HorizontalPodAutoscaler.',
     {
-      scaleUp: 'Upwards. By default at once, at most doubled or 4 more in 15 seconds.',
-      scaleDown: 'Downwards. By default to what was wanted at most in the last 300 seconds.',
+      ...status,
+      currentMetrics: 'Latest observed value of each metric.',
+      conditions:
+        'Conditions that report whether the autoscaler can scale and whether a limit constrains it: AbleToScale, ScalingActive and ScalingLimited.',
+    },
+  ],
+  HorizontalPodAutoscalerCondition: ['A status condition of a HorizontalPodAutoscaler, such as ScalingActive.', condition],
+  HorizontalPodAutoscalerBehavior: [
+    'The scaling rules of an autoscaler for each direction.',
+    {
+      scaleUp:
+        'Rules for adding replicas. By default, the autoscaler scales up immediately. Every 15 seconds, it can double the replica count or add 4 pods, whichever is more.',
+      scaleDown:
+        'Rules for removing replicas. By default, the autoscaler scales down to the highest replica count that it computed in the last 300 seconds.',
     },
   ],
   HPAScalingRules: [
-    'How fast it goes in one direction.',
+    'The rules for scaling in one direction.',
     {
-      stabilizationWindowSeconds: 'For how long earlier wishes count, so that it does not flap. 0 to 3600.',
-      selectPolicy: 'Which of the policies counts: Max (default), Min, or Disabled for none, so that it stays.',
-      policies: 'Steps that are allowed.',
-      tolerance: 'How far a metric may be from its target without anything being done, such as 0.05. 0.1 by default.',
+      stabilizationWindowSeconds:
+        'Seconds for which earlier recommendations are considered, to prevent the replica count from flapping. From 0 to 3600. Defaults to 0 for scaling up and 300 for scaling down.',
+      selectPolicy:
+        'Which policy applies if there are several. Max (default) selects the largest change, and Min selects the smallest. Disabled turns off scaling in this direction.',
+      policies: 'Limits on how much the replica count can change in a given period.',
+      tolerance: 'Fraction by which a metric can deviate from its target without triggering scaling, such as 0.05 for 5%. Defaults to 0.1.',
     },
   ],
   HPAScalingPolicy: [
-    'A step that is allowed.',
-    { type: 'Pods or Percent.', value: 'How many.', periodSeconds: 'In how many seconds, at most 1800.' },
-  ],
-  MetricSpec: ['A metric and what it should be.', sources],
-  MetricStatus: ['A metric and what it is.', sources],
-  MetricIdentifier: ['Names a metric.', { name: 'Its name.', selector: 'Labels that its series must have.' }],
-  MetricTarget: [
-    'What a metric should be.',
+    'A limit on how much the replica count can change in one period.',
     {
-      type: 'Utilization, Value or AverageValue.',
-      value: 'Its value as a whole.',
-      averageValue: 'Its value for each pod.',
-      averageUtilization: 'Its value for each pod, in percent of what it requests. Only for resources.',
+      type: 'Unit of the limit: Pods for a number of pods, or Percent for a percentage of the current replicas.',
+      value: 'Maximum change per period, in the unit that type specifies. Must be greater than 0.',
+      periodSeconds: 'Length of the period, in seconds, from 1 to 1800.',
+    },
+  ],
+  MetricSpec: ['A metric to scale on, and its target value.', sources],
+  MetricStatus: ['The latest observed value of a metric.', sources],
+  MetricIdentifier: [
+    'Identifies a metric by name and labels.',
+    { name: 'Name of the metric.', selector: "Label selector that narrows the query to some of the metric's time series." },
+  ],
+  MetricTarget: [
+    'The target value of a metric.',
+    {
+      type: 'Type of the target: Utilization (set averageUtilization), Value (set value) or AverageValue (set averageValue).',
+      value: 'Target for the total value of the metric.',
+      averageValue: 'Target for the average value of the metric per pod.',
+      averageUtilization:
+        "Target for the average usage per pod, as a percentage of the pods' requests. Valid only for Resource and ContainerResource metrics.",
     },
   ],
   MetricValueStatus: [
-    'What a metric is.',
+    'The current value of a metric.',
     {
-      value: 'Its value as a whole.',
-      averageValue: 'Its value for each pod.',
-      averageUtilization: 'Its value for each pod, in percent of what it requests.',
+      value: 'Current total value of the metric.',
+      averageValue: 'Current average value of the metric per pod.',
+      averageUtilization: "Current average usage per pod, as a percentage of the pods' requests.",
     },
   ],
-  ResourceMetricSource: ['CPU or memory of pods.', { ...resource, ...target }],
-  ResourceMetricStatus: ['CPU or memory of pods.', { ...resource, ...current }],
-  ContainerResourceMetricSource: ['CPU or memory of one container of pods.', { ...resource, ...target, ...container }],
-  ContainerResourceMetricStatus: ['CPU or memory of one container of pods.', { ...resource, ...current, ...container }],
-  PodsMetricSource: ['A metric of pods.', { ...metric, ...target }],
-  PodsMetricStatus: ['A metric of pods.', { ...metric, ...current }],
-  ObjectMetricSource: ['A metric of an object.', { ...object, ...target, ...metric }],
-  ObjectMetricStatus: ['A metric of an object.', { ...object, ...current, ...metric }],
-  ExternalMetricSource: ['A metric from outside the cluster.', { ...metric, ...target }],
-  ExternalMetricStatus: ['A metric from outside the cluster.', { ...metric, ...current }],
+  ResourceMetricSource: ['A target for the CPU or memory usage of the pods.', { ...resource, ...target }],
+  ResourceMetricStatus: ['The current CPU or memory usage of the pods.', { ...resource, ...current }],
+  ContainerResourceMetricSource: [
+    'A target for the CPU or memory usage of one container in each pod.',
+    { ...resource, ...target, ...container },
+  ],
+  ContainerResourceMetricStatus: [
+    'The current CPU or memory usage of one container in each pod.',
+    { ...resource, ...current, ...container },
+  ],
+  PodsMetricSource: ['A target for a custom metric of the pods.', { ...metric, ...target }],
+  PodsMetricStatus: ['The current value of a custom metric of the pods.', { ...metric, ...current }],
+  ObjectMetricSource: ['A target for a metric of a single object.', { ...object, ...target, ...metric }],
+  ObjectMetricStatus: ['The current value of a metric of a single object.', { ...object, ...current, ...metric }],
+  ExternalMetricSource: ['A target for a metric from outside the cluster.', { ...metric, ...target }],
+  ExternalMetricStatus: ['The current value of a metric from outside the cluster.', { ...metric, ...current }],
 })

@@ -2,92 +2,134 @@ import type { Descriptions } from './description.js'
 import { condition } from './shared.js'
 
 export const batch = (): Descriptions => ({
-  Job: ['Runs pods until enough of them have succeeded.', { spec: 'Which pods, and how many successes.', status: 'How far it is.' }],
+  Job: [
+    'Runs pods until a specified number of them complete successfully.',
+    { spec: 'Desired behavior of the Job: its pod template, completions and retry limits.', status: 'Observed progress of the Job.' },
+  ],
   JobSpec: [
-    'Which pods a Job runs, and when it is done.',
+    'The desired behavior of a Job.',
     {
-      parallelism: 'How many pods may run at once. 1 by default; 0 stops it.',
-      completions: 'How many pods must succeed. When it is not set, one success is enough and no further pods are made.',
-      activeDeadlineSeconds: 'Seconds after which it has failed, whatever its pods do.',
-      podFailurePolicy: 'What failures of pods mean, by exit code or condition. Each counts against backoffLimit when it is not set.',
-      successPolicy: 'When an indexed Job has succeeded before all its pods have.',
-      backoffLimit: 'Failures that are tried again before the Job has failed. 6 by default.',
-      backoffLimitPerIndex: 'The same for each index of an indexed Job: others go on when one has failed.',
-      maxFailedIndexes: 'How many indexes may fail before the Job is ended. Only with backoffLimitPerIndex.',
-      selector: 'Labels of its pods. Set by itself; see manualSelector.',
-      manualSelector: 'Whether you choose selector and labels yourself. Leave it alone unless you know that they are yours only.',
-      template: 'The pods that are made. Their restartPolicy is Never or OnFailure.',
-      ttlSecondsAfterFinished: 'Seconds after its end at which it is deleted. It stays when it is not set.',
-      completionMode: 'NonIndexed (default): all pods are alike. Indexed: each has a number from 0 on, and each number must succeed once.',
-      suspend: 'Whether it waits. Pods that run are ended.',
-      podReplacementPolicy: 'When a pod is replaced: once it is ending (TerminatingOrFailed, default) or only when it has ended (Failed).',
-      managedBy: 'Who looks after the Job, if not the controller that is built in. It cannot be changed.',
+      parallelism: 'Maximum number of pods that run concurrently. 0 pauses the Job. Defaults to 1.',
+      completions:
+        'Number of pods that must succeed. If unset, the Job creates no more pods after the first success, and completes when the remaining pods exit.',
+      activeDeadlineSeconds:
+        'Maximum time that the Job can run, in seconds from its start time. After this deadline, its pods are terminated and the Job fails.',
+      podFailurePolicy: 'Rules for handling failed pods by exit code or pod condition. If unset, every failure counts toward backoffLimit.',
+      successPolicy: 'Rules that let an Indexed Job succeed before all its indexes have succeeded.',
+      backoffLimit: 'Number of retries after which the Job fails. Defaults to 6, or to 2147483647 if backoffLimitPerIndex is set.',
+      backoffLimitPerIndex:
+        'Number of retries for each index of an Indexed Job. When an index exceeds this limit, it fails and the other indexes keep running.',
+      maxFailedIndexes: 'Maximum number of indexes that can fail before the whole Job is terminated. Requires backoffLimitPerIndex.',
+      selector: "Label selector for the Job's pods. The API server generates it unless manualSelector is true.",
+      manualSelector:
+        'Whether you set the selector and pod labels yourself. Leave this field unset unless you can guarantee that the selector matches no other pods.',
+      template: 'Template from which the Job creates pods. Its restartPolicy must be Never or OnFailure.',
+      ttlSecondsAfterFinished:
+        'Seconds after the Job completes or fails until it is deleted automatically. If unset, the Job is not deleted.',
+      completionMode:
+        'How completions are counted. With NonIndexed (default), all pods are interchangeable. With Indexed, each pod gets an index from 0 to completions - 1, and each index must succeed once.',
+      suspend:
+        'Whether the Job is suspended. Suspending a Job terminates its running pods, and no pods are created until you resume it. Defaults to false.',
+      podReplacementPolicy:
+        'When to replace a pod. TerminatingOrFailed replaces it as soon as it starts terminating, and Failed waits until it has terminated. Defaults to TerminatingOrFailed, or to Failed if podFailurePolicy is set.',
+      managedBy: 'Name of the controller that manages the Job. If unset, the built-in Job controller manages it. Immutable.',
     },
   ],
-  PodFailurePolicy: ['What failures of pods mean.', { rules: 'Tried in order; the first that fits counts. At most 20.' }],
+  PodFailurePolicy: [
+    'Controls how a Job handles failed pods.',
+    { rules: 'Rules for failed pods, at most 20. They are evaluated in order, and the first matching rule applies.' },
+  ],
   PodFailurePolicyRule: [
-    'What to do about a failure. It has either exit codes or conditions.',
+    'An action to take for certain pod failures. Set either onExitCodes or onPodConditions.',
     {
-      action: 'FailJob ends the Job, FailIndex gives up this index, Ignore does not count the failure, Count does as ever.',
-      onExitCodes: 'Exit codes that it is for.',
-      onPodConditions: 'Conditions of pods that it is for. One is enough.',
+      action:
+        'Action to take when the rule matches. FailJob fails the Job, and FailIndex fails the index without retries. Count counts the failure toward backoffLimit, and Ignore does not.',
+      onExitCodes: 'Container exit codes that trigger the action.',
+      onPodConditions: 'Pod conditions that trigger the action. The rule matches if the pod has any of them.',
     },
   ],
   PodFailurePolicyOnExitCodesRequirement: [
-    'A set of exit codes.',
+    "A requirement on the exit codes of a failed pod's containers.",
     {
-      containerName: 'The container. Any when it is not set.',
-      operator: 'In means one of the values, NotIn any other.',
-      values: 'Exit codes, in order. With In, 0 is none.',
+      containerName: 'Name of the container whose exit code is checked. If unset, all containers are checked.',
+      operator: 'How to match the exit code. In matches the codes in values, and NotIn matches all other nonzero codes.',
+      values: 'Exit codes to compare with, in ascending order. 0 is not allowed with the In operator.',
     },
   ],
   PodFailurePolicyOnPodConditionsPattern: [
-    'A condition of a pod.',
-    { type: 'Its type, such as DisruptionTarget.', status: 'Its status. True by default.' },
+    'Matches a condition of a failed pod.',
+    { type: 'Condition type to match, such as DisruptionTarget.', status: 'Condition status to match. Defaults to True.' },
   ],
-  SuccessPolicy: ['When an indexed Job has succeeded.', { rules: 'One that is met is enough. The pods that still run are then ended.' }],
+  SuccessPolicy: [
+    'Controls when an Indexed Job counts as successful.',
+    { rules: 'Alternative criteria for success. When any rule is met, the Job succeeds and its remaining pods are terminated.' },
+  ],
   SuccessPolicyRule: [
-    'What is enough for success. With both, so many of those indexes.',
-    { succeededIndexes: 'Indexes that must succeed, such as 0,2-4.', succeededCount: 'How many indexes must succeed.' },
-  ],
-  JobStatus: [
-    'How far a Job is.',
+    'A criterion for the success of an Indexed Job. If both fields are set, succeededCount of the indexes in succeededIndexes must succeed.',
     {
-      conditions: 'Complete or Failed at its end, Suspended while it waits.',
-      startTime: 'When it was started, or last went on after it had waited.',
-      completionTime: 'When it succeeded.',
-      active: 'Pods that run or will.',
-      succeeded: 'Pods that have succeeded.',
-      failed: 'Pods that have failed.',
-      terminating: 'Pods that are ending.',
-      completedIndexes: 'Indexes that have succeeded, such as 0,2-4.',
-      failedIndexes: 'Indexes that have been given up, such as 0,2-4.',
-      uncountedTerminatedPods: 'Pods that have ended and are being counted.',
-      ready: 'Pods that are ready.',
+      succeededIndexes: 'Indexes that must succeed, as comma-separated numbers and ranges, such as 0,2-4.',
+      succeededCount: 'Number of indexes that must succeed. If succeededIndexes is set, only the indexes in that list count.',
     },
   ],
-  JobCondition: ['One aspect of a Job, such as Complete.', { ...condition, lastProbeTime: 'When it was last looked at.' }],
-  UncountedTerminatedPods: [
-    'Pods that have ended and are being counted.',
-    { succeeded: 'Uids of those that succeeded.', failed: 'Uids of those that failed.' },
-  ],
-  JobTemplateSpec: ['The Jobs that a CronJob makes.', { metadata: 'Their labels and annotations.', spec: 'What they run.' }],
-  CronJob: ['Makes a Job again and again, by the clock.', { spec: 'Which Jobs, and when.', status: 'When it last did.' }],
-  CronJobSpec: [
-    'Which Jobs a CronJob makes, and when.',
+  JobStatus: [
+    'The observed state of a Job.',
     {
-      schedule: 'When: minute, hour, day, month and day of the week, such as "*/5 * * * *".',
-      timeZone: "The time zone of the schedule, such as Europe/Berlin. The controller manager's own when it is not set.",
-      startingDeadlineSeconds: 'How late a Job may start. One that is later is left out.',
-      concurrencyPolicy: 'When the last Job still runs: Allow (default) starts another, Forbid leaves it out, Replace ends the old one.',
-      suspend: 'Whether no further Jobs are made.',
-      jobTemplate: 'The Jobs that are made.',
-      successfulJobsHistoryLimit: 'How many Jobs that succeeded are kept. 3 by default.',
-      failedJobsHistoryLimit: 'How many Jobs that failed are kept. 1 by default.',
+      conditions:
+        'Conditions of the Job. A finished Job has the Complete or Failed condition, and a suspended Job has the Suspended condition.',
+      startTime: 'Time when the Job started, or when it was last resumed after being suspended.',
+      completionTime: 'Time when the Job completed successfully. Unset for a failed Job.',
+      active: 'Number of pending and running pods, excluding terminating pods.',
+      succeeded: 'Number of pods that have succeeded.',
+      failed: 'Number of pods that have failed.',
+      terminating: 'Number of pods that are terminating.',
+      completedIndexes: 'Indexes of an Indexed Job that have succeeded, such as 0,2-4.',
+      failedIndexes: 'Indexes that have failed and will not be retried, such as 0,2-4. Set only if the Job uses backoffLimitPerIndex.',
+      uncountedTerminatedPods: 'Pods that have terminated but are not yet included in the succeeded and failed counts.',
+      ready: 'Number of active pods that are ready.',
+    },
+  ],
+  JobCondition: [
+    'A status condition of a Job, such as Complete.',
+    { ...condition, lastProbeTime: 'Time when the condition was last checked.' },
+  ],
+  UncountedTerminatedPods: [
+    'The terminated pods that the Job controller has not yet counted.',
+    { succeeded: 'UIDs of succeeded pods that are not yet counted.', failed: 'UIDs of failed pods that are not yet counted.' },
+  ],
+  JobTemplateSpec: [
+    'A template from which a CronJob creates Jobs.',
+    {
+      metadata: 'Labels and annotations for each Job that is created from the template.',
+      spec: 'Spec for each Job that is created from the template.',
+    },
+  ],
+  CronJob: [
+    'Creates Jobs on a repeating schedule.',
+    { spec: 'Desired behavior of the CronJob: its schedule and Job template.', status: 'Active Jobs and most recent runs of the CronJob.' },
+  ],
+  CronJobSpec: [
+    'The desired behavior of a CronJob.',
+    {
+      schedule:
+        'Schedule in cron format, such as "*/5 * * * *". The five fields are minute, hour, day of the month, month and day of the week.',
+      timeZone:
+        'Time zone in which the schedule is interpreted, such as Europe/Berlin. Defaults to the time zone of the controller manager.',
+      startingDeadlineSeconds:
+        'Maximum delay, in seconds, for starting a Job that missed its scheduled time. After this deadline, the run is skipped.',
+      concurrencyPolicy:
+        'Action to take if the previous Job is still running. Allow (default) runs both Jobs, Forbid skips the new Job, and Replace deletes the running Job and starts the new one.',
+      suspend: 'Whether to stop creating Jobs. Running Jobs are not affected. Defaults to false.',
+      jobTemplate: 'Template for the Job that is created on each run.',
+      successfulJobsHistoryLimit: 'Number of successful Jobs to keep. Defaults to 3.',
+      failedJobsHistoryLimit: 'Number of failed Jobs to keep. Defaults to 1.',
     },
   ],
   CronJobStatus: [
-    'When a CronJob last made a Job.',
-    { active: 'Jobs that run.', lastScheduleTime: 'When the last one was due.', lastSuccessfulTime: 'When one last succeeded.' },
+    'The observed state of a CronJob.',
+    {
+      active: 'References to the Jobs that are currently running.',
+      lastScheduleTime: 'Scheduled time of the most recently created Job.',
+      lastSuccessfulTime: 'Time when a Job last completed successfully.',
+    },
   ],
 })

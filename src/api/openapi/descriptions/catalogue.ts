@@ -58,7 +58,7 @@ export class Catalogue {
   /** Of a type, by its OpenAPI name ("io.k8s.api.core.v1.Pod"). */
   type(id: string): string | undefined {
     const kind = /\.(\w+)List$/.exec(id)?.[1]
-    return this.#find(id)?.[0] ?? (kind && `Objects of kind ${kind}.`)
+    return this.#find(id)?.[0] ?? (kind && `A list of ${kind} objects.`)
   }
 
   field(id: string, name: string): string | undefined {

@@ -1,13 +1,13 @@
-/** What a type is, then what each of its fields says. Plain sentences in this project's own words: `kubectl explain` prints them. */
+/** The description of a type, followed by those of its fields. `kubectl explain` prints each one alone, so each must make sense alone. */
 export type TypeDescription = readonly [about: string, fields?: Readonly<Record<string, string>>]
 
-/** By the type's name within its package: "PodSpec". */
+/** Descriptions, keyed by the name of the type within its package, such as "PodSpec". */
 export type Descriptions = Readonly<Record<string, TypeDescription>>
 
-/** Fields that every kind has. How the first words go is part of the API: upstream's conformance tests look for them in `kubectl explain`. */
+/** Fields that all kinds share. The conformance tests look for "APIVersion defines" and "Standard object's metadata", so keep those words. */
 export const commonFields: Readonly<Record<string, string>> = {
-  apiVersion: 'APIVersion defines in which group and version of the API this object is written, such as apps/v1.',
-  kind: 'What the object is, in CamelCase, such as Deployment. It cannot be changed.',
-  metadata: "Standard object's metadata: its name, namespace, labels, owners and what else every object has.",
-  items: 'The objects found.',
+  apiVersion: 'APIVersion defines the API group and version that this object uses, such as apps/v1.',
+  kind: 'Type of the object, in CamelCase, such as Deployment. Immutable.',
+  metadata: "Standard object's metadata. For a single object, it includes the name, namespace, labels and annotations.",
+  items: 'Objects in the list.',
 }

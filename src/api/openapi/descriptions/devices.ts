@@ -1,230 +1,296 @@
-/** Devices that are given out by claims: resource.k8s.io (KEP-4381). */
+/** Describes the resource.k8s.io API group: dynamic resource allocation (KEP-4381). */
 import type { Descriptions } from './description.js'
 
-const driver = 'Name of the driver.'
-const pool = 'The pool of the device.'
-const device = 'Name of the device.'
-const selectors = 'What a device must be like. All must hold.'
-const tolerations = 'Taints of devices that do not matter.'
-const bindingConditions = 'Conditions that must be True in the status of the claim before the pod may be bound.'
-const bindingFailureConditions = 'Conditions of which any that is True means that it will not come to that.'
+const driver = 'Name of the dynamic resource allocation (DRA) driver.'
+const pool = 'Name of the resource pool that contains the device.'
+const device = 'Name of the device within its pool.'
+const selectors = 'Selectors that a device must all match.'
+const tolerations = 'Tolerations that allow devices with matching taints to be allocated.'
+const bindingConditions =
+  "Condition types that must all be True in the device's entry in the ResourceClaim status before the pod is bound to a node."
+const bindingFailureConditions =
+  "Condition types that indicate a binding failure. If any of them is True in the device's entry in the ResourceClaim status, the pod is not bound."
 const request = {
-  deviceClassName: 'The DeviceClass.',
+  deviceClassName: 'Name of the DeviceClass to allocate devices from.',
   selectors,
-  allocationMode: 'ExactCount (default) wants so many; All wants all that fit on the node.',
-  count: 'How many, with ExactCount. 1 by default.',
+  allocationMode:
+    'How many devices to allocate. ExactCount (default) allocates the number in count. All allocates every matching device that the node can access.',
+  count: 'Number of devices to allocate if allocationMode is ExactCount. Defaults to 1.',
   tolerations,
-  capacity: 'How much of a device that several can share.',
+  capacity:
+    'Capacity that the request needs from each device. On a device that allows multiple allocations, the request consumes this amount.',
 }
-const opaque = 'Settings that only the driver understands.'
-const requests = 'Names of the requests that it is for. All when it is not set.'
-const nodes = {
-  nodeName: 'The one node.',
-  nodeSelector: 'Nodes like these.',
-  allNodes: 'All nodes.',
-}
+const opaque = 'Driver-specific configuration, which Kubernetes passes to the driver without interpreting it.'
+const requests = 'Names of the requests that this entry applies to. If empty, it applies to all requests in the ResourceClaim.'
 
 export const devices = (): Descriptions => ({
-  ResourceClaim: ['A wish for devices, such as a GPU. Pods use them by it.', { spec: 'What is wished for.', status: 'What it has got.' }],
-  ResourceClaimSpec: ['What devices are wished for. It cannot be changed.', { devices: 'The devices.' }],
-  ResourceClaimTemplate: ['Claims that are made for pods, one for each.', { spec: 'The claims.' }],
-  ResourceClaimTemplateSpec: ['Claims that are made for pods.', { metadata: 'Their labels and annotations.', spec: 'What they wish for.' }],
+  ResourceClaim: [
+    'A request for devices, such as GPUs, through dynamic resource allocation (DRA). Pods refer to a ResourceClaim to use its devices.',
+    { spec: 'Devices to allocate, and their configuration. Immutable.', status: 'Allocated devices, and the pods that can use them.' },
+  ],
+  ResourceClaimSpec: ['The desired state of a ResourceClaim.', { devices: 'Device requests, with their constraints and configuration.' }],
+  ResourceClaimTemplate: [
+    'A template from which a separate ResourceClaim is created for each pod that refers to it.',
+    { spec: 'Metadata and spec of the generated ResourceClaims. Immutable.' },
+  ],
+  ResourceClaimTemplateSpec: [
+    'The contents of the ResourceClaims that a template generates.',
+    { metadata: 'Labels and annotations for each generated ResourceClaim.', spec: 'Spec for each generated ResourceClaim.' },
+  ],
   DeviceClaim: [
-    'Devices that are wished for.',
+    'The devices that a ResourceClaim requests.',
     {
-      requests: 'The devices, in groups. All are met or none.',
-      constraints: 'What they must have in common.',
-      config: 'Settings for their drivers.',
+      requests: 'Requests for devices. The ResourceClaim is allocated only if all requests can be satisfied.',
+      constraints: 'Constraints that the allocated devices must satisfy as a set.',
+      config: 'Configuration to pass to the drivers of the allocated devices.',
     },
   ],
   DeviceRequest: [
-    'Devices of one kind: exactly these, or the first that can be had.',
+    'A request for one or more devices. Set either exactly or firstAvailable.',
     {
-      name: 'Its name, for containers, constraints and settings.',
-      exactly: 'What is wished for.',
-      firstAvailable: 'Several wishes, the best first.',
+      name: 'Name that containers, constraints and configuration entries use to refer to the request.',
+      exactly: 'Devices to allocate, with no alternatives.',
+      firstAvailable: 'Alternative subrequests, in order of preference. The scheduler uses the first one that it can satisfy.',
     },
   ],
   ExactDeviceRequest: [
-    'Devices of one kind.',
-    { ...request, adminAccess: 'For looking after devices that others use. Only in namespaces that allow it.' },
-  ],
-  DeviceSubRequest: ['One of several wishes.', { name: 'Its name: REQUEST/NAME.', ...request }],
-  DeviceSelector: ['What a device must be like.', { cel: 'An expression.' }],
-  CELDeviceSelector: [
-    'An expression about a device.',
-    { expression: 'CEL that gives true for devices that fit, such as device.attributes["gpu.example.com"].model == "a1".' },
-  ],
-  CapacityRequirements: ['How much of a device.', { requests: 'How much of each capacity.' }],
-  DeviceConstraint: [
-    'What devices must have in common. One of the two attributes.',
+    'A request for devices of one DeviceClass.',
     {
-      requests,
-      matchAttribute: 'An attribute that must be the same for all, such as gpu.example.com/numa.',
-      distinctAttribute: 'An attribute that must be different for each.',
+      ...request,
+      adminAccess:
+        'Whether to request administrative access, for example to monitor devices that other pods use. Allowed only in namespaces that have the label resource.kubernetes.io/admin-access: "true".',
     },
   ],
-  DeviceClaimConfiguration: ['Settings for devices.', { requests, opaque }],
-  DeviceClassConfiguration: ['Settings for devices.', { opaque }],
-  DeviceAllocationConfiguration: ['Settings for devices.', { source: 'FromClass or FromClaim.', requests, opaque }],
-  OpaqueDeviceConfiguration: ['Settings that only the driver understands.', { driver, parameters: 'Any JSON, at most 10 KiB.' }],
-  DeviceClass: ['A kind of devices with a name, made by an administrator.', { spec: 'Which devices.' }],
+  DeviceSubRequest: [
+    'One of the alternatives in a device request.',
+    { name: 'Name of the subrequest. Other fields refer to it as REQUEST/SUBREQUEST.', ...request },
+  ],
+  DeviceSelector: ['A criterion for selecting devices.', { cel: 'Selects devices with a Common Expression Language (CEL) expression.' }],
+  CELDeviceSelector: [
+    'A CEL expression that is evaluated for each candidate device.',
+    { expression: 'CEL expression that returns true for matching devices, such as device.attributes["gpu.example.com"].model == "a1".' },
+  ],
+  CapacityRequirements: [
+    'The capacity that a request needs from a device.',
+    { requests: 'Required amount of each capacity, by capacity name.' },
+  ],
+  DeviceConstraint: [
+    'A constraint on a set of allocated devices. Set either matchAttribute or distinctAttribute.',
+    {
+      requests,
+      matchAttribute: 'Attribute that must have the same value on all the devices, such as gpu.example.com/numa.',
+      distinctAttribute: 'Attribute that must have a different value on each device.',
+    },
+  ],
+  DeviceClaimConfiguration: ['Device configuration that a ResourceClaim specifies.', { requests, opaque }],
+  DeviceClassConfiguration: ['Device configuration that a DeviceClass specifies.', { opaque }],
+  DeviceAllocationConfiguration: [
+    'Device configuration that applies to an allocation.',
+    { source: 'Origin of the configuration: FromClass for a DeviceClass, or FromClaim for the ResourceClaim.', requests, opaque },
+  ],
+  OpaqueDeviceConfiguration: [
+    'Configuration in a format that the driver defines.',
+    { driver, parameters: 'Configuration parameters for the driver, as arbitrary JSON of at most 10 KiB.' },
+  ],
+  DeviceClass: [
+    'A category of devices that ResourceClaims can request. An administrator or a driver creates it.',
+    { spec: 'Devices that belong to the class, and their configuration.' },
+  ],
   DeviceClassSpec: [
-    'Which devices a class has.',
+    'The device selectors and configuration of a DeviceClass.',
     {
       selectors,
-      config: 'Settings for their drivers.',
-      extendedResourceName: 'Name by which pods can also ask for them as for any other resource.',
+      config: 'Configuration to pass to the driver for every device that is allocated through this class.',
+      extendedResourceName:
+        'Extended resource name, such as example.com/gpu, that containers can use to request devices of this class without a ResourceClaim of their own.',
     },
   ],
   ResourceClaimStatus: [
-    'What a claim has got.',
+    'The observed state of a ResourceClaim.',
     {
-      allocation: 'The devices. Nothing yet when it is not set.',
-      reservedFor: 'Who may use them. At most 256.',
-      devices: 'What drivers say of them.',
+      allocation: 'Devices that are allocated to the ResourceClaim. Unset until allocation succeeds.',
+      reservedFor: 'Consumers, usually pods, that are allowed to use the ResourceClaim. The list can have at most 256 entries.',
+      devices: 'Status of each allocated device, as reported by its driver.',
     },
   ],
   ResourceClaimConsumerReference: [
-    'Who may use a claim.',
-    { apiGroup: 'Its group. Empty for the core one.', resource: 'Its resource, such as pods.', name: 'Its name.', uid: 'Its uid.' },
+    'A reference to a consumer of a ResourceClaim, in the same namespace.',
+    {
+      apiGroup: 'API group of the consumer. Empty for the core group.',
+      resource: 'Resource type of the consumer, such as pods.',
+      name: 'Name of the consumer.',
+      uid: 'UID of the consumer.',
+    },
   ],
   AllocationResult: [
-    'Devices that were given out.',
+    'The result of allocating a ResourceClaim.',
     {
-      devices: 'The devices.',
-      nodeSelector: 'Nodes from which they can be reached. All when it is not set.',
-      allocationTimestamp: 'When.',
+      devices: 'Allocated devices and their configuration.',
+      nodeSelector: 'Nodes that can access the allocated devices. If unset, all nodes can access them.',
+      allocationTimestamp: 'Time when the devices were allocated.',
     },
   ],
   DeviceAllocationResult: [
-    'Devices that were given out.',
-    { results: 'One for each device.', config: 'Settings of class and claim, in this order.' },
+    'The devices and configuration of an allocation.',
+    {
+      results: 'Allocated devices, with one entry for each device.',
+      config: 'Configuration from the DeviceClasses, followed by configuration from the ResourceClaim.',
+    },
   ],
   DeviceRequestAllocationResult: [
-    'A device that was given out.',
+    'One device that is allocated for a request.',
     {
-      request: 'Name of the request.',
+      request: 'Name of the request that the device was allocated for. For a subrequest, the name has the form REQUEST/SUBREQUEST.',
       driver,
       pool,
       device,
-      adminAccess: 'Whether it is for looking after it.',
-      tolerations: 'Taints that did not matter.',
+      adminAccess: 'Whether the device was allocated for administrative access.',
+      tolerations: 'Tolerations that the request had when the device was allocated.',
       bindingConditions,
       bindingFailureConditions,
-      shareID: 'Id of this part of a device that several share.',
-      consumedCapacity: 'How much of it this part has.',
+      shareID: 'ID of this share of a device that allows multiple allocations.',
+      consumedCapacity: "Amount of each of the device's capacities that this share consumes.",
     },
   ],
   AllocatedDeviceStatus: [
-    'What a driver says of a device that was given out.',
+    'The status of an allocated device, as reported by its driver.',
     {
       driver,
       pool,
       device,
-      shareID: 'Id of this part of a device that several share.',
-      conditions: 'How it fares.',
-      data: 'Anything else.',
-      networkData: 'Of a network interface.',
+      shareID: 'ID of this share of a device that allows multiple allocations.',
+      conditions: 'Conditions of the device, such as Ready.',
+      data: 'Arbitrary driver-specific data about the device.',
+      networkData: 'Network details, if the device is a network interface.',
     },
   ],
   NetworkDeviceData: [
-    'A network interface.',
+    'The details of an allocated network interface.',
     {
-      interfaceName: 'Its name in the pod.',
-      ips: 'Its addresses, with the length of their prefix.',
-      hardwareAddress: 'Its hardware address.',
+      interfaceName: 'Name of the network interface in the pod.',
+      ips: 'IP addresses of the interface, each with its prefix length, such as 192.0.2.5/24.',
+      hardwareAddress: 'Hardware address of the interface, such as its MAC address.',
     },
   ],
-  ResourceSlice: ['Some of the devices that a driver has. Kept by the driver.', { spec: 'The devices.' }],
+  ResourceSlice: [
+    'Publishes some or all of the devices in a resource pool. The dynamic resource allocation (DRA) driver creates and updates it.',
+    { spec: 'Devices that the driver publishes, and the nodes that can access them.' },
+  ],
   ResourceSliceSpec: [
-    'Some of the devices of a pool, and from where they can be reached.',
+    'The contents of a ResourceSlice. Set exactly one of nodeName, nodeSelector, allNodes and perDeviceNodeSelection.',
     {
-      driver: `${driver} It cannot be changed.`,
-      pool: 'The pool that they are in.',
-      ...nodes,
-      devices: 'The devices, at most 128.',
-      perDeviceNodeSelection: 'Whether each device says itself from where it can be reached.',
-      sharedCounters: 'What devices of the pool share.',
+      driver: `${driver} Immutable.`,
+      pool: 'Resource pool that the slice belongs to.',
+      nodeName: 'Name of the only node that can access the devices in the slice.',
+      nodeSelector: 'Selects the nodes that can access the devices in the slice.',
+      allNodes: 'Whether all nodes can access the devices in the slice.',
+      devices: 'Devices in the slice. The limit is 128 devices, or 64 if any device has taints or consumes counters.',
+      perDeviceNodeSelection: 'Whether each device specifies its own nodeName, nodeSelector or allNodes.',
+      sharedCounters: 'Counter sets that the devices in the pool consume from. Cannot be combined with devices in the same slice.',
     },
   ],
   ResourcePool: [
-    'A pool of devices.',
+    'A pool of devices, which can span several ResourceSlices.',
     {
-      name: 'Its name, often that of the node.',
-      generation: 'Counts its changes. Only slices of the newest count.',
-      resourceSliceCount: 'How many slices it has in this generation.',
+      name: 'Name of the pool. For node-local devices, this is often the name of the node.',
+      generation: 'Counter that the driver increases when the pool changes. Only slices with the highest generation are used.',
+      resourceSliceCount: 'Total number of ResourceSlices in this generation of the pool.',
     },
   ],
   Device: [
-    'A device.',
+    'A device that can be allocated to a ResourceClaim.',
     {
-      name: 'Its name, different from those of others of the pool.',
-      attributes: 'What it is like, for selectors and constraints.',
-      capacity: 'How much it has, such as memory.',
-      consumesCounters: 'What it takes of the counters of its pool.',
-      ...nodes,
-      taints: 'Keep away claims that do not tolerate them.',
-      bindsToNode: 'Whether a claim that has it is for that one node from then on.',
+      name: 'Name of the device. Must be unique within the pool.',
+      attributes: 'Attributes of the device, which selectors and constraints can match.',
+      capacity: 'Capacities of the device, such as its amount of memory.',
+      consumesCounters: "Amounts that the device consumes from the pool's shared counters while it is allocated.",
+      nodeName: 'Name of the only node that can access the device. Requires perDeviceNodeSelection.',
+      nodeSelector: 'Selects the nodes that can access the device. Requires perDeviceNodeSelection.',
+      allNodes: 'Whether all nodes can access the device. Requires perDeviceNodeSelection.',
+      taints: 'Taints of the device. They repel requests that have no matching toleration.',
+      bindsToNode: 'Whether an allocation of the device can be used only on the node that the scheduler chose when allocating it.',
       bindingConditions,
       bindingFailureConditions,
-      allowMultipleAllocations: 'Whether several claims can share it.',
-      nodeAllocatableResourceMappings: "What it takes of the node's own resources.",
+      allowMultipleAllocations: 'Whether several requests can share the device.',
+      nodeAllocatableResourceMappings:
+        "Amounts of the node's allocatable resources, such as CPU and memory, that an allocation of the device consumes.",
     },
   ],
   DeviceAttribute: [
-    'An attribute: one of these.',
+    'The value of a device attribute. Set exactly one field.',
     {
-      int: 'A whole number.',
-      bool: 'True or false.',
-      string: 'A text of at most 64 characters.',
-      version: 'A semantic version, such as 1.2.3.',
-      ints: 'Whole numbers.',
-      bools: 'True or false, several times.',
-      strings: 'Texts.',
-      versions: 'Semantic versions.',
+      int: 'Integer value of the attribute.',
+      bool: 'Boolean value of the attribute.',
+      string: 'String value of the attribute, at most 64 characters long.',
+      version: 'Semantic version value of the attribute, such as 1.2.3.',
+      ints: 'Value of the attribute as a list of integers.',
+      bools: 'Value of the attribute as a list of booleans.',
+      strings: 'Value of the attribute as a list of strings, each at most 64 characters long.',
+      versions: 'Value of the attribute as a list of semantic versions.',
     },
   ],
-  DeviceCapacity: ['How much a device has of something.', { value: 'How much.', requestPolicy: 'What parts of it can be had.' }],
-  CapacityRequestPolicy: [
-    'What parts of a capacity can be had.',
+  DeviceCapacity: [
+    'One capacity of a device, such as its memory.',
     {
-      default: 'What a claim gets that does not say.',
-      validValues: 'The sizes that there are. The next larger one is given.',
-      validRange: 'Bounds of the sizes.',
+      value: 'Total amount of the capacity that the device has.',
+      requestPolicy: 'Amounts of the capacity that one request can consume. Requires allowMultipleAllocations.',
+    },
+  ],
+  CapacityRequestPolicy: [
+    'Controls how requests consume the capacity of a shared device.',
+    {
+      default: 'Amount that a request consumes if it does not specify this capacity.',
+      validValues: 'Amounts that a request can consume, in ascending order. A request is rounded up to the next amount in the list.',
+      validRange: 'Range of amounts that a request can consume. Cannot be combined with validValues.',
     },
   ],
   CapacityRequestPolicyRange: [
-    'Bounds of parts.',
-    { min: 'The smallest.', max: 'The largest.', step: 'Between them only multiples of it, from min on.' },
-  ],
-  NodeAllocatableResourceMapping: [
-    "What a device takes of one of the node's own resources.",
+    'The range of capacity that one request can consume.',
     {
-      capacityKey: 'The capacity that says how much. One for each device when it is not set.',
-      allocationMultiplier: 'By how much that is multiplied.',
+      min: 'Smallest amount that a request can consume.',
+      max: 'Largest amount that a request can consume.',
+      step: 'Increment between valid amounts, starting from min. A request is rounded up to the next valid amount.',
     },
   ],
-  CounterSet: ['Counters that devices share.', { name: 'Its name.', counters: 'The counters.' }],
-  Counter: ['How much there is of something.', { value: 'How much.' }],
-  DeviceCounterConsumption: ['What a device takes of shared counters.', { counterSet: 'Name of the set.', counters: 'How much of each.' }],
-  DeviceTaint: [
-    'Keeps claims away from a device unless they tolerate it.',
+  NodeAllocatableResourceMapping: [
+    'Maps a device allocation to an amount of a node allocatable resource.',
     {
-      key: 'Its key.',
-      value: 'Its value.',
-      effect: 'NoSchedule gives it to nobody new, NoExecute also ends pods that use it, None does nothing.',
-      timeAdded: 'When it was added.',
+      capacityKey: 'Name of the device capacity whose consumed amount is charged to the node. If unset, each allocated device counts as 1.',
+      allocationMultiplier:
+        'Factor by which the device count or the consumed capacity is multiplied to get the amount of the node resource. Defaults to 1.',
+    },
+  ],
+  CounterSet: [
+    'A named set of counters that the devices in a pool share.',
+    { name: 'Name of the counter set. Must be unique within the pool.', counters: 'Available amount of each counter, by counter name.' },
+  ],
+  Counter: ['An amount of a resource that devices share.', { value: 'Amount of the counter.' }],
+  DeviceCounterConsumption: [
+    'The amounts that a device consumes from one counter set.',
+    {
+      counterSet: 'Name of the counter set to consume from.',
+      counters: 'Amount that the device consumes from each counter, by counter name.',
+    },
+  ],
+  DeviceTaint: [
+    'A mark on a device that repels requests without a matching toleration.',
+    {
+      key: 'Key of the taint.',
+      value: 'Optional value of the taint.',
+      effect:
+        'Effect on ResourceClaims that do not tolerate the taint. NoSchedule blocks new allocations, and NoExecute also evicts pods that use the device. None is informational only.',
+      timeAdded: 'Time when the taint was added to the device.',
     },
   ],
   DeviceToleration: [
-    'A taint of devices that does not matter.',
+    'Allows a request to use devices that have a matching taint.',
     {
-      key: 'Key of the taint. Empty with operator Exists: every taint.',
-      operator: 'Equal (default) compares the value, Exists does not.',
-      value: 'Value of the taint. Empty with Exists.',
-      effect: 'Effect of the taint. Empty: every effect.',
-      tolerationSeconds: 'How long pods stay after a NoExecute taint appeared. For ever when it is not set.',
+      key: 'Taint key to tolerate. An empty key matches all keys and requires the Exists operator.',
+      operator: "How to compare the taint's value. Equal (default) requires the same value, and Exists accepts any value.",
+      value: 'Taint value to compare with. Must be empty if operator is Exists.',
+      effect: 'Taint effect to tolerate, such as NoSchedule or NoExecute. An empty value matches all effects.',
+      tolerationSeconds:
+        'Seconds that pods can keep using the device after a matching NoExecute taint is added. If unset, they are never evicted.',
     },
   ],
 })

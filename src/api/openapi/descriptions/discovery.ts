@@ -1,53 +1,59 @@
 import type { Descriptions } from './description.js'
 
-/** What a server says of itself, and how it tells of changes. */
+/** Describes the discovery documents and watch events. */
 export const serverDiscovery = (): Descriptions => ({
   APIVersions: [
-    'The versions of the core group.',
-    { versions: 'Their names, such as v1.', serverAddressByClientCIDRs: 'Where clients reach the server, by their own address.' },
+    'The versions of the core API group that the API server serves.',
+    {
+      versions: 'Names of the served versions, such as v1.',
+      serverAddressByClientCIDRs: 'API server addresses to use from each client network.',
+    },
   ],
   ServerAddressByClientCIDR: [
-    'Where clients of one network reach the server.',
-    { clientCIDR: 'The network that they are in.', serverAddress: 'Host and port of the server.' },
-  ],
-  APIGroupList: ['The groups that are served.', { groups: 'Each with its versions.' }],
-  APIGroup: [
-    'A group of the API.',
+    'The API server address for clients in one network.',
     {
-      name: 'Its name, such as apps.',
-      versions: 'The versions that are served of it.',
-      preferredVersion: 'The one to use unless there is a reason for another.',
-      serverAddressByClientCIDRs: 'Where clients reach the server, by their own address.',
+      clientCIDR: 'IP range of the clients, in CIDR notation.',
+      serverAddress: 'Host and port at which these clients can reach the API server.',
+    },
+  ],
+  APIGroupList: ['The API groups that the API server serves.', { groups: 'Served API groups, each with its versions.' }],
+  APIGroup: [
+    'An API group and its versions.',
+    {
+      name: 'Name of the API group, such as apps.',
+      versions: 'Served versions of the API group.',
+      preferredVersion: 'Version that clients should use by default.',
+      serverAddressByClientCIDRs: 'API server addresses to use from each client network.',
     },
   ],
   GroupVersionForDiscovery: [
-    'A version of a group.',
-    { groupVersion: 'Group and version, such as apps/v1.', version: 'The version alone, such as v1.' },
+    'One version of an API group.',
+    { groupVersion: 'API group and version, such as apps/v1.', version: 'Version without the API group, such as v1.' },
   ],
   APIResourceList: [
-    'The resources of a group-version.',
-    { groupVersion: 'Group and version, such as apps/v1.', resources: 'Resources and their subresources.' },
+    'The resources in one version of an API group.',
+    { groupVersion: 'API group and version, such as apps/v1.', resources: 'Resources and subresources that this version serves.' },
   ],
   APIResource: [
-    'A resource, or a subresource.',
+    'A resource or subresource that the API server serves.',
     {
-      name: 'Its name in URLs, such as deployments or deployments/scale.',
-      singularName: 'Its name when it is one, such as deployment.',
-      namespaced: 'Whether its objects are in namespaces.',
-      group: 'Group of its kind, where that is another one.',
-      version: 'Version of its kind, where that is another one.',
-      kind: 'Kind of its objects.',
-      verbs: 'What may be done with it, such as get and list.',
-      shortNames: 'Shorter names for the command line, such as deploy.',
-      categories: 'Names under which it is listed together with others, such as all.',
-      storageVersionHash: 'Another one when its objects are stored in another version.',
+      name: 'Plural name of the resource, as used in URLs, such as deployments or deployments/scale.',
+      singularName: 'Singular name of the resource, such as deployment.',
+      namespaced: 'Whether the resource is namespaced rather than cluster-scoped.',
+      group: "API group of the resource's kind. Empty if it is the group of the enclosing list.",
+      version: "API version of the resource's kind. Empty if it is the version of the enclosing list.",
+      kind: "Kind of the resource's objects, such as Deployment.",
+      verbs: 'API verbs that the resource supports, such as get and list.',
+      shortNames: 'Abbreviations that kubectl accepts for the resource, such as deploy.',
+      categories: 'Categories that include the resource, such as all for `kubectl get all`.',
+      storageVersionHash: "Opaque value that changes when the resource's storage version changes.",
     },
   ],
   WatchEvent: [
-    'A change, as a watch tells it.',
+    'One event in a watch stream.',
     {
-      type: 'ADDED, MODIFIED, DELETED, BOOKMARK or ERROR.',
-      object: 'The object after the change, or as it was before its deletion; a Status for an error.',
+      type: 'Type of the event: ADDED, MODIFIED, DELETED, BOOKMARK or ERROR.',
+      object: 'State of the object after the change. For DELETED, this is the last state of the object. For ERROR, this is a Status.',
     },
   ],
 })

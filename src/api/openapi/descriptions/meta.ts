@@ -2,126 +2,151 @@ import type { Descriptions } from './description.js'
 import { condition } from './shared.js'
 
 export const quantity = (): Descriptions => ({
-  Quantity: ['A number with a unit, such as 500m (a half), 2Gi (2 x 1024^3) or 3k (3000).'],
+  Quantity: ['A number with an optional decimal or binary suffix, such as 500m (0.5), 3k (3000) or 2Gi (2 x 1024^3).'],
 })
 
-export const intOrString = (): Descriptions => ({ IntOrString: ['A whole number, or a string such as "25%" or the name of a port.'] })
+export const intOrString = (): Descriptions => ({ IntOrString: ['An integer, or a string such as "25%" or a port name.'] })
 
-export const rawExtension = (): Descriptions => ({ RawExtension: ['An object of any kind.'] })
+export const rawExtension = (): Descriptions => ({ RawExtension: ['An embedded object of any kind.'] })
 
 export const meta = (): Descriptions => ({
-  Time: ['A time to the second, such as 2026-01-31T12:00:00Z (RFC 3339).'],
-  MicroTime: ['A time to the microsecond, such as 2026-01-31T12:00:00.000000Z (RFC 3339).'],
-  FieldsV1: ['Fields as a tree: f:NAME is a member, k:{...} an item by its keys, v:VALUE an item by its value, and . the thing itself.'],
+  Time: ['An RFC 3339 timestamp with a precision of one second, such as 2026-01-31T12:00:00Z.'],
+  MicroTime: ['An RFC 3339 timestamp with a precision of one microsecond, such as 2026-01-31T12:00:00.000000Z.'],
+  FieldsV1: [
+    'A set of fields, encoded as a tree. In its keys, f:NAME is a field, k:{...} is a list item identified by its keys, v:VALUE is a list item identified by its value, and "." is the enclosing field itself.',
+  ],
   ObjectMeta: [
-    'What every object has.',
+    'Metadata that every stored object has.',
     {
-      name: 'Its name, different from those of others of its kind in the namespace. It cannot be changed.',
-      generateName: 'Beginning of a name that the server makes up, when name is not set.',
-      namespace: 'The namespace that it is in. It cannot be changed.',
-      selfLink: 'No longer used.',
-      uid: 'Tells it from others that had its name before. Set by the server.',
-      resourceVersion: 'Changes with each change. Send it back to be refused if somebody was faster. Compare it only for equality.',
-      generation: 'Counts the changes of what is wanted. Set by the server.',
-      creationTimestamp: 'CreationTimestamp is a timestamp of when it was made. Set by the server.',
-      deletionTimestamp: 'When it is to be gone, once somebody has deleted it. Set by the server.',
-      deletionGracePeriodSeconds: 'Seconds that it had for that. Set by the server.',
-      labels: 'Short words by which objects are chosen, such as app: web.',
-      annotations: 'Texts of any kind for tools and people. Nothing is chosen by them.',
-      ownerReferences: 'Objects that it belongs to. When all of them are gone it goes too.',
-      finalizers: 'Who has something to do before it may go. It goes when the list is empty.',
-      managedFields: 'Who has set which fields. Kept by the server for server-side apply.',
+      name: 'Name of the object. Must be unique among objects of the same resource type in the namespace, or in the cluster for cluster-scoped resources. Immutable.',
+      generateName: 'Prefix from which the API server generates a unique name by adding a random suffix. Used only if name is unset.',
+      namespace: 'Namespace that contains the object. Empty for cluster-scoped objects. Immutable.',
+      selfLink: 'Deprecated. The API server does not set this field.',
+      uid: 'Unique ID of the object, which distinguishes it from earlier objects with the same name. Set by the API server.',
+      resourceVersion:
+        'Version of the stored object, which changes with every write. Send it back unchanged in an update, and the update fails with a conflict if another client has modified the object. Set by the API server.',
+      generation: 'Counter that increases when the desired state of the object changes. Set by the API server.',
+      // The conformance tests look for the first four words.
+      creationTimestamp: 'CreationTimestamp is a timestamp that records when the object was created. Set by the API server.',
+      deletionTimestamp:
+        'Time when the grace period for deleting the object ends. The API server sets it when deletion is requested. The object remains until all its finalizers are removed.',
+      deletionGracePeriodSeconds:
+        'Grace period for deleting the object, in seconds. The API server sets it together with deletionTimestamp.',
+      labels: 'Key-value pairs that identify the object, such as app: web. Label selectors match on them.',
+      annotations: 'Key-value pairs that hold arbitrary information for tools and people. Selectors cannot match on them.',
+      ownerReferences: 'Objects that own this object. The garbage collector deletes this object after all its owners are deleted.',
+      finalizers:
+        'Names of cleanup tasks that block deletion of the object. Each controller removes its finalizer when it finishes, and deletion completes when the list is empty.',
+      managedFields: 'Record of the fields that each field manager owns. The API server maintains it for server-side apply.',
     },
   ],
   ListMeta: [
-    'What every list has.',
+    'Metadata of a list of objects.',
     {
-      selfLink: 'No longer used.',
-      resourceVersion: 'The state that the list shows. A watch can go on from there.',
-      continue: 'Ask with it for the next part of the list. Empty at the end.',
-      remainingItemCount: 'About how many more there are.',
-      shardInfo: 'Which part of all objects the list has, if only a part was asked for.',
+      selfLink: 'Deprecated. The API server does not set this field.',
+      resourceVersion: 'Resource version at which the list was read. Start a watch from it to receive all later changes.',
+      continue:
+        'Token for the next page of a paginated list. Pass it as the continue parameter of the next request. Empty on the last page.',
+      remainingItemCount: 'Estimated number of objects on the remaining pages of a paginated list.',
+      shardInfo: 'Shard that the list covers. Set only if the request used a shard selector.',
     },
   ],
-  ShardInfo: ['A part of all objects.', { selector: 'What was asked for.' }],
+  ShardInfo: ['The subset of a collection that a sharded list covers.', { selector: 'Shard selector that the request specified.' }],
   OwnerReference: [
-    'An object that another one belongs to, in the same namespace or in none.',
+    'A reference to the owner of an object. The owner must be cluster-scoped or in the same namespace as the object.',
     {
-      apiVersion: 'Its group and version.',
-      kind: 'Its kind.',
-      name: 'Its name.',
-      uid: 'Its uid.',
-      controller: 'Whether it manages the object. Only one may.',
-      blockOwnerDeletion: 'Whether it stays, when deleted in the foreground, until this object is gone.',
+      apiVersion: 'API group and version of the owner.',
+      kind: 'Kind of the owner.',
+      name: 'Name of the owner.',
+      uid: 'UID of the owner.',
+      controller: 'Whether the owner is the controller that manages this object. An object can have only one controller.',
+      blockOwnerDeletion: 'Whether foreground deletion of the owner waits until this object is deleted. Defaults to false.',
     },
   ],
   ManagedFieldsEntry: [
-    'Fields that somebody has set.',
+    'The fields of an object that one field manager owns.',
     {
-      manager: 'Who.',
-      operation: 'Apply, or Update for any other way.',
-      apiVersion: 'Group and version that the fields are written in.',
-      time: 'When it last changed.',
-      fieldsType: 'FieldsV1.',
-      fieldsV1: 'The fields, as a tree.',
-      subresource: 'The subresource that they were set by. Empty for the object itself.',
+      manager: 'Name of the field manager, such as kubectl.',
+      operation: 'Type of request that set the fields: Apply for server-side apply, or Update for any other write.',
+      apiVersion: 'API group and version that the field paths refer to.',
+      time: 'Time when the field manager last changed its fields.',
+      fieldsType: 'Format of the field set. Always FieldsV1.',
+      fieldsV1: 'Fields that the field manager owns, encoded as a tree.',
+      subresource: 'Subresource through which the fields were set, such as status. Empty for the main resource.',
     },
   ],
   LabelSelector: [
-    'Chooses objects by their labels. All of it must hold; an empty one chooses everything, a missing one nothing.',
-    { matchLabels: 'Labels that an object must have, with their values.', matchExpressions: 'Further conditions.' },
+    'Selects objects by their labels. An object must meet all requirements. An empty selector matches every object, and an omitted selector usually matches none.',
+    {
+      matchLabels: 'Labels that an object must have, with exactly these values.',
+      matchExpressions: 'Set-based label requirements. An object must meet all of them.',
+    },
   ],
   LabelSelectorRequirement: [
-    'A condition about one label.',
-    { key: 'The label.', operator: 'In, NotIn, Exists or DoesNotExist.', values: 'Some for In and NotIn, none otherwise.' },
+    'A requirement on one label of an object.',
+    {
+      key: 'Key of the label to test.',
+      operator: 'Test to apply to the label: In, NotIn, Exists or DoesNotExist.',
+      values: 'Values to compare the label with. Required for In and NotIn. Must be empty for Exists and DoesNotExist.',
+    },
   ],
   FieldSelectorRequirement: [
-    'A condition about one field.',
-    { key: 'The field.', operator: 'In, NotIn, Exists or DoesNotExist.', values: 'Some for In and NotIn, none otherwise.' },
-  ],
-  Condition: ['One aspect of an object.', { ...condition, observedGeneration: 'The metadata.generation that it is about.' }],
-  DeleteOptions: [
-    'How an object is deleted.',
+    'A requirement on one field of an object.',
     {
-      gracePeriodSeconds: 'Seconds that it has to end by itself. 0 deletes it at once.',
-      preconditions: 'What must hold for it to be deleted.',
-      orphanDependents: 'Of old. See propagationPolicy.',
-      propagationPolicy: 'What becomes of what belongs to it: Background deletes it afterwards, Foreground before, Orphan leaves it.',
-      dryRun: 'All: everything is checked and nothing is done.',
-      ignoreStoreReadErrorWithClusterBreakingPotential: 'Deletes an object that can no longer be read, whatever else it may leave behind.',
+      key: 'Path of the field to test.',
+      operator: 'Test to apply to the field: In, NotIn, Exists or DoesNotExist.',
+      values: 'Values to compare the field with. Required for In and NotIn. Must be empty for Exists and DoesNotExist.',
+    },
+  ],
+  Condition: [
+    'A status condition of an object.',
+    { ...condition, observedGeneration: 'The metadata.generation that this condition reflects.' },
+  ],
+  DeleteOptions: [
+    'Options for a delete request.',
+    {
+      gracePeriodSeconds:
+        'Seconds that the object has to terminate gracefully. 0 deletes it immediately. The default depends on the object.',
+      preconditions: 'Values that the object must have to be deleted. If they do not match, the request fails with 409 Conflict.',
+      orphanDependents: 'Whether to keep the dependents of the object. Deprecated: use propagationPolicy.',
+      propagationPolicy:
+        'How the garbage collector handles dependents. Background deletes them after the object, Foreground deletes them before the object, and Orphan keeps them.',
+      dryRun: 'Set to All to validate the request without deleting anything.',
+      ignoreStoreReadErrorWithClusterBreakingPotential:
+        'Whether to force the deletion of an object that cannot be read from storage. This skips finalizers and preconditions, and can break workloads that depend on the object.',
     },
   ],
   Preconditions: [
-    'What must hold for a deletion.',
-    { uid: 'The uid that the object must have.', resourceVersion: 'The resourceVersion that it must have.' },
+    'Values that an object must have for a request to proceed.',
+    { uid: 'UID that the object must have.', resourceVersion: 'Resource version that the object must have.' },
   ],
   Status: [
-    'An answer that is no object: what went wrong, or that something was done.',
+    'The result of a request that failed or that has no object to return.',
     {
-      status: 'Success or Failure.',
-      message: 'What happened, in words.',
-      reason: 'What went wrong, in one word, such as NotFound.',
-      details: 'More about it.',
-      code: 'The code of HTTP.',
+      status: 'Outcome of the request: Success or Failure.',
+      message: 'Human-readable description of the outcome.',
+      reason: 'Machine-readable reason for the failure, such as NotFound.',
+      details: 'Additional information about the outcome, such as the affected object and the invalid fields.',
+      code: 'HTTP status code of the response.',
     },
   ],
   StatusDetails: [
-    'More about an answer.',
+    'Additional information about the outcome of a request.',
     {
-      name: 'Name of the object.',
-      group: 'Its group.',
-      kind: 'Its kind, or resource.',
-      uid: 'Its uid.',
-      causes: 'All that was wrong.',
-      retryAfterSeconds: 'Try again after so many seconds.',
+      name: 'Name of the affected object.',
+      group: 'API group of the affected object.',
+      kind: 'Kind or resource name of the affected object.',
+      uid: 'UID of the affected object.',
+      causes: 'Individual problems that caused the failure.',
+      retryAfterSeconds: 'Seconds that the client should wait before it retries the request.',
     },
   ],
   StatusCause: [
-    'One thing that was wrong.',
+    'One problem that caused a request to fail.',
     {
-      reason: 'What, in one word, such as FieldValueRequired.',
-      message: 'What, in words.',
-      field: 'Where, such as spec.containers[0].name.',
+      reason: 'Machine-readable type of the problem, such as FieldValueRequired.',
+      message: 'Human-readable description of the problem.',
+      field: 'Path of the field that has the problem, such as spec.containers[0].name.',
     },
   ],
 })

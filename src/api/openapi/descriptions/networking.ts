@@ -1,168 +1,237 @@
-/** How pods are reached: networking, discovery. */
+/** Describes the networking and discovery API groups. */
 import type { Descriptions } from './description.js'
 
-const protocol = 'TCP, UDP or SCTP.'
+const protocol = 'Protocol of the port: TCP, UDP or SCTP.'
 
 export const networking = (): Descriptions => ({
   Ingress: [
-    'Leads requests from outside to Services, by host and path. It needs an ingress controller.',
-    { spec: 'Which requests go where.', status: 'Where it can be reached.' },
+    'Routes HTTP and HTTPS requests from outside the cluster to Services, by host and path. An Ingress has no effect without an ingress controller.',
+    {
+      spec: 'Routing rules and TLS settings of the Ingress.',
+      status: 'Addresses at which the Ingress is reachable. Set by the ingress controller.',
+    },
   ],
   IngressSpec: [
-    'Which requests go where.',
+    'The desired state of an Ingress.',
     {
-      ingressClassName: 'The IngressClass, and so the controller, that serves it. The default one when it is not set.',
-      defaultBackend: 'Where requests go that no rule fits.',
-      tls: 'Certificates, by host.',
-      rules: 'Which requests go where. Without any, all go to defaultBackend.',
+      ingressClassName:
+        'Name of the IngressClass, which selects the controller that implements the Ingress. If unset, the default IngressClass is used.',
+      defaultBackend: 'Backend for requests that match no rule. Required if there are no rules.',
+      tls: 'TLS certificates to serve, and the hosts that each one covers.',
+      rules: 'Rules that route requests to backends by host and path. If there are no rules, all requests go to defaultBackend.',
     },
   ],
   IngressRule: [
-    'Where requests to one host go.',
-    { host: 'The name of the host. "*." may stand before it; any host when it is not set.', http: 'Its paths.' },
-  ],
-  HTTPIngressRuleValue: ['Where the paths of a host go.', { paths: 'The paths. The longest that fits counts.' }],
-  HTTPIngressPath: [
-    'Where requests to one path go.',
+    'The routing rules for one host.',
     {
-      path: 'The path. It begins with /.',
-      pathType: 'Exact is this path alone, Prefix also those below it, part by part. ImplementationSpecific leaves it to the controller.',
-      backend: 'Where they go.',
+      host: 'Hostname that the rule applies to, such as app.example.com or *.example.com. If unset, the rule applies to all hosts.',
+      http: 'Routes requests for the host to backends by URL path.',
+    },
+  ],
+  HTTPIngressRuleValue: [
+    'The path-based routes of a host.',
+    { paths: 'URL paths and their backends. If several paths match a request, the longest one wins.' },
+  ],
+  HTTPIngressPath: [
+    'Routes requests for a URL path to a backend.',
+    {
+      path: 'URL path to match. Must start with /.',
+      pathType:
+        'How the path is matched. Exact matches only this path. Prefix also matches its subpaths, comparing whole path segments. ImplementationSpecific depends on the ingress controller.',
+      backend: 'Backend that receives the matching requests.',
     },
   ],
   IngressBackend: [
-    'Where requests go: one of these.',
-    { service: 'A Service of this namespace.', resource: 'Any other object of this namespace that the controller knows.' },
-  ],
-  IngressServiceBackend: ['A port of a Service.', { name: 'Name of the Service.', port: 'The port.' }],
-  ServiceBackendPort: ['A port, by name or by number.', { name: 'Its name.', number: 'Its number.' }],
-  IngressTLS: [
-    'A certificate for some hosts.',
-    { hosts: 'The hosts. They must be in the certificate.', secretName: 'Secret of type kubernetes.io/tls with it.' },
-  ],
-  IngressStatus: ['Where an Ingress can be reached.', { loadBalancer: 'Its load balancer.' }],
-  IngressLoadBalancerStatus: ['A load balancer.', { ingress: 'Where it can be reached.' }],
-  IngressLoadBalancerIngress: ['An entry of a load balancer.', { ip: 'Its address.', hostname: 'Its name.', ports: 'How its ports fare.' }],
-  IngressPortStatus: ['How a port fares.', { port: 'Number of the port.', protocol, error: 'What is wrong, in one word.' }],
-  IngressClass: ['A kind of Ingress, and who serves it. An annotation makes one the default.', { spec: 'Who serves it.' }],
-  IngressClassSpec: [
-    'Who serves Ingresses of a class.',
+    'The destination of requests. Set either service or resource.',
     {
-      controller: 'Name of the controller, such as example.com/ingress. It cannot be changed.',
-      parameters: 'An object with further settings for it.',
+      service: "Service in the Ingress's namespace that receives the requests.",
+      resource: "Object in the Ingress's namespace to use instead of a Service. The ingress controller must support its kind.",
+    },
+  ],
+  IngressServiceBackend: [
+    'A Service port that receives requests from an Ingress.',
+    { name: 'Name of the Service.', port: 'Service port to send requests to.' },
+  ],
+  ServiceBackendPort: [
+    'A reference to a port of a Service. Set either name or number.',
+    { name: 'Name of the Service port.', number: 'Number of the Service port.' },
+  ],
+  IngressTLS: [
+    'A TLS certificate for a set of hosts.',
+    {
+      hosts: 'Hosts to serve with the certificate. The certificate must be valid for each of them.',
+      secretName: 'Name of the kubernetes.io/tls Secret that holds the certificate and its private key.',
+    },
+  ],
+  IngressStatus: ['The observed state of an Ingress.', { loadBalancer: 'Status of the load balancer that serves the Ingress.' }],
+  IngressLoadBalancerStatus: [
+    "The status of an Ingress's load balancer.",
+    { ingress: 'Addresses at which clients can reach the load balancer.' },
+  ],
+  IngressLoadBalancerIngress: [
+    'One address of a load balancer.',
+    {
+      ip: 'IP address of the load balancer.',
+      hostname: 'DNS name of the load balancer.',
+      ports: 'Status of each port of the load balancer.',
+    },
+  ],
+  IngressPortStatus: [
+    'The status of one port of a load balancer.',
+    {
+      port: 'Port number that this status refers to.',
+      protocol,
+      error: 'Machine-readable problem with the port, as CamelCase or example.com/CamelCase.',
+    },
+  ],
+  IngressClass: [
+    'Names the controller that implements a class of Ingresses. To make a class the default, set its ingressclass.kubernetes.io/is-default-class annotation to "true".',
+    { spec: 'Controller and parameters of the class.' },
+  ],
+  IngressClassSpec: [
+    'The desired state of an IngressClass.',
+    {
+      controller: 'Name of the ingress controller that implements the class, such as example.com/ingress. Immutable.',
+      parameters: 'Object that holds additional configuration for the controller.',
     },
   ],
   IngressClassParametersReference: [
-    'An object with settings of an IngressClass.',
+    'A reference to the object that holds the parameters of an IngressClass.',
     {
-      apiGroup: 'Its group. Empty for the core one.',
-      kind: 'Its kind.',
-      name: 'Its name.',
-      scope: 'Cluster (default) or Namespace.',
-      namespace: 'Its namespace, with scope Namespace.',
+      apiGroup: 'API group of the referenced object. Omit it for the core group.',
+      kind: 'Kind of the referenced object.',
+      name: 'Name of the referenced object.',
+      scope: 'Scope of the referenced object: Cluster (default) or Namespace.',
+      namespace: 'Namespace of the referenced object. Required if scope is Namespace, and not allowed otherwise.',
     },
   ],
   NetworkPolicy: [
-    'Which connections pods may have. Pods that no policy chooses may have all.',
-    { spec: 'Which pods, and which connections.' },
+    'Controls the network connections to and from a set of pods. A pod that no NetworkPolicy selects allows all connections.',
+    { spec: 'Pods that the policy selects, and the connections that it allows.' },
   ],
   NetworkPolicySpec: [
-    'Which connections the chosen pods may have.',
+    'The desired behavior of a NetworkPolicy.',
     {
-      podSelector: 'The pods, by their labels. An empty selector means all of the namespace.',
-      ingress: 'Connections to them that are allowed. Without any, none is.',
-      egress: 'Connections from them that are allowed. Without any, none is.',
+      podSelector: "Label selector for the pods that the policy applies to. An empty selector matches all pods in the policy's namespace.",
+      ingress:
+        'Rules for allowed incoming connections. If the list is empty and policyTypes includes Ingress, the policy allows no incoming connections.',
+      egress:
+        'Rules for allowed outgoing connections. If the list is empty and policyTypes includes Egress, the policy allows no outgoing connections.',
       policyTypes:
-        'Which directions it is about: Ingress, Egress or both. Ingress, and Egress if there are rules for it, when it is not set.',
+        'Directions of traffic that the policy restricts: Ingress, Egress or both. Defaults to Ingress, plus Egress if the policy has egress rules.',
     },
   ],
   NetworkPolicyIngressRule: [
-    'Connections to the pods that are allowed.',
-    { ports: 'At these ports. All when it is not set.', from: 'From any of these. From everywhere when it is not set.' },
+    'Allows incoming connections that match both from and ports.',
+    {
+      ports: 'Ports of the selected pods that can be reached. If empty, all ports are allowed.',
+      from: 'Allowed sources. A connection must match at least one. If empty, all sources are allowed.',
+    },
   ],
   NetworkPolicyEgressRule: [
-    'Connections from the pods that are allowed.',
-    { ports: 'To these ports. All when it is not set.', to: 'To any of these. To everywhere when it is not set.' },
+    'Allows outgoing connections that match both to and ports.',
+    {
+      ports: 'Allowed destination ports. If empty, all ports are allowed.',
+      to: 'Allowed destinations. A connection must match at least one. If empty, all destinations are allowed.',
+    },
   ],
   NetworkPolicyPeer: [
-    'The other end of connections. ipBlock stands alone.',
+    'A source or destination of connections. ipBlock cannot be combined with the selectors.',
     {
-      podSelector: 'Pods, by their labels; of this namespace unless namespaceSelector is set.',
-      namespaceSelector: 'Namespaces of the pods, by their labels. An empty selector means all.',
-      ipBlock: 'Addresses, usually outside the cluster.',
+      podSelector:
+        "Label selector for pods. It matches pods in the policy's namespace, or in the namespaces that namespaceSelector matches if that field is set.",
+      namespaceSelector:
+        'Label selector for namespaces. Without podSelector, all pods in these namespaces match. An empty selector matches all namespaces.',
+      ipBlock: 'Range of IP addresses to match, usually outside the cluster.',
     },
   ],
   NetworkPolicyPort: [
-    'A port, or several.',
+    'A port or range of ports to allow.',
     {
-      protocol: 'TCP (default), UDP or SCTP.',
-      port: 'Number or name. All when it is not set.',
-      endPort: 'The last of a range that begins with port.',
+      protocol: 'Protocol to allow: TCP (default), UDP or SCTP.',
+      port: 'Number or name of the port to allow. If unset, all ports are allowed.',
+      endPort: 'Last port of a range that starts at port, inclusive. Requires port to be a number.',
     },
   ],
-  IPBlock: ['A range of addresses.', { cidr: 'Such as 192.168.1.0/24.', except: 'Ranges within it that are not meant.' }],
-  IPAddress: [
-    'An address that is in use, so that nobody else gets it. Its name is the address. Kept by the API server.',
-    { spec: 'Who uses it.' },
-  ],
-  IPAddressSpec: ['Who uses an address.', { parentRef: 'The object that uses it, such as a Service.' }],
-  ParentReference: [
-    'Names an object.',
+  IPBlock: [
+    'A range of IP addresses, with optional exceptions.',
     {
-      group: 'Its group. Empty for the core one.',
-      resource: 'Its resource, such as services.',
-      namespace: 'Its namespace.',
-      name: 'Its name.',
+      cidr: 'IP range to match, in CIDR notation, such as 192.168.1.0/24.',
+      except: 'IP ranges to exclude, in CIDR notation. Each must be inside cidr.',
+    },
+  ],
+  IPAddress: [
+    'Records that an IP address is allocated, so that it is not allocated twice. The name of the object is the address. The API server manages these objects for Services.',
+    { spec: 'Object that the IP address is allocated to.' },
+  ],
+  IPAddressSpec: ['The allocation of an IP address.', { parentRef: 'Object that uses the IP address, such as a Service.' }],
+  ParentReference: [
+    'A reference to the object that uses an IP address.',
+    {
+      group: 'API group of the referenced object. Empty for the core group.',
+      resource: 'Resource type of the referenced object, such as services.',
+      namespace: 'Namespace of the referenced object.',
+      name: 'Name of the referenced object.',
     },
   ],
   ServiceCIDR: [
-    'Addresses for Services. More can be added to those that the cluster began with.',
-    { spec: 'The addresses.', status: 'Whether they can be used.' },
+    "A range of IP addresses from which Services get their cluster IPs. Create more ServiceCIDRs to extend the cluster's initial range.",
+    { spec: 'IP ranges of the ServiceCIDR.', status: 'Observed state of the ServiceCIDR, including whether it is ready for use.' },
   ],
-  ServiceCIDRSpec: ['Addresses for Services.', { cidrs: 'A range, or one of each family. They cannot be changed.' }],
-  ServiceCIDRStatus: ['Whether the addresses can be used.', { conditions: 'Ready, or why not.' }],
+  ServiceCIDRSpec: [
+    'The desired state of a ServiceCIDR.',
+    { cidrs: 'IP ranges for Services, in CIDR notation, at most one per IP family. Existing ranges cannot be changed.' },
+  ],
+  ServiceCIDRStatus: [
+    'The observed state of a ServiceCIDR.',
+    { conditions: 'Conditions of the ServiceCIDR. Ready reports whether addresses can be allocated from it.' },
+  ],
 })
 
 export const discovery = (): Descriptions => ({
   EndpointSlice: [
-    'Some of the addresses behind a Service. There are as many slices as it takes.',
+    'A subset of the network endpoints of a Service. A Service can have any number of EndpointSlices.',
     {
-      addressType: 'IPv4, IPv6 or FQDN. It cannot be changed.',
-      endpoints: 'The addresses, at most 1000.',
-      ports: 'The ports that each of them has, at most 100. All ports when it is not set.',
+      addressType: 'Type of all addresses in the slice: IPv4, IPv6 or the deprecated FQDN. Immutable.',
+      endpoints: 'Endpoints in the slice. The list can have at most 1000 entries.',
+      ports: 'Ports that every endpoint in the slice exposes. The list can have at most 100 entries.',
     },
   ],
   Endpoint: [
-    'One pod, or whatever else is behind a Service.',
+    'One backend of a Service, usually a pod.',
     {
-      addresses: 'Its addresses, which are the same to clients. Use the first.',
-      conditions: 'Whether it can serve.',
-      hostname: 'Its name below that of the Service.',
-      targetRef: 'The pod.',
-      deprecatedTopology: 'Of old. See nodeName and zone.',
-      nodeName: 'The node that it is on.',
-      zone: 'The zone that it is in.',
-      hints: 'Who should use it.',
+      addresses: 'Addresses of the endpoint. At least one is required, and clients need to use only the first.',
+      conditions: 'Whether the endpoint is ready, serving or terminating.',
+      hostname: "Hostname of the endpoint, which is published under the Service's DNS name.",
+      targetRef: 'Object that provides the endpoint, usually a pod.',
+      deprecatedTopology: 'Deprecated. Use nodeName and zone instead.',
+      nodeName: 'Name of the node that hosts the endpoint.',
+      zone: 'Name of the zone that contains the endpoint.',
+      hints: 'Routing hints that suggest which clients should use the endpoint.',
     },
   ],
   EndpointConditions: [
-    'Whether an endpoint can serve. What is not set is not known.',
+    'The current state of an endpoint.',
     {
-      ready: 'Whether to send to it: it serves, and is not ending.',
-      serving: 'Whether it serves, ending or not.',
-      terminating: 'Whether it is ending.',
+      ready:
+        'Whether the endpoint should receive new traffic, which normally means that it is serving and not terminating. Treated as true if unset.',
+      serving: 'Whether the endpoint can handle traffic, even if it is terminating. Treated as true if unset.',
+      terminating: 'Whether the endpoint is terminating. Treated as false if unset.',
     },
   ],
-  EndpointHints: ['Who should use an endpoint.', { forZones: 'Clients of these zones.', forNodes: 'Clients on these nodes.' }],
-  ForZone: ['A zone.', { name: 'Its name.' }],
-  ForNode: ['A node.', { name: 'Its name.' }],
+  EndpointHints: [
+    'Hints for topology-aware routing to an endpoint.',
+    { forZones: 'Zones whose clients should use the endpoint.', forNodes: 'Nodes whose clients should use the endpoint.' },
+  ],
+  ForZone: ['A zone whose clients should use an endpoint.', { name: 'Name of the zone.' }],
+  ForNode: ['A node whose clients should use an endpoint.', { name: 'Name of the node.' }],
   EndpointPort: [
-    'A port of the endpoints.',
+    'A port that the endpoints in an EndpointSlice expose.',
     {
-      name: "Name of the Service's port. Different from those of the others.",
-      protocol: 'TCP (default), UDP or SCTP.',
-      port: 'Its number. All ports when it is not set.',
-      appProtocol: 'What is spoken over it, such as kubernetes.io/h2c.',
+      name: 'Name of the corresponding Service port. Must be unique within the slice.',
+      protocol: 'Protocol of the port: TCP (default), UDP or SCTP.',
+      port: 'Port number on the endpoints, which is the target port of the Service. Can be unset only in slices that do not belong to a Service.',
+      appProtocol: 'Application protocol of the port, such as kubernetes.io/h2c.',
     },
   ],
 })

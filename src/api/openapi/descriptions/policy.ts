@@ -1,180 +1,246 @@
-/** What keeps order: policy, flowcontrol, scheduling, node, coordination, events. */
+/** Describes the policy, flowcontrol, scheduling, node, coordination and events API groups. */
 import type { Descriptions } from './description.js'
 import { condition } from './shared.js'
 
 export const policy = (): Descriptions => ({
   PodDisruptionBudget: [
-    'How many pods may be taken away at once on purpose, as when nodes are drained.',
-    { spec: 'Which pods, and how many.', status: 'How many more may go.' },
+    'Limits how many pods of an application can be down because of voluntary disruptions, such as draining a node.',
+    {
+      spec: 'Pods that the budget protects, and how many of them must stay available.',
+      status: 'Observed state of the budget, including how many evictions it currently allows.',
+    },
   ],
   PodDisruptionBudgetSpec: [
-    'Which pods, and how many may go. It has either minAvailable or maxUnavailable.',
+    'The desired behavior of a PodDisruptionBudget. Set either minAvailable or maxUnavailable.',
     {
-      minAvailable: 'How many must stay, as a number or a percentage.',
-      selector: 'Labels of the pods. An empty selector means all of the namespace.',
-      maxUnavailable: 'How many may be missing, as a number or a percentage. Only for pods of a workload that can be scaled.',
+      minAvailable: 'Minimum number of pods that must stay available after an eviction, as a count or a percentage.',
+      selector: 'Label selector for the pods that the budget protects. An empty selector matches all pods in the namespace.',
+      maxUnavailable:
+        'Maximum number of pods that can be unavailable after an eviction, as a count or a percentage. The pods must belong to a scalable workload.',
       unhealthyPodEvictionPolicy:
-        'Whether pods that are not ready may go although too few are left: IfHealthyBudget (default) says no, AlwaysAllow yes.',
+        'When running pods that are not ready can be evicted. IfHealthyBudget (default) allows it only while the application has enough healthy pods. AlwaysAllow allows it regardless of the budget.',
     },
   ],
   PodDisruptionBudgetStatus: [
-    'How many more pods may go.',
+    'The observed state of a PodDisruptionBudget.',
     {
-      observedGeneration: 'The metadata.generation that this status is about.',
-      disruptedPods: 'Pods that were allowed to go and have not gone yet, with the time.',
-      disruptionsAllowed: 'How many more may go now.',
-      currentHealthy: 'Pods that are ready.',
-      desiredHealthy: 'How many must be ready.',
-      expectedPods: 'How many there should be.',
-      conditions: 'Whether any may go, and why not.',
+      observedGeneration: 'The metadata.generation that this status reflects.',
+      disruptedPods:
+        'Pods whose eviction was approved but whose deletion the controller has not seen yet. Maps each pod name to the time of the approval.',
+      disruptionsAllowed: 'Number of pods that can currently be evicted.',
+      currentHealthy: 'Number of selected pods that are ready.',
+      desiredHealthy: 'Minimum number of selected pods that must be ready.',
+      expectedPods: 'Total number of pods that the budget expects to exist.',
+      conditions: 'Conditions of the budget. DisruptionAllowed reports whether a pod can be evicted, and the reason.',
     },
   ],
   Eviction: [
-    'Asks for a pod to go. Sent to its eviction subresource, and refused while a budget forbids it.',
-    { deleteOptions: 'How it is deleted.' },
+    "A request to evict a pod, which is sent to the pod's eviction subresource. The API server rejects it if it would violate a PodDisruptionBudget.",
+    { deleteOptions: 'Options for deleting the pod, such as its grace period.' },
   ],
 })
 
-const shares = 'Its part of the requests that the server runs at once, against those of the other levels. 30 by default for a limited one.'
-const lendable = 'How much of that others may borrow, in percent.'
+const shares =
+  "Share of the API server's total concurrency that this priority level gets, relative to the shares of all levels. Defaults to 30 for a Limited level and 0 for an Exempt level."
+const lendable = "Percentage of this priority level's nominal concurrency that other levels can borrow, from 0 to 100. Defaults to 0."
 
 export const flowControl = (): Descriptions => ({
   FlowSchema: [
-    'Sorts requests to the API server into a priority level.',
-    { spec: 'Which requests, and which level.', status: 'Whether the level exists.' },
-  ],
-  FlowSchemaSpec: [
-    'Which requests belong to which priority level.',
+    'Assigns matching API requests to a priority level for API Priority and Fairness.',
     {
-      priorityLevelConfiguration: 'The level.',
-      matchingPrecedence: 'The FlowSchema with the lowest number counts when several fit. 1 to 10000; 1000 by default.',
-      distinguisherMethod: 'What separates its flows, so that none crowds out the others. All are one flow when it is not set.',
-      rules: 'The requests. One that fits is enough.',
+      spec: 'Requests that the FlowSchema matches, and their priority level.',
+      status: 'Observed state of the FlowSchema, including whether its priority level exists.',
     },
   ],
-  FlowSchemaStatus: ['Whether the level exists.', { conditions: 'Dangling when it does not.' }],
-  FlowSchemaCondition: ['One aspect of a FlowSchema.', condition],
-  FlowDistinguisherMethod: ['What separates flows.', { type: 'ByUser or ByNamespace.' }],
+  FlowSchemaSpec: [
+    'The desired behavior of a FlowSchema.',
+    {
+      priorityLevelConfiguration: 'Priority level that matching requests are assigned to.',
+      matchingPrecedence:
+        'Precedence of the FlowSchema, from 1 to 10000. If several FlowSchemas match a request, the one with the lowest value applies. Defaults to 1000.',
+      distinguisherMethod:
+        'How matching requests are divided into flows, so that one flow cannot starve the others. If unset, all matching requests form one flow.',
+      rules: 'Rules that select requests. A request must match at least one rule.',
+    },
+  ],
+  FlowSchemaStatus: [
+    'The observed state of a FlowSchema.',
+    { conditions: 'Conditions of the FlowSchema. Dangling is True if its priority level does not exist.' },
+  ],
+  FlowSchemaCondition: ['A status condition of a FlowSchema, such as Dangling.', condition],
+  FlowDistinguisherMethod: [
+    'A method for dividing requests into flows.',
+    { type: 'Request attribute that identifies a flow: ByUser or ByNamespace.' },
+  ],
   PolicyRulesWithSubjects: [
-    'Who asks for what.',
-    { subjects: 'Who. One that fits is enough.', resourceRules: 'Requests for objects.', nonResourceRules: 'Requests for other paths.' },
+    'Matches requests by their sender and their target. A request must match one subject, and one resource rule or non-resource rule.',
+    {
+      subjects: 'Users, groups and ServiceAccounts to match. A request must come from at least one of them.',
+      resourceRules: 'Rules that match requests for API resources.',
+      nonResourceRules: 'Rules that match requests for non-resource URLs.',
+    },
   ],
   Subject: [
-    'Names somebody: the field that kind says goes with it.',
-    { kind: 'User, Group or ServiceAccount.', user: 'A user.', group: 'A group.', serviceAccount: 'A ServiceAccount.' },
-  ],
-  UserSubject: ['A user.', { name: 'His name, or * for all.' }],
-  GroupSubject: ['A group.', { name: 'Its name, or * for all.' }],
-  ServiceAccountSubject: ['A ServiceAccount.', { namespace: 'Its namespace.', name: 'Its name, or * for all.' }],
-  ResourcePolicyRule: [
-    'Requests for objects. All of it must fit.',
+    'A user, group or ServiceAccount whose requests match a rule.',
     {
-      verbs: 'The verbs, or *.',
-      apiGroups: 'The groups, or *.',
-      resources: 'The resources, or *.',
-      clusterScope: 'Whether requests are meant that are in no namespace.',
-      namespaces: 'The namespaces, or *.',
+      kind: 'Kind of the subject: User, Group or ServiceAccount. Also set the field of the same name.',
+      user: 'User to match if kind is User.',
+      group: 'Group to match if kind is Group.',
+      serviceAccount: 'ServiceAccount to match if kind is ServiceAccount.',
+    },
+  ],
+  UserSubject: ['Matches requests by username.', { name: 'Username to match. "*" matches all users.' }],
+  GroupSubject: ['Matches requests by user group.', { name: 'Group name to match. "*" matches all groups.' }],
+  ServiceAccountSubject: [
+    'Matches requests by ServiceAccount.',
+    {
+      namespace: 'Namespace of the ServiceAccount.',
+      name: 'Name of the ServiceAccount. "*" matches all ServiceAccounts in the namespace.',
+    },
+  ],
+  ResourcePolicyRule: [
+    'Matches requests for API resources. A request must match verbs, apiGroups and resources, and either namespaces or clusterScope.',
+    {
+      verbs: 'API verbs to match. "*" matches all verbs.',
+      apiGroups: 'API groups to match. "*" matches all groups.',
+      resources: 'Resources to match, such as pods or nodes/status. "*" matches all resources.',
+      clusterScope: 'Whether to match requests that have no namespace, such as requests for cluster-scoped resources.',
+      namespaces: 'Namespaces to match. "*" matches any namespace, but not requests that have no namespace.',
     },
   ],
   NonResourcePolicyRule: [
-    'Requests for other paths.',
-    { verbs: 'The verbs, or *.', nonResourceURLs: 'The paths. * may stand at the end.' },
+    'Matches requests for non-resource URLs.',
+    {
+      verbs: 'HTTP methods to match, in lowercase. "*" matches all methods.',
+      nonResourceURLs: 'URL paths to match, such as /healthz or /healthz/*. "*" matches all paths.',
+    },
   ],
-  PriorityLevelConfigurationReference: ['Names a priority level.', { name: 'Its name.' }],
+  PriorityLevelConfigurationReference: ['A reference to a priority level.', { name: 'Name of the PriorityLevelConfiguration.' }],
   PriorityLevelConfiguration: [
-    'How many requests of one importance the API server runs at once.',
-    { spec: 'How many.', status: 'How it fares.' },
+    'A priority level for API Priority and Fairness. It controls how many of its requests the API server handles concurrently.',
+    { spec: 'Concurrency limits and queuing behavior of the priority level.', status: 'Observed state of the priority level.' },
   ],
   PriorityLevelConfigurationSpec: [
-    'How many requests of a level run at once.',
-    { type: 'Limited, or Exempt: always at once.', limited: 'Bounds, for type Limited.', exempt: 'What it counts for, for type Exempt.' },
+    'The desired behavior of a priority level.',
+    {
+      type: 'Type of the priority level. Limited requests are subject to a concurrency limit. Exempt requests always run immediately.',
+      limited: 'Concurrency limit and queuing settings. Required if type is Limited.',
+      exempt: 'Concurrency that an exempt level reserves and lends. Allowed only if type is Exempt.',
+    },
   ],
   LimitedPriorityLevelConfiguration: [
-    'Bounds of a level.',
+    'The settings of a priority level that has a concurrency limit.',
     {
       nominalConcurrencyShares: shares,
-      limitResponse: 'What happens to requests beyond it.',
+      limitResponse: 'How to handle requests that exceed the concurrency limit.',
       lendablePercent: lendable,
-      borrowingLimitPercent: 'How much it may borrow itself, in percent of its own part. Any when it is not set.',
+      borrowingLimitPercent:
+        'Maximum concurrency that this priority level can borrow from other levels, as a percentage of its own nominal concurrency. If unset, borrowing is unlimited.',
     },
   ],
-  ExemptPriorityLevelConfiguration: ['What an exempt level counts for.', { nominalConcurrencyShares: shares, lendablePercent: lendable }],
-  LimitResponse: ['What happens to requests beyond the bounds.', { type: 'Queue or Reject.', queuing: 'The queues, for type Queue.' }],
-  QueuingConfiguration: [
-    'Queues of a level.',
+  ExemptPriorityLevelConfiguration: [
+    'The settings of an exempt priority level. They affect the limits of other levels, but never limit exempt requests.',
+    { nominalConcurrencyShares: shares, lendablePercent: lendable },
+  ],
+  LimitResponse: [
+    'The handling of requests that cannot run immediately.',
     {
-      queues: 'How many. More of them keep flows apart better. 64 by default.',
-      handSize: 'How many queues a flow may use; it takes the shortest. 8 by default.',
-      queueLengthLimit: 'How many requests a queue takes; others are refused. 50 by default.',
+      type: 'Action to take on requests that exceed the limit. Queue makes them wait, and Reject fails them with 429 Too Many Requests.',
+      queuing: 'Queue settings. Allowed only if type is Queue.',
     },
   ],
-  PriorityLevelConfigurationStatus: ['How a level fares.', { conditions: 'Whatever controllers say of it.' }],
-  PriorityLevelConfigurationCondition: ['One aspect of a priority level.', condition],
+  QueuingConfiguration: [
+    'The queue settings of a priority level.',
+    {
+      queues: 'Number of queues. More queues isolate flows from each other better. Defaults to 64.',
+      handSize: 'Number of queues that each flow can use. A request joins the shortest of them. Defaults to 8.',
+      queueLengthLimit: 'Maximum number of requests that can wait in one queue. Additional requests are rejected. Defaults to 50.',
+    },
+  ],
+  PriorityLevelConfigurationStatus: [
+    'The observed state of a priority level.',
+    { conditions: 'Conditions that controllers report for the priority level.' },
+  ],
+  PriorityLevelConfigurationCondition: ['A status condition of a priority level.', condition],
 })
 
 export const scheduling = (): Descriptions => ({
   PriorityClass: [
-    'A name for how important pods are.',
+    'A named scheduling priority. Pods select it with priorityClassName.',
     {
-      value: 'The priority; higher is more important. Beyond 1000000000 is for the system. It cannot be changed.',
-      globalDefault: 'Whether pods get it that name none. Only one class may.',
-      description: 'When to use it.',
-      preemptionPolicy: 'Whether its pods displace less important ones: PreemptLowerPriority (default) or Never.',
+      value:
+        'Priority of the pods in this class. A higher value is more important. Values above 1000000000 are reserved for the built-in system classes. Immutable.',
+      globalDefault: 'Whether this class applies to pods that do not set priorityClassName. Only one PriorityClass can be the default.',
+      description: 'Human-readable guidance on when to use this class.',
+      preemptionPolicy: 'Whether pods in this class can preempt pods with a lower priority: PreemptLowerPriority (default) or Never.',
     },
   ],
 })
 
 export const node = (): Descriptions => ({
   RuntimeClass: [
-    'A way to run containers, such as in small virtual machines. Pods name it.',
+    'A container runtime configuration, such as one that runs each pod in a lightweight virtual machine. Pods select it with runtimeClassName.',
     {
-      handler: 'What the container runtime of the nodes calls it. It cannot be changed.',
-      overhead: 'Resources that it needs for each pod.',
-      scheduling: 'Nodes that have it. All when it is not set.',
+      handler: "Name of the runtime handler, as configured in the nodes' container runtime. Immutable.",
+      overhead: "Resources that the runtime needs for each pod, in addition to the containers' requests.",
+      scheduling: 'Constraints that place pods on nodes that support this RuntimeClass. If unset, all nodes are assumed to support it.',
     },
   ],
-  Overhead: ['Resources that a runtime needs for each pod.', { podFixed: 'How much of each.' }],
+  Overhead: [
+    'The resource overhead of running a pod with a RuntimeClass.',
+    { podFixed: 'Fixed amount of each resource that is added for every pod.' },
+  ],
   Scheduling: [
-    'Nodes that have a runtime.',
-    { nodeSelector: 'Their labels, added to those that a pod wants.', tolerations: 'Added to those of the pod.' },
+    'The scheduling constraints for pods that use a RuntimeClass.',
+    {
+      nodeSelector: "Labels of the nodes that support the RuntimeClass. They are merged into each pod's nodeSelector.",
+      tolerations: 'Tolerations to add to each pod that uses the RuntimeClass.',
+    },
   ],
 })
 
 export const coordination = (): Descriptions => ({
-  Lease: ['Says who holds something, and for how long: who leads, or that a node lives.', { spec: 'Who, and for how long.' }],
+  Lease: [
+    'A lock that expires unless its holder renews it. Kubernetes uses Leases for leader election and node heartbeats.',
+    { spec: 'Holder, duration and renewal time of the Lease.' },
+  ],
   LeaseSpec: [
-    'Who holds a lease, and for how long.',
+    'The current state of a Lease.',
     {
-      holderIdentity: 'Who holds it.',
-      leaseDurationSeconds: 'Seconds after renewTime at which others may take it.',
-      acquireTime: 'Since when he holds it.',
-      renewTime: 'When he last renewed it.',
-      leaseTransitions: 'How often it has changed hands.',
-      strategy: 'How its holder is chosen, where that is coordinated.',
-      preferredHolder: 'Who should have it instead: the holder then lets go.',
+      holderIdentity: 'Identity of the current holder of the Lease.',
+      leaseDurationSeconds: 'Seconds after the last renewal until the Lease expires and another candidate can acquire it.',
+      acquireTime: 'Time when the current holder acquired the Lease.',
+      renewTime: 'Time when the current holder last renewed the Lease.',
+      leaseTransitions: 'Number of times that the Lease has changed holders.',
+      strategy: 'Strategy for choosing the holder in coordinated leader election, such as OldestEmulationVersion.',
+      preferredHolder:
+        'Candidate that should take over in coordinated leader election. Setting it signals the current holder to release the Lease.',
     },
   ],
 })
 
 export const events = (): Descriptions => ({
   Event: [
-    'Something that happened to an object. Kept for an hour or so.',
+    'A report of something that happened to an object. By default, Events are deleted after one hour.',
     {
-      eventTime: 'When it was first seen.',
-      series: 'Data of a series of the same event.',
-      reportingController: 'Name of the controller that tells of it, such as kubernetes.io/kubelet.',
-      reportingInstance: 'Which of its instances.',
-      action: 'What was done about it.',
-      reason: 'What happened, in one word in CamelCase.',
-      regarding: 'What it happened to.',
-      related: 'Another object that takes part.',
-      note: 'What happened, in words.',
-      type: 'Normal or Warning.',
-      deprecatedSource: 'Of old: who tells of it.',
-      deprecatedFirstTimestamp: 'Of old: when it was first seen.',
-      deprecatedLastTimestamp: 'Of old: when it was last seen.',
-      deprecatedCount: 'Of old: how often it was seen.',
+      eventTime: 'Time when the event first occurred, with microsecond precision.',
+      series: 'Count and latest time of a recurring event. Unset if the event occurred only once.',
+      reportingController: 'Name of the controller that reported the event, such as kubernetes.io/kubelet.',
+      reportingInstance: 'ID of the controller instance that reported the event.',
+      action: 'Action that the reporting controller took or failed to take.',
+      reason: 'Machine-readable reason for the event, in CamelCase.',
+      regarding: 'Object that the event is about.',
+      related: 'Optional second object that is involved in the event.',
+      note: 'Human-readable description of the event.',
+      type: 'Severity of the event: Normal or Warning.',
+      deprecatedSource: 'Component that reported the event. Deprecated: exists only for compatibility with core/v1 Events.',
+      deprecatedFirstTimestamp: 'Time when the event first occurred. Deprecated: exists only for compatibility with core/v1 Events.',
+      deprecatedLastTimestamp: 'Time when the event last occurred. Deprecated: exists only for compatibility with core/v1 Events.',
+      deprecatedCount: 'Number of times that the event has occurred. Deprecated: exists only for compatibility with core/v1 Events.',
     },
   ],
-  EventSeries: ['The same event again and again.', { count: 'How often.', lastObservedTime: 'When it was last seen.' }],
+  EventSeries: [
+    'A summary of an event that occurs repeatedly.',
+    { count: 'Number of times that the event has occurred.', lastObservedTime: 'Time when the event last occurred.' },
+  ],
 })

@@ -1,19 +1,19 @@
-/** Texts that several types share. */
+/** Descriptions that several types share. Each must be true for every type that uses it. */
 
-/** What every condition has (API conventions: conditions). */
+/** The fields that every condition has. */
 export const condition = {
-  type: 'Which condition this is, in CamelCase.',
-  status: 'Whether it holds: True, False or Unknown.',
-  lastTransitionTime: 'When the status last changed.',
-  reason: 'Why the status is what it is, as one word in CamelCase for programs to read.',
-  message: 'The reason in words for people; may be empty.',
+  type: 'Name of the condition, in CamelCase.',
+  status: 'Status of the condition: True, False or Unknown.',
+  lastTransitionTime: 'Time when the status of the condition last changed.',
+  reason: 'Machine-readable reason for the status of the condition, in CamelCase.',
+  message: 'Human-readable explanation of the condition. May be empty.',
 }
 
-export const selector = 'Chooses by labels; an empty selector matches everything, a missing one nothing.'
-export const optional = 'Whether it may be missing. If it must be there and is not, the pod waits for it.'
+export const selector = 'An empty selector matches everything, and an omitted selector matches nothing.'
+export const optional = 'Whether the pod can start when the referenced object or key does not exist. Defaults to false.'
 export const mode =
-  'Permissions of the file, 0 to 0777 in octal. JSON knows no octal: 420 is 0644. The defaultMode counts when it is not set.'
+  'Permission bits of the file: 0 to 0777 in octal, or 0 to 511 in decimal. JSON accepts only decimal. Defaults to the defaultMode of the volume.'
 export const defaultMode =
-  'Permissions of the files, 0 to 0777 in octal, unless one has its own. JSON knows no octal: 420, the default, is 0644.'
-export const fsType = 'File system to mount, such as ext4 or xfs. Where it is empty the driver chooses.'
-export const readOnly = 'Mounts it so that nothing can be written. False by default.'
+  'Permission bits of files that do not set their own mode: 0 to 0777 in octal, or 0 to 511 in decimal. JSON accepts only decimal. Defaults to 0644 (420).'
+export const fsType = 'Filesystem type of the volume, such as ext4 or xfs. If unset, the default depends on the volume driver.'
+export const readOnly = 'Whether to mount the volume read-only. Defaults to false.'

@@ -2,88 +2,123 @@ import type { Descriptions } from './description.js'
 
 export const storageClasses = (): Descriptions => ({
   StorageClass: [
-    'A kind of storage that volumes can be made of. An annotation makes one the default.',
+    'A class of storage from which PersistentVolumes are dynamically provisioned. To make a class the default, set its storageclass.kubernetes.io/is-default-class annotation to "true".',
     {
-      provisioner: 'Who makes the volumes, such as the name of a CSI driver.',
-      parameters: 'What the provisioner wants to know.',
-      reclaimPolicy: 'What becomes of a volume when its claim is gone: Delete (default) or Retain.',
-      mountOptions: 'Options of mount for its volumes. They are not checked.',
-      allowVolumeExpansion: 'Whether claims can be made larger.',
+      provisioner: 'Name of the provisioner that creates the volumes, usually a CSI driver.',
+      parameters: 'Provisioner-specific settings for the volumes of this class.',
+      reclaimPolicy: 'Action to take on a provisioned volume when its PersistentVolumeClaim is deleted: Delete (default) or Retain.',
+      mountOptions: 'Mount options for the volumes of this class. They are not validated, so an invalid option causes the mount to fail.',
+      allowVolumeExpansion: 'Whether users can expand a volume of this class by increasing the size of its PersistentVolumeClaim.',
       volumeBindingMode:
-        'Immediate (default) makes the volume at once; WaitForFirstConsumer when a pod uses the claim, and where it will run.',
-      allowedTopologies: 'Places where volumes may be made. Anywhere when it is not set.',
+        'When volumes are provisioned and bound. Immediate (default) acts as soon as the PersistentVolumeClaim exists. WaitForFirstConsumer waits for a pod to use it, so that the volume is placed where the pod can run.',
+      allowedTopologies: 'Topology domains, such as zones, in which volumes can be provisioned. If empty, there is no restriction.',
     },
   ],
   VolumeAttributesClass: [
-    'Properties of volumes that can be changed while they are in use, such as their speed.',
+    'A set of volume properties, such as throughput, that can be applied to a volume while it is in use.',
     {
-      driverName: 'Name of the CSI driver. It cannot be changed.',
-      parameters: 'The properties, as the driver names them. They cannot be changed.',
+      driverName: 'Name of the CSI driver that applies the properties. Immutable.',
+      parameters:
+        'Driver-specific volume properties. Immutable: to change the properties of a volume, switch its PersistentVolumeClaim to another class.',
     },
   ],
-  CSIDriver: ['A CSI driver of the cluster, by its name.', { spec: 'What it needs, and can do.' }],
+  CSIDriver: [
+    'Describes a Container Storage Interface (CSI) driver that is installed in the cluster. The object has the same name as the driver.',
+    { spec: 'Requirements and capabilities of the CSI driver.' },
+  ],
   CSIDriverSpec: [
-    'What a CSI driver needs, and can do.',
+    'Controls how Kubernetes interacts with a CSI driver.',
     {
-      attachRequired: 'Whether its volumes are attached to a node before they are mounted. True by default; it cannot be changed.',
-      podInfoOnMount: 'Whether it is told name, namespace and account of the pod when it mounts.',
-      volumeLifecycleModes: 'Persistent (default) volumes, or Ephemeral ones that a pod names itself.',
-      storageCapacity: 'Whether it says how much room it has, so that pods wait for nodes with enough.',
-      fsGroupPolicy: 'Whether the files of its volumes get the fsGroup of pods: ReadWriteOnceWithFSType (default), File (always) or None.',
-      tokenRequests: "Tokens of the pod's account that it gets when it mounts.",
-      requiresRepublish: 'Whether it is called again from time to time, to renew what it has mounted.',
-      seLinuxMount: 'Whether its volumes can be mounted with an SELinux label.',
+      attachRequired: 'Whether volumes must be attached to a node before they are mounted. Defaults to true. Immutable.',
+      podInfoOnMount:
+        "Whether the kubelet passes the pod's name, namespace, UID and ServiceAccount to the driver when it mounts a volume. Defaults to false.",
+      volumeLifecycleModes:
+        'Volume modes that the driver supports: Persistent (default) for PersistentVolumes, and Ephemeral for inline volumes in a pod spec.',
+      storageCapacity:
+        'Whether the driver publishes CSIStorageCapacity objects. If true, the scheduler places pods only on nodes with access to enough storage.',
+      fsGroupPolicy:
+        "When a pod's fsGroup is applied to the driver's volumes: ReadWriteOnceWithFSType (default, only ReadWriteOnce volumes with an fsType), File (always) or None (never).",
+      tokenRequests: "Tokens for the pod's ServiceAccount that the kubelet passes to the driver when it mounts a volume.",
+      requiresRepublish:
+        'Whether the kubelet calls NodePublishVolume periodically, so that the driver can refresh the contents of mounted volumes. Defaults to false.',
+      seLinuxMount: 'Whether the driver can mount volumes with an SELinux label as a mount option. Defaults to false.',
       nodeAllocatableUpdatePeriodSeconds:
-        'How often a node asks how many more volumes it can take, at least 10. Only at its start when it is not set.',
-      serviceAccountTokenInSecrets: 'Whether it gets those tokens among the secrets rather than in the volume context.',
-      preventPodSchedulingIfMissing: 'Whether pods with its volumes wait for nodes that it runs on.',
+        "Seconds between updates of the driver's volume limit on each node. Must be at least 10. If unset, the limit is read only when the driver registers.",
+      serviceAccountTokenInSecrets:
+        'Whether the kubelet passes the tokens from tokenRequests in the secrets field of the CSI request instead of in the volume context.',
+      preventPodSchedulingIfMissing:
+        "Whether the scheduler keeps pods that use the driver's volumes off nodes where the driver is not installed.",
     },
   ],
   TokenRequest: [
-    'A token that a driver gets.',
-    { audience: 'Who it is for. The API server when it is empty.', expirationSeconds: 'How long it is good for, at least 600.' },
+    'A ServiceAccount token that a CSI driver needs.',
+    {
+      audience: 'Intended recipient of the token. If empty, the token is for the API server.',
+      expirationSeconds: 'Requested lifetime of the token, in seconds. Must be at least 600.',
+    },
   ],
-  CSINode: ['CSI drivers of a node, by its name. Kept by the kubelet.', { spec: 'The drivers.' }],
-  CSINodeSpec: ['CSI drivers of a node.', { drivers: 'Those that are registered there.' }],
+  CSINode: [
+    'Lists the CSI drivers on a node. The object has the same name as the node, and the kubelet maintains it.',
+    { spec: 'CSI drivers that are installed on the node.' },
+  ],
+  CSINodeSpec: ['The CSI drivers on a node.', { drivers: "CSI drivers that have registered with the node's kubelet." }],
   CSINodeDriver: [
-    'A CSI driver on a node.',
+    'A CSI driver that is installed on a node.',
     {
-      name: 'Name of the driver.',
-      nodeID: 'What the driver calls the node.',
-      topologyKeys: 'Labels of the node that say from where its volumes can be reached.',
-      allocatable: 'How many volumes it can take.',
+      name: 'Name of the CSI driver.',
+      nodeID: 'ID by which the CSI driver identifies the node.',
+      topologyKeys: 'Keys of the node labels that the driver uses to determine where a volume is accessible.',
+      allocatable: "Limit on the number of the driver's volumes that the node can use.",
     },
   ],
-  VolumeNodeResources: ['How many volumes a node can take.', { count: 'The number. Any when it is not set.' }],
+  VolumeNodeResources: [
+    'The volume limit of a CSI driver on a node.',
+    { count: "Maximum number of the driver's volumes that the node can use at the same time. If unset, there is no limit." },
+  ],
   CSIStorageCapacity: [
-    'How much room there is for volumes of one class in one place. Kept by the driver.',
+    'Reports the storage that is available for one StorageClass in one topology domain. The CSI driver maintains it, and the scheduler uses it to place pods.',
     {
-      nodeTopology: 'The place: nodes with these labels. None when it is not set.',
-      storageClassName: 'The StorageClass.',
-      capacity: 'The room.',
-      maximumVolumeSize: 'The largest volume that can be made.',
+      nodeTopology: 'Label selector for the nodes that can access the storage. If unset, no node can access it.',
+      storageClassName: 'Name of the StorageClass that the capacity is available to.',
+      capacity: 'Amount of storage that is available for new volumes.',
+      maximumVolumeSize: 'Size of the largest single volume that can be created.',
     },
   ],
-  VolumeAttachment: ['A volume that is to be attached to a node.', { spec: 'Which volume, and where.', status: 'Whether it is.' }],
+  VolumeAttachment: [
+    'A request to attach a volume to a node.',
+    { spec: 'Volume to attach, and the node to attach it to.', status: 'Result of the attach or detach operation.' },
+  ],
   VolumeAttachmentSpec: [
-    'Which volume is to be attached, and where.',
-    { attacher: 'Name of the CSI driver that does it.', source: 'The volume.', nodeName: 'The node.' },
+    'The desired state of a VolumeAttachment.',
+    {
+      attacher: 'Name of the CSI driver that attaches the volume.',
+      source: 'Volume to attach to the node.',
+      nodeName: 'Name of the node to attach the volume to.',
+    },
   ],
   VolumeAttachmentSource: [
-    'A volume: one of these.',
-    { persistentVolumeName: 'Name of a PersistentVolume.', inlineVolumeSpec: 'A volume that a pod names itself, of old.' },
+    'The volume of a VolumeAttachment. Set exactly one field.',
+    {
+      persistentVolumeName: 'Name of the PersistentVolume to attach.',
+      inlineVolumeSpec: "PersistentVolume spec that was translated from a pod's inline in-tree volume. Used only for CSI migration.",
+    },
   ],
   VolumeAttachmentStatus: [
-    'Whether a volume is attached.',
+    'The observed state of a VolumeAttachment.',
     {
-      attached: 'Whether it is.',
-      attachmentMetadata: 'What the driver said about it, for whoever mounts it.',
-      attachError: 'What went wrong when it was last attached.',
-      detachError: 'What went wrong when it was last detached.',
+      attached: 'Whether the volume is attached to the node.',
+      attachmentMetadata:
+        'Information that the driver returned when it attached the volume. It is passed back to the driver when the volume is mounted.',
+      attachError: 'Most recent error from attaching the volume, if any.',
+      detachError: 'Most recent error from detaching the volume, if any.',
     },
   ],
   VolumeError: [
-    'What went wrong.',
-    { time: 'When.', message: 'What, in words. No secrets should be in it.', errorCode: 'The code of gRPC.' },
+    'An error from attaching or detaching a volume.',
+    {
+      time: 'Time when the error occurred.',
+      message: 'Human-readable description of the error. It can be logged, so it must not contain sensitive data.',
+      errorCode: 'Numeric gRPC status code of the error.',
+    },
   ],
 })

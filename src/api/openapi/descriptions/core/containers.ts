@@ -2,250 +2,342 @@ import type { Descriptions } from '../description.js'
 import { optional } from '../shared.js'
 
 const container = {
-  name: 'Name of the container, different from those of the others in the pod. It cannot be changed.',
-  image: 'The image to run, such as registry.example/app:1.2.',
+  name: 'Name of the container. Must be unique within the pod. Immutable.',
+  image: 'Container image to run, such as registry.example/app:1.2.',
   command:
-    "What to run instead of the image's entry point; no shell is involved. $(NAME) stands for a variable of env, $$ for a dollar sign.",
-  args: 'Arguments of the command, instead of those that the image has. $(NAME) stands for a variable of env.',
-  workingDir: 'Folder that the command starts in. What the image says when it is not set.',
-  ports: 'Ports that the container listens on. They can be reached whether or not they are named here.',
-  envFrom: 'ConfigMaps and Secrets whose keys all become environment variables. What env sets counts for more.',
-  env: 'Environment variables.',
-  resources: 'CPU, memory and other resources that the container needs and may use at most.',
-  resizePolicy: 'Whether the container restarts when its resources are changed.',
-  restartPolicy: 'Whether it is started again after its end, whatever the pod says. Always makes an init container a sidecar.',
-  restartPolicyRules: 'What to do at certain exit codes. The first rule that fits counts; restartPolicy when none does.',
-  volumeMounts: 'Where volumes of the pod are mounted.',
-  volumeDevices: 'Volumes that the container gets as raw block devices.',
-  livenessProbe: 'Checks that the container is alive. One that fails too often is restarted.',
-  readinessProbe: 'Checks that the container can serve. While it fails, Services send nothing to the pod.',
-  startupProbe: 'Checks that the container has come up. The other probes wait for it.',
-  lifecycle: 'What happens after the start and before the stop.',
-  terminationMessagePath: 'File whose text is the message of the container when it has ended. /dev/termination-log by default.',
+    "Command to run instead of the image's ENTRYPOINT. It does not run in a shell. $(NAME) expands to the value of an environment variable, and $$ produces a literal $.",
+  args: "Arguments to the command, which replace the image's CMD. $(NAME) expands to the value of an environment variable.",
+  workingDir: 'Working directory of the command. Defaults to the directory that the image specifies.',
+  ports: 'Ports that the container listens on. A port is reachable even if it is not listed here.',
+  envFrom: 'ConfigMaps and Secrets whose keys all become environment variables. Variables in env take precedence.',
+  env: 'Environment variables to set in the container.',
+  resources: 'Requests and limits of the container for CPU, memory and other resources.',
+  resizePolicy: 'Whether an in-place resize of CPU or memory restarts the container.',
+  restartPolicy:
+    "Restart policy of this container, which overrides the pod's: Always, OnFailure or Never. Always turns an init container into a sidecar.",
+  restartPolicyRules:
+    "Actions to take for specific exit codes, at most 20. The first matching rule applies. If none matches, the container's restartPolicy applies, so you must set that field too.",
+  volumeMounts: 'Volumes of the pod to mount in the container, and their mount paths.',
+  volumeDevices: 'Volumes of the pod to expose in the container as raw block devices.',
+  livenessProbe:
+    'Checks that the container is alive. After failureThreshold consecutive failures, the kubelet kills the container and applies its restart policy.',
+  readinessProbe: 'Checks that the container is ready to serve requests. While the probe fails, Services send no traffic to the pod.',
+  startupProbe:
+    'Checks that the application in the container has started. The liveness and readiness probes do not run until this probe succeeds.',
+  lifecycle: 'Hooks that run after the container starts and before it is stopped.',
+  terminationMessagePath:
+    "Path of the file in which the container can write a termination message. The message appears in the container's status. Defaults to /dev/termination-log.",
   terminationMessagePolicy:
-    'File (default) takes the message from that file alone; FallbackToLogsOnError takes the end of the log when it failed without one.',
-  imagePullPolicy: 'When to pull the image: Always (default for the tag latest), IfNotPresent (default otherwise) or Never.',
-  securityContext: 'User, groups and rights of the container. They count for more than those of the pod.',
-  stdin: 'Keeps standard input open, for `kubectl attach`.',
-  stdinOnce: 'Closes standard input once the first client that attached has gone.',
-  tty: 'Gives the container a terminal. Needs stdin.',
+    'Source of the termination message. File (default) reads only terminationMessagePath. FallbackToLogsOnError uses the last lines of the log if the container fails and that file is empty.',
+  imagePullPolicy:
+    'When the kubelet pulls the image: Always, IfNotPresent or Never. Defaults to Always if the image has the latest tag, or has no tag or digest. Otherwise, defaults to IfNotPresent.',
+  securityContext:
+    "Security settings of the container, such as its user and capabilities. They take precedence over the pod's securityContext.",
+  stdin: "Whether to keep the container's standard input open, for example for `kubectl attach`. Defaults to false.",
+  stdinOnce: 'Whether to close standard input when the first attached client disconnects. Defaults to false.',
+  tty: 'Whether to allocate a terminal for the container. Requires stdin. Defaults to false.',
 }
+const notForEphemeral = 'Not allowed in an ephemeral container.'
 
 export const containers = (): Descriptions => ({
-  Container: ['A program of a pod, from an image.', container],
+  Container: ['A container that runs in a pod.', container],
   EphemeralContainer: [
-    'A container that is put into a running pod to look into it. It is never restarted, has no resources set aside, and cannot be removed.',
-    { ...container, targetContainerName: 'The container whose processes it sees. Only its own when it is not set.' },
+    'A temporary container that you add to a running pod for troubleshooting. It has no resource guarantees, is never restarted, and cannot be removed.',
+    {
+      ...container,
+      ports: notForEphemeral,
+      resources: notForEphemeral,
+      resizePolicy: notForEphemeral,
+      restartPolicy: notForEphemeral,
+      restartPolicyRules: notForEphemeral,
+      livenessProbe: notForEphemeral,
+      readinessProbe: notForEphemeral,
+      startupProbe: notForEphemeral,
+      lifecycle: notForEphemeral,
+      targetContainerName:
+        "Name of the container whose process namespace the ephemeral container joins. If unset, it sees other containers' processes only if the pod shares a process namespace.",
+    },
   ],
   ContainerPort: [
-    'A port that a container listens on.',
+    'A network port that a container listens on.',
     {
-      name: 'Name for Services and probes to use, different from those of other ports of the pod.',
-      hostPort: 'The same port on the node. Seldom needed: only one pod of a node can have it.',
-      containerPort: 'Number of the port, 1 to 65535.',
-      protocol: 'TCP (default), UDP or SCTP.',
-      hostIP: 'Address of the node that hostPort is on. All of them when it is not set.',
+      name: 'Name that Services and probes can use to refer to the port. Must be unique within the pod.',
+      hostPort:
+        'Port on the node that forwards to containerPort. Rarely needed. Only one pod on a node can use each combination of hostIP, hostPort and protocol.',
+      containerPort: 'Port number in the container, from 1 to 65535.',
+      protocol: 'Protocol of the port: TCP (default), UDP or SCTP.',
+      hostIP: "Node IP address to bind hostPort to. Defaults to all of the node's addresses.",
     },
   ],
   EnvVar: [
-    'An environment variable.',
+    'An environment variable of a container.',
     {
-      name: 'Its name.',
-      value: 'Its value. $(NAME) stands for a variable set before it, $$ for a dollar sign.',
-      valueFrom: 'Where its value comes from. Not together with value.',
+      name: 'Name of the environment variable.',
+      value:
+        'Value of the environment variable. $(NAME) expands to the value of a variable that is defined earlier, and $$ produces a literal $.',
+      valueFrom: 'Source to read the value from. Cannot be combined with value.',
     },
   ],
   EnvVarSource: [
-    'Where the value of a variable comes from. One of these.',
+    "The source of an environment variable's value. Set exactly one field.",
     {
-      fieldRef: 'A field of the pod, such as metadata.name or status.podIP.',
-      resourceFieldRef: 'A limit or request of a container.',
-      configMapKeyRef: 'A key of a ConfigMap.',
-      secretKeyRef: 'A key of a Secret.',
-      fileKeyRef: 'A key of a file in a volume.',
+      fieldRef: 'Reads the value from a field of the pod, such as metadata.name or status.podIP.',
+      resourceFieldRef: 'Reads the value from a resource request or limit of a container.',
+      configMapKeyRef: 'Reads the value from a key in a ConfigMap.',
+      secretKeyRef: 'Reads the value from a key in a Secret.',
+      fileKeyRef: 'Reads the value from a key in an env file that is stored in a volume.',
     },
   ],
   EnvFromSource: [
     'A ConfigMap or Secret whose keys become environment variables.',
-    { prefix: 'Put before each name.', configMapRef: 'The ConfigMap.', secretRef: 'The Secret.' },
+    {
+      prefix: 'Prefix to add to the name of each environment variable.',
+      configMapRef: 'ConfigMap to read environment variables from.',
+      secretRef: 'Secret to read environment variables from.',
+    },
   ],
-  ConfigMapEnvSource: ['A ConfigMap of this namespace.', { name: 'Its name.', optional }],
-  SecretEnvSource: ['A Secret of this namespace.', { name: 'Its name.', optional }],
-  ConfigMapKeySelector: ['A key of a ConfigMap.', { name: 'Name of the ConfigMap.', key: 'The key.', optional }],
-  SecretKeySelector: ['A key of a Secret.', { name: 'Name of the Secret.', key: 'The key.', optional }],
+  ConfigMapEnvSource: [
+    'A ConfigMap whose keys become environment variables.',
+    { name: "Name of a ConfigMap in the pod's namespace.", optional },
+  ],
+  SecretEnvSource: ['A Secret whose keys become environment variables.', { name: "Name of a Secret in the pod's namespace.", optional }],
+  ConfigMapKeySelector: [
+    'A reference to one key in a ConfigMap.',
+    { name: "Name of a ConfigMap in the pod's namespace.", key: 'Key to read from the ConfigMap.', optional },
+  ],
+  SecretKeySelector: [
+    'A reference to one key in a Secret.',
+    { name: "Name of a Secret in the pod's namespace.", key: 'Key to read from the Secret.', optional },
+  ],
   FileKeySelector: [
-    'A key of a file with lines of KEY=value.',
-    { volumeName: 'The volume with the file.', path: 'The file, from the top of the volume.', key: 'The key.', optional },
+    'A reference to one key in an env file, which has one KEY=value pair per line.',
+    {
+      volumeName: 'Name of the volume that contains the env file.',
+      path: 'Path of the env file, relative to the root of the volume.',
+      key: 'Key to read from the env file.',
+      optional,
+    },
   ],
   ObjectFieldSelector: [
-    'A field of the pod.',
+    'A reference to a field of the pod.',
     {
-      apiVersion: 'Version that the path is for. v1 by default.',
-      fieldPath: "The field, such as metadata.name or metadata.labels['app'].",
+      apiVersion: 'API version that fieldPath refers to. Defaults to v1.',
+      fieldPath: "Path of the pod field to read, such as metadata.name or metadata.labels['app'].",
     },
   ],
   ResourceFieldSelector: [
-    'A limit or request of a container.',
+    'A reference to a resource request or limit of a container.',
     {
-      containerName: 'The container. Needed in volumes; in env it is the container itself by default.',
-      resource: 'Such as limits.cpu or requests.memory.',
-      divisor: 'The unit that the value is told in, such as 1Mi. 1 by default; the result is rounded up.',
+      containerName:
+        'Name of the container whose request or limit is read. Required in volumes. In environment variables, defaults to the current container.',
+      resource: 'Request or limit to read, such as limits.cpu or requests.memory.',
+      divisor: 'Unit in which the value is expressed, such as 1Mi. The result is rounded up to an integer. Defaults to 1.',
     },
   ],
   ResourceRequirements: [
-    'What a container needs and may use.',
+    'The resource requests and limits of a container or pod.',
     {
-      limits: 'The most that it may use. Beyond it CPU is slowed down, and a process that wants more memory is killed.',
-      requests: 'What is set aside for it; the scheduler looks for a node that has as much left. The limits when it is not set.',
-      claims: 'Claims of the pod whose devices the container gets.',
+      limits:
+        'Maximum amount of each resource that the container or pod can use. CPU usage above the limit is throttled. A process that exceeds the memory limit can be killed.',
+      requests:
+        'Amount of each resource to reserve. The scheduler chooses a node that has at least this much unreserved. If a container sets only a limit, its request defaults to that limit.',
+      claims: "Entries in the pod's spec.resourceClaims whose devices the container can use. Not allowed in pod-level resources.",
     },
   ],
   ResourceClaim: [
-    'A claim of devices that a container uses.',
-    { name: 'The name in spec.resourceClaims of the pod.', request: 'One request of the claim. All of them when it is not set.' },
+    'A reference to a ResourceClaim that a container uses.',
+    {
+      name: "Name of an entry in the pod's spec.resourceClaims.",
+      request: 'Name of one request in the ResourceClaim. If unset, the container gets the devices of all requests.',
+    },
   ],
   ContainerResizePolicy: [
-    'What a change of one resource means to a container.',
+    'How an in-place resize of one resource affects a container.',
     {
-      resourceName: 'cpu or memory.',
-      restartPolicy: 'NotRequired (default) changes it in place; RestartContainer starts the container anew.',
+      resourceName: 'Resource that the policy applies to: cpu or memory.',
+      restartPolicy:
+        'Whether resizing the resource restarts the container. NotRequired (default) resizes the running container, and RestartContainer restarts it.',
     },
   ],
   ContainerRestartRule: [
-    'What to do when a container ends in a certain way.',
-    { action: 'Restart starts the container again; RestartAllContainers all of the pod.', exitCodes: 'Exit codes that the rule is for.' },
+    'An action to take when a container exits with certain exit codes.',
+    {
+      action:
+        'Action to take when the rule matches. Restart restarts this container, and RestartAllContainers restarts every container in the pod.',
+      exitCodes: 'Exit codes that trigger the action.',
+    },
   ],
   ContainerRestartRuleOnExitCodes: [
-    'A set of exit codes.',
-    { operator: 'In means one of the values, NotIn any other.', values: 'Exit codes, at most 255.' },
+    "A requirement on a container's exit code.",
+    {
+      operator: 'How to match the exit code. In matches the codes in values, and NotIn matches all other codes.',
+      values: 'Exit codes to compare with. The list can have at most 255 entries.',
+    },
   ],
   Lifecycle: [
-    "Hooks into a container's life. What they do is not waited for beyond the grace period.",
+    'The lifecycle hooks and stop signal of a container.',
     {
-      postStart: 'Runs right after the start, beside the command. If it fails the container is killed.',
-      preStop: 'Runs before the stop signal when the container is to end, within the grace period. Not when it ends by itself.',
-      stopSignal: 'Signal that asks the container to end. What the image says, or SIGTERM, when it is not set. Needs os.name of the pod.',
+      postStart:
+        "Hook that runs as soon as the container starts, concurrently with the container's command. If the hook fails, the kubelet kills the container.",
+      preStop:
+        'Hook that runs before the kubelet sends the stop signal. Its run time counts toward the termination grace period. It does not run if the container exits on its own.',
+      stopSignal:
+        "Signal that the container receives when it is stopped. Defaults to the image's stop signal, or to SIGTERM. Requires spec.os.name on the pod.",
     },
   ],
   LifecycleHandler: [
-    'What a hook does. One of these.',
+    'The action of a lifecycle hook. Set exactly one field.',
     {
       exec: 'Runs a command in the container.',
-      httpGet: 'Sends an HTTP request.',
-      tcpSocket: 'Not supported; kept for old manifests.',
-      sleep: 'Waits.',
+      httpGet: 'Sends an HTTP GET request.',
+      tcpSocket:
+        'Deprecated and not supported in hooks. The field is accepted for backward compatibility, but the hook fails when it runs.',
+      sleep: 'Waits for a fixed number of seconds.',
     },
   ],
-  SleepAction: ['Waits for some time.', { seconds: 'How long.' }],
+  SleepAction: ['An action that waits for a fixed time.', { seconds: 'Time to wait, in seconds.' }],
   ExecAction: [
-    'A command in a container. Exit code 0 means success.',
-    { command: 'The program and its arguments; no shell is involved, so call one where you need it.' },
+    'An action that runs a command in a container. It succeeds if the command exits with code 0.',
+    {
+      command:
+        'Executable to run, followed by its arguments. The command does not run in a shell. To use shell syntax, call a shell explicitly.',
+    },
   ],
   HTTPGetAction: [
-    'An HTTP request. Codes from 200 to 399 mean success.',
+    'An action that sends an HTTP GET request. It succeeds if the status code is from 200 to 399.',
     {
-      path: 'Path of the URL. / by default.',
-      port: 'Number or name of the port.',
-      host: "Host to ask. The pod's address when it is not set; for another Host header use httpHeaders.",
-      scheme: 'HTTP (default) or HTTPS, whose certificate is not checked.',
-      httpHeaders: 'Headers to send; the same one may be there several times.',
+      path: 'URL path to request. Defaults to /.',
+      port: 'Number or name of the container port to connect to.',
+      host: "Host to connect to. Defaults to the pod's IP address. To change only the Host header, use httpHeaders.",
+      scheme: "Scheme of the request: HTTP (default) or HTTPS. With HTTPS, the server's certificate is not verified.",
+      httpHeaders: 'Additional headers to send with the request. A header name can appear more than once.',
     },
   ],
-  HTTPHeader: ['A header of a request.', { name: 'Its name.', value: 'Its value.' }],
+  HTTPHeader: ['An HTTP request header.', { name: 'Name of the header.', value: 'Value of the header.' }],
   TCPSocketAction: [
-    'A connection by TCP: that it opens means success.',
-    { port: 'Number or name of the port.', host: "Host to ask. The pod's address when it is not set." },
+    'An action that opens a TCP connection. It succeeds if the connection is established.',
+    { port: 'Number or name of the container port to connect to.', host: "Host to connect to. Defaults to the pod's IP address." },
   ],
   GRPCAction: [
-    "A call of gRPC's health service.",
-    { port: 'Number of the port.', service: 'Name of the service to ask about. The server as a whole when it is not set.' },
+    'An action that calls the gRPC health checking service.',
+    {
+      port: 'Port number of the gRPC server.',
+      service: 'Name of the gRPC service to check. If unset, the probe checks the overall health of the server.',
+    },
   ],
   Probe: [
-    'A check that the node makes again and again.',
+    'A health check that the kubelet runs periodically on a container.',
     {
-      exec: 'Runs a command in the container.',
-      httpGet: 'Sends an HTTP request.',
-      tcpSocket: 'Opens a connection.',
-      grpc: "Calls gRPC's health service.",
-      initialDelaySeconds: 'Seconds after the start of the container before the first check.',
-      timeoutSeconds: 'Seconds after which a check has failed. 1 by default.',
-      periodSeconds: 'Seconds between checks. 10 by default.',
-      successThreshold: 'Successes in a row that make a failing container good again. 1 by default, and always 1 for liveness and startup.',
-      failureThreshold: 'Failures in a row that count. 3 by default.',
-      terminationGracePeriodSeconds: "Grace period when the probe has the container killed, instead of the pod's. Not for readiness.",
+      exec: 'Checks the container by running a command in it.',
+      httpGet: 'Checks the container by sending an HTTP GET request.',
+      tcpSocket: 'Checks the container by opening a TCP connection.',
+      grpc: 'Checks the container by calling its gRPC health checking service.',
+      initialDelaySeconds: 'Seconds to wait after the container starts before running the first probe. Defaults to 0.',
+      timeoutSeconds: 'Seconds to wait for a result before the probe counts as failed. Defaults to 1.',
+      periodSeconds: 'Seconds between probes. Defaults to 10.',
+      successThreshold:
+        'Number of consecutive successes after which a failing probe counts as passing. Defaults to 1, which is the only value allowed for liveness and startup probes.',
+      failureThreshold: 'Number of consecutive failures after which the container counts as unhealthy or not ready. Defaults to 3.',
+      terminationGracePeriodSeconds:
+        "Seconds that the container has to shut down when this probe fails. Overrides the pod's grace period. Not allowed in readiness probes.",
     },
   ],
   SecurityContext: [
-    'User, groups and rights of a container. What is set here counts for more than what the pod says.',
+    "The security settings of a container. They take precedence over the same settings in the pod's securityContext.",
     {
-      capabilities: 'Linux capabilities to add and drop.',
-      privileged: 'Gives the container all rights of root on the node. False by default.',
-      seLinuxOptions: 'SELinux label of the container.',
-      windowsOptions: 'What is special to Windows.',
-      runAsUser: 'User id that the process runs as.',
-      runAsGroup: 'Main group id of the process.',
-      runAsNonRoot: 'Refuses to start the container if it would run as user 0.',
-      readOnlyRootFilesystem: "Lets nothing be written to the container's own files; volumes are as they are. False by default.",
+      capabilities: "Linux capabilities to add to or drop from the container runtime's default set.",
+      privileged: 'Whether to run the container in privileged mode, which is equivalent to root access on the node. Defaults to false.',
+      seLinuxOptions: 'SELinux label for the container.',
+      windowsOptions: 'Windows-specific security settings for the container.',
+      runAsUser:
+        "User ID (UID) that the container's processes run as. Defaults to the pod's setting, or to the user that the image specifies.",
+      runAsGroup:
+        "Primary group ID (GID) of the container's processes. Defaults to the pod's setting, or to the container runtime's default.",
+      runAsNonRoot: 'If true, the kubelet does not start the container if it would run as root (UID 0).',
+      readOnlyRootFilesystem: "Whether to mount the container's root filesystem read-only. Volumes are not affected. Defaults to false.",
       allowPrivilegeEscalation:
-        'Whether a process may gain more rights than its parent has, as by setuid. Always true for privileged containers.',
-      procMount: 'Default hides some of /proc; Unmasked shows all of it, for containers within the pod. Needs hostUsers false.',
-      seccompProfile: 'System calls that the container may make.',
-      appArmorProfile: 'AppArmor profile of the container.',
+        'Whether a process can gain more privileges than its parent, for example through a setuid binary. Always true for privileged containers.',
+      procMount:
+        'How /proc is mounted. Default masks sensitive paths. Unmasked exposes them, for example to run nested containers, and requires hostUsers to be false.',
+      seccompProfile: "Seccomp profile that restricts the container's system calls.",
+      appArmorProfile: 'AppArmor profile for the container.',
     },
   ],
-  Capabilities: ['Linux capabilities.', { add: 'Given to the container, such as NET_ADMIN.', drop: 'Taken from it; ALL takes all.' }],
+  Capabilities: [
+    'Changes to the Linux capabilities of a container.',
+    {
+      add: 'Capabilities to grant to the container, such as NET_ADMIN.',
+      drop: 'Capabilities to remove from the container. ALL removes every capability.',
+    },
+  ],
   ContainerState: [
-    'The state of a container. One of these; waiting when none is set.',
-    { waiting: 'It does not run yet.', running: 'It runs.', terminated: 'It has ended.' },
+    'The state of a container. At most one field is set. If none is set, the container is waiting.',
+    {
+      waiting: 'Set if the container is waiting to start.',
+      running: 'Set if the container is running.',
+      terminated: 'Set if the container has terminated.',
+    },
   ],
   ContainerStateWaiting: [
-    'A container that does not run yet.',
-    { reason: 'Why, in one word, such as ImagePullBackOff.', message: 'Why, in words.' },
-  ],
-  ContainerStateRunning: ['A container that runs.', { startedAt: 'When it was started.' }],
-  ContainerStateTerminated: [
-    'A container that has ended.',
+    'Details of a container that is waiting to start.',
     {
-      exitCode: 'Its exit code.',
-      signal: 'The signal that ended it, if one did.',
-      reason: 'Why, in one word, such as OOMKilled.',
-      message: 'What it left in its termination message.',
-      startedAt: 'When it was started.',
-      finishedAt: 'When it ended.',
-      containerID: 'Its id, as runtime://id.',
+      reason: 'Machine-readable reason why the container is waiting, such as ImagePullBackOff.',
+      message: 'Human-readable explanation of why the container is waiting.',
+    },
+  ],
+  ContainerStateRunning: ['Details of a running container.', { startedAt: 'Time when the container last started.' }],
+  ContainerStateTerminated: [
+    'Details of a container that has terminated.',
+    {
+      exitCode: 'Exit code of the container.',
+      signal: 'Number of the signal that terminated the container, if any.',
+      reason: 'Machine-readable reason for the termination, such as OOMKilled.',
+      message: 'Termination message of the container.',
+      startedAt: 'Time when the container started.',
+      finishedAt: 'Time when the container terminated.',
+      containerID: 'ID of the container, in the form RUNTIME://ID.',
     },
   ],
   ContainerStatus: [
-    'What the node says of a container.',
+    'The status of a container, as reported by the kubelet.',
     {
       name: 'Name of the container.',
-      state: 'What it does now.',
-      lastState: 'How the run before this one ended.',
-      ready: 'Whether its readiness probe succeeds, or it has none and runs.',
-      restartCount: 'How often it was started again. Counted from the containers that are still there.',
-      image: 'Name of the image that runs; it may be another name of the one in the spec.',
-      imageID: 'Id of the image.',
-      containerID: 'Id of the container, as runtime://id.',
-      started: 'Whether it has come up: its startup probe has succeeded, or it has none and runs.',
-      allocatedResources: 'What the node has set aside for it.',
-      resources: 'Requests and limits that are in force.',
-      volumeMounts: 'How its volumes are mounted.',
-      user: 'User and groups that its first process was started with.',
-      allocatedResourcesStatus: 'Health of the devices that it has.',
-      stopSignal: 'The signal that will ask it to end.',
+      state: 'Current state of the container: waiting, running or terminated.',
+      lastState: "Termination state of the container's previous run.",
+      ready: 'Whether the container passes its readiness probe. A container without a readiness probe is ready once it has started.',
+      restartCount:
+        'Number of times that the container has restarted. The count can reset if the node loses its record of earlier containers.',
+      image: 'Name of the image that the container runs. It can differ from the name in the pod spec if the image has several names.',
+      imageID: 'ID of the image that the container runs.',
+      containerID: 'ID of the container, in the form RUNTIME://ID.',
+      started:
+        'Whether the container has passed its startup probe. A container without a startup probe counts as started once it is running.',
+      allocatedResources: 'Resource requests that the node has allocated to the container.',
+      resources: 'Requests and limits that are currently in effect for the container.',
+      volumeMounts: "Status of the container's volume mounts.",
+      user: "User and groups that the container's first process started with.",
+      allocatedResourcesStatus: 'Health of the devices that are allocated to the container.',
+      stopSignal: 'Signal that the container receives when it is stopped.',
     },
   ],
-  ContainerUser: ['Who a container runs as.', { linux: 'On Linux.' }],
+  ContainerUser: ['The identity that a container runs as.', { linux: 'User and group IDs of a Linux container.' }],
   LinuxContainerUser: [
-    'User and groups of a process.',
-    { uid: 'User id.', gid: 'Main group id.', supplementalGroups: 'Further group ids.' },
+    'The user and groups that the first process of a Linux container started with.',
+    { uid: 'User ID of the process.', gid: 'Primary group ID of the process.', supplementalGroups: 'Additional group IDs of the process.' },
   ],
   ResourceStatus: [
-    'Health of the devices of one resource.',
-    { name: 'Name of the resource, or claim:NAME/REQUEST.', resources: 'The devices.' },
+    'The health of the devices that are allocated for one resource.',
+    {
+      name: 'Name of the resource. For a ResourceClaim, the name has the form claim:NAME/REQUEST.',
+      resources: 'Health of each allocated device.',
+    },
   ],
   ResourceHealth: [
-    'Health of a device.',
-    { resourceID: 'Id of the device.', health: 'Healthy, Unhealthy or Unknown.', message: 'More about it, in words.' },
+    'The health of one device.',
+    {
+      resourceID: 'Unique ID of the device.',
+      health: 'Health of the device: Healthy, Unhealthy or Unknown.',
+      message: "Human-readable details about the device's health.",
+    },
   ],
 })

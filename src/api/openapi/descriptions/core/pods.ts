@@ -3,191 +3,256 @@ import { condition } from '../shared.js'
 
 export const pods = (): Descriptions => ({
   Pod: [
-    'Containers that run together on one node and share its network address and volumes. Usually made by a Deployment or another workload.',
-    { spec: 'What is to run, and how.', status: 'What the node last said of it. It may lag behind.' },
+    'A group of containers that run together on one node and share an IP address and volumes. Pods are usually created by a workload resource, such as a Deployment.',
+    {
+      spec: 'Desired state of the pod: its containers, volumes and scheduling requirements.',
+      status: 'Last reported state of the pod. It can lag behind the actual state.',
+    },
   ],
   PodSpec: [
-    'What a pod is to run. Little of it can be changed later: images, tolerations, some deadlines, and resources by its own subresource.',
+    'The desired state of a pod. Most fields are immutable once the pod exists. Exceptions include container images, tolerations, activeDeadlineSeconds and, through the resize subresource, resources.',
     {
-      volumes: 'Volumes that containers of the pod can mount, by name.',
+      volumes: "Volumes that the pod's containers can mount by name.",
       initContainers:
-        'Containers that run one after another, each to its end, before the others start. One with restartPolicy Always is a sidecar: it goes on beside them.',
-      containers: 'The containers of the pod. At least one; none can be added or removed later.',
-      ephemeralContainers: 'Containers added to a running pod to look into it. They are set by `kubectl debug` alone.',
-      restartPolicy: 'When containers that have ended are started again: Always (default), OnFailure or Never.',
+        'Containers that run to completion, one at a time, before the app containers start. An init container with restartPolicy Always is a sidecar, which keeps running alongside the app containers.',
+      containers: 'App containers of the pod. At least one is required. You cannot add or remove containers in an existing pod.',
+      ephemeralContainers:
+        'Temporary containers for troubleshooting a running pod. You can add them only through the ephemeralcontainers subresource, for example with `kubectl debug`.',
+      restartPolicy: 'When the kubelet restarts a container that has exited: Always (default), OnFailure or Never.',
       terminationGracePeriodSeconds:
-        'Seconds that containers have to end by themselves after the stop signal before they are killed. 30 by default; 0 kills at once.',
-      activeDeadlineSeconds: 'Seconds after its start at which the pod is ended and counted as failed.',
+        'Seconds that the containers have to shut down gracefully before they are killed. 0 kills them immediately. Defaults to 30.',
+      activeDeadlineSeconds:
+        'Maximum time that the pod can run, in seconds from its start time. After this deadline, the kubelet stops the pod and marks it as failed.',
       dnsPolicy:
-        'Where names are resolved: ClusterFirst (default) asks the cluster, Default does as the node does, ClusterFirstWithHostNet is ClusterFirst for pods in the host network, None takes only dnsConfig.',
-      nodeSelector: 'Labels that a node must have for the pod to run there.',
-      serviceAccountName: 'The ServiceAccount that the pod acts as. "default" when it is not set.',
-      serviceAccount: 'Old name of serviceAccountName.',
-      automountServiceAccountToken: "Whether a token of the pod's account is mounted. Counts for more than what the account says of it.",
-      nodeName: 'The node that the pod runs on. The scheduler sets it; whoever sets it himself passes the scheduler by.',
-      hostNetwork: "Uses the node's own network: the ports of the pod are ports of the node.",
-      hostPID: "Shows the pod all of the node's processes.",
-      hostIPC: "Uses the node's shared memory and semaphores.",
-      shareProcessNamespace: "Lets the pod's containers see and signal each other's processes. Not together with hostPID.",
-      securityContext: 'Users, groups and rights of all containers. What a container sets itself counts for more.',
-      imagePullSecrets: 'Secrets of this namespace with passwords of image registries.',
-      hostname: "The pod's host name. Its own name when it is not set.",
+        "How the pod resolves DNS names. ClusterFirst (default) uses the cluster DNS, and ClusterFirstWithHostNet does the same for pods that set hostNetwork. Default uses the node's DNS settings, and None uses only dnsConfig.",
+      nodeSelector: 'Labels that a node must have for the pod to be scheduled on it.',
+      serviceAccountName: 'Name of the ServiceAccount that the pod runs as. Defaults to "default".',
+      serviceAccount: 'Deprecated alias of serviceAccountName.',
+      automountServiceAccountToken:
+        "Whether to mount a ServiceAccount token in the pod's containers. Overrides the setting on the ServiceAccount.",
+      nodeName:
+        'Name of the node that the pod is assigned to. The scheduler normally sets this field. If you set it yourself, the pod bypasses the scheduler.',
+      hostNetwork:
+        "Whether the pod uses the node's network namespace, so that its containers listen directly on the node's ports. Defaults to false.",
+      hostPID:
+        "Whether the pod uses the node's process ID namespace, so that its containers can see all processes on the node. Defaults to false.",
+      hostIPC: "Whether the pod uses the node's IPC namespace, which includes shared memory and semaphores. Defaults to false.",
+      shareProcessNamespace:
+        "Whether the pod's containers share one process namespace, so that they can see and signal each other's processes. Cannot be combined with hostPID. Defaults to false.",
+      securityContext:
+        "Security settings for all containers in the pod, such as user and group IDs. A container's own securityContext takes precedence.",
+      imagePullSecrets: "Secrets in the pod's namespace that hold credentials for pulling images from private registries.",
+      hostname: 'Hostname of the pod. Defaults to the name of the pod.',
       subdomain:
-        'Makes the full name hostname.subdomain.namespace.svc.cluster-domain, which resolves where a headless Service has this name.',
-      affinity: 'Rules about which nodes to prefer or avoid, and beside which pods to run.',
-      schedulerName: 'The scheduler that places the pod. "default-scheduler" when it is not set.',
-      tolerations: 'Taints of nodes that do not keep the pod away.',
-      hostAliases: 'Lines added to /etc/hosts.',
-      priorityClassName: 'The PriorityClass that gives the pod its priority. "system-node-critical" is the highest of those built in.',
-      priority: 'How important the pod is; higher ones may displace lower ones. Set from the priority class.',
-      dnsConfig: 'Servers, search domains and options added to what dnsPolicy gives.',
-      readinessGates: 'Conditions beyond its containers that must be True for the pod to be Ready.',
-      runtimeClassName: 'The RuntimeClass whose container runtime runs the pod. The default runtime when it is not set.',
-      enableServiceLinks: 'Whether containers get environment variables about the Services of the namespace. True by default.',
+        "Subdomain in the pod's fully qualified domain name, HOSTNAME.SUBDOMAIN.NAMESPACE.svc.CLUSTER-DOMAIN. The name resolves only if the namespace has a headless Service named after the subdomain.",
+      affinity: 'Scheduling rules that attract the pod to certain nodes, or place it near or away from other pods.',
+      schedulerName: 'Name of the scheduler that assigns the pod to a node. Defaults to "default-scheduler".',
+      tolerations: 'Tolerations that allow the pod to run on nodes with matching taints.',
+      hostAliases: "Entries to add to the pod's /etc/hosts file.",
+      priorityClassName: "Name of the PriorityClass that sets the pod's priority. The highest built-in class is system-node-critical.",
+      priority:
+        'Priority of the pod. A pod can preempt pods that have a lower value. The API server sets this field from priorityClassName.',
+      dnsConfig: 'DNS servers, search domains and resolver options to add to the settings from dnsPolicy.',
+      readinessGates: 'Additional pod conditions that must be True before the pod is Ready. All containers must also be ready.',
+      runtimeClassName:
+        'Name of the RuntimeClass that selects the container runtime configuration for the pod. If unset, the default runtime handler is used.',
+      enableServiceLinks:
+        "Whether containers receive environment variables with the addresses of the Services in the pod's namespace. Defaults to true.",
       preemptionPolicy:
-        'PreemptLowerPriority (default) lets the pod displace less important ones when there is no room; Never makes it wait.',
-      overhead: 'Resources that the runtime itself needs for the pod, from its RuntimeClass. Counted beside those of the containers.',
-      topologySpreadConstraints: 'How pods like this one are to be spread over zones, nodes and the like. All must be met.',
-      setHostnameAsFQDN: 'Makes the host name the full domain name. False by default.',
-      os: 'The operating system that the containers are for. Fields that belong to another one may then not be set.',
+        'Whether the pod can preempt other pods when no node has room for it. PreemptLowerPriority (default) preempts pods with a lower priority. Never makes the pod wait.',
+      overhead:
+        "Resources that the container runtime needs for the pod, in addition to the containers' requests. The API server sets this field from the RuntimeClass.",
+      topologySpreadConstraints:
+        'Rules for spreading related pods across topology domains, such as zones or nodes. The scheduler applies all of them.',
+      setHostnameAsFQDN: "Whether the pod's hostname is its fully qualified domain name instead of the short name. Defaults to false.",
+      os: "Operating system that the pod's containers require. If set, the pod cannot use fields that are specific to another operating system.",
       hostUsers:
-        'Whether users in the pod are users of the node. False gives the pod users of its own, so that its root is nobody outside. True by default.',
-      schedulingGates: 'While one is left the pod is not scheduled. They can be taken away, never added later.',
-      resourceClaims: 'Claims of devices that must be allocated before the pod may start. Containers use them by name.',
-      resources: 'CPU, memory and huge pages of the pod as a whole, which its containers share.',
-      hostnameOverride: 'The host name inside the pod, whatever hostname, subdomain and its own name would make it.',
-      schedulingGroup: 'The group of pods that this one is to be scheduled with.',
+        "Whether the pod uses the node's user namespace. If false, the pod gets its own user namespace, so root in a container is unprivileged on the node. Defaults to true.",
+      schedulingGates: 'Gates that block scheduling until all of them are removed. You can add gates only when you create the pod.',
+      resourceClaims:
+        'ResourceClaims that must be allocated before the pod can start. Containers refer to them by name in resources.claims.',
+      resources: 'Pod-level requests and limits, which all containers in the pod share. Only CPU, memory and huge pages are supported.',
+      hostnameOverride:
+        "Hostname that processes in the pod see. It takes precedence over hostname and subdomain, but does not change the pod's DNS records.",
+      schedulingGroup: 'Group of pods that this pod is scheduled together with. Immutable.',
     },
   ],
   PodStatus: [
-    'What is known of a pod. Its node writes most of it.',
+    'The observed state of a pod. The kubelet reports most of these fields.',
     {
-      observedGeneration: 'The metadata.generation that this status is about.',
+      observedGeneration: 'The metadata.generation that this status reflects.',
       phase:
-        'The short of it: Pending (not all containers run yet), Running, Succeeded or Failed (all have ended), Unknown (the node is silent).',
-      conditions: 'Where the pod is in its life: scheduled, initialized, containers ready, ready, and others.',
-      message: 'Why it is in this state, in words.',
-      reason: 'Why it is in this state, in one word, such as Evicted.',
-      nominatedNodeName: 'The node where room is being made for it. It may still end up elsewhere.',
-      hostIP: "The node's address. Empty while the pod has no node.",
-      hostIPs: "The node's addresses, hostIP first.",
-      podIP: "The pod's address, which every pod of the cluster can reach.",
-      podIPs: "The pod's addresses, at most one of each family, podIP first.",
-      startTime: 'When the node took the pod on, before images were pulled.',
-      initContainerStatuses: 'States of the init containers, in their order.',
-      containerStatuses: 'States of the containers.',
-      qosClass: 'Guaranteed, Burstable or BestEffort, by requests and limits. The last are the first to go when a node is short of memory.',
-      ephemeralContainerStatuses: 'States of the ephemeral containers.',
-      resize: 'How far a change of resources has come. The conditions PodResizePending and PodResizeInProgress say it now.',
-      resourceClaimStatuses: 'The ResourceClaims that were made for the claims of the spec.',
-      extendedResourceClaimStatus: 'The ResourceClaim that was made for extended resources which a device driver provides.',
-      allocatedResources: 'What the node has set aside for the pod as a whole.',
-      resources: 'Requests and limits of the pod as a whole as they are in force.',
-      nodeAllocatableResourceClaimStatuses: "What of the node's own resources was given out through claims of devices.",
+        "Stage of the pod's lifecycle: Pending (not yet scheduled or started), Running, Succeeded (all containers exited successfully), Failed (all containers exited and at least one failed) or Unknown (the node is unreachable).",
+      conditions: 'Conditions of the pod, such as PodScheduled, Initialized, ContainersReady and Ready.',
+      message: "Human-readable explanation of the pod's state.",
+      reason: "Machine-readable reason for the pod's state, such as Evicted.",
+      nominatedNodeName:
+        'Node on which the scheduler expects to place the pod, for example after preempted pods terminate. The pod can still be scheduled on another node.',
+      hostIP: "IP address of the pod's node. Empty until the pod is assigned to a node.",
+      hostIPs: "IP addresses of the pod's node. The first entry matches hostIP.",
+      podIP: 'IP address of the pod, which other pods in the cluster can reach. Empty until an address is allocated.',
+      podIPs: 'IP addresses of the pod, at most one per IP family. The first entry matches podIP.',
+      startTime: 'Time when the kubelet accepted the pod, before it pulled any images.',
+      initContainerStatuses: 'Status of each init container.',
+      containerStatuses: 'Status of each app container.',
+      qosClass:
+        'Quality of service class, derived from requests and limits: Guaranteed, Burstable or BestEffort. BestEffort pods are usually evicted first when a node is low on memory.',
+      ephemeralContainerStatuses: 'Status of each ephemeral container.',
+      resize: 'Progress of an in-place resize. Deprecated: use the PodResizePending and PodResizeInProgress conditions.',
+      resourceClaimStatuses: 'ResourceClaims that were generated for the entries in spec.resourceClaims.',
+      extendedResourceClaimStatus:
+        "ResourceClaim that was generated for the pod's extended resources that a dynamic resource allocation (DRA) driver provides.",
+      allocatedResources: 'Total resource requests that the node has allocated to the pod.',
+      resources: 'Pod-level requests and limits that are currently in effect.',
+      nodeAllocatableResourceClaimStatuses:
+        'Node allocatable resources, such as CPU and memory, that the pod received through ResourceClaims.',
     },
   ],
   PodCondition: [
-    'One aspect of a pod, such as Ready.',
+    'A status condition of a pod, such as Ready.',
     {
       ...condition,
-      lastProbeTime: 'When it was last looked at.',
-      observedGeneration: 'The metadata.generation that the condition is about.',
+      lastProbeTime: 'Time when the condition was last checked.',
+      observedGeneration: 'The metadata.generation that this condition reflects.',
     },
   ],
-  PodTemplate: ['A template of pods kept on its own. Workloads have theirs inside.', { template: 'The pods that are made from it.' }],
-  PodTemplateSpec: ['The pods that a workload makes.', { metadata: 'Labels and annotations of the pods.', spec: 'What the pods run.' }],
-  PodIP: ['An address of a pod.', { ip: 'IPv4 or IPv6 address.' }],
-  HostIP: ['An address of a node.', { ip: 'IPv4 or IPv6 address.' }],
-  HostAlias: ['A line of /etc/hosts.', { ip: 'The address.', hostnames: 'Names that stand for it.' }],
-  PodOS: ['The operating system of a pod.', { name: 'linux or windows.' }],
-  PodReadinessGate: ['A condition that a pod needs to be Ready.', { conditionType: 'Type of the condition, which somebody else sets.' }],
-  PodSchedulingGate: ['Keeps a pod from being scheduled.', { name: 'Name of the gate, different from those of the others.' }],
-  PodSchedulingGroup: ['Pods that are scheduled together.', { podGroupName: 'The PodGroup of this namespace that the pod belongs to.' }],
+  PodTemplate: [
+    'A pod template that is stored as a separate object. Workload resources embed their templates instead.',
+    { template: 'Metadata and spec of the pods to create from this template.' },
+  ],
+  PodTemplateSpec: [
+    'A template from which a controller creates pods.',
+    {
+      metadata: 'Labels and annotations for each pod that is created from the template.',
+      spec: 'Spec for each pod that is created from the template.',
+    },
+  ],
+  PodIP: ['An IP address of a pod.', { ip: 'IPv4 or IPv6 address of the pod.' }],
+  HostIP: ['An IP address of a node.', { ip: 'IPv4 or IPv6 address of the node.' }],
+  HostAlias: [
+    "An entry in a pod's /etc/hosts file.",
+    { ip: 'IP address that the hostnames resolve to.', hostnames: 'Hostnames that resolve to the IP address.' },
+  ],
+  PodOS: ['The operating system of a pod.', { name: 'Name of the operating system: linux or windows.' }],
+  PodReadinessGate: [
+    'An additional condition that must be True for a pod to be Ready.',
+    { conditionType: "Type of the condition in the pod's status.conditions. An external controller sets this condition." },
+  ],
+  PodSchedulingGate: ['A gate that prevents a pod from being scheduled.', { name: 'Name of the gate. Must be unique within the pod.' }],
+  PodSchedulingGroup: [
+    'A reference to a group of pods that are scheduled together.',
+    { podGroupName: 'Name of the PodGroup that the pod belongs to, in the same namespace.' },
+  ],
   PodDNSConfig: [
-    'Additions to how a pod resolves names.',
+    'DNS settings that are merged with the settings from dnsPolicy.',
     {
-      nameservers: 'Addresses of DNS servers, after those of dnsPolicy. Three at most in all.',
-      searches: 'Domains to try for short names, after those of dnsPolicy.',
-      options: 'Options of the resolver. One that is there already is replaced.',
+      nameservers: 'IP addresses of DNS servers to add after the servers from dnsPolicy. A pod can use at most 3 servers in total.',
+      searches: 'DNS search domains to add after the domains from dnsPolicy.',
+      options: 'Resolver options. Each one replaces any option of the same name from dnsPolicy.',
     },
   ],
-  PodDNSConfigOption: ['An option of the resolver, as in resolv.conf.', { name: 'Such as ndots.', value: 'Its value, if it has one.' }],
+  PodDNSConfigOption: [
+    'A DNS resolver option, as in resolv.conf.',
+    { name: 'Name of the option, such as ndots.', value: 'Value of the option, if it takes one.' },
+  ],
   PodResourceClaim: [
-    'A claim of devices that a pod needs: one that exists, or one that is made for it from a template.',
+    'A ResourceClaim that a pod needs. Set either resourceClaimName or resourceClaimTemplateName.',
     {
-      name: 'What containers of the pod call the claim.',
-      resourceClaimName: 'A ResourceClaim of this namespace.',
+      name: "Name that the pod's containers use to refer to this ResourceClaim.",
+      resourceClaimName: "Name of an existing ResourceClaim in the pod's namespace.",
       resourceClaimTemplateName:
-        'A ResourceClaimTemplate of this namespace: the pod gets a claim of its own, which goes when the pod goes.',
+        "Name of a ResourceClaimTemplate in the pod's namespace. The pod gets its own ResourceClaim from the template, which is deleted with the pod.",
     },
   ],
   PodResourceClaimStatus: [
-    'Which ResourceClaim stands behind a claim of the spec.',
-    { name: 'The name in spec.resourceClaims.', resourceClaimName: 'The claim that was made. Empty: none was needed.' },
+    "The ResourceClaim that was generated for an entry in a pod's spec.resourceClaims.",
+    {
+      name: 'Name of the entry in spec.resourceClaims.',
+      resourceClaimName: 'Name of the generated ResourceClaim. Unset if none was needed.',
+    },
   ],
   PodExtendedResourceClaimStatus: [
-    'The ResourceClaim behind extended resources that containers ask for.',
-    { requestMappings: 'Which request of the claim serves which container.', resourceClaimName: 'Name of the claim.' },
+    "The ResourceClaim that was generated for a pod's extended resource requests.",
+    {
+      requestMappings: "Mapping from each container's extended resources to requests in the ResourceClaim.",
+      resourceClaimName: 'Name of the generated ResourceClaim.',
+    },
   ],
   ContainerExtendedResourceRequest: [
-    "An extended resource of a container and the claim's request for it.",
+    'Maps an extended resource of a container to a request in a ResourceClaim.',
     {
-      containerName: 'Name of the container.',
-      resourceName: 'Name of the resource, such as example.com/gpu.',
-      requestName: 'Name of the request in the claim.',
+      containerName: 'Name of the container that requests the extended resource.',
+      resourceName: 'Name of the extended resource, such as example.com/gpu.',
+      requestName: 'Name of the corresponding request in the ResourceClaim.',
     },
   ],
   NodeAllocatableResourceClaimStatus: [
-    "What a claim takes of the node's own resources.",
-    { resourceClaimName: 'Name of the claim.', containers: 'Containers that use it.', resources: 'How much of each resource.' },
-  ],
-  Binding: ['Puts a pod on a node: what a scheduler sends to pods/binding.', { target: 'The node.' }],
-  PodSecurityContext: [
-    'Users, groups and rights of all containers of a pod, and of its volumes.',
+    'The node allocatable resources that a ResourceClaim consumes.',
     {
-      seLinuxOptions: 'SELinux label of the containers. The runtime gives each a random one when it is not set.',
-      windowsOptions: 'What is special to Windows.',
-      runAsUser: 'User id that the processes run as. What the image says when it is not set.',
-      runAsGroup: 'Main group id of the processes. The default of the runtime when it is not set.',
-      runAsNonRoot: 'Refuses to start a container that would run as user 0.',
-      supplementalGroups: 'Further group ids of the processes.',
-      supplementalGroupsPolicy: 'Merge (default) adds the groups that the image gives the user; Strict leaves them out.',
-      fsGroup: 'Group id that owns the files of volumes which can be changed so; new files in them get it too.',
-      sysctls: 'Kernel parameters set for the pod alone.',
-      fsGroupChangePolicy:
-        'Always (default) changes the group of all files at each start; OnRootMismatch only when the top folder has another.',
-      seccompProfile: 'System calls that the containers may make.',
-      appArmorProfile: 'AppArmor profile of the containers.',
-      seLinuxChangePolicy:
-        'How volumes get their SELinux label: by relabelling each file (Recursive), or by mounting them with it (MountOption).',
+      resourceClaimName: 'Name of the ResourceClaim.',
+      containers: 'Names of the containers that use the ResourceClaim.',
+      resources: 'Quantity of each node resource that the ResourceClaim consumes.',
     },
   ],
-  Sysctl: ['A kernel parameter.', { name: 'Such as net.ipv4.tcp_syncookies.', value: 'What it is set to.' }],
+  Binding: ["Assigns a pod to a node. A scheduler sends it to the pod's binding subresource.", { target: 'Node to assign the pod to.' }],
+  PodSecurityContext: [
+    'Security settings for all containers and volumes of a pod.',
+    {
+      seLinuxOptions: "SELinux label for the pod's containers. If unset, the container runtime assigns a random label to each container.",
+      windowsOptions: "Windows-specific security settings for the pod's containers.",
+      runAsUser: 'User ID (UID) that container processes run as. Defaults to the user that the image specifies.',
+      runAsGroup: "Primary group ID (GID) of container processes. If unset, the container runtime's default applies.",
+      runAsNonRoot: 'If true, the kubelet does not start any container that would run as root (UID 0).',
+      supplementalGroups: 'Additional group IDs for container processes.',
+      supplementalGroupsPolicy:
+        "Whether processes also get the groups that the image's /etc/group lists for the user. Merge (default) includes these groups, and Strict excludes them.",
+      fsGroup:
+        'Group ID that owns the files in volumes that support ownership management, including new files. Container processes get it as a supplemental group.',
+      sysctls: 'Namespaced kernel parameters to set for the pod.',
+      fsGroupChangePolicy:
+        "When to apply fsGroup to the files in a volume. Always (default) applies it on every mount. OnRootMismatch applies it only if the owner or permissions of the volume's root directory do not match.",
+      seccompProfile: "Seccomp profile that restricts the system calls of the pod's containers.",
+      appArmorProfile: "AppArmor profile for the pod's containers.",
+      seLinuxChangePolicy:
+        "How the SELinux label is applied to the pod's volumes. Recursive relabels every file. MountOption sets the label with a mount option, on volumes that support it.",
+    },
+  ],
+  Sysctl: [
+    'A kernel parameter and its value.',
+    { name: 'Name of the kernel parameter, such as net.ipv4.tcp_syncookies.', value: 'Value to set the kernel parameter to.' },
+  ],
   SELinuxOptions: [
-    'An SELinux label.',
-    { user: 'Its user part.', role: 'Its role part.', type: 'Its type part.', level: 'Its level part.' },
+    'The parts of an SELinux label.',
+    {
+      user: 'User part of the SELinux label.',
+      role: 'Role part of the SELinux label.',
+      type: 'Type part of the SELinux label.',
+      level: 'Level part of the SELinux label.',
+    },
   ],
   SeccompProfile: [
-    'Which system calls are allowed.',
+    'A seccomp profile, which restricts the system calls that a container can make.',
     {
-      type: 'RuntimeDefault (that of the container runtime), Localhost (a file of the node) or Unconfined (all of them).',
-      localhostProfile: "File below the kubelet's seccomp folder. Only with type Localhost, and then required.",
+      type: "Source of the profile: RuntimeDefault (the container runtime's profile), Localhost (a file on the node) or Unconfined (no restrictions).",
+      localhostProfile:
+        "Path of the profile, relative to the kubelet's seccomp directory. Required if type is Localhost, and not allowed otherwise.",
     },
   ],
   AppArmorProfile: [
-    'An AppArmor profile.',
+    'An AppArmor profile, which restricts the access of a container.',
     {
-      type: 'RuntimeDefault (that of the container runtime), Localhost (one that the node has loaded) or Unconfined (none).',
-      localhostProfile: 'Name of the loaded profile. Only with type Localhost, and then required.',
+      type: "Source of the profile: RuntimeDefault (the container runtime's profile), Localhost (a profile loaded on the node) or Unconfined (no restrictions).",
+      localhostProfile: 'Name of a profile that is loaded on the node. Required if type is Localhost, and not allowed otherwise.',
     },
   ],
   WindowsSecurityContextOptions: [
-    'Rights of processes on Windows.',
+    'Security settings for Windows containers.',
     {
-      gmsaCredentialSpecName: 'Name of the GMSA credential specification.',
-      gmsaCredentialSpec: 'The GMSA credential specification itself, filled in by a webhook.',
-      runAsUserName: 'User that the processes run as. What the image says when it is not set.',
-      hostProcess: 'Runs the container as a process of the node. All containers of a pod agree on it, and the pod is in the host network.',
+      gmsaCredentialSpecName: 'Name of the credential spec for a Group Managed Service Account (GMSA).',
+      gmsaCredentialSpec: 'Contents of the GMSA credential spec. The GMSA admission webhook fills in this field.',
+      runAsUserName: 'Windows user that container processes run as. Defaults to the user that the image specifies.',
+      hostProcess:
+        'Whether to run as a HostProcess container, directly on the node. All containers in the pod must use the same value. If true, the pod must also set hostNetwork.',
     },
   ],
 })

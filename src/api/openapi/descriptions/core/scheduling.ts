@@ -1,88 +1,120 @@
 import type { Descriptions } from '../description.js'
 import { selector } from '../shared.js'
 
-const required = 'Must hold for a pod to be placed on a node. What changes later does not drive it away.'
-const preferred = 'Should hold. The node with the highest sum of weights is preferred.'
+const required = 'Rules that must be met for the pod to be scheduled on a node. The pod is not evicted if the rules stop being met later.'
+const preferred = 'Weighted preferences. The scheduler favors the nodes that best meet them, but can choose a node that meets none.'
 
 export const scheduling = (): Descriptions => ({
   Affinity: [
-    'Where a pod wants to run.',
+    'The affinity and anti-affinity rules that guide the scheduling of a pod.',
     {
-      nodeAffinity: 'Which nodes, by their labels.',
-      podAffinity: 'Beside which pods: on the same node, in the same zone or the like.',
-      podAntiAffinity: 'Away from which pods.',
+      nodeAffinity: 'Rules that select nodes for the pod by their labels.',
+      podAffinity: 'Rules that place the pod near certain other pods, for example on the same node or in the same zone.',
+      podAntiAffinity: 'Rules that keep the pod away from certain other pods, for example on a different node or in a different zone.',
     },
   ],
   NodeAffinity: [
-    'Which nodes a pod needs or prefers.',
+    'The nodes that a pod requires or prefers.',
     { requiredDuringSchedulingIgnoredDuringExecution: required, preferredDuringSchedulingIgnoredDuringExecution: preferred },
   ],
   PodAffinity: [
-    'Beside which pods a pod must or should run.',
+    'The pods that a pod must or should run near.',
     { requiredDuringSchedulingIgnoredDuringExecution: required, preferredDuringSchedulingIgnoredDuringExecution: preferred },
   ],
   PodAntiAffinity: [
-    'Away from which pods a pod must or should run.',
+    'The pods that a pod must not or should not run near.',
     { requiredDuringSchedulingIgnoredDuringExecution: required, preferredDuringSchedulingIgnoredDuringExecution: preferred },
   ],
   PodAffinityTerm: [
-    'Pods, and how near is near.',
+    'A set of pods, and the topology domain that this pod should share with them (affinity) or avoid (anti-affinity).',
     {
-      labelSelector: `The pods. ${selector}`,
-      namespaces: 'Namespaces of those pods, beside the ones of namespaceSelector. The own one when both are not set.',
-      topologyKey: 'Label of nodes: those that have the same value are one place. kubernetes.io/hostname means one node.',
-      namespaceSelector: 'Namespaces of those pods, by their labels. An empty selector means all.',
-      matchLabelKeys: "Labels whose values must be the pod's own as well, such as pod-template-hash. Not with those of labelSelector.",
-      mismatchLabelKeys: "Labels whose values must not be the pod's own.",
+      labelSelector: `Label selector for the pods that the rule refers to. ${selector}`,
+      namespaces:
+        "Namespaces in which to look for matching pods, in addition to any that namespaceSelector matches. If neither field is set, the pod's own namespace is used.",
+      topologyKey:
+        'Node label that defines the topology domains. Nodes with the same value are in the same domain. With kubernetes.io/hostname, each node is its own domain.',
+      namespaceSelector: 'Label selector for the namespaces in which to look for matching pods. An empty selector matches all namespaces.',
+      matchLabelKeys:
+        'Label keys for which a matching pod must have the same value as this pod, such as pod-template-hash. A key cannot also appear in labelSelector.',
+      mismatchLabelKeys: 'Label keys for which a matching pod must not have the same value as this pod.',
     },
   ],
-  WeightedPodAffinityTerm: ['A preference and its weight.', { weight: '1 to 100.', podAffinityTerm: 'The preference.' }],
-  PreferredSchedulingTerm: ['A preference and its weight.', { weight: '1 to 100.', preference: 'What a node should be like.' }],
-  NodeSelector: ['A choice of nodes.', { nodeSelectorTerms: 'A node that fits one of them is chosen.' }],
+  WeightedPodAffinityTerm: [
+    'A pod affinity or anti-affinity preference with a weight.',
+    {
+      weight: 'Relative importance of the preference, from 1 to 100.',
+      podAffinityTerm: 'Pods and topology domain that the preference refers to.',
+    },
+  ],
+  PreferredSchedulingTerm: [
+    'A node affinity preference with a weight.',
+    { weight: 'Relative importance of the preference, from 1 to 100.', preference: 'Requirements that a preferred node meets.' },
+  ],
+  NodeSelector: [
+    'Selects nodes by their labels or fields.',
+    { nodeSelectorTerms: 'Alternative sets of requirements. A node is selected if it matches at least one term.' },
+  ],
   NodeSelectorTerm: [
-    'What a node must be like. All of it must hold; an empty term fits no node.',
-    { matchExpressions: 'About its labels.', matchFields: 'About its fields. Only metadata.name is known.' },
+    'A set of requirements that a node must all meet. An empty term matches no nodes.',
+    {
+      matchExpressions: "Requirements on the node's labels.",
+      matchFields: "Requirements on the node's fields. Only metadata.name is supported.",
+    },
   ],
   NodeSelectorRequirement: [
-    'A condition about one label or field of a node.',
+    'A requirement on one label or field of a node.',
     {
-      key: 'The label or field.',
-      operator: 'In, NotIn, Exists, DoesNotExist, or Gt and Lt for whole numbers.',
-      values: 'Some for In and NotIn, none for Exists and DoesNotExist, one for Gt and Lt.',
+      key: 'Label key or field path to test.',
+      operator: 'Test to apply: In, NotIn, Exists, DoesNotExist, Gt or Lt. Gt and Lt compare integers.',
+      values: 'Values to compare with. In and NotIn need at least one, Gt and Lt need exactly one, and Exists and DoesNotExist allow none.',
     },
   ],
   Taint: [
-    'Keeps pods away from a node unless they tolerate it.',
+    'A mark on a node that repels pods without a matching toleration.',
     {
-      key: 'Its key.',
-      value: 'Its value, if it has one.',
-      effect: 'NoSchedule lets no new pods in, PreferNoSchedule avoids them, NoExecute also drives away those that run.',
-      timeAdded: 'When it was added.',
+      key: 'Key of the taint.',
+      value: 'Optional value of the taint.',
+      effect:
+        'Effect on pods that do not tolerate the taint. NoSchedule blocks new pods, and PreferNoSchedule avoids the node if possible. NoExecute blocks new pods and evicts running pods.',
+      timeAdded: 'Time when the taint was added to the node.',
     },
   ],
   Toleration: [
-    'A taint that does not keep the pod away.',
+    'Allows a pod to run on nodes that have a matching taint.',
     {
-      key: 'Key of the taint. Empty with operator Exists: every taint.',
-      operator: 'Equal (default) compares the value, Exists does not, Lt and Gt compare whole numbers.',
-      value: 'Value of the taint. Empty with Exists.',
-      effect: 'Effect of the taint. Empty: every effect.',
-      tolerationSeconds: 'How long the pod stays after a NoExecute taint appeared. For ever when it is not set, not at all at 0 or below.',
+      key: 'Taint key to tolerate. An empty key matches all keys and requires the Exists operator.',
+      operator:
+        "How to compare the taint's value. Equal (default) requires the same value, and Exists accepts any value. Lt and Gt compare integers.",
+      value: 'Taint value to compare with. Must be empty if operator is Exists.',
+      effect: 'Taint effect to tolerate: NoSchedule, PreferNoSchedule or NoExecute. An empty value matches all effects.',
+      tolerationSeconds:
+        'Seconds that the pod can stay on the node after a matching NoExecute taint is added. If unset, the pod stays indefinitely. With 0 or less, it is evicted immediately.',
     },
   ],
   TopologySpreadConstraint: [
-    'How evenly pods are spread over zones, nodes or other places.',
+    'A rule for spreading pods evenly across topology domains, such as zones or nodes.',
     {
-      maxSkew: 'How many more matching pods one place may have than the one with the fewest.',
-      topologyKey: 'Label of nodes: those that have the same value are one place. Nodes without it are left out.',
-      whenUnsatisfiable: 'DoNotSchedule makes the pod wait; ScheduleAnyway takes the place that is least uneven.',
-      labelSelector: 'Which pods are counted.',
-      minDomains: 'Fewer places than these count as if one of them were empty. Only with DoNotSchedule; 1 by default.',
-      nodeAffinityPolicy: "Honor (default) counts only nodes that fit the pod's selector and affinity; Ignore counts all.",
-      nodeTaintsPolicy: 'Honor leaves out nodes whose taints the pod does not tolerate; Ignore (default) counts them.',
-      matchLabelKeys: "Labels whose values must be the pod's own for a pod to be counted, such as pod-template-hash.",
+      maxSkew: 'Maximum difference in the number of matching pods between a domain and the domain that has the fewest. Must be at least 1.',
+      topologyKey:
+        'Node label that defines the topology domains. Nodes with the same value are in the same domain. Nodes without the label are skipped.',
+      whenUnsatisfiable:
+        'Action to take if the pod would exceed maxSkew. DoNotSchedule leaves the pod pending. ScheduleAnyway schedules it and favors nodes that reduce the skew.',
+      labelSelector: 'Label selector for the pods to count in each domain.',
+      minDomains:
+        'Minimum number of eligible domains. If there are fewer, the skew is calculated as if an empty domain existed. Allowed only with DoNotSchedule. Defaults to 1.',
+      nodeAffinityPolicy:
+        "Whether the pod's nodeSelector and node affinity affect the skew. Honor (default) counts only matching nodes, and Ignore counts all nodes.",
+      nodeTaintsPolicy:
+        'Whether node taints affect the skew. Honor excludes nodes with taints that the pod does not tolerate, and Ignore (default) includes them.',
+      matchLabelKeys: 'Label keys for which a pod must have the same value as this pod to be counted, such as pod-template-hash.',
     },
   ],
-  TopologySelectorTerm: ['Places, by labels of nodes. All must hold.', { matchLabelExpressions: 'The labels.' }],
-  TopologySelectorLabelRequirement: ['A label and its values.', { key: 'The label.', values: 'One of them must be its value.' }],
+  TopologySelectorTerm: [
+    'Selects topology domains by node labels.',
+    { matchLabelExpressions: 'Label requirements that a node must all meet.' },
+  ],
+  TopologySelectorLabelRequirement: [
+    'A requirement on one topology label.',
+    { key: 'Key of the topology label.', values: 'Allowed values. The label must have one of them.' },
+  ],
 })

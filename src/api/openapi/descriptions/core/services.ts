@@ -1,86 +1,127 @@
 import type { Descriptions } from '../description.js'
 
-const protocol = 'TCP, UDP or SCTP.'
+const protocol = 'Protocol of the port: TCP, UDP or SCTP.'
 
 export const services = (): Descriptions => ({
   Service: [
-    'One name and address for a set of pods. What is sent to it is passed on to one of those that are ready.',
-    { spec: 'Which pods, and how they are reached.', status: 'What a load balancer said.' },
+    'A stable DNS name and IP address for a set of pods. Traffic to the Service is forwarded to one of its ready pods.',
+    {
+      spec: 'Pods that the Service selects, and how it exposes them.',
+      status: 'Observed state of the Service, including the addresses of its load balancer.',
+    },
   ],
   ServiceSpec: [
-    'Which pods a Service stands for, and how they are reached.',
+    'The desired state of a Service.',
     {
-      ports: 'Its ports.',
-      selector: 'Labels of the pods. Without it nobody keeps the endpoints but you.',
-      clusterIP: 'Its address within the cluster. Given by itself; None makes it headless: DNS names the pods, and nothing is passed on.',
-      clusterIPs: 'Its addresses, at most one of each family, clusterIP first.',
-      type: 'ClusterIP (default) within the cluster, NodePort also at a port of each node, LoadBalancer also through one of the cloud, ExternalName only as an alias in DNS.',
-      externalIPs: 'Further addresses whose traffic nodes take for it. Bringing it to a node is up to you.',
-      sessionAffinity: 'ClientIP sends a client to the same pod each time; None (default) does not.',
-      loadBalancerIP: 'Wished address of the load balancer. Many ignore it: see the annotations of yours.',
-      loadBalancerSourceRanges: 'Clients that the load balancer lets through, as CIDRs, where it can tell.',
-      externalName: 'The name that DNS answers with, for type ExternalName.',
+      ports: 'Ports that the Service exposes.',
+      selector: 'Labels of the pods that receive traffic from the Service. If unset, you must manage the EndpointSlices yourself.',
+      clusterIP:
+        'Virtual IP address of the Service in the cluster. Allocated automatically if unset. None creates a headless Service, which is not proxied and whose DNS name resolves to the pod IPs.',
+      clusterIPs: 'Cluster IP addresses of the Service, at most one per IP family. The first entry matches clusterIP.',
+      type: 'How the Service is exposed. ClusterIP (default) is reachable only in the cluster, NodePort adds a port on every node, and LoadBalancer also adds an external load balancer. ExternalName is only a DNS alias.',
+      externalIPs:
+        'Additional IP addresses on which nodes accept traffic for the Service. You must route these addresses to the nodes yourself.',
+      sessionAffinity:
+        'Whether connections from one client go to the same pod. ClientIP identifies clients by IP address, and None (default) disables session affinity.',
+      loadBalancerIP:
+        "IP address to request for the load balancer. Deprecated, and ignored by many implementations: use your load balancer's annotations instead.",
+      loadBalancerSourceRanges:
+        'Client IP ranges, in CIDR notation, that can access the load balancer. Ignored if the load balancer does not support this restriction.',
+      externalName: 'DNS name that the cluster DNS returns as a CNAME record for the Service. Used only if type is ExternalName.',
       externalTrafficPolicy:
-        'Local keeps traffic from outside on the node that it came to, and with it the client’s address; Cluster (default) spreads it.',
-      healthCheckNodePort: 'Port where nodes say whether they have a pod of it. Only for LoadBalancer with externalTrafficPolicy Local.',
-      publishNotReadyAddresses: 'Whether DNS names pods that are not ready as well. False by default.',
-      sessionAffinityConfig: 'More about sessionAffinity.',
-      ipFamilies: 'IPv4, IPv6, or both in the order of their importance.',
-      ipFamilyPolicy: 'SingleStack has one address, PreferDualStack two where the cluster can, RequireDualStack always two.',
-      allocateLoadBalancerNodePorts: 'Whether a LoadBalancer gets node ports too. True by default; some load balancers do without.',
-      loadBalancerClass: "Which load balancer serves it, if not the cloud's own. It cannot be changed.",
+        "How nodes route external traffic. Cluster (default) uses all ready endpoints. Local uses only endpoints on the node that received the traffic, which preserves the client's IP address.",
+      healthCheckNodePort:
+        'Node port on which a load balancer can check whether a node has endpoints for the Service. Used only if type is LoadBalancer and externalTrafficPolicy is Local.',
+      publishNotReadyAddresses:
+        'Whether to treat all pods of the Service as ready in its endpoints and DNS records, even if they are not ready. Defaults to false.',
+      sessionAffinityConfig: 'Settings for session affinity, such as its timeout.',
+      ipFamilies: 'IP families of the Service: IPv4, IPv6 or both. The first entry is the primary family.',
+      ipFamilyPolicy:
+        'Whether the Service is dual-stack. SingleStack (default) uses one IP family. PreferDualStack uses both if the cluster supports them, and RequireDualStack fails if it does not.',
+      allocateLoadBalancerNodePorts:
+        'Whether to allocate node ports for a LoadBalancer Service. Set it to false if the load balancer routes directly to pods. Defaults to true.',
+      loadBalancerClass:
+        "Load balancer implementation to use instead of the cloud provider's default. Allowed only if type is LoadBalancer. Immutable once set.",
       internalTrafficPolicy:
-        'Local keeps traffic from within the cluster on its node, and drops it where no pod is; Cluster (default) spreads it.',
-      trafficDistribution: 'Where traffic should go first: PreferSameZone (once PreferClose) or PreferSameNode. Evenly when it is not set.',
+        "How nodes route traffic from inside the cluster. Cluster (default) uses all ready endpoints. Local uses only endpoints on the client's node, and drops the traffic if there are none.",
+      trafficDistribution:
+        'Preference for endpoints that are close to the client: PreferSameZone or PreferSameNode. PreferClose is a deprecated alias of PreferSameZone. If unset, traffic is spread across all endpoints.',
     },
   ],
   ServicePort: [
-    'A port of a Service.',
+    'A port that a Service exposes.',
     {
-      name: 'Its name, which endpoints and Ingresses use. Needed when there are several.',
-      protocol: 'TCP (default), UDP or SCTP.',
-      appProtocol: 'What is spoken over it, such as kubernetes.io/h2c. A hint to whoever implements more than packets.',
-      port: 'The port that clients use.',
-      targetPort: 'Number or name of the port of the pods. The same as port when it is not set.',
-      nodePort: 'Port on each node, for types NodePort and LoadBalancer. Given by itself when it is not set.',
+      name: 'Name of the port, which EndpointSlices and Ingresses refer to. Required if the Service has more than one port.',
+      protocol: 'Protocol of the port: TCP (default), UDP or SCTP.',
+      appProtocol:
+        'Application protocol of the port, such as kubernetes.io/h2c. This is a hint for proxies and load balancers that understand the protocol.',
+      port: 'Port number that clients of the Service connect to.',
+      targetPort: 'Number or name of the pod port that receives the traffic. Defaults to the value of port.',
+      nodePort: 'Port on every node that exposes a NodePort or LoadBalancer Service. Allocated automatically if unset.',
     },
   ],
-  ServiceStatus: ['What is known of a Service.', { loadBalancer: 'Its load balancer.', conditions: 'Whatever controllers say of it.' }],
-  LoadBalancerStatus: ['A load balancer.', { ingress: 'Where it can be reached.' }],
-  LoadBalancerIngress: [
-    'An entry of a load balancer.',
+  ServiceStatus: [
+    'The observed state of a Service.',
     {
-      ip: 'Its address.',
-      hostname: 'Its name, where it has no fixed address.',
-      ipMode: 'VIP: packets come to nodes with this address (default). Proxy: they come with the address of a node or pod.',
-      ports: 'How its ports fare.',
+      loadBalancer: "Status of the Service's load balancer, if it has one.",
+      conditions: 'Conditions that controllers report for the Service.',
+    },
+  ],
+  LoadBalancerStatus: ['The status of a load balancer.', { ingress: 'Addresses at which clients can reach the load balancer.' }],
+  LoadBalancerIngress: [
+    'One address of a load balancer.',
+    {
+      ip: 'IP address of the load balancer.',
+      hostname: 'DNS name of the load balancer, for load balancers that have no fixed IP address.',
+      ipMode:
+        "How the load balancer delivers traffic. With VIP (default), packets arrive at nodes with the load balancer's IP as their destination. With Proxy, the destination is a node or pod IP.",
+      ports: 'Status of each port of the load balancer.',
     },
   ],
   PortStatus: [
-    'How a port of a load balancer fares.',
-    { port: 'Number of the port.', protocol, error: 'What is wrong, in one word in CamelCase or of a domain.' },
+    'The status of one port of a load balancer.',
+    {
+      port: 'Port number that this status refers to.',
+      protocol,
+      error: 'Machine-readable problem with the port, as CamelCase or example.com/CamelCase.',
+    },
   ],
-  SessionAffinityConfig: ['More about the affinity of clients to pods.', { clientIP: 'For affinity by address.' }],
-  ClientIPConfig: ['Affinity by address.', { timeoutSeconds: 'How long a client stays with its pod, up to a day. 10800 by default.' }],
+  SessionAffinityConfig: [
+    'The session affinity settings of a Service.',
+    { clientIP: 'Settings that apply if sessionAffinity is ClientIP.' },
+  ],
+  ClientIPConfig: [
+    'Settings for session affinity by client IP address.',
+    { timeoutSeconds: 'Seconds for which a client stays assigned to the same pod, from 1 to 86400. Defaults to 10800 (3 hours).' },
+  ],
   Endpoints: [
-    'Addresses behind a Service. Old: EndpointSlice holds any number of them and knows more.',
-    { subsets: 'Groups of addresses that have the same ports.' },
+    'The network endpoints of a Service. Deprecated: use EndpointSlice, which scales to more endpoints and supports more features.',
+    { subsets: 'Groups of addresses that expose the same ports.' },
   ],
   EndpointSubset: [
-    'Addresses that have the same ports. Each address goes with each port.',
-    { addresses: 'Those that are ready.', notReadyAddresses: 'Those that are not.', ports: 'Their ports.' },
+    'A group of addresses that expose the same ports. Each combination of an address and a port is one endpoint.',
+    {
+      addresses: 'Addresses that are ready to receive traffic.',
+      notReadyAddresses: 'Addresses that are not ready to receive traffic.',
+      ports: 'Ports that all addresses in the subset expose.',
+    },
   ],
   EndpointAddress: [
-    'An address behind a Service.',
+    'The address of one endpoint of a Service.',
     {
-      ip: 'The address. Neither loopback nor link-local.',
-      hostname: 'Its name below that of the Service.',
-      nodeName: 'The node that it is on.',
-      targetRef: 'The pod that has it.',
+      ip: 'IP address of the endpoint. Must not be a loopback or link-local address.',
+      hostname: "Hostname of the endpoint, which is published under the Service's DNS name.",
+      nodeName: 'Name of the node that hosts the endpoint.',
+      targetRef: 'Object that provides the endpoint, usually a pod.',
     },
   ],
   EndpointPort: [
-    'A port behind a Service.',
-    { name: "Name of the Service's port.", port: 'Number of the port.', protocol, appProtocol: 'What is spoken over it.' },
+    'A port that the endpoints of a Service expose.',
+    {
+      name: 'Name of the corresponding Service port.',
+      port: 'Port number on the endpoints.',
+      protocol,
+      appProtocol: 'Application protocol of the port, such as kubernetes.io/h2c.',
+    },
   ],
 })

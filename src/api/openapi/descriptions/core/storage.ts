@@ -1,68 +1,83 @@
 import type { Descriptions } from '../description.js'
 import { condition } from '../shared.js'
 
-const requirements = { limits: 'The largest size, as storage.', requests: 'The smallest size, as storage.' }
+const requirements = {
+  limits: 'Maximum size of the volume, under the key storage.',
+  requests: 'Minimum size of the volume, under the key storage, such as storage: 10Gi.',
+}
 
 export const storage = (): Descriptions => ({
   PersistentVolume: [
-    'A piece of storage that outlives the pods that use it. Made by an administrator, or for a claim by a StorageClass.',
-    { spec: 'What storage it is.', status: 'Whether it is in use.' },
+    'Storage in the cluster that outlives the pods that use it. An administrator creates a PersistentVolume (PV), or a StorageClass provisions one for a PersistentVolumeClaim.',
+    {
+      spec: 'Capacity, access modes and backing storage of the volume.',
+      status: 'Observed state of the volume, including whether it is bound.',
+    },
   ],
   PersistentVolumeStatus: [
-    'Whether a volume is in use.',
+    'The observed state of a PersistentVolume.',
     {
-      phase: 'Pending, Available (free), Bound (to a claim), Released (its claim is gone) or Failed (it could not be reclaimed).',
-      message: 'Why it is in this phase, in words.',
-      reason: 'Why it has failed, in one word.',
-      lastPhaseTransitionTime: 'When the phase last changed.',
+      phase:
+        'Phase of the volume: Pending, Available (not yet bound), Bound, Released (its PersistentVolumeClaim was deleted) or Failed (it could not be reclaimed).',
+      message: "Human-readable explanation of the volume's phase.",
+      reason: 'Machine-readable reason why the volume failed, in CamelCase.',
+      lastPhaseTransitionTime: 'Time when the phase last changed.',
     },
   ],
   PersistentVolumeClaim: [
-    'A wish for storage. It is bound to a PersistentVolume that fits, or to one that is made for it, and pods use it by its name.',
-    { spec: 'What is wished for.', status: 'What it has got.' },
-  ],
-  PersistentVolumeClaimSpec: [
-    'What storage is wished for. Once it is bound, only a larger size and the attributes class can be set.',
+    'A request for storage. A PersistentVolumeClaim (PVC) is bound to a matching PersistentVolume, or to one that is provisioned for it. Pods refer to the PVC by name.',
     {
-      accessModes:
-        'How it is to be mounted: by one node (ReadWriteOnce), one pod (ReadWriteOncePod), or many (ReadOnlyMany, ReadWriteMany).',
-      selector: 'Labels of the volumes that come into question.',
-      resources: 'Its size.',
-      volumeName: 'The volume that it is bound to. Set it to have a certain one.',
-      storageClassName: 'Its StorageClass. The default one when it is not set; empty: only volumes of no class.',
-      volumeMode: 'Filesystem (default), or Block for a raw device.',
-      dataSource: 'What the volume is filled from: a VolumeSnapshot or another claim of this namespace.',
-      dataSourceRef: 'The same as dataSource, for any kind that somebody populates volumes from.',
-      volumeAttributesClassName: 'VolumeAttributesClass with properties such as its speed. It can be changed later.',
+      spec: 'Size, access modes and class of the requested storage.',
+      status: 'Observed state of the PVC and of the volume that is bound to it.',
     },
   ],
-  VolumeResourceRequirements: ['The size of a volume.', requirements],
-  PersistentVolumeClaimStatus: [
-    'What a claim has got.',
+  PersistentVolumeClaimSpec: [
+    'The storage that a PersistentVolumeClaim (PVC) requests. After the PVC is bound, you can only expand it or change volumeAttributesClassName.',
     {
-      phase: 'Pending, Bound, or Lost when its volume is gone.',
-      accessModes: 'How the volume can be mounted.',
-      capacity: 'Size of the volume.',
-      conditions: 'How a change of size or attributes goes on.',
-      allocatedResources: 'The size that is being made or has been made; quotas count it.',
-      allocatedResourceStatuses: 'How far a change of size has come, by resource.',
-      currentVolumeAttributesClassName: 'The VolumeAttributesClass that is in force.',
-      modifyVolumeStatus: 'A change of attributes that is under way.',
+      accessModes:
+        'Access modes that the volume must support: ReadWriteOnce (one node), ReadWriteOncePod (one pod), ReadOnlyMany or ReadWriteMany (many nodes).',
+      selector: 'Label selector that limits the PersistentVolumes that the PVC can bind to.',
+      resources: 'Requested size of the volume.',
+      volumeName: 'Name of the PersistentVolume that the PVC is bound to. Set it yourself to request a specific volume.',
+      storageClassName:
+        'Name of the StorageClass to use. If unset, the default StorageClass is used. An empty string matches only volumes that have no class.',
+      volumeMode: 'How pods use the volume: Filesystem (default), or Block for a raw block device.',
+      dataSource: 'VolumeSnapshot or PVC in the same namespace from which to populate the new volume.',
+      dataSourceRef:
+        'Object from which to populate the new volume. Unlike dataSource, it can refer to any kind that a volume populator supports.',
+      volumeAttributesClassName:
+        'Name of the VolumeAttributesClass that sets properties of the volume, such as throughput. You can change it after the PVC is bound.',
+    },
+  ],
+  VolumeResourceRequirements: ['The size requirements of a volume.', requirements],
+  PersistentVolumeClaimStatus: [
+    'The observed state of a PersistentVolumeClaim (PVC).',
+    {
+      phase: 'Phase of the PVC: Pending, Bound, or Lost if its PersistentVolume no longer exists.',
+      accessModes: 'Access modes of the bound volume.',
+      capacity: 'Actual size of the bound volume.',
+      conditions: 'Conditions that report the progress of resizing or modifying the volume.',
+      allocatedResources:
+        'Size that is allocated to the PVC, including any expansion in progress. Storage quota counts the larger of this size and the request.',
+      allocatedResourceStatuses: 'Progress of a volume expansion, by resource name.',
+      currentVolumeAttributesClassName: 'Name of the VolumeAttributesClass that is currently applied to the volume.',
+      modifyVolumeStatus: 'Progress of a change to another VolumeAttributesClass. Unset if no change is in progress.',
     },
   ],
   PersistentVolumeClaimCondition: [
-    'One aspect of a claim, such as Resizing.',
-    { ...condition, lastProbeTime: 'When it was last looked at.' },
+    'A status condition of a PersistentVolumeClaim, such as Resizing.',
+    { ...condition, lastProbeTime: 'Time when the condition was last checked.' },
   ],
   ModifyVolumeStatus: [
-    'A change of attributes that is under way.',
+    "The progress of a change to a volume's VolumeAttributesClass.",
     {
-      targetVolumeAttributesClassName: 'The class that is wanted.',
-      status: 'Pending (the class is missing), InProgress, or Infeasible (the driver refuses it).',
+      targetVolumeAttributesClassName: 'Name of the VolumeAttributesClass that is being applied.',
+      status:
+        'State of the change: Pending (for example, the class does not exist), InProgress, or Infeasible (the CSI driver rejected the change).',
     },
   ],
   PersistentVolumeClaimTemplate: [
-    'A claim that is made for a pod.',
-    { metadata: 'Labels and annotations of the claim.', spec: 'What storage it wishes for.' },
+    'A template for the PersistentVolumeClaim (PVC) of an ephemeral volume.',
+    { metadata: 'Labels and annotations for the generated PVC.', spec: 'Spec for the generated PVC.' },
   ],
 })
