@@ -100,7 +100,7 @@ export const authorization = (): Descriptions => ({
     'The attributes of a request for an API resource.',
     {
       namespace: 'Namespace of the request. An empty value means all namespaces, or a cluster-scoped resource.',
-      verb: 'API verb of the request, such as get, list, watch, create, update, patch, delete, deletecollection or proxy. "*" means all verbs.',
+      verb: 'API verb of the request, such as create, delete, deletecollection, get, list, patch, proxy, update or watch. "*" means all verbs.',
       group: 'API group of the resource. "*" means all groups.',
       version: 'API version of the resource. "*" means all versions.',
       resource: 'Resource name, such as pods. "*" means all resources.',

@@ -112,7 +112,7 @@ export const apps = (): Descriptions => ({
         'Templates for PersistentVolumeClaims (PVCs). Each pod gets its own PVC from each template, and the PVC outlives the pod.',
       serviceName: 'Name of the headless Service that provides DNS names for the pods. You must create this Service yourself.',
       podManagementPolicy:
-        'How pods are created and deleted during scaling. OrderedReady (default) handles one pod at a time, in order. Parallel handles all pods concurrently. Updates follow updateStrategy.',
+        'How pods are created and deleted during scaling. OrderedReady (default) handles one pod at a time, and Parallel handles all pods concurrently. Updates follow updateStrategy instead.',
       updateStrategy: 'How the StatefulSet replaces pods when the pod template changes.',
       revisionHistoryLimit,
       minReadySeconds,

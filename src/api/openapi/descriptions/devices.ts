@@ -177,7 +177,7 @@ export const devices = (): Descriptions => ({
     { spec: 'Devices that the driver publishes, and the nodes that can access them.' },
   ],
   ResourceSliceSpec: [
-    'The contents of a ResourceSlice. Set exactly one of nodeName, nodeSelector, allNodes and perDeviceNodeSelection.',
+    'The contents of a ResourceSlice. Specify node access with exactly one field: allNodes, nodeName, nodeSelector or perDeviceNodeSelection.',
     {
       driver: `${driver} Immutable.`,
       pool: 'Resource pool that the slice belongs to.',
@@ -192,7 +192,7 @@ export const devices = (): Descriptions => ({
   ResourcePool: [
     'A pool of devices, which can span several ResourceSlices.',
     {
-      name: 'Name of the pool. For node-local devices, this is often the name of the node.',
+      name: 'Name of the pool. Drivers often name a pool after the node that hosts its devices.',
       generation: 'Counter that the driver increases when the pool changes. Only slices with the highest generation are used.',
       resourceSliceCount: 'Total number of ResourceSlices in this generation of the pool.',
     },

@@ -37,7 +37,7 @@ export const networking = (): Descriptions => ({
     {
       path: 'URL path to match. Must start with /.',
       pathType:
-        'How the path is matched. Exact matches only this path. Prefix also matches its subpaths, comparing whole path segments. ImplementationSpecific depends on the ingress controller.',
+        'How the path is matched. Exact matches only this path, and Prefix also matches its subpaths by whole path segments. ImplementationSpecific depends on the ingress controller.',
       backend: 'Backend that receives the matching requests.',
     },
   ],
@@ -112,7 +112,7 @@ export const networking = (): Descriptions => ({
   NetworkPolicySpec: [
     'The desired behavior of a NetworkPolicy.',
     {
-      podSelector: "Label selector for the pods that the policy applies to. An empty selector matches all pods in the policy's namespace.",
+      podSelector: 'Label selector for the pods that the policy applies to. Leave it empty to select every pod in the same namespace.',
       ingress:
         'Rules for allowed incoming connections. If the list is empty and policyTypes includes Ingress, the policy allows no incoming connections.',
       egress:

@@ -14,9 +14,9 @@ export const policy = (): Descriptions => ({
     'The desired behavior of a PodDisruptionBudget. Set either minAvailable or maxUnavailable.',
     {
       minAvailable: 'Minimum number of pods that must stay available after an eviction, as a count or a percentage.',
-      selector: 'Label selector for the pods that the budget protects. An empty selector matches all pods in the namespace.',
+      selector: 'Label selector for the pods that the budget protects. Set it to {} to select every pod in the same namespace.',
       maxUnavailable:
-        'Maximum number of pods that can be unavailable after an eviction, as a count or a percentage. The pods must belong to a scalable workload.',
+        'Limit on unavailable pods that an eviction must not exceed, as a count or a percentage. The pods must belong to a scalable workload.',
       unhealthyPodEvictionPolicy:
         'When running pods that are not ready can be evicted. IfHealthyBudget (default) allows it only while the application has enough healthy pods. AlwaysAllow allows it regardless of the budget.',
     },
@@ -169,7 +169,7 @@ export const scheduling = (): Descriptions => ({
     'A named scheduling priority. Pods select it with priorityClassName.',
     {
       value:
-        'Priority of the pods in this class. A higher value is more important. Values above 1000000000 are reserved for the built-in system classes. Immutable.',
+        'Priority of the pods in this class, where a higher value is more important. Values above 1000000000 are reserved for the built-in system classes. Immutable.',
       globalDefault: 'Whether this class applies to pods that do not set priorityClassName. Only one PriorityClass can be the default.',
       description: 'Human-readable guidance on when to use this class.',
       preemptionPolicy: 'Whether pods in this class can preempt pods with a lower priority: PreemptLowerPriority (default) or Never.',

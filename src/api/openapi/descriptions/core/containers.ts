@@ -98,16 +98,19 @@ export const containers = (): Descriptions => ({
   ],
   ConfigMapEnvSource: [
     'A ConfigMap whose keys become environment variables.',
-    { name: "Name of a ConfigMap in the pod's namespace.", optional },
+    { name: "Name of the ConfigMap, which must be in the pod's namespace.", optional },
   ],
-  SecretEnvSource: ['A Secret whose keys become environment variables.', { name: "Name of a Secret in the pod's namespace.", optional }],
+  SecretEnvSource: [
+    'A Secret whose keys become environment variables.',
+    { name: "Name of the Secret, which must be in the pod's namespace.", optional },
+  ],
   ConfigMapKeySelector: [
     'A reference to one key in a ConfigMap.',
-    { name: "Name of a ConfigMap in the pod's namespace.", key: 'Key to read from the ConfigMap.', optional },
+    { name: "Name of the ConfigMap, which must be in the pod's namespace.", key: 'Key to read from the ConfigMap.', optional },
   ],
   SecretKeySelector: [
     'A reference to one key in a Secret.',
-    { name: "Name of a Secret in the pod's namespace.", key: 'Key to read from the Secret.', optional },
+    { name: "Name of the Secret, which must be in the pod's namespace.", key: 'Key to read from the Secret.', optional },
   ],
   FileKeySelector: [
     'A reference to one key in an env file, which has one KEY=value pair per line.',
@@ -256,7 +259,7 @@ export const containers = (): Descriptions => ({
       runAsNonRoot: 'If true, the kubelet does not start the container if it would run as root (UID 0).',
       readOnlyRootFilesystem: "Whether to mount the container's root filesystem read-only. Volumes are not affected. Defaults to false.",
       allowPrivilegeEscalation:
-        'Whether a process can gain more privileges than its parent, for example through a setuid binary. Always true for privileged containers.',
+        'Whether processes in the container can acquire privileges that their parent lacks, for example through a setuid binary. Always true for privileged containers.',
       procMount:
         'How /proc is mounted. Default masks sensitive paths. Unmasked exposes them, for example to run nested containers, and requires hostUsers to be false.',
       seccompProfile: "Seccomp profile that restricts the container's system calls.",

@@ -39,7 +39,7 @@ export const others = (): Descriptions => ({
       data: 'Secret values by key, encoded in base64.',
       stringData:
         'Secret values by key, as plain strings. This field is write-only: the API server merges it into data and never returns it.',
-      type: 'Type of the Secret, such as kubernetes.io/tls. Some types require specific keys. Defaults to Opaque. Immutable.',
+      type: 'Type of the Secret, such as kubernetes.io/tls. Some types require specific keys. Defaults to Opaque, and cannot be changed.',
     },
   ],
   ServiceAccount: [

@@ -1,7 +1,8 @@
 import type { Descriptions } from '../description.js'
 import { selector } from '../shared.js'
 
-const required = 'Rules that must be met for the pod to be scheduled on a node. The pod is not evicted if the rules stop being met later.'
+const required =
+  'Hard requirements: the scheduler considers only nodes where these rules are met. The pod is not evicted if the rules stop being met later.'
 const preferred = 'Weighted preferences. The scheduler favors the nodes that best meet them, but can choose a node that meets none.'
 
 export const scheduling = (): Descriptions => ({
@@ -75,7 +76,7 @@ export const scheduling = (): Descriptions => ({
       key: 'Key of the taint.',
       value: 'Optional value of the taint.',
       effect:
-        'Effect on pods that do not tolerate the taint. NoSchedule blocks new pods, and PreferNoSchedule avoids the node if possible. NoExecute blocks new pods and evicts running pods.',
+        'How the taint affects pods without a matching toleration. NoSchedule blocks new pods, and PreferNoSchedule avoids the node if possible. NoExecute blocks new pods and evicts running pods.',
       timeAdded: 'Time when the taint was added to the node.',
     },
   ],
@@ -101,7 +102,7 @@ export const scheduling = (): Descriptions => ({
         'Action to take if the pod would exceed maxSkew. DoNotSchedule leaves the pod pending. ScheduleAnyway schedules it and favors nodes that reduce the skew.',
       labelSelector: 'Label selector for the pods to count in each domain.',
       minDomains:
-        'Minimum number of eligible domains. If there are fewer, the skew is calculated as if an empty domain existed. Allowed only with DoNotSchedule. Defaults to 1.',
+        'Minimum number of eligible domains, which defaults to 1. If there are fewer, the skew is calculated as if an empty domain existed. Allowed only with DoNotSchedule.',
       nodeAffinityPolicy:
         "Whether the pod's nodeSelector and node affinity affect the skew. Honor (default) counts only matching nodes, and Ignore counts all nodes.",
       nodeTaintsPolicy:

@@ -90,7 +90,11 @@ export const storageDrivers = (): Descriptions => ({
   ],
   NFSVolumeSource: [
     'A directory that an NFS server exports.',
-    { server: 'Hostname or IP address of the NFS server.', path: 'Path of the exported directory on the NFS server.', readOnly },
+    {
+      server: 'NFS server to mount from, as a DNS name or an IP address.',
+      path: 'Path of the exported directory on the NFS server.',
+      readOnly,
+    },
   ],
   LocalVolumeSource: [
     'A disk, partition or directory on one node.',

@@ -54,7 +54,7 @@ export const storage = (): Descriptions => ({
     'The observed state of a PersistentVolumeClaim (PVC).',
     {
       phase: 'Phase of the PVC: Pending, Bound, or Lost if its PersistentVolume no longer exists.',
-      accessModes: 'Access modes of the bound volume.',
+      accessModes: 'Access modes of the bound volume: ReadWriteOnce, ReadWriteOncePod, ReadOnlyMany or ReadWriteMany.',
       capacity: 'Actual size of the bound volume.',
       conditions: 'Conditions that report the progress of resizing or modifying the volume.',
       allocatedResources:

@@ -73,7 +73,7 @@ export const volumes = (): Descriptions => ({
       name: "Name of a volume in the pod's spec.volumes.",
       readOnly,
       recursiveReadOnly:
-        'Whether mounts under the mount path are also read-only: Disabled (default), IfPossible or Enabled. Requires readOnly to be true.',
+        'Whether mounts under the mount path are also read-only: Disabled (default), IfPossible or Enabled. IfPossible and Enabled require readOnly to be true.',
       mountPath: 'Path in the container at which to mount the volume. Must not contain a colon.',
       subPath: 'File or directory in the volume to mount instead of the root of the volume.',
       mountPropagation:
@@ -115,7 +115,7 @@ export const volumes = (): Descriptions => ({
   SecretVolumeSource: [
     'A volume with one file for each key of a Secret. When the Secret changes, the kubelet updates the files after a delay.',
     {
-      secretName: "Name of a Secret in the pod's namespace.",
+      secretName: "Name of the Secret, which must be in the pod's namespace.",
       items,
       defaultMode,
       optional,
@@ -124,7 +124,7 @@ export const volumes = (): Descriptions => ({
   ConfigMapVolumeSource: [
     'A volume with one file for each key of a ConfigMap. When the ConfigMap changes, the kubelet updates the files after a delay.',
     {
-      name: "Name of a ConfigMap in the pod's namespace.",
+      name: "Name of the ConfigMap, which must be in the pod's namespace.",
       items,
       defaultMode,
       optional,
@@ -168,11 +168,11 @@ export const volumes = (): Descriptions => ({
   ],
   SecretProjection: [
     'A Secret whose keys become files in a projected volume.',
-    { name: "Name of a Secret in the pod's namespace.", items, optional },
+    { name: "Name of the Secret, which must be in the pod's namespace.", items, optional },
   ],
   ConfigMapProjection: [
     'A ConfigMap whose keys become files in a projected volume.',
-    { name: "Name of a ConfigMap in the pod's namespace.", items, optional },
+    { name: "Name of the ConfigMap, which must be in the pod's namespace.", items, optional },
   ],
   DownwardAPIProjection: [
     'Pod fields that become files in a projected volume.',
