@@ -6,11 +6,11 @@ import type { PodSpec } from '../api/types/core-v1.js'
 import { makeDirectory, writeFileWhole } from '../base/node/files.js'
 import { dnsManifests } from '../dns/manifests.js'
 import { networkManifests } from '../network/manifests.js'
-import { type ContainerHostConfig, meetingPlace, socketNames } from '../node/container-host/config.js'
-import { cgroupRootOf, removeCgroups, removeNodeFiles } from '../node/container-host/remains.js'
-import type { MachineConfig } from '../node/machine/machine.js'
-import { nativeImage } from '../node/static-pods/images.js'
-import { kubernetesVersion } from '../node/version.js'
+import { type ContainerHostConfig, meetingPlace, socketNames } from './container-host/config.js'
+import { cgroupRootOf, removeCgroups, removeNodeFiles } from './container-host/remains.js'
+import type { MachineConfig } from './node-process/machine.js'
+import { nativeImage } from '../manifests/images.js'
+import { kubernetesVersion } from '../api/version.js'
 import { kubeProxyManifests } from '../proxy/manifests.js'
 import type { ClusterState, RealNode } from './cluster-state.js'
 import { cniDirectory } from './container-needs.js'
@@ -65,8 +65,12 @@ function processMachine({ platform }: LocalContext, cluster: LocalCluster, node:
   const { paths } = cluster
   writeKubeletConfig(cluster, node, { endpoint: 'process:', address: '127.0.0.1', cgroupRoot: undefined })
   return {
-    ...{ name: node.name, root: paths.node(node.name), shared: {}, simulatedNetworks },
-    ...{ controlSocket: platform.socketAddress(paths.socket(node.name)), kubeletFlags: kubeletFlags(node) },
+    name: node.name,
+    root: paths.node(node.name),
+    shared: {},
+    simulatedNetworks,
+    controlSocket: platform.socketAddress(paths.socket(node.name)),
+    kubeletFlags: kubeletFlags(node),
   }
 }
 
@@ -80,7 +84,12 @@ function containerHost({ launcher }: LocalContext, cluster: LocalCluster, node: 
   }))
   writeKubeletConfig(cluster, node, { endpoint: `unix://${meetingPlace}/${socketNames.containerd}`, address: '0.0.0.0', cgroupRoot })
   return {
-    ...{ kind: 'containers', name: node.name, root, address: node.address, kubeletPort: node.kubeletPort, cgroupRoot },
+    kind: 'containers',
+    name: node.name,
+    root,
+    address: node.address,
+    kubeletPort: node.kubeletPort,
+    cgroupRoot,
     // Clients of the node use the load balancer; the Service "kubernetes" names the API servers themselves.
     apiServers: [{ host: '127.0.0.1', port: state.apiPort }, ...controlPlanes],
     command: [realpathSync(launcher.node), realpathSync(launcher.entry)],

@@ -6,7 +6,7 @@ import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { virtualIpLease } from '../../lb/virtual-ip/virtual-ip.js'
-import { bootstrappers, group, head, published, type Subject } from '../../node/cluster-objects/bootstrap-objects.js'
+import { bootstrappers, group, head, published, type Subject } from '../../manifests/bootstrap-objects.js'
 import { parseStoredConfig } from '../config/stored.js'
 import { type EndpointConfiguration, endpointApiVersion, endpointKind } from './configuration.js'
 
@@ -23,12 +23,16 @@ export function endpointObjects(configuration: EndpointConfiguration): UnknownOb
     }),
     // By it load balancers know the API servers.
     ...granted('quorate:api-servers', 'default', group('system:nodes'), {
-      ...{ apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: ['list', 'watch'] },
+      apiGroups: ['discovery.k8s.io'],
+      resources: ['endpointslices'],
+      verbs: ['list', 'watch'],
     }),
     ...(configuration.virtualIP
       ? [
           ...granted('quorate:virtual-ip', virtualIpLease.namespace, controllerManager, {
-            ...{ apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['get', 'update'] },
+            apiGroups: ['coordination.k8s.io'],
+            resources: ['leases'],
+            verbs: ['get', 'update'],
             resourceNames: [virtualIpLease.name],
           }),
         ]

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../base/errors.js'
-import { hostPort } from '../../node/static-pods/control-plane.js'
-import { etcdFlags, type EtcdVersion } from '../../node/static-pods/etcd.js'
+import { hostPort } from '../../manifests/control-plane.js'
+import { etcdFlags, type EtcdVersion } from '../../manifests/etcd.js'
 import { CertificateDirectory, specOf } from '../certs/directory.js'
 import { leaves } from '../certs/specs.js'
 import { defaultCluster } from '../config/defaults.js'
@@ -89,7 +89,9 @@ function clusterDocument(members: readonly ExternalMember[]): string {
   const client = `${pkiDir}/apiserver-etcd-client`
   const external = {
     endpoints: members.map(({ address }) => clientUrl(address)),
-    ...{ caFile: `${pkiDir}/etcd/ca.crt`, certFile: `${client}.crt`, keyFile: `${client}.key` },
+    caFile: `${pkiDir}/etcd/ca.crt`,
+    certFile: `${client}.crt`,
+    keyFile: `${client}.key`,
   }
   return writeYaml({ apiVersion: kubeadmApiVersion, kind: 'ClusterConfiguration', etcd: { external } })
 }
@@ -122,8 +124,15 @@ export function installMember(directory: string, { files, version }: { files: No
     files.write(`${pkiDir}/etcd/${file}`, files.read(join(source, file)) ?? '', file.endsWith('.crt') ? 0o644 : 0o600)
   if (renewed) return { name, renewed }
   const flags = etcdFlags({
-    ...{ name, clientUrl: clientUrl(address), peerUrl: peerUrlOf(endpointOf({ name, address })), metricsPort, initialCluster },
-    ...{ localClientUrls: [clientUrl('127.0.0.1')], pki: `${pkiDir}/etcd`, dataDir, version },
+    name,
+    clientUrl: clientUrl(address),
+    peerUrl: peerUrlOf(endpointOf({ name, address })),
+    metricsPort,
+    initialCluster,
+    localClientUrls: [clientUrl('127.0.0.1')],
+    pki: `${pkiDir}/etcd`,
+    dataDir,
+    version,
   })
   files.write(
     memberServicePath,

@@ -1,22 +1,60 @@
-import type { Fault } from '../../../api/status.js'
+import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 
 /** What says something of the whole object would be lost where its status is judged alone. In upstream's order: the first one is told. */
 const notAtRoot = [
-  ...['id', '$schema', '$ref', 'type', 'nullable', 'default', 'enum', 'maxProperties', 'minProperties'],
-  ...['allOf', 'oneOf', 'anyOf', 'not', 'additionalProperties', 'patternProperties', 'dependencies', 'additionalItems', 'definitions'],
-  ...['x-kubernetes-embedded-resource', 'x-kubernetes-int-or-string', 'x-kubernetes-list-map-keys'],
-  ...['x-kubernetes-list-type', 'x-kubernetes-map-type'],
+  'id',
+  '$schema',
+  '$ref',
+  'type',
+  'nullable',
+  'default',
+  'enum',
+  'maxProperties',
+  'minProperties',
+  'allOf',
+  'oneOf',
+  'anyOf',
+  'not',
+  'additionalProperties',
+  'patternProperties',
+  'dependencies',
+  'additionalItems',
+  'definitions',
+  'x-kubernetes-embedded-resource',
+  'x-kubernetes-int-or-string',
+  'x-kubernetes-list-map-keys',
+  'x-kubernetes-list-type',
+  'x-kubernetes-map-type',
 ] as const satisfies readonly (keyof JSONSchemaProps)[]
 
 const atRoot = [
-  ...['Description', 'Type', 'Format', 'Title', 'Maximum', 'ExclusiveMaximum', 'Minimum', 'ExclusiveMinimum', 'MaxLength', 'MinLength'],
-  ...['Pattern', 'MaxItems', 'MinItems', 'UniqueItems', 'MultipleOf', 'Required', 'Items', 'Properties', 'ExternalDocs', 'Example'],
-  ...['XPreserveUnknownFields', 'XValidations'],
+  'Description',
+  'Type',
+  'Format',
+  'Title',
+  'Maximum',
+  'ExclusiveMaximum',
+  'Minimum',
+  'ExclusiveMinimum',
+  'MaxLength',
+  'MinLength',
+  'Pattern',
+  'MaxItems',
+  'MinItems',
+  'UniqueItems',
+  'MultipleOf',
+  'Required',
+  'Items',
+  'Properties',
+  'ExternalDocs',
+  'Example',
+  'XPreserveUnknownFields',
+  'XValidations',
 ]
 
 /** The root of a schema whose definition has the subresource status. */
-export function statusRootFaults(schema: JSONSchemaProps, path: string): Fault[] {
+export function statusRootFaults(schema: JSONSchemaProps, path: string): FieldError[] {
   const word = notAtRoot.find((each) => (each === 'type' ? schema.type && schema.type !== 'object' : isSet(schema[each])))
   if (word === undefined) return []
   if (word === 'type') {
