@@ -1,7 +1,7 @@
 import type { Descriptions } from './description.js'
 
 const matchConditions =
-  'CEL conditions that further filter requests, at most 64. The webhook or policy applies to a request only if all conditions are true.'
+  'Up to 64 CEL conditions that filter the matched requests. The webhook or policy applies to a request only if all conditions are true.'
 const failurePolicy =
   'How to handle an error in calling the webhook or evaluating the policy. Fail (default) rejects the request, and Ignore lets it continue.'
 const matchPolicy =
