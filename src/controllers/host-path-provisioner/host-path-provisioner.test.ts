@@ -101,7 +101,7 @@ describe('the host-path provisioner', () => {
       if (!found) throw new Error('no event yet')
       return found
     })
-    expect(event.message).toMatch(/^failed to provision volume with StorageClass "standard": only ReadWriteOnce/)
+    expect(event.message).toMatch(/^failed to provision volume with StorageClass "standard": access mode ReadWriteMany is not supported/)
     expect(await run.list<KubeObject>(resources.pods, 'kube-system')).toEqual([])
   })
 })
