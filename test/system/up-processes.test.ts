@@ -44,6 +44,9 @@ describe.skipIf(!isOnPath('kubectl') || process.platform === 'win32')('quorate u
   it('says what cannot be run', async () => {
     await cluster.kubectlWith(pod('imaged', {}), 'create', '-f', '-')
     const message = () => cluster.kubectl('get', 'pod', 'imaged', '-o', 'jsonpath={.status.containerStatuses[0].state.waiting.message}')
-    await vi.waitFor(async () => expect(await message()).toContain('this node runs containers as host processes and cannot use images'), soon)
+    await vi.waitFor(
+      async () => expect(await message()).toContain('this node runs containers as host processes and cannot use images'),
+      soon,
+    )
   })
 })
