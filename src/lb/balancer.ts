@@ -1,10 +1,11 @@
 /**
- * A TCP load balancer in front of the API servers. TLS passes through it unopened. A new connection goes to the healthy backend
- * with the fewest connections; one that refuses it, or ends it without a word, is passed over for the next at once. A backend that
- * shuts down gets no new connections and ends those it has itself, once their requests are answered. One that fails its health
- * checks while another passes them loses its connections too, so that no client waits on a machine that hangs; sooner when the machine is
- * gone altogether, which its kernel's silence tells from one that is busy. With no backend healthy every one is tried and none loses its
- * connections: a check that is wrong must not take the cluster down.
+ * A TCP load balancer for the API servers. It passes TLS through without terminating it, and follows these rules:
+ * - A new connection goes to the healthy backend with the fewest connections. If that backend refuses the connection or closes it without
+ *   sending data, the next backend is tried immediately.
+ * - A backend that is shutting down receives no new connections. It closes its existing ones after it has finished their requests.
+ * - If a backend fails its health checks while another passes them, its connections are closed so that clients do not wait for a server
+ *   that hangs. This happens sooner if the host is down. A busy host still responds to a TCP handshake, and a host that is down does not.
+ * - If no backend is healthy, every backend is tried and no connections are closed. A faulty health check must not take the cluster down.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import type { Clock } from '../base/clock.js'
@@ -159,12 +160,12 @@ async function serve(client: Socket, { targets, limits, options }: Serving): Pro
         if (await firstAnswer(client, upstream, said)) return join(client, upstream)
         upstream.destroy()
       }
-      if (target.healthy) fall(target, 'it refuses connections', logger)
+      if (target.healthy) fall(target, 'a connection to it failed', logger)
     }
     if (clock.monotonic() >= deadline) break
     await clock.sleep(retryMs)
   }
-  logger.warn('No API server takes connections')
+  logger.warn('Cannot connect to any API server')
   client.destroy()
 }
 
@@ -234,20 +235,20 @@ function recovered(target: Target, { clock, logger }: BalancerOptions): void {
 
 function left(target: Target, logger: Logger): void {
   target.failedChecks = 0
-  if (target.healthy) fall(target, 'it takes no new connections', logger)
+  if (target.healthy) fall(target, 'it is not accepting new connections', logger)
 }
 
 function failed(target: Target, { targets, limits, options }: Serving): void {
   if (++target.failedChecks === 1) target.failingSinceMs = options.clock.monotonic()
   if (target.failedChecks < limits.checksToFall) return
-  if (target.healthy) fall(target, 'it fails its health checks', options.logger)
+  if (target.healthy) fall(target, 'it failed its health checks', options.logger)
   // When all fail together the fault lies behind them (the store's quorum is lost): their clients are to get its answer.
   if (targets.some((other) => other.wellAtMs > target.failingSinceMs)) for (const connection of target.connections) connection.destroy()
 }
 
 /** Nothing behind the servers, that they would have in common, makes a machine silent: one that was well meanwhile is proof enough. */
 function gone(target: Target, targets: readonly Target[], { startedAtMs, logger }: { startedAtMs: number; logger: Logger }): void {
-  if (target.healthy) fall(target, 'its machine does not answer', logger)
+  if (target.healthy) fall(target, 'its host is unreachable', logger)
   if (targets.some((other) => other.wellAtMs > startedAtMs)) for (const connection of target.connections) connection.destroy()
 }
 
@@ -263,11 +264,11 @@ async function checked(
 ): Promise<BackendHealth | 'gone'> {
   const ending = new AbortController()
   let verdict: 'failing' | 'gone' = 'failing'
-  const cancelTimeout = clock.timer(checkTimeoutMs, () => ending.abort(new Error(`no answer within ${checkTimeoutMs} ms`)))
+  const cancelTimeout = clock.timer(checkTimeoutMs, () => ending.abort(new Error(`no response within ${checkTimeoutMs} ms`)))
   const doubt = async () => {
     if (await isThere(backend)) return
     verdict = 'gone'
-    ending.abort(new Error('its machine does not answer'))
+    ending.abort(new Error('its host is unreachable'))
   }
   const cancelDoubt = clock.timer(doubtMs, () => void doubt())
   try {
