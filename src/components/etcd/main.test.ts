@@ -86,7 +86,7 @@ describe('quorate etcd and --etcd-servers', () => {
     const refused: [Partial<StoreAddress>, RegExp][] = [
       [{ servers: ['127.0.0.1:2379'] }, /expected http:\/\/ or https:\/\/ URLs/],
       [{ servers: ['http://127.0.0.1:2379', 'unix:///a'] }, /expected http:\/\/ or https:\/\/ URLs/],
-      [{ servers: ['http://127.0.0.1:2379'], tls: { ca: 'x' } }, /not https/],
+      [{ servers: ['http://127.0.0.1:2379'], tls: { ca: 'x' } }, /require https/],
       [{ servers: ['https://127.0.0.1:2379'], tls: { cert: 'x' } }, /must be set together/],
       [{ servers: ['quorate+https://127.0.0.1:2379'] }, /are needed/],
     ]

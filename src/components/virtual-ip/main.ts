@@ -64,7 +64,7 @@ const table: DocumentedFlags = {
   component: name,
   description:
     'Keep a virtual IP for the API servers on one control plane node at a time. Run it as root on each control plane node. The node that holds a Lease has the address.',
-  example: '--address=192.0.2.100 --kubeconfig=/etc/kubernetes/virtual-ip.conf --ca-file=/etc/kubernetes/pki/ca.crt',
+  example: '--address=192.0.2.100 --kubeconfig=/etc/kubernetes/controller-manager.conf --ca-file=/etc/kubernetes/pki/ca.crt',
   definitions,
   implemented: new Set(definitions.map((definition) => definition.name)),
 }
