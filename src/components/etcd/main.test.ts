@@ -88,12 +88,12 @@ describe('quorate etcd and --etcd-servers', () => {
       [{ servers: ['http://127.0.0.1:2379', 'unix:///a'] }, /expected http:\/\/ or https:\/\/ URLs/],
       [{ servers: ['http://127.0.0.1:2379'], tls: { ca: 'x' } }, /require https/],
       [{ servers: ['https://127.0.0.1:2379'], tls: { cert: 'x' } }, /must be set together/],
-      [{ servers: ['quorate+https://127.0.0.1:2379'] }, /are needed/],
+      [{ servers: ['quorate+https://127.0.0.1:2379'] }, /are required/],
     ]
     for (const [address, why] of refused) await expect(open(address)).rejects.toThrow(why)
     const run = (...argv: string[]) => etcd.start(argv, { clock, random: seededRandom(1), logger, resolvePath })
     expect(() => run('--listen-client-urls=ftp://a:1')).toThrow(/invalid listen URL/)
-    expect(() => run('--listen-client-urls=https://127.0.0.1:1')).toThrow(/needs --cert-file/)
+    expect(() => run('--listen-client-urls=https://127.0.0.1:1')).toThrow(/--cert-file and --key-file are required/)
     expect(() => run('--initial-cluster=a=http://127.0.0.1:2380')).toThrow('unknown flag: --initial-cluster')
   })
 })
