@@ -8,9 +8,14 @@ import type { Authorizer, Decision } from './authz/authorizer.js'
 const buckets = Array.from({ length: 15 }, (_, power) => 0.001 * 2 ** power)
 
 export function measuredAuthenticator(inner: Authenticator, metrics: Metrics, clock: Clock): Authenticator {
-  const attempts = metrics.counter('authentication_attempts', 'Requests by the outcome of their authentication.', ['result'])
-  const durations = metrics.histogram('authentication_duration_seconds', 'Seconds of authentication.', ['result'], buckets)
-  const users = metrics.counter('authenticated_user_requests', 'Requests by the kind of their user.', ['username'])
+  const attempts = metrics.counter('authentication_attempts', 'Number of authentication attempts, by result.', ['result'])
+  const durations = metrics.histogram(
+    'authentication_duration_seconds',
+    'Time taken to authenticate a request, in seconds.',
+    ['result'],
+    buckets,
+  )
+  const users = metrics.counter('authenticated_user_requests', 'Number of authenticated requests, by category of user.', ['username'])
   const told = (result: string) => {
     const [count, observe] = [attempts.of([result]), durations.of([result])]
     return (ms: number) => {
@@ -64,8 +69,13 @@ function kindOfUser(name: string): string {
 }
 
 export function measuredAuthorizer(inner: Authorizer, metrics: Metrics, clock: Clock): Authorizer {
-  const attempts = metrics.counter('authorization_attempts_total', 'Requests by the outcome of their authorization.', ['result'])
-  const durations = metrics.histogram('authorization_duration_seconds', 'Seconds of authorization.', ['result'], buckets)
+  const attempts = metrics.counter('authorization_attempts_total', 'Number of authorization attempts, by result.', ['result'])
+  const durations = metrics.histogram(
+    'authorization_duration_seconds',
+    'Time taken to authorize a request, in seconds.',
+    ['result'],
+    buckets,
+  )
   const of = (result: string) => ({ count: attempts.of([result]), observe: durations.of([result]) })
   const results = { allow: of('allowed'), deny: of('denied'), 'no opinion': of('no-opinion') }
   const broken = of('error')

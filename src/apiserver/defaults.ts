@@ -142,9 +142,16 @@ export function defaultAuthenticators(
 
 function tokenCounter(metrics: Metrics): (kind: TokenUse) => void {
   const uses = {
-    valid: metrics.counter('serviceaccount_valid_tokens_total', 'Uses of service-account tokens in their time.').of([]),
-    stale: metrics.counter('serviceaccount_stale_tokens_total', 'Uses of tokens that their holder should have renewed.').of([]),
-    legacy: metrics.counter('serviceaccount_legacy_tokens_total', 'Uses of tokens that are kept in Secrets.').of([]),
+    valid: metrics.counter('serviceaccount_valid_tokens_total', 'Number of times that a valid bound ServiceAccount token was used.').of([]),
+    stale: metrics
+      .counter(
+        'serviceaccount_stale_tokens_total',
+        'Number of times that a ServiceAccount token was used after it should have been refreshed.',
+      )
+      .of([]),
+    legacy: metrics
+      .counter('serviceaccount_legacy_tokens_total', 'Number of times that a legacy, Secret-based ServiceAccount token was used.')
+      .of([]),
   }
   return (kind) => uses[kind]()
 }
@@ -193,10 +200,10 @@ export function defaultAuthorizers(choices: readonly AuthorizerChoice[], { acces
       if (!authorizer)
         throw new QuorateError(
           'AuthorizationModeUnknown',
-          `the authorization mode ${JSON.stringify(choice.type)} is not known, or was not there at the start`,
+          `the authorization mode ${JSON.stringify(choice.type)} is unknown, or was not enabled when the API server started`,
           {
             remedy:
-              'Name some of: Node, RBAC, ABAC, Webhook, AlwaysAllow, AlwaysDeny. What the server has not begun with it can only have after a restart.',
+              'Specify one or more of these modes: Node, RBAC, ABAC, Webhook, AlwaysAllow, AlwaysDeny. To add a mode that was not enabled at startup, restart the API server.',
           },
         )
       return decided ? observed(authorizer, decided(choice)) : authorizer

@@ -78,7 +78,7 @@ export class FilterChain {
     const { metrics, flowControl } = deps
     this.#measures = new RequestMetrics(metrics, deps.clock)
     this.#deadlines = new Deadlines(deps.clock, deps.requestTimeoutMs)
-    metrics.gaugeOf('apiserver_current_inflight_requests', 'Requests that are being served now.', ['request_kind'], () => [
+    metrics.gaugeOf('apiserver_current_inflight_requests', 'Number of requests in progress, by request kind.', ['request_kind'], () => [
       [['mutating'], flowControl.counts.mutating],
       [['readOnly'], flowControl.counts.readOnly],
     ])

@@ -14,8 +14,15 @@ export type HealthEndpoint = 'healthz' | 'livez' | 'readyz'
 export class Health {
   /** What came of the checks, for /metrics/slis (KEP-3466). */
   readonly metrics = new Metrics()
-  readonly #passes = this.metrics.gauge('kubernetes_healthcheck', 'Whether the check passed last.', ['name', 'type'])
-  readonly #outcomes = this.metrics.counter('kubernetes_healthchecks_total', 'Checks by their outcome.', ['name', 'type', 'status'])
+  readonly #passes = this.metrics.gauge('kubernetes_healthcheck', 'Whether the health check passed (1) or failed (0) when it last ran.', [
+    'name',
+    'type',
+  ])
+  readonly #outcomes = this.metrics.counter('kubernetes_healthchecks_total', 'Number of health check runs, by result.', [
+    'name',
+    'type',
+    'status',
+  ])
   readonly #checks: Readonly<Record<HealthEndpoint, HealthCheck[]>> = { healthz: [], livez: [], readyz: [] }
 
   add(check: HealthCheck, ...endpoints: readonly HealthEndpoint[]): void {

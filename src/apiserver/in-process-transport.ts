@@ -15,7 +15,7 @@ export type Caller = { readonly user: UserInfo } | Pick<Credentials, 'certificat
 export function inProcessTransport(handle: Handle, caller: Caller, options: { maxRequestBytes: number }): Transport {
   let closed = false
   const send = (request: TransportRequest, responder: Responder) => {
-    if (closed) throw new ConnectionError('the server has been stopped')
+    if (closed) throw new ConnectionError('the API server has been stopped')
     handle(apiRequest(request, caller, options.maxRequestBytes), responder)
   }
   return {

@@ -44,10 +44,13 @@ export class RequestMetrics {
 
   constructor(metrics: Metrics, clock: Clock) {
     this.#clock = clock
-    this.#total = metrics.counter('apiserver_request_total', 'Answers by verb, resource and code.', ['code', ...labels])
-    this.#durations = metrics.histogram('apiserver_request_duration_seconds', 'Seconds from request to answer.', labels)
+    this.#total = metrics.counter('apiserver_request_total', 'Number of requests, by verb, resource and HTTP response code.', [
+      'code',
+      ...labels,
+    ])
+    this.#durations = metrics.histogram('apiserver_request_duration_seconds', 'Time taken to respond to a request, in seconds.', labels)
     const sized = labels.filter((label) => label !== 'dry_run')
-    this.#sizes = metrics.histogram('apiserver_response_sizes', 'Bytes of answers.', sized, sizeBuckets)
+    this.#sizes = metrics.histogram('apiserver_response_sizes', 'Size of a response, in bytes.', sized, sizeBuckets)
   }
 
   /** `bytes`: left out of an answer that goes on. */

@@ -231,7 +231,7 @@ export class ApiServer {
     // A rule that is decided by a cache that nobody fills would not be kept: every part's caches are filled before the first request.
     this.#synced = async () => void (await Promise.all([authorization.synced(), access.synced()]))
     this.#stopAuthorization = () => authorization.stop()
-    const call = options.webhooks ?? (() => Promise.reject(new Error('this server calls no webhooks')))
+    const call = options.webhooks ?? (() => Promise.reject(new Error('this API server is not configured to call webhooks')))
     const custom = new CustomResources({ ...deps, call, resources: this.resources, cacherDeps: this.cacherDeps, logger })
     this.#pathHooks = [custom.hook(), ...aggregation.hooks]
     this.#hooks = [
@@ -277,7 +277,7 @@ export class ApiServer {
       } catch (error) {
         if (this.#abort.signal.aborted || !storeReasons.some((reason) => hasReason(statusOf(error), reason))) throw error
         if (!this.#pause) {
-          logger.warn('The start waits for the store', { error: messageOf(error) })
+          logger.warn('Waiting for the store to become available', { error: messageOf(error) })
           this.#pause = clock.sleep(storeRetryMs, this.#abort.signal).finally(() => (this.#pause = undefined))
         }
         await this.#pause
@@ -374,17 +374,20 @@ export class ApiServer {
       cachers().map(({ info, cacher }) => [[info.group ? `${info.resource}.${info.group}` : info.resource], cacher.size]),
     )
     const watches = ['component', 'group', 'resource', 'scope', 'subresource', 'verb', 'version']
-    this.metrics.gaugeOf('apiserver_longrunning_requests', 'Watches that are open.', watches, () =>
+    this.metrics.gaugeOf('apiserver_longrunning_requests', 'Number of open watches.', watches, () =>
       cachers().map(({ info, cacher }) => [['apiserver', info.group, info.resource, '', '', 'WATCH', info.version], cacher.watcherCount]),
     )
-    this.metrics.gaugeOf('apiserver_watch_cache_resource_version', 'Revision of the copy of a resource.', ['group', 'resource'], () =>
-      cachers().map(({ info, cacher }) => [[info.group, info.resource], cacher.revision]),
+    this.metrics.gaugeOf(
+      'apiserver_watch_cache_resource_version',
+      'Current resource version of the watch cache, by resource.',
+      ['group', 'resource'],
+      () => cachers().map(({ info, cacher }) => [[info.group, info.resource], cacher.revision]),
     )
   }
 }
 
 function decisionCounter(metrics: Metrics): (choice: AuthorizerChoice) => (decision: Decision) => void {
-  const help = 'Decisions that ended a question, by authorizer.'
+  const help = 'Number of requests that an authorizer allowed or denied, by authorizer.'
   const decisions = metrics.counter('apiserver_authorization_decisions_total', help, ['decision', 'name', 'type'])
   return ({ name, type }) => {
     const [allowed, denied] = [decisions.of(['allowed', name, type]), decisions.of(['denied', name, type])]
@@ -408,7 +411,7 @@ function statusOf(error: unknown): StatusError {
   if (error instanceof StatusError) return error
   if (error instanceof StoreUnavailableError)
     return error.unknownOutcome
-      ? timeout(`the store did not answer: ${error.message}`)
+      ? timeout(`the store did not respond: ${error.message}`)
       : serviceUnavailable(`the store cannot be reached: ${error.message}`)
   return internalError(messageOf(error))
 }

@@ -68,7 +68,7 @@ export class Metrics {
   }
 
   #add<F extends Family>(family: F): F {
-    if (this.#families.has(family.name)) throw new Error(`assertion failed: the metric ${family.name} exists already`)
+    if (this.#families.has(family.name)) throw new Error(`assertion failed: the metric ${family.name} is already registered`)
     this.#families.set(family.name, family)
     return family
   }

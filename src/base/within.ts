@@ -4,7 +4,7 @@ import type { Clock } from './clock.js'
 export async function within<T>(clock: Clock, ms: number, work: Promise<T>): Promise<T> {
   let cancel: () => void = () => undefined
   const limit = new Promise<never>((_, reject) => {
-    cancel = clock.timer(ms, () => reject(new Error(`no answer within ${ms} ms`)))
+    cancel = clock.timer(ms, () => reject(new Error(`no response within ${ms} ms`)))
   })
   try {
     return await Promise.race([work, limit])

@@ -11,7 +11,9 @@ export function awaitedTransport(coming: Promise<Transport>, clock: Clock): Tran
   const arrival = ({ signal, timeoutMs = waitMsDefault }: TransportRequest) =>
     new Promise<Transport>((resolve, reject) => {
       const onAbort = () => reject(signal?.reason as Error)
-      const cancel = clock.timer(timeoutMs, () => reject(new ConnectionError(`no way to the cluster within ${timeoutMs} ms`)))
+      const cancel = clock.timer(timeoutMs, () =>
+        reject(new ConnectionError(`timed out after ${timeoutMs} ms waiting for a connection to the cluster`)),
+      )
       if (signal?.aborted) onAbort()
       else signal?.addEventListener('abort', onAbort, { once: true })
       coming.then(resolve, reject).finally(() => {

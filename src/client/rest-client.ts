@@ -235,7 +235,7 @@ function statusErrorOf(code: number, text: string): Error {
     status: 'Failure',
     code,
     reason: reasonsByCode[code] ?? '',
-    message: messagesByCode[code] ?? `the server answered ${code}: ${text.slice(0, 200)}`,
+    message: messagesByCode[code] ?? `the server returned HTTP ${code}: ${text.slice(0, 200)}`,
   })
 }
 

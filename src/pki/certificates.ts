@@ -206,7 +206,7 @@ function ipName(address: string): Der {
 
 function addressBytes(address: string): Uint8Array {
   const ip = parseOldIp(address)
-  if (!ip) throw new TypeError(`cannot put ${JSON.stringify(address)} into a certificate: it is not an IP address`)
+  if (!ip) throw new TypeError(`cannot add ${JSON.stringify(address)} to a certificate: it is not an IP address`)
   return Buffer.from(ip.value.toString(16).padStart(ip.family === 'IPv4' ? 8 : 32, '0'), 'hex')
 }
 
@@ -223,7 +223,7 @@ function readIssuer(cert: string): Issuer {
   const fields = elements(body?.content ?? new Uint8Array())
   // Certificates of version 1, as old tools make them, do not say their version.
   const name = fields[fields[0]?.tag === 0xa0 ? 5 : 4]
-  if (!name) throw new TypeError('the authority is no certificate')
+  if (!name) throw new TypeError('the CA certificate is invalid: it has no subject')
   return { name: name.whole, keyIdentifier: identifierIn(fields.at(-1)), notAfterMs: Date.parse(certificate.validTo) }
 }
 

@@ -49,7 +49,7 @@ export function requireCertificates(pem: string): void {
     try {
       new X509Certificate(der)
     } catch (cause) {
-      throw new TypeError('a CERTIFICATE PEM block holds no certificate', { cause })
+      throw new TypeError('a CERTIFICATE PEM block does not contain a valid certificate', { cause })
     }
   }
 }

@@ -37,6 +37,6 @@ export function isSignedBy(key: KeyObject, algorithm: Element, body: Element, si
     return verify(digest, body.whole, { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_AUTO }, bytes)
   }
   const digest = Object.entries(signatureDigests).find(([oid]) => hasOid(id, oid))?.[1]
-  if (digest === undefined) throw new TypeError('the certificate request is signed by an algorithm that is not supported')
+  if (digest === undefined) throw new TypeError('the certificate request uses an unsupported signature algorithm')
   return verify(digest, body.whole, key, bytes)
 }

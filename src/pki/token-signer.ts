@@ -28,7 +28,7 @@ export function tokenSigner(privateKeyPem: string): SignToken {
 function algorithmOf(key: KeyObject): { name: string; digest: string } {
   if (key.asymmetricKeyType === 'rsa') return { name: 'RS256', digest: 'sha256' }
   const algorithm = ecAlgorithms[key.asymmetricKeyDetails?.namedCurve ?? '']
-  if (!algorithm) throw new TypeError(`a key of the type ${key.asymmetricKeyType ?? 'unknown'} cannot sign service-account tokens`)
+  if (!algorithm) throw new TypeError(`a key of type ${key.asymmetricKeyType ?? 'unknown'} cannot sign ServiceAccount tokens`)
   return algorithm
 }
 

@@ -48,4 +48,4 @@ export function afterColon(bytes: Uint8Array, at: number): number {
   return afterSpace(bytes, afterSpace(bytes, at) + 1)
 }
 
-const cut = () => new SyntaxError('the JSON ends within a value')
+const cut = () => new SyntaxError('the JSON input ends in the middle of a value')

@@ -35,7 +35,7 @@ const double: ScalarCodec = {
   wireType: wire.fixed64,
   read(reader) {
     const value = reader.double()
-    if (!Number.isFinite(value)) throw new ProtoError(`the number ${value} has no JSON form`)
+    if (!Number.isFinite(value)) throw new ProtoError(`the number ${value} cannot be represented in JSON`)
     return value
   },
 }
@@ -49,7 +49,7 @@ const embedded: ScalarCodec = {
     try {
       return parseJsonBody(decoder.decode(raw as Uint8Array))
     } catch (error) {
-      throw new ProtoError(`what is embedded is no JSON: ${messageOf(error)}`)
+      throw new ProtoError(`the embedded value is not valid JSON: ${messageOf(error)}`)
     }
   },
 }
@@ -61,7 +61,7 @@ const time = (precise: boolean): ScalarCodec => ({
     const [seconds, nanos = 0] = fieldsOf(reader, wire.varint, wire.varint) as (number | undefined)[]
     if (seconds === undefined) return null
     if (seconds < secondsMin || seconds > secondsMax || nanos < 0 || nanos >= 1e9)
-      throw new ProtoError(`the time ${seconds} s ${nanos} ns is outside of the years 0 to 9999`)
+      throw new ProtoError(`invalid timestamp (${seconds} s, ${nanos} ns): it must be a time in the years 0 to 9999`)
     const text = new Date(seconds * 1000).toISOString().slice(0, 19)
     return precise ? `${text}.${String(Math.floor(nanos / (nanosPerMs / 1000))).padStart(6, '0')}Z` : `${text}Z`
   },

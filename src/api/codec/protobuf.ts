@@ -232,7 +232,7 @@ const mapPart = (name: string, codec: ScalarCodec): Part => ({
 
 function elementCodec(schema: Schema): ScalarCodec {
   if (schema.kind === 'scalar') return scalars[schema.scalar]
-  if (schema.kind !== 'struct') throw new Error('assertion failed: a list of lists has no protobuf form')
+  if (schema.kind !== 'struct') throw new Error('assertion failed: a list of lists cannot be encoded as protobuf')
   const codec = messageCodec(schema)
   return { wireType: wire.bytes, read: (reader) => codec.readNext(reader) }
 }

@@ -34,7 +34,7 @@ interface Operation {
 /** Throws PatchError: of a malformed patch, or (`unprocessable`) of one whose test or path fails on this object. */
 export function jsonPatch(target: JsonValue, patch: JsonValue): JsonValue {
   if (patch === null) return target
-  if (!Array.isArray(patch)) throw new PatchError('error decoding patch: a JSON patch is a list of operations')
+  if (!Array.isArray(patch)) throw new PatchError('error decoding patch: a JSON patch must be a list of operations')
   if (patch.length > operationsMax)
     throw new PatchError(`The allowed maximum operations in a JSON patch is ${operationsMax}, got ${patch.length}`, 'too large')
   const budget: Budget = { bytes: copiedBytesMax, items: shiftedItemsMax }
@@ -46,7 +46,7 @@ export function jsonPatch(target: JsonValue, patch: JsonValue): JsonValue {
 }
 
 function assertFlat(value: JsonValue): void {
-  if (isTooDeep(value)) throw new PatchError('the patch makes an object that is nested too deeply', 'unprocessable')
+  if (isTooDeep(value)) throw new PatchError('the patched object would be nested too deeply', 'unprocessable')
 }
 
 const texts = ['op', 'path', 'from']
@@ -62,7 +62,7 @@ function checked(given: JsonValue): Operation {
       throw wrongType(value, `struct field jsonPatchOp.${name} of type string`)
   }
   if (typeof operation['op'] !== 'string' || typeof operation['path'] !== 'string')
-    throw new PatchError('a JSON patch operation needs op and path', 'unprocessable')
+    throw new PatchError('a JSON patch operation must have the string fields "op" and "path"', 'unprocessable')
   return operation as unknown as Operation
 }
 
@@ -77,13 +77,13 @@ function apply(document: JsonValue, { op, path, from, value }: Operation, budget
       if (path === '') return wholeDocument(value)
       return set(document, to, cloneJson(value ?? null))
     case 'move': {
-      if (from === undefined) throw new PatchError('move needs from', 'unprocessable')
+      if (from === undefined) throw new PatchError('a move operation must have a "from" field', 'unprocessable')
       const source = pointer(from)
       const moved = read(document, source)
       return add(remove(document, source, budget), to, moved, budget)
     }
     case 'copy':
-      if (from === undefined) throw new PatchError('copy needs from', 'unprocessable')
+      if (from === undefined) throw new PatchError('a copy operation must have a "from" field', 'unprocessable')
       return add(document, to, charged(copied(document, pointer(from)), budget), budget)
     case 'test':
       if (!same(tested(document, to), value ?? null)) throw new FailedTestError(`testing value ${path} failed`, 'unprocessable')

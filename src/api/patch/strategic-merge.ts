@@ -62,7 +62,7 @@ function mergeObject(schema: Schema | undefined, target: JsonObject, patch: Json
     if (!key.startsWith(orderPrefix)) continue
     const name = key.slice(orderPrefix.length)
     const order = asList(key, patch[key])
-    if (!isListField(schema, name)) throw unexplained(`unable to find a list ${name} to order`)
+    if (!isListField(schema, name)) throw unexplained(`cannot apply $setElementOrder: ${name} is not a list field`)
     mergeOrdered(shapeOf(schema, name), result, name, patch, order, budget)
     ordered.add(name)
   }
@@ -209,7 +209,7 @@ function mergeByKey({ schema, mergeKey }: Shape, old: readonly JsonObject[], pat
     const at = places.get(key)
     if (at !== undefined && seen.has(key)) budget.bytes -= stringifyJson(merged[at]).length
     if (budget.bytes < 0)
-      throw new PatchError(`the patch repeats the same ${mergeKey} in a list too often; name each item once`, 'too large')
+      throw new PatchError(`the patch repeats the same ${mergeKey} too many times in one list; specify each item only once`, 'too large')
     seen.add(key)
     // What is new is taken over as it stands, directives and all.
     if (at === undefined) places.set(key, merged.push(item) - 1)

@@ -18,7 +18,7 @@ function compileStandard(schema: JSONSchemaProps | undefined, name = ''): ((budg
   if (standard === undefined) return undefined
   const bytes = name.length + stringifyJson(standard).length
   return (budget) => {
-    if ((budget.bytes -= bytes) < 0) throw tooLarge('the defaults of its schema make the object too large to store')
+    if ((budget.bytes -= bytes) < 0) throw tooLarge('the object is too large to store after the defaults in its schema are applied')
     return cloneJson(standard)
   }
 }

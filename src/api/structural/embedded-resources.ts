@@ -87,7 +87,8 @@ function resourceFaults(resource: Readonly<Record<string, unknown>>, path: strin
     const value = Object.hasOwn(resource, name) ? resource[name] : undefined
     if (value === undefined) found.push({ path: at, reason: 'FieldValueRequired', detail: '' })
     else if (typeof value !== 'string') found.push({ path: at, reason: 'FieldValueInvalid', value, detail: 'must be a string' })
-    else if (!isGood(value)) found.push({ path: at, reason: 'FieldValueInvalid', value, detail: value ? 'is none' : 'must not be empty' })
+    else if (!isGood(value))
+      found.push({ path: at, reason: 'FieldValueInvalid', value, detail: value ? `must be a valid ${name}` : 'must not be empty' })
   }
   check('apiVersion', (text) => versionText.test(text))
   check('kind', (text) => kindLabel.test(text.toLowerCase()))

@@ -139,7 +139,7 @@ export function mustDifferInFamily(
   if (texts.length < 2) return
   const families = new Set(texts.map((text) => (of === 'IP' ? parseOldIp(text) : parseCidr(text))?.family))
   const isUnknown = families.has(undefined)
-  if (isUnknown) faults.internal(path, `failed to check for dual stack: not every ${of} is one`)
+  if (isUnknown) faults.internal(path, `failed to check for dual stack: the list contains an invalid ${of}`)
   if (isUnknown || texts.length > 2 || families.size < 2)
     faults.invalid(path, given, `may specify no more than one ${of} for each IP family`)
 }

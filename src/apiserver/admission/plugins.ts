@@ -86,13 +86,13 @@ export function buildAdmission(
 ): AdmissionPlugin[] {
   for (const name of [...enable, ...disable])
     if (!admissionPlugins.has(name))
-      throw new QuorateError('AdmissionPluginUnknown', `there is no admission plugin ${JSON.stringify(name)}`, {
-        remedy: `Name some of: ${[...admissionPlugins.keys()].join(', ')}.`,
+      throw new QuorateError('AdmissionPluginUnknown', `unknown admission plugin ${JSON.stringify(name)}`, {
+        remedy: `Specify one or more of these plugins: ${[...admissionPlugins.keys()].join(', ')}.`,
       })
   const both = enable.find((name) => disable.includes(name))
   if (both)
     throw new QuorateError('AdmissionPluginContradiction', `the admission plugin ${both} is both enabled and disabled`, {
-      remedy: 'Name it in one of --enable-admission-plugins and --disable-admission-plugins.',
+      remedy: 'Remove it from either --enable-admission-plugins or --disable-admission-plugins.',
     })
   return [...admissionPlugins].flatMap(([name, { byDefault, make }]) => {
     const wanted = enable.includes(name) || (byDefault && !disable.includes(name))

@@ -57,8 +57,12 @@ class AvailableController {
     this.#deps = deps
     const { access, metrics, remotes } = deps
     this.#services = access.lister<APIService>(apiServices)
-    this.#unavailable = metrics.counter('aggregator_unavailable_apiservice_total', 'Turns to the worse.', ['name', 'reason'])
-    metrics.gaugeOf('aggregator_unavailable_apiservice', 'APIServices that cannot be used now.', ['name'], () =>
+    this.#unavailable = metrics.counter(
+      'aggregator_unavailable_apiservice_total',
+      'Number of times that an APIService was marked unavailable, by name and reason.',
+      ['name', 'reason'],
+    )
+    metrics.gaugeOf('aggregator_unavailable_apiservice', 'Whether the APIService is unavailable (1) or available (0).', ['name'], () =>
       remotes.all.map(({ name, isAvailable }) => [[name], isAvailable ? 0 : 1]),
     )
   }
@@ -112,7 +116,7 @@ class AvailableController {
 
   async #judge(api: RemoteApi): Promise<Verdict> {
     const behind = this.#behind
-    if (!behind) return failedDiscovery('the service has not been looked at yet')
+    if (!behind) return failedDiscovery('the Service has not been checked yet')
     await Promise.all([behind.services.synced(), behind.slices.synced()])
     const { namespace, name } = api.service
     const slices = behind.slices.list(namespace).filter((slice) => serviceOf(slice) === name)
@@ -159,12 +163,12 @@ class AvailableController {
     try {
       await access.client.resource<APIService>(apiServices).updateStatus({ ...service, status: { ...service.status, conditions } })
       if (verdict.status === 'False') this.#unavailable.inc([name, verdict.reason])
-      logger.info('APIService changes', { name, available: verdict.status, reason: verdict.reason, message: verdict.message })
+      logger.info('APIService availability changed', { name, available: verdict.status, reason: verdict.reason, message: verdict.message })
       return true
     } catch (error) {
       // Another server was faster, or it is gone.
       if (!hasReason(error, 'Conflict') && !hasReason(error, 'NotFound'))
-        logger.warn('The status of an APIService cannot be written', { name, error: messageOf(error) })
+        logger.warn('Failed to update the APIService status', { name, error: messageOf(error) })
       return false
     }
   }

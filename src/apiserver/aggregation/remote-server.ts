@@ -97,7 +97,10 @@ export function remoteHeaders({ name, uid, groups, extra = {} }: UserInfo): Reco
 
 /** Returns a header value as UTF-8 bytes. Throws BadRequest if the backend would read another value: HTTP trims spaces and splits lines. */
 function sent(value: string): string {
-  if (/[\r\n\0]|^[ \t]|[ \t]$/.test(value)) throw badRequest('the name of the user cannot be passed on to an aggregated server')
+  if (/[\r\n\0]|^[ \t]|[ \t]$/.test(value))
+    throw badRequest(
+      'cannot forward the user identity to the aggregated API server: a value has a line break, a NUL character, or leading or trailing whitespace',
+    )
   return Buffer.from(value, 'utf8').toString('latin1')
 }
 
@@ -107,7 +110,7 @@ function readJson(dial: Dialer, endpoint: Endpoint, path: string, timeoutMs: num
     const fail = (why: string) => reject(new Error(`failing or missing response from ${url}: ${why}`))
     const headers = { accept: 'application/json', ...remoteHeaders(aggregator) }
     const request = dial.request(endpoint, { method: 'GET', path, headers })
-    request.setTimeout(timeoutMs, () => request.destroy(new Error(`no answer within ${timeoutMs / 1000} s`)))
+    request.setTimeout(timeoutMs, () => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)))
     request.once('error', (error) => fail(`Get "${url}": ${dialText(error, endpoint)}`))
     request.once('response', (answer) => {
       const chunks: Buffer[] = []

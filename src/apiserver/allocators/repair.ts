@@ -55,8 +55,8 @@ async function repairPorts(
     }
     return keep
   })
-  if (freed.length > 0) logger.warn('leaked node ports are freed', { ports: freed })
-  if (added.length > 0) logger.warn('node ports in use were not marked', { ports: added })
+  if (freed.length > 0) logger.warn('Released leaked node ports', { ports: freed })
+  if (added.length > 0) logger.warn('Allocated node ports that were in use but not recorded', { ports: added })
   return next
 }
 
@@ -69,7 +69,7 @@ async function repairAddresses({ access, addresses, clock, logger }: RepairDeps,
     const fits = owner?.metadata.name === spec?.parentRef?.name && owner?.metadata.namespace === spec?.parentRef?.namespace
     const young = clock.now() - Date.parse(metadata.creationTimestamp ?? '') < graceMs
     if (spec?.parentRef?.resource !== 'services' || (owner && fits) || young) continue
-    logger.warn('leaked cluster IP is freed', { address: metadata.name })
+    logger.warn('Releasing a leaked cluster IP', { address: metadata.name })
     await client.delete('', metadata.name ?? '', { preconditions: { uid: metadata.uid } }).catch((error: unknown) => {
       if (!hasReason(error, 'NotFound') && !hasReason(error, 'Conflict')) throw error
     })
@@ -79,10 +79,10 @@ async function repairAddresses({ access, addresses, clock, logger }: RepairDeps,
     if (known.has(address)) continue
     try {
       await addresses.take(address, { namespace: metadata.namespace ?? '', name: metadata.name ?? '' }, true)
-      logger.warn('cluster IP in use was not marked', { address })
+      logger.warn('Allocated a cluster IP that was in use but not recorded', { address })
     } catch (error) {
       if (!(error instanceof AddressUnavailable)) throw error
-      logger.warn('cluster IP in use cannot be marked', { address, error: messageOf(error) })
+      logger.warn('Failed to allocate a cluster IP that is in use but not recorded', { address, error: messageOf(error) })
     }
   }
 }

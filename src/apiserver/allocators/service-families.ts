@@ -66,7 +66,7 @@ function shrink(faults: FieldErrors, spec: ServiceSpec, old: ServiceSpec): void 
   }
   const lost = (now: readonly string[] = [], before: readonly string[] = []) => now.length > 0 && now.length < before.length
   if (lost(spec.clusterIPs, old.clusterIPs) || lost(spec.ipFamilies, old.ipFamilies))
-    faults.invalid(policyPath, spec.ipFamilyPolicy, "must be 'SingleStack' to release what is secondary")
+    faults.invalid(policyPath, spec.ipFamilyPolicy, "must be 'SingleStack' to remove the secondary cluster IP or IP family")
 }
 
 function mustBeAvailable(faults: FieldErrors, spec: ServiceSpec, families: readonly IpFamily[], available: readonly IpFamily[]): void {

@@ -52,7 +52,7 @@ export function sharedBitmap(store: Store, range: { readonly first: number; read
         }
         cached = { revision: committed.current?.revision ?? 'absent', bits: decode(committed.current?.value, size) }
       }
-      throw new PortUnavailable('too many servers are changing the port range at once')
+      throw new PortUnavailable('too many API servers are allocating node ports concurrently')
     }
     const result = queue.then(run, run)
     queue = result.catch(() => {

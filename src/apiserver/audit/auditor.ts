@@ -22,9 +22,12 @@ export class Auditor {
   readonly #random: Random
 
   constructor({ policy, sinks }: AuditOptions, { clock, random, metrics }: { clock: Clock; random: Random; metrics: Metrics }) {
-    const events = metrics.counter('apiserver_audit_event_total', 'Audit events that were made.')
-    const rejected = metrics.counter('apiserver_audit_requests_rejected_total', 'Requests refused because they could not be audited.')
-    const levels = metrics.counter('apiserver_audit_level_total', 'Requests by the level of their audit.', ['level'])
+    const events = metrics.counter('apiserver_audit_event_total', 'Number of audit events generated.')
+    const rejected = metrics.counter(
+      'apiserver_audit_requests_rejected_total',
+      'Number of requests rejected because they could not be audited.',
+    )
+    const levels = metrics.counter('apiserver_audit_level_total', 'Number of requests, by audit level.', ['level'])
     this.#random = random
     this.#deps = {
       policy,

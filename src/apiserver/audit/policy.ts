@@ -44,7 +44,7 @@ const policyKind: ConfigKind<Policy> = {
   kind: 'Policy',
   read: policyShape,
   validate(policy, faults) {
-    if (policy.rules.length === 0) faults.required('rules', 'a policy without rules keeps nothing')
+    if (policy.rules.length === 0) faults.required('rules', 'an audit policy must have at least one rule')
     stageFaults(faults, 'omitStages', policy.omitStages)
     for (const [index, rule] of policy.rules.entries()) ruleFaults(faults, `rules[${index}]`, rule)
   },

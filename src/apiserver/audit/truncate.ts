@@ -10,7 +10,7 @@ export function truncated(sink: AuditSink, maxEventBytes: number, dropped: (coun
     const { requestObject: _, responseObject: __, ...rest } = event
     const smaller = { ...rest, annotations: { ...event.annotations, 'audit.k8s.io/truncated': 'true' } }
     if (sizeOf(smaller) <= maxEventBytes) return [smaller]
-    dropped(1, 'the event is too large even without its objects')
+    dropped(1, 'the event is too large even without its request and response objects')
     return []
   }
   return { write: (events) => sink.write(events.flatMap(fit)), close: () => sink.close() }

@@ -12,14 +12,14 @@ export function parseTokenFile(text: string, warn: (message: string) => void = (
     // A spreadsheet saves an empty row as commas.
     if (/^[\s,]*$/.test(line) || line.startsWith('#')) continue
     const fields = csvFields(line)
-    if (!fields || fields.length < 3) throw fault(index, 'needs at least the columns token, user name and user uid, separated by commas')
+    if (!fields || fields.length < 3) throw fault(index, 'must have at least three comma-separated columns: token, user name and user UID')
     const [token = '', name = '', uid = '', groups = ''] = fields.map((field) => field.trim())
     if (token === '' || name === '') throw fault(index, 'has an empty token or user name')
     const list = groups
       .split(',')
       .map((group) => group.trim())
       .filter(Boolean)
-    if (users.has(token)) warn(`line ${index + 1} repeats a token and replaces its earlier line`)
+    if (users.has(token)) warn(`line ${index + 1} repeats a token and overrides the earlier line with that token`)
     if (fields.slice(4).some((field) => field.trim() !== '')) warn(`line ${index + 1} has more than four columns; put the groups in quotes`)
     users.set(token, { name, groups: list, ...(uid ? { uid } : {}) })
   }
@@ -28,7 +28,7 @@ export function parseTokenFile(text: string, warn: (message: string) => void = (
 
 function fault(index: number, what: string): QuorateError {
   return new QuorateError('TokenFileInvalid', `line ${index + 1} of the token file ${what}`, {
-    remedy: 'Write one `token,user,uid,"group1,group2"` a line.',
+    remedy: 'Use the format `token,user,uid,"group1,group2"`, with one token on each line.',
   })
 }
 

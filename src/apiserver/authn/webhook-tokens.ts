@@ -29,7 +29,7 @@ export function webhookTokens({ version, logger, ask }: WebhookTokensOptions): T
         throw new TokenRefusal(messageOf(error))
       }
       if (status.error) {
-        logger.warn('The token webhook refused a token', { error: status.error })
+        logger.warn('The authentication webhook rejected a token', { error: status.error })
         throw new TokenRefusal(status.error)
       }
       const { username = '', uid, groups = [], extra } = status.user ?? {}

@@ -52,7 +52,7 @@ async function ensureObject(
       }
       const next = set.reconcile?.(existing, wanted)
       if (!next) return
-      logger.info('default object is mended', { kind: set.kind, name })
+      logger.info('Reconciling a default object', { kind: set.kind, name })
       if (next === 'recreate') {
         await client.delete(namespace, name, { preconditions: { uid: existing.metadata.uid } })
         existing = undefined

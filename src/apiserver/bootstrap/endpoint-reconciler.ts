@@ -58,7 +58,7 @@ export function endpointReconciler(options: EndpointReconcilerOptions): Endpoint
       await renew()
       await publish()
     } catch (error) {
-      logger.warn('API server endpoints cannot be renewed', { error: messageOf(error) })
+      logger.warn('Failed to update the endpoints of the kubernetes Service', { error: messageOf(error) })
       nextMs = retryMs
     }
     if (!ending.signal.aborted) schedule(nextMs)
@@ -77,7 +77,7 @@ export function endpointReconciler(options: EndpointReconcilerOptions): Endpoint
         }
       } catch (error) {
         if (ending.signal.aborted) return
-        logger.warn('API server leases cannot be watched', { error: messageOf(error) })
+        logger.warn('Failed to watch the API server leases', { error: messageOf(error) })
       }
       await clock.sleep(retryMs, ending.signal).catch(() => undefined)
     }
@@ -100,7 +100,7 @@ export function endpointReconciler(options: EndpointReconcilerOptions): Endpoint
         await publish()
       } catch (error) {
         // The lease ends by itself; stopping must not hang on a store that is gone.
-        logger.warn('API server cannot be taken off the endpoints', { error: messageOf(error) })
+        logger.warn('Failed to remove this API server from the endpoints of the kubernetes Service', { error: messageOf(error) })
       }
     },
   }

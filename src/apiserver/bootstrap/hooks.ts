@@ -108,7 +108,12 @@ function kept(deps: HookDeps, { name, start }: PostStartHook): PostStartHook {
     name,
     async start(signal) {
       await start(signal)
-      repeat(deps, { everyMs: mendedEveryMs, signal, work: () => start(signal), failure: `${name} cannot mend its objects` })
+      repeat(deps, {
+        everyMs: mendedEveryMs,
+        signal,
+        work: () => start(signal),
+        failure: `Failed to reconcile the default objects of ${name}`,
+      })
     },
   }
 }
@@ -126,7 +131,7 @@ function kubernetesServiceHook(deps: HookDeps, inNamespaces: InNamespaces): Post
       inNamespaces(async () => {
         const work = () => ensureKubernetesService(access, { cidrs: deps.serviceCidrs, port: self.port, clock, signal })
         await work()
-        repeat(deps, { everyMs: serviceMendedEveryMs, signal, work, failure: 'the Service kubernetes cannot be kept' })
+        repeat(deps, { everyMs: serviceMendedEveryMs, signal, work, failure: 'Failed to reconcile the kubernetes Service' })
         if (!reconciles) return
         started = true
         await reconciler.start()
@@ -144,7 +149,7 @@ function repairHook(deps: HookDeps): PostStartHook {
   return {
     name: 'start-service-ip-repair-controllers',
     start(signal) {
-      repeat(deps, { everyMs: repairIntervalMs, signal, work, failure: 'service allocations cannot be repaired' })
+      repeat(deps, { everyMs: repairIntervalMs, signal, work, failure: 'Failed to repair the cluster IP and node port allocations' })
       return Promise.resolve()
     },
   }

@@ -47,7 +47,7 @@ export function identityLeaseHook({ access, clock, logger, identity, hostname }:
     try {
       await renew()
     } catch (error) {
-      logger.warn('API server identity lease cannot be renewed', { error: messageOf(error) })
+      logger.warn('Failed to renew the identity Lease of the API server', { error: messageOf(error) })
     }
     if (!stopped)
       cancel = clock.timer(clock.roughly(renewMs), () => {
@@ -69,7 +69,8 @@ export function identityLeaseHook({ access, clock, logger, identity, hostname }:
       cancel()
       if (how?.crash) return
       await client.delete('kube-system', identity).catch((error: unknown) => {
-        if (!hasReason(error, 'NotFound')) logger.warn('API server identity lease cannot be released', { error: messageOf(error) })
+        if (!hasReason(error, 'NotFound'))
+          logger.warn('Failed to release the identity Lease of the API server', { error: messageOf(error) })
       })
     },
   }

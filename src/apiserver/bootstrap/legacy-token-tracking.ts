@@ -34,7 +34,7 @@ export function legacyTokenTracking({ access, clock, logger }: LegacyTokenTracki
     } catch (error) {
       if (hasReason(error, 'AlreadyExists') || hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) return
       createdMs = Number.NEGATIVE_INFINITY
-      logger.warn('since when tokens are tracked cannot be written', { error: messageOf(error) })
+      logger.warn('Failed to write the ConfigMap for legacy token tracking', { error: messageOf(error) })
     }
   }
   return {

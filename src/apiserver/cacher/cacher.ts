@@ -307,7 +307,7 @@ export class Cacher {
         if (isOutage) this.#isVerified = false
         // An event that cannot be read would fail again, even after its object is gone.
         else canResume = false
-        logger.warn('The watch of the store ended; retrying', { prefix, error: messageOf(error) })
+        logger.warn('The watch on the store ended; retrying', { prefix, error: messageOf(error) })
         this.#retryNow = isOutage ? new AbortController() : undefined
         await clock.sleep(Math.min(50 * 2 ** failures++, 2_000), this.#retryNow?.signal ?? signal).catch(() => undefined)
         this.#retryNow = undefined

@@ -92,7 +92,7 @@ export class Watcher {
     else this.#first = waiting
     this.#last = waiting
     this.#backlogBytes += waiting.sizeBytes
-    if (this.#backlogBytes > backlogBytesMax) this.fail(expired('the client reads the watch too slowly'))
+    if (this.#backlogBytes > backlogBytesMax) this.fail(expired('the client is reading watch events too slowly'))
   }
 
   #dequeue({ next, sizeBytes }: Waiting): void {

@@ -20,7 +20,7 @@ export interface ConfigKind<T> {
  * Values of members are never repeated where a reader leaves them out: a file may hold keys.
  */
 export function readConfigFile<T>(textOfFile: string, source: string, { apiVersions, kind, read, validate }: ConfigKind<T>): T {
-  const remedy = `Correct the file: it is a ${kind} of ${apiVersions[0]}.`
+  const remedy = `Correct the file. It must contain a valid ${kind} with apiVersion ${apiVersions[0]}.`
   const fail = (what: string) => new QuorateError('BadConfiguration', `${source}: ${what}`, { remedy })
   let document: unknown
   try {
@@ -28,7 +28,7 @@ export function readConfigFile<T>(textOfFile: string, source: string, { apiVersi
   } catch (error) {
     throw new QuorateError('BadConfiguration', messageOf(error), { remedy })
   }
-  if (typeof document !== 'object' || document === null || Array.isArray(document)) throw fail('the file holds no object')
+  if (typeof document !== 'object' || document === null || Array.isArray(document)) throw fail('the file does not contain an object')
   const { apiVersion, kind: given, ...members } = document as Readonly<Record<string, unknown>>
   if (given !== kind || !apiVersions.includes(String(apiVersion)))
     throw fail(`no kind ${JSON.stringify(given ?? '')} is registered for version ${JSON.stringify(apiVersion ?? '')}`)

@@ -124,7 +124,7 @@ export class CustomResources {
         this.#retry(name)
       } catch (error) {
         if (hasReason(error, 'Conflict') || hasReason(error, 'NotFound')) continue
-        this.#deps.logger.warn('A custom resource definition cannot be brought up to date', { name, error: messageOf(error) })
+        this.#deps.logger.warn('Failed to reconcile the CustomResourceDefinition', { name, error: messageOf(error) })
         this.#retry(name)
       }
     }
@@ -209,7 +209,7 @@ export class CustomResources {
     await this.#tellOfEnd(metadata.name ?? '', {
       status: 'True',
       reason: 'InstanceDeletionInProgress',
-      message: 'objects are being deleted',
+      message: 'the custom resources are being deleted',
     })
     // As they are stored: no webhook is needed to be rid of them.
     const versions = this.#serving.get(metadata.name ?? '')?.versions ?? []
@@ -245,7 +245,7 @@ export class CustomResources {
     if (items.length === 0) return 0
     const left = (await client.list()).items.length
     if (left > 0)
-      this.#deps.logger.info('Custom objects wait for their finalizers', { resource: `${info.resource}.${apiVersionOf(info)}`, left })
+      this.#deps.logger.info('Waiting for the finalizers of custom resources', { resource: `${info.resource}.${apiVersionOf(info)}`, left })
     return left
   }
 }

@@ -50,7 +50,7 @@ export class LocalApiServices {
     this.#sync(of).catch((error: unknown) => {
       // Somebody else was faster: his change is told too.
       if (['AlreadyExists', 'Conflict', 'NotFound'].some((reason) => hasReason(error, reason))) return
-      this.#deps.logger.warn('An APIService cannot be written', { name: nameOf(of), error: messageOf(error) })
+      this.#deps.logger.warn('Failed to write the APIService', { name: nameOf(of), error: messageOf(error) })
     })
   }
 

@@ -71,7 +71,7 @@ function validate({ resources }: EncryptionConfiguration, faults: FieldErrors): 
 function resourceFaults(faults: FieldErrors, path: string, name: string, beside: readonly string[], before: readonly string[]): void {
   if (name === '*')
     return faults.invalid(path, name, "use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources")
-  if (name === '' || name !== name.toLowerCase()) return faults.invalid(path, name, 'must be a resource in lower case, such as "secrets"')
+  if (name === '' || name !== name.toLowerCase()) return faults.invalid(path, name, 'must be a lowercase resource name, such as "secrets"')
   const masks = (pattern: string) =>
     pattern !== name && pattern.startsWith('*.') && coversResource(pattern, name.startsWith('*.') ? `x${name.slice(1)}` : name)
   if (beside.some(masks))
@@ -105,7 +105,7 @@ function keyFaults(faults: FieldErrors, path: string, given: ValueOf<typeof keys
   for (const [index, { name, secret }] of given.entries()) {
     const at = `${path}[${index}]`
     if (!/^[\x21-\x7e]+$/.test(name) || name.includes(':'))
-      faults.invalid(`${at}.name`, name, 'must be a name of ASCII characters without ":"')
+      faults.invalid(`${at}.name`, name, 'must consist of printable ASCII characters other than spaces and ":"')
     const bytes = keyBytes(secret)
     if (!bytes)
       faults.add({ path: `${at}.secret`, reason: 'FieldValueInvalid', value: 'REDACTED', detail: 'secrets must be base64 encoded' })
@@ -128,7 +128,7 @@ function kmsFaults(faults: FieldErrors, path: string, kms: NonNullable<ProviderC
   if (apiVersion !== 'v2') {
     const detail =
       apiVersion === 'v1' || apiVersion === ''
-        ? 'KMSv1 is deprecated upstream and not served here; use a plugin of v2'
+        ? 'KMS v1 is deprecated and Quorate does not support it; use a KMS v2 plugin'
         : 'only v2 is supported'
     faults.invalid(`${path}.apiVersion`, apiVersion || 'v1', detail)
   }
@@ -137,7 +137,7 @@ function kmsFaults(faults: FieldErrors, path: string, kms: NonNullable<ProviderC
   if (names.has(name)) faults.invalid(`${path}.name`, name, `duplicate KMS provider name ${name}, names must be unique`)
   names.add(name)
   if (!endpoint.startsWith('unix://'))
-    faults.invalid(`${path}.endpoint`, endpoint, 'only unix is supported: unix:///path/to/the/plugin.sock')
+    faults.invalid(`${path}.endpoint`, endpoint, 'must be a Unix socket, such as unix:///path/to/the/plugin.sock')
   if (timeout <= 0) faults.invalid(`${path}.timeout`, timeout, 'timeout should be a positive value')
   if (cachesize !== undefined) faults.invalid(`${path}.cachesize`, cachesize, 'cachesize is not supported in v2')
 }

@@ -28,15 +28,23 @@ interface Figures {
 type Read = (state: LevelState) => number
 
 const ofLevels: readonly (readonly [name: string, help: string, read: Read])[] = [
-  ['nominal_limit_seats', 'Seats that a level has by its shares.', ({ nominal }) => nominal],
-  ['lower_limit_seats', 'Seats that a level never lends.', ({ least }) => least],
-  ['upper_limit_seats', 'Seats that a level can have at most.', ({ most }) => (Number.isFinite(most) ? most : 0)],
-  ['current_limit_seats', 'Seats that a level has now.', ({ level }) => level.limit],
-  ['demand_seats_high_watermark', 'Most seats wanted at once in the last period.', ({ lastDemand }) => lastDemand.peak],
-  ['demand_seats_average', 'Mean of the seats wanted in the last period.', ({ lastDemand }) => lastDemand.average],
-  ['demand_seats_stdev', 'Deviation of the seats wanted in the last period.', ({ lastDemand }) => lastDemand.deviation],
-  ['demand_seats_smoothed', 'Seats wanted, remembered for a while.', ({ smoothedDemand }) => smoothedDemand],
-  ['current_r', 'Virtual time of a level, in seat-seconds.', ({ level }) => level.virtualTime],
+  ['nominal_limit_seats', 'Number of seats that the priority level gets from its concurrency shares.', ({ nominal }) => nominal],
+  ['lower_limit_seats', 'Number of seats that the priority level never lends to other levels.', ({ least }) => least],
+  [
+    'upper_limit_seats',
+    'Maximum number of seats that the priority level can have, including borrowed seats. 0 if unlimited.',
+    ({ most }) => (Number.isFinite(most) ? most : 0),
+  ],
+  ['current_limit_seats', 'Number of seats that the priority level currently has.', ({ level }) => level.limit],
+  ['demand_seats_high_watermark', 'Peak demand for seats during the last adjustment period.', ({ lastDemand }) => lastDemand.peak],
+  ['demand_seats_average', 'Average demand for seats during the last adjustment period.', ({ lastDemand }) => lastDemand.average],
+  [
+    'demand_seats_stdev',
+    'Standard deviation of the demand for seats during the last adjustment period.',
+    ({ lastDemand }) => lastDemand.deviation,
+  ],
+  ['demand_seats_smoothed', 'Demand for seats, smoothed over recent adjustment periods.', ({ smoothedDemand }) => smoothedDemand],
+  ['current_r', 'Virtual time of the priority level, in seat-seconds.', ({ level }) => level.virtualTime],
 ]
 
 export class FlowMetrics {
@@ -51,46 +59,66 @@ export class FlowMetrics {
     const name = (rest: string) => `apiserver_flowcontrol_${rest}`
     for (const [rest, help, read] of ofLevels)
       metrics.gaugeOf(name(rest), help, ['priority_level'], () => levels().map((state) => [[state.level.name], read(state)]))
-    metrics.gaugeOf(name('seat_fair_frac'), 'Part of its wanted seats that each level gets.', [], () => [[[], fairFraction()]])
+    metrics.gaugeOf(name('seat_fair_frac'), 'Fraction of its target number of seats that each priority level receives.', [], () => [
+      [[], fairFraction()],
+    ])
     const ofFlows = (read: (figures: Figures) => number) => () =>
       [...this.#figures.values()].map(({ labels, figures }) => [labels, read(figures)] as const)
     metrics.gaugeOf(
       name('current_executing_requests'),
-      'Requests that run now.',
+      'Number of requests that are executing.',
       flowLabels,
       ofFlows(({ executing }) => executing),
     )
     metrics.gaugeOf(
       name('current_executing_seats'),
-      'Seats of requests that run now.',
+      'Number of seats occupied by executing requests.',
       flowLabels,
       ofFlows((each) => each.executingSeats),
     )
     metrics.gaugeOf(
       name('current_inqueue_requests'),
-      'Requests that wait now.',
+      'Number of requests that are waiting in a queue.',
       flowLabels,
       ofFlows(({ queued }) => queued),
     )
     metrics.gaugeOf(
       name('current_inqueue_seats'),
-      'Seats of requests that wait now.',
+      'Number of seats needed by queued requests.',
       flowLabels,
       ofFlows((each) => each.queuedSeats),
     )
     metrics.counterOf(
       name('dispatched_requests_total'),
-      'Requests that were let in.',
+      'Number of requests that API Priority and Fairness allowed to execute.',
       flowLabels,
       ofFlows((each) => each.dispatched),
     )
-    this.#refused = metrics.counter(name('rejected_requests_total'), 'Requests that were turned away.', [...flowLabels, 'reason'])
+    this.#refused = metrics.counter(name('rejected_requests_total'), 'Number of requests that API Priority and Fairness rejected.', [
+      ...flowLabels,
+      'reason',
+    ])
     const histogram = (rest: string, help: string, labels: readonly string[], buckets: readonly number[]) =>
       metrics.histogram(name(rest), help, labels, buckets)
-    this.#waits = histogram('request_wait_duration_seconds', 'Seconds in a queue.', ['execute', ...flowLabels], executionBuckets)
-    this.#executions = histogram('request_execution_seconds', 'Seconds of running.', [...flowLabels, 'type'], executionBuckets)
-    this.#lengths = histogram('request_queue_length_after_enqueue', 'How many wait when one more comes.', flowLabels, lengthBuckets)
-    this.#seats = histogram('work_estimated_seats', 'Seats that a request is taken to need.', flowLabels, seatBuckets)
+    this.#waits = histogram(
+      'request_wait_duration_seconds',
+      'Time that a request waited in a queue, in seconds.',
+      ['execute', ...flowLabels],
+      executionBuckets,
+    )
+    this.#executions = histogram(
+      'request_execution_seconds',
+      'Time that a request took to execute, in seconds.',
+      [...flowLabels, 'type'],
+      executionBuckets,
+    )
+    this.#lengths = histogram(
+      'request_queue_length_after_enqueue',
+      'Length of a queue after a request is added to it.',
+      flowLabels,
+      lengthBuckets,
+    )
+    this.#seats = histogram('work_estimated_seats', 'Estimated number of seats that a request needs.', flowLabels, seatBuckets)
   }
 
   /** The figures of a flow schema at a level: the same ones when its objects change. */

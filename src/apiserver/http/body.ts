@@ -23,7 +23,7 @@ export function readBody(stream: Readable, maxBytes: number): Promise<Uint8Array
     stream.on('end', () => {
       turnstile.pass(() => resolve(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks, size)))
     })
-    stream.on('error', (error) => reject(badRequest(`the body of the request could not be read: ${error.message}`)))
-    stream.on('aborted', () => reject(badRequest('the body of the request was cut off')))
+    stream.on('error', (error) => reject(badRequest(`cannot read the request body: ${error.message}`)))
+    stream.on('aborted', () => reject(badRequest('the request body is incomplete')))
   })
 }

@@ -24,7 +24,7 @@ export function drained(sink: Sink): Promise<void> {
     }
     const onClose = () => {
       sink.off('drain', onDrain)
-      reject(new Error('the reader has gone'))
+      reject(new Error('the client closed the connection'))
     }
     if (sink.destroyed) return onClose()
     sink.once('drain', onDrain)

@@ -81,7 +81,9 @@ export function dialer(options: DialOptions): Dialer {
       return new Promise((resolve, reject) => {
         const target = { host: route(endpoint.host), port: endpoint.port }
         const socket = endpoint.scheme === 'http' ? tcpConnect(target) : tlsConnect({ ...target, ...tlsOptions(endpoint) })
-        socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`no connection within ${connectTimeoutMs / 1000} s`)))
+        socket.setTimeout(connectTimeoutMs, () =>
+          socket.destroy(new Error(`the connection attempt timed out after ${connectTimeoutMs / 1000} s`)),
+        )
         socket.once('error', reject)
         socket.once(endpoint.scheme === 'http' ? 'connect' : 'secureConnect', () => {
           socket.setTimeout(0)

@@ -63,7 +63,8 @@ async function refusal(answer: IncomingMessage, code: number): Promise<StatusErr
   }
   const text = Buffer.concat(chunks).toString('utf8').trim()
   const reasons: Readonly<Record<number, string>> = { 400: 'BadRequest', 401: 'Unauthorized', 403: 'Forbidden', 404: 'NotFound' }
-  const message = code === 401 || code === 403 ? `the kubelet refused the API server: ${text}` : text || `the kubelet answered ${code}`
+  const message =
+    code === 401 || code === 403 ? `the kubelet denied access to the API server: ${text}` : text || `the kubelet returned HTTP ${code}`
   const reason = reasons[code] ?? 'InternalError'
   return new StatusError({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code })
 }

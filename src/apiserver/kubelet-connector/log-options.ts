@@ -22,7 +22,7 @@ export function logQuery(pod: string, query: URLSearchParams): string {
   }
   const sinceTime = query.get('sinceTime')
   if (sinceTime && sinceTime !== 'null') {
-    if (Number.isNaN(timeOf(sinceTime))) throw badRequest(`sinceTime must be a time as of RFC 3339, not ${JSON.stringify(sinceTime)}`)
+    if (Number.isNaN(timeOf(sinceTime))) throw badRequest(`sinceTime must be an RFC 3339 timestamp, not ${JSON.stringify(sinceTime)}`)
     if (query.get('sinceSeconds'))
       faults.push({ path: '[]', reason: 'FieldValueForbidden', detail: 'at most one of `sinceTime` or `sinceSeconds` may be specified' })
     sent.set('sinceTime', sinceTime)

@@ -12,5 +12,5 @@ const growthBytesMax = 4 * 1024
 export function encodeWithinLimit(object: UnknownObject, old?: UnknownObject): Uint8Array {
   const value = encodeForStore(object)
   if (value.length <= objectBytesMax || (old && value.length <= encodeForStore(old).length + growthBytesMax)) return value
-  throw tooLarge(`the object would take ${value.length} bytes with its defaults and managedFields, and the limit is ${objectBytesMax}`)
+  throw tooLarge(`the object would be ${value.length} bytes with its defaults and managedFields, and the limit is ${objectBytesMax}`)
 }

@@ -255,7 +255,7 @@ export class ObjectStore {
       old = fresh
     }
     if (!old) throw notFound(request.served.info, request.name)
-    throw conflict(request.served.info, request.name, 'too many writers at once; try again')
+    throw conflict(request.served.info, request.name, 'too many concurrent updates to the object; try again')
   }
 
   async #tryUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject, progress: Progress): Promise<Stored | 'overtaken'> {
@@ -424,7 +424,7 @@ export class ObjectStore {
       if (progress.marked && old?.metadata.uid !== progress.marked.metadata.uid) return { object: progress.marked, gone: true }
     }
     if (!old) throw notFound(request.served.info, request.name)
-    throw conflict(request.served.info, request.name, 'too many writers at once; try again')
+    throw conflict(request.served.info, request.name, 'too many concurrent updates to the object; try again')
   }
 
   async #tryDelete(

@@ -58,7 +58,7 @@ function assertKnownToOwners(served: ServedResource, object: UnknownObject, entr
       fieldsOfConfiguration(type, versions.convert(object as unknown as Members, own, version))
     } catch (error) {
       if (!(error instanceof TypedError)) throw error
-      throw unexplained(500, `failed to convert new object at version ${version}, which owns fields of it: ${error.message}`)
+      throw unexplained(500, `failed to convert new object to version ${version}, which one of its field managers uses: ${error.message}`)
     }
   }
 }

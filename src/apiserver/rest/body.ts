@@ -46,7 +46,7 @@ export function parseBody(bytes: Uint8Array, contentType: string | undefined, { 
   try {
     text = decoder.decode(bytes)
   } catch {
-    throw refuse('it is not UTF-8')
+    throw refuse('the request body is not valid UTF-8')
   }
   let value: JsonValue
   try {

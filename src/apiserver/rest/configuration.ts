@@ -22,7 +22,7 @@ export function parseConfiguration(bytes: Uint8Array): Configuration {
   try {
     text = decoder.decode(bytes)
   } catch {
-    throw badRequest('error decoding YAML: it is not UTF-8')
+    throw badRequest('error decoding YAML: the request body is not valid UTF-8')
   }
   const twice: string[] = []
   const value = (looksLikeJson(text) ? parseJson(text) : undefined) ?? parseYaml(text, twice) ?? {}

@@ -10,9 +10,9 @@ import { respondValue } from './respond.js'
 const column = (name: string, type: string, description: string) => ({ name, type, format: '', description, priority: 0 })
 const columns = [
   column('Name', 'string', 'Name must be unique within a namespace.'),
-  column('Desired', 'integer', 'The wanted number of instances.'),
+  column('Desired', 'integer', 'The desired number of instances.'),
   column('Available', 'integer', 'The observed number of instances.'),
-  column('Age', 'string', 'How long ago the object was made.'),
+  column('Age', 'string', 'Time since the object was created.'),
 ]
 
 /** Of a custom resource another part of upstream's server makes the Table. */

@@ -131,7 +131,7 @@ async function applied(rest: RestRequest, deps: RestDeps): Promise<Change> {
     bindName(rest, result)
     // Upstream's server fails to make a Scale of what was applied for a custom resource, and clients must use another way.
     if (rest.served.info.typeId === 'custom' && result.spec?.replicas !== present.spec?.replicas)
-      throw badRequest('the scale of a custom resource cannot be changed by apply: use an update or another patch')
+      throw badRequest('server-side apply cannot change the scale of a custom resource; use an update or another patch type')
     return result
   }
 }

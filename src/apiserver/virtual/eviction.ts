@@ -155,7 +155,7 @@ async function spend(access: ServerAccess, clock: Clock, name: string, pod: Pod,
       if (!hasReason(error, 'Conflict')) throw error
     }
   }
-  throw tooManyRequests('The disruption budget is changing too often to take from it; try again.', 10)
+  throw tooManyRequests('Cannot update the PodDisruptionBudget because of too many concurrent updates. Try again.', 10)
 }
 
 function spent(budget: PodDisruptionBudget, podName: string, now: string): PodDisruptionBudget {

@@ -37,7 +37,7 @@ export function webhookCaller(route: (host: string) => string = (host) => host):
           let bytes = 0
           response.on('data', (part: Buffer) => {
             bytes += part.length
-            if (bytes > answerBytesMax) request.destroy(new Error(`the answer has more than ${answerBytesMax} bytes`))
+            if (bytes > answerBytesMax) request.destroy(new Error(`the response is larger than ${answerBytesMax} bytes`))
             else parts.push(part)
           })
           response.on('error', reject)

@@ -14,6 +14,7 @@ const reasons: Readonly<Record<string, string>> = {
 }
 
 const unverified = 'tls: failed to verify certificate: x509: '
+// words-ok: Go's TLS client returns this message.
 const strangers = `${unverified}certificate signed by unknown authority`
 const outOfDate = `${unverified}certificate has expired or is not yet valid`
 const certificateFaults: Readonly<Record<string, string>> = {

@@ -105,8 +105,8 @@ function unwritable(path: string, error: unknown): QuorateError {
   const isFull = ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')
   return new QuorateError('FileUnwritable', `${path} cannot be written: ${(error as Error).message}`, {
     remedy: isFull
-      ? `The disk is full. See which, and free space on it: df -h ${dirname(path)}`
-      : 'Make the directory writable, or choose another one (QUORATE_HOME, --rootfs).',
+      ? `The disk is full. Free some space on it. To see which disk it is, run: df -h ${dirname(path)}`
+      : 'Make the directory writable, or choose another one with QUORATE_HOME or --rootfs.',
     cause: error,
   })
 }

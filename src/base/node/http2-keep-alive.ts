@@ -18,7 +18,7 @@ export function keepAlive(session: ClientHttp2Session, clock: Clock, { pingEvery
       cancel = clock.timer(pingTimeoutMs, () =>
         // When it was this process that was busy for so long, the answer is there already: let it be read first.
         setImmediate(() => {
-          if (!answered) session.destroy(new Error(`no answer to a ping within ${pingTimeoutMs} ms`))
+          if (!answered) session.destroy(new Error(`no response to an HTTP/2 ping within ${pingTimeoutMs} ms`))
         }),
       )
       session.ping((error) => {

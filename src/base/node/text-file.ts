@@ -47,6 +47,6 @@ function readText(descriptor: number, source: string, maxBytes: number): string 
     total += count
   }
   throw new QuorateError('FileTooLarge', `${source}: the file is larger than ${maxBytes / 2 ** 20} MiB`, {
-    remedy: 'Check that the path names the right file.',
+    remedy: 'Check that the path points to the right file.',
   })
 }

@@ -129,13 +129,13 @@ class BackgroundRecorder implements EventRecorder {
           await this.#write(correlated)
         } catch (error) {
           const { reason, metadata } = correlated.event
-          logger.warn('An event could not be written', { reason, object: metadata.name, error: messageOf(error) })
+          logger.warn('Failed to write an event', { reason, object: metadata.name, error: messageOf(error) })
         }
       }
     }
     lane.isWriting = false
     if (this.#waiting > 0 || this.#dropped === 0) return
-    logger.warn('Events were dropped: too many waited to be written', { count: this.#dropped })
+    logger.warn('Dropped events because the write queue was full', { count: this.#dropped })
     this.#dropped = 0
   }
 
@@ -153,7 +153,7 @@ class BackgroundRecorder implements EventRecorder {
           throw error
         }
         if (tries >= triesMax || signal?.aborted) throw error
-        logger.debug('An event is tried again', { error: messageOf(error) })
+        logger.debug('Failed to write an event; retrying', { error: messageOf(error) })
         // The first wait is spread, so that components that lost one server do not come back together.
         await clock.sleep(tries === 1 ? retryMs * random.next() : retryMs, signal)
       }

@@ -131,7 +131,9 @@ function step(socket: Socket, clock: Clock, ms: number, start: (done: () => void
       socket.destroy()
       reject(error)
     }
-    const cancel = clock.timer(ms, () => settle(Object.assign(new Error(`no connection within ${ms} ms`), { code: 'ETIMEDOUT' })))
+    const cancel = clock.timer(ms, () =>
+      settle(Object.assign(new Error(`the connection attempt timed out after ${ms} ms`), { code: 'ETIMEDOUT' })),
+    )
     // This listener stays, so that an error between two steps cannot crash the process.
     socket.on('error', settle)
     socket.once('close', () => settle(Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' })))

@@ -76,7 +76,7 @@ function once(
   const cancelTimer = clock.timer(timeoutMs, () =>
     done(() => {
       stream.close(constants.NGHTTP2_CANCEL)
-      reject(new ConnectionError(`no answer within ${timeoutMs} ms`))
+      reject(new ConnectionError(`no response within ${timeoutMs} ms`))
     }),
   )
   if (signal?.aborted) onAbort()
@@ -92,7 +92,7 @@ function onLoss(stream: ClientHttp2Stream, session: Connection, lost: (loss: () 
 
 function lossOf(stream: ClientHttp2Stream, session: Connection, error?: Error): ConnectionError {
   const refused = stream.rstCode === constants.NGHTTP2_REFUSED_STREAM
-  if (refused) return new NotSent('the server did not take the request up')
+  if (refused) return new NotSent('the server refused the HTTP/2 stream without processing the request')
   return new ConnectionError(error?.message ?? session.cause())
 }
 

@@ -93,7 +93,7 @@ export class Http1Session implements Session {
     const outgoing = this.#open(request, headers)
     let fail: (error: unknown) => void = () => undefined
     const onAbort = () => fail(signal?.reason)
-    const cancelTimer = this.#route.clock.timer(timeoutMs, () => fail(new ConnectionError(`no answer within ${timeoutMs} ms`)))
+    const cancelTimer = this.#route.clock.timer(timeoutMs, () => fail(new ConnectionError(`no response within ${timeoutMs} ms`)))
     signal?.addEventListener('abort', onAbort, { once: true })
     try {
       return await new Promise<{ status: number; headers: Record<string, string>; body: Body }>((resolve, reject) => {

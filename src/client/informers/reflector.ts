@@ -139,7 +139,7 @@ export class Reflector<T extends KubeObject> {
     // A lost connection and a busy server say nothing of the past; anything else might mean that it has been lost.
     this.#current &&= error instanceof ConnectionError || (isRefusal && error.code === 429)
     if (wasCurrent && isRefusal && error.code === 410) {
-      logger.info('The watch is too old, reading the state anew', { resource: resource.of.resource })
+      logger.info('The resource version of the watch has expired; relisting', { resource: resource.of.resource })
       return 'at once'
     }
     logger.warn('A watch failed', { resource: resource.of.resource, error: messageOf(error) })

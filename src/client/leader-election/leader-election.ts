@@ -86,8 +86,11 @@ class Election implements LeaderElection {
     this.#leaseDurationMs = options.leaseDurationMs ?? 15_000
     this.#renewDeadlineMs = options.renewDeadlineMs ?? 10_000
     this.#retryPeriodMs = options.retryPeriodMs ?? 2_000
-    assert(this.#leaseDurationMs > this.#renewDeadlineMs, 'the lease must outlast the renew deadline')
-    assert(this.#renewDeadlineMs > this.#retryPeriodMs * jitterFactor, 'the renew deadline must leave room for a retry')
+    assert(this.#leaseDurationMs > this.#renewDeadlineMs, 'the lease duration must be longer than the renew deadline')
+    assert(
+      this.#renewDeadlineMs > this.#retryPeriodMs * jitterFactor,
+      'the renew deadline must be longer than the retry period with its jitter',
+    )
     this.ended = this.#run()
   }
 
@@ -107,7 +110,7 @@ class Election implements LeaderElection {
   async stop({ release }: { release: boolean }): Promise<void> {
     this.#stopping.abort(new Error('the election was stopped'))
     this.#current?.abort(new Error('the election was stopped'))
-    this.#leading.abort(new Error('leadership was given up'))
+    this.#leading.abort(new Error('leadership was released'))
     await this.ended
     if (release && this.leader === this.#options.identity) await this.#release()
   }
@@ -127,7 +130,7 @@ class Election implements LeaderElection {
     await this.#keep()
     this.#leads = false
     if (signal.aborted) return 'stopped'
-    logger.error('Leadership was lost', { lease: this.#leaseName, identity: this.#options.identity })
+    logger.error('Lost leadership: failed to renew the Lease', { lease: this.#leaseName, identity: this.#options.identity })
     this.#leading.abort(new Error('leadership was lost'))
     return 'lost'
   }
@@ -142,7 +145,7 @@ class Election implements LeaderElection {
   #lead(): void {
     const { identity, logger, events, onLeading } = this.#options
     this.#leads = true
-    logger.info('Leadership was won', { lease: this.#leaseName, identity })
+    logger.info('Became the leader', { lease: this.#leaseName, identity })
     const about = { ...this.#observed?.lease, apiVersion: 'coordination.k8s.io/v1', kind: 'Lease' } as Lease
     events?.event(about, 'Normal', 'LeaderElection', `${identity} became leader`)
     onLeading(this.#leading.signal)
@@ -172,7 +175,7 @@ class Election implements LeaderElection {
     this.#current = attempt
     const { signal } = attempt
     // Half the deadline: a server that hangs leaves time to ask another one.
-    const cancel = clock.timer(Math.min(limitMs, this.#renewDeadlineMs / 2), () => attempt.abort(new Error('no answer in time')))
+    const cancel = clock.timer(Math.min(limitMs, this.#renewDeadlineMs / 2), () => attempt.abort(new Error('the Lease request timed out')))
     try {
       const held = await orAborted(this.#attempt(signal), signal)
       this.#failures = 0
@@ -182,7 +185,7 @@ class Election implements LeaderElection {
       // Of two that create the lease at once one is late: it looks again and sees who leads.
       if (hasReason(error, 'AlreadyExists')) return false
       if (!this.#stopping.signal.aborted)
-        logger.warn('The lease could not be taken or renewed', { lease: this.#leaseName, error: messageOf(error) })
+        logger.warn('Failed to acquire or renew the Lease', { lease: this.#leaseName, error: messageOf(error) })
       return false
     } finally {
       cancel()
@@ -234,12 +237,12 @@ class Election implements LeaderElection {
     const lease = this.#observed?.lease
     if (!lease) return
     const limit = new AbortController()
-    const cancel = clock.timer(this.#retryPeriodMs, () => limit.abort(new Error('no answer in time')))
+    const cancel = clock.timer(this.#retryPeriodMs, () => limit.abort(new Error('the Lease request timed out')))
     try {
       await orAborted(this.#giveBack(lease, limit.signal), limit.signal)
-      logger.info('The lease was released', { lease: this.#leaseName })
+      logger.info('Released the Lease', { lease: this.#leaseName })
     } catch (error) {
-      logger.warn('The lease could not be released', { lease: this.#leaseName, error: messageOf(error) })
+      logger.warn('Failed to release the Lease', { lease: this.#leaseName, error: messageOf(error) })
     } finally {
       cancel()
     }

@@ -71,7 +71,7 @@ export function withSource<T>(file: string, use: (source: ByteSource) => T): T {
         const isSequential = offset >= window.offset && offset <= end + window.bytes.length
         const ahead = isSequential ? Math.min(4 * window.bytes.length, readAheadBytesMax, size - offset) : 0
         const bytes = Buffer.allocUnsafe(Math.max(length, ahead))
-        check(readSync(descriptor, bytes, 0, bytes.length, offset) === bytes.length, 'it became shorter while it was read')
+        check(readSync(descriptor, bytes, 0, bytes.length, offset) === bytes.length, 'it was truncated while it was being read')
         window = { offset, bytes }
       }
       return window.bytes.subarray(offset - window.offset, offset - window.offset + length)

@@ -56,7 +56,7 @@ export async function openEmbeddedStore(options: EmbeddedOptions): Promise<Engin
 async function openBackend(options: EmbeddedOptions): Promise<LoggedBackend> {
   const { dir, clock, syncs, onDamage = () => undefined } = options
   const found = (await prepareFiles(options)) ?? inspectDirectory(dir)
-  assert(found, 'the files that were just installed exist')
+  assert(found, 'the data files must exist after they are installed')
   rmSync(join(dir, creationPermitName), { force: true })
   const table = await RecordTable.open(join(dir, dataName), found.data)
   const log = new WriteAheadLog(dir, clock, { storeId: found.data.state.storeId, sequence: found.changes.sequence, syncs })

@@ -12,7 +12,7 @@ export function takeLock(dir: string): { release(): void } {
     chmodSync(dir, 0o700)
   } catch (error) {
     throw new QuorateError('StoreUnusable', `the data directory ${dir} cannot be used: ${messageOf(error)}`, {
-      remedy: 'Choose a directory that this user may write.',
+      remedy: 'Choose a directory that the current user can write to.',
       cause: error,
     })
   }

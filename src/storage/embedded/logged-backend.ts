@@ -92,7 +92,7 @@ export class LoggedBackend implements Backend {
 
   recover(): Recovered {
     const recovered = this.#recovered
-    assert(recovered, 'the engine recovers once, after the replay')
+    assert(recovered, 'the engine must recover only once, after the log is replayed')
     this.#recovered = undefined
     return recovered
   }

@@ -73,7 +73,7 @@ export function readEncryptedObject(bytes: Uint8Array): { readonly seed: SealedS
   const [data, sealed] = [values.get(1), values.get(3)]
   const keyId = new TextDecoder().decode(values.get(2))
   const type = numbers.get(5) ?? 0
-  if (!data || !sealed || keyId === '') throw new Error('the stored data is no encrypted object')
+  if (!data || !sealed || keyId === '') throw new Error('the stored data is not a valid KMS v2 encrypted object')
   if (type !== 0 && type !== seedType) throw new Error(`unknown encryptedDEKSourceType ${type}`)
   return { seed: { keyId, sealed, annotations, isSeed: type === seedType }, data }
 }

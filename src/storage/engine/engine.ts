@@ -212,7 +212,7 @@ export class Engine implements Store {
       get: (key) => entries(singleKey(key))[0],
       range: entries,
       put: (key, value, lease) => {
-        assert(lease === undefined || this.#leases.has(lease), 'a lease is checked before the first write')
+        assert(lease === undefined || this.#leases.has(lease), 'a lease must be checked before the first write')
         apply({ type: 'put', key, value, ...(lease === undefined ? {} : { lease }) })
       },
       delete: (key) => {
@@ -466,7 +466,7 @@ export class Engine implements Store {
 
   #entry(key: string, revision: number, form: { keysOnly?: boolean; byteKeys?: boolean } = {}): Entry {
     const entry = this.#entryIfKept(key, revision, form)
-    assert(entry, 'the index names only records that are pending or that the backend has')
+    assert(entry, 'a record in the index must be pending or stored in the backend')
     return entry
   }
 

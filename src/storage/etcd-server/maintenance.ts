@@ -72,7 +72,7 @@ export class MaintenanceService {
   /** The database file, then its SHA-256: what etcdctl expects. embedded/restore.ts reads it. */
   async *snapshot(): AsyncGenerator<Uint8Array> {
     const snapshot = await this.#member.engine.snapshot()
-    if (!snapshot) throw faults.unsupported('a snapshot of a store in memory')
+    if (!snapshot) throw faults.unsupported('taking a snapshot of an in-memory store')
     const sum = createHash('sha256')
     const header = headerOf(this.#member)
     let remainingBytes = snapshot.sizeBytes

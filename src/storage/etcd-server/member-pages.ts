@@ -16,7 +16,7 @@ export function memberPages(engine: Engine): RequestListener {
   gauge('etcd_mvcc_db_total_size_in_use_in_bytes', 'Size of the stored records in bytes.', () => sizeBytes)
   gauge('etcd_debugging_mvcc_current_revision', 'The current revision of store.', () => engine.durableRevision)
   gauge('etcd_debugging_mvcc_compact_revision', 'The revision of the last compaction in store.', () => engine.compactedRevision)
-  gauge('etcd_debugging_lease_leases', 'Leases that are held.', () => engine.leases.ids().length)
+  gauge('etcd_debugging_lease_leases', 'Number of active leases.', () => engine.leases.ids().length)
 
   const pages: Readonly<Record<string, () => Promise<[type: string, body: string]>>> = {
     '/health': async () => {

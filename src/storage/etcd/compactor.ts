@@ -54,7 +54,7 @@ export function startCompactor({ store, clock, logger, intervalMs }: CompactorOp
     try {
       await round()
     } catch (error) {
-      if (!(error instanceof CompactedError)) logger.warn('The history of etcd cannot be compacted', { error: messageOf(error) })
+      if (!(error instanceof CompactedError)) logger.warn('Failed to compact the etcd history', { error: messageOf(error) })
     }
     if (!stopped) cancel = clock.timer(intervalMs, () => void tick())
   }

@@ -157,7 +157,7 @@ export class Endpoints {
     const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || (protocol === 'https:' ? 443 : 80) }
     const isThere = await answersTcp(address, silenceMs, this.#clock)
     this.#doubted.delete(channel)
-    if (!isThere) this.#leave(channel, new RpcError(code.unavailable, 'its machine does not answer', true))
+    if (!isThere) this.#leave(channel, new RpcError(code.unavailable, 'the member host is unreachable', true))
   }
 
   #channel(): Channel {
@@ -174,7 +174,11 @@ export class Endpoints {
       const isNews = nowMs - (this.#loggedAtMs.get(channel) ?? Number.NEGATIVE_INFINITY) >= logEveryMs
       if (isNews) this.#loggedAtMs.set(channel, nowMs)
       if (isNews)
-        this.#logger.warn('The etcd member does not answer', { endpoint: channel.url, error: messageOf(error), next: this.#channel().url })
+        this.#logger.warn('The etcd member failed to respond', {
+          endpoint: channel.url,
+          error: messageOf(error),
+          next: this.#channel().url,
+        })
     }
     // The only member loses its streams for nothing when it just has no leader.
     if (this.#channels.length > 1 || !notProposed.test(messageOf(error))) channel.reset()

@@ -39,7 +39,7 @@ export interface EtcdOptions {
 }
 
 export function openEtcdStore(options: EtcdOptions): Store {
-  if (options.endpoints.length === 0) throw new QuorateError('StoreUnknown', 'no etcd endpoint was given')
+  if (options.endpoints.length === 0) throw new QuorateError('StoreUnknown', 'no etcd endpoint was specified')
   return new EtcdStore(options)
 }
 
@@ -207,7 +207,7 @@ class EtcdStore implements Store {
     if (revision < seen && !request.serializable) {
       this.#seen = revision
       this.#term = answer.header?.raftTerm ?? 0
-      const error = new StoreUnavailableError(`the revision of etcd went back from ${seen} to ${revision}`)
+      const error = new StoreUnavailableError(`the etcd revision went back from ${seen} to ${revision}`)
       this.#lanes.failAll(error)
       // The caller may hold a cache that is ahead of this response and has not been discarded yet.
       throw error
@@ -280,15 +280,15 @@ class EtcdStore implements Store {
     if (error.code === rpc.code.outOfRange && message.includes('compacted')) return new CompactedError(at)
     if (error.code === rpc.code.outOfRange && message.includes('future revision')) return new FutureRevisionError(this.#seen)
     if (error.code === rpc.code.invalidArgument && message.includes('too large')) {
-      return new QuorateError('RequestTooLarge', `the store refuses the object: ${message}`, {
-        remedy: "Store less in one object, or raise etcd's --max-request-bytes.",
+      return new QuorateError('RequestTooLarge', `the store rejected the object: ${message}`, {
+        remedy: "Make the object smaller, or raise etcd's --max-request-bytes.",
         cause: error,
       })
     }
     const refused = /no leader|proposal dropped|too many requests|database space exceeded/.test(message)
     const isStores = [rpc.code.unavailable, rpc.code.deadlineExceeded, rpc.code.resourceExhausted, rpc.code.internal, rpc.code.cancelled]
     if (isStores.some((each) => each === error.code))
-      return new StoreUnavailableError(`etcd does not answer: ${message}`, {
+      return new StoreUnavailableError(`etcd is unavailable: ${message}`, {
         unknownOutcome: !repeatable && error.sent && !refused,
         cause: error,
       })

@@ -136,7 +136,7 @@ export class Lane {
     this.#fragments = []
     try {
       if (this.#lastEvent && !(await this.#isInHistory(this.#lastEvent))) {
-        this.fail(new StoreUnavailableError(`the history of etcd has changed at or before revision ${this.position}`))
+        this.fail(new StoreUnavailableError(`the etcd history changed at or before revision ${this.position}`))
         return this.#options.onEnd()
       }
       const stream = await this.#options.endpoints.stream(
@@ -179,7 +179,7 @@ export class Lane {
     const { clock, logger } = this.#options
     const retryMs = Math.min(retryMsMin * 2 ** Math.min(this.#failures++, 10), retryMsMax)
     if (this.#failures === 1)
-      logger.info('A watch of etcd ended; resuming', { root: this.root, from: this.position + 1, error: error ? messageOf(error) : '' })
+      logger.info('An etcd watch ended; resuming', { root: this.root, from: this.position + 1, error: error ? messageOf(error) : '' })
     this.#cancelRetry = clock.timer(retryMs, () => void this.#open())
   }
 
@@ -191,7 +191,7 @@ export class Lane {
         this.fail(new CompactedError(response.compactRevision))
         return this.#options.onEnd()
       }
-      this.#options.logger.warn('etcd cancelled a watch', { root: this.root, reason: response.cancelReason })
+      this.#options.logger.warn('etcd canceled a watch', { root: this.root, reason: response.cancelReason })
       this.#stream?.close()
       return
     }

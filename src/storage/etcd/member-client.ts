@@ -146,10 +146,11 @@ function alarmsOf(errors: readonly string[]): MemberAlarm[] {
 export function memberFault(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error)
   if (/self.signed|unable to verify|unable to get (local )?issuer/i.test(message))
-    return `its certificate is not signed by the given authority (--cacert): ${message}`
-  if (/does not match certificate|altnames|not in the cert/i.test(message)) return `its certificate is for another name: ${message}`
+    return `its certificate is not signed by the CA in --cacert: ${message}`
+  if (/does not match certificate|altnames|not in the cert/i.test(message))
+    return `its certificate is not valid for this host name or IP address: ${message}`
   // Under TLS 1.3 the refusal of a client's certificate comes after the handshake.
   const [, alert] = /alert ([\w ]+)/.exec(message) ?? []
-  if (alert) return `it refuses the client certificate (--cert, --key): ${alert}`
+  if (alert) return `it rejected the client certificate (--cert, --key): ${alert}`
   return message
 }

@@ -48,7 +48,7 @@ export function etcdMembers(options: EtcdMembersOptions): EtcdMembers {
     async addLearner(peerUrl) {
       const request = memberAddRequest.encode({ peerUrls: [new TextEncoder().encode(peerUrl)], isLearner: true })
       const { member: added } = memberAddResponse.decode(await change(methods.memberAdd, request))
-      if (!added) throw new TypeError('etcd has not said which member it added')
+      if (!added) throw new TypeError('the response from etcd is missing the added member')
       return shownMember(added)
     },
     promote: async (id) => void (await change(methods.memberPromote, memberIdRequest.encode({ id }))),

@@ -146,7 +146,7 @@ export class WatchLanes {
     try {
       for (const key of roots) await this.#options.touch(key)
     } catch (error) {
-      this.#options.logger.warn('The progress of watches cannot be learnt', { error: messageOf(error) })
+      this.#options.logger.warn('Failed to get the progress of etcd watches', { error: messageOf(error) })
     } finally {
       this.#marking = false
     }

@@ -193,7 +193,7 @@ async function openWire(options: FramedClientOptions, onClose: () => void): Prom
   try {
     return new Wire(await ('url' in address ? upgradedSocket(address) : connectedSocket(address)), options, onClose)
   } catch (error) {
-    throw new StoreUnavailableError(`it takes no connection: ${messageOf(error)}`, { cause: error })
+    throw new StoreUnavailableError(`the connection failed: ${messageOf(error)}`, { cause: error })
   }
 }
 
@@ -233,7 +233,7 @@ class Wire {
   constructor(socket: Socket, { clock, requestTimeoutMs = 5_000 }: FramedClientOptions, onClose: () => void) {
     this.#socket = socket
     this.#deadlines = new Deadlines(clock, requestTimeoutMs)
-    this.#giveUp = () => this.destroy(new Error(`no answer within ${requestTimeoutMs} ms`))
+    this.#giveUp = () => this.destroy(new Error(`no response within ${requestTimeoutMs} ms`))
     this.#onClose = onClose
     socket.setNoDelay(true)
     socket.on('data', (chunk: Buffer) => {

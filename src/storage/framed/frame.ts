@@ -62,14 +62,15 @@ export class FrameReader {
     this.#wanted = 4
     while (at + 4 <= bytes.length) {
       const size = bytes.readUInt32BE(at)
-      if (size < 4 || size > frameBytesMax) throw new Error(`a frame of ${size} bytes: the peer does not speak this protocol`)
+      if (size < 4 || size > frameBytesMax)
+        throw new Error(`invalid frame size of ${size} bytes: the peer does not use the framed store protocol`)
       const end = at + 4 + size
       if (end > bytes.length) {
         this.#wanted = 4 + size
         break
       }
       const headerEnd = at + 8 + bytes.readUInt32BE(at + 4)
-      if (headerEnd > end) throw new Error('a frame whose header is longer than itself')
+      if (headerEnd > end) throw new Error('invalid frame: the header is longer than the frame')
       const payload = headerEnd === end ? noPayload : bytes.subarray(headerEnd, end)
       frames.push({ header: JSON.parse(bytes.toString('utf8', at + 8, headerEnd)), payload })
       at = end

@@ -46,9 +46,9 @@ export function upgradedSocket({ url, tls = {} }: UpgradeAddress): Promise<Socke
     })
     asking.once('response', (response) => {
       response.destroy()
-      reject(new FramesNotOffered(`${url} answers ${response.statusCode}`))
+      reject(new FramesNotOffered(`${url} returned HTTP ${response.statusCode}`))
     })
-    asking.once('timeout', () => asking.destroy(new FramesNotOffered(`${url} does not answer HTTP/1.1`)))
+    asking.once('timeout', () => asking.destroy(new FramesNotOffered(`${url} did not respond to an HTTP/1.1 request`)))
     asking.once('error', (error: NodeJS.ErrnoException) => {
       // A connection that was made and then dropped, or an answer that is none: somebody is there, and speaks something else.
       const isThere = error.code === 'ECONNRESET' || error.code?.startsWith('HPE_')

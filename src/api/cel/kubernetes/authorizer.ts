@@ -39,7 +39,7 @@ export class PendingDecision extends Error {
     readonly attributes: CheckedAttributes,
     readonly decision: Promise<CheckedDecision>,
   ) {
-    super('the authorizer has not answered yet')
+    super('the authorization decision is still pending')
   }
 }
 

@@ -238,7 +238,7 @@ function distinct(list: CelList): CelValue {
 const rangeMax = 1_000_000
 
 function range(count: CelInt): CelValue {
-  if (count > rangeMax) return new CelError(`lists.range: ${count} is more than ${rangeMax}`)
+  if (count > rangeMax) return new CelError(`lists.range: ${count} exceeds the limit of ${rangeMax} elements`)
   return new ArrayList(Array.from({ length: Math.max(0, Number(count)) }, (_, i) => i))
 }
 

@@ -148,7 +148,7 @@ export function jsonOf(value: CelValue, budget: { left: number } = { left: jsonV
     )
   if (value instanceof JsonObject) return cloneJson(value.raw) as JsonValue
   if (value instanceof MadeObject) return membersOf([...value.members], budget)
-  throw new Error(value instanceof CelError ? value.message : 'the value cannot be written as JSON')
+  throw new Error(value instanceof CelError ? value.message : 'the value cannot be converted to JSON')
 }
 
 function membersOf(entries: readonly (readonly [string, CelValue])[], budget: { left: number }): JsonValue {

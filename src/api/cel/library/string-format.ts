@@ -71,7 +71,7 @@ function formatValue(verb: string, value: CelValue, precision: number | undefine
 }
 
 function refuse(verb: string, value: CelValue): never {
-  throw new FormatFault(`%${verb}: not a value for this clause, was given ${typeName(runtimeType(value))}`)
+  throw new FormatFault(`%${verb} cannot format a value of type ${typeName(runtimeType(value))}`)
 }
 
 function shown(value: CelValue): string {

@@ -163,7 +163,7 @@ function noteOf(schema: Schema): Note {
 function plannerOf(schema: Schema): ValuePlanner {
   if (schema.kind === 'scalar') return scalars[schema.scalar]
   if (schema.kind === 'struct') return messagePlanner(schema)
-  throw new Error('assertion failed: a list of lists has no protobuf form')
+  throw new Error('assertion failed: a list of lists cannot be encoded as protobuf')
 }
 
 function planParts(plan: Plan, places: Places, base: number, parts: readonly Part[]): void {

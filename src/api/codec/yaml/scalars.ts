@@ -36,7 +36,7 @@ export function isPlainString(text: string): boolean {
   return !noNumber.test(text) && typeof scalarOf(text) === 'string'
 }
 
-const noJsonNumber = () => new SyntaxError('json: unsupported value: a number that is too large, or none')
+const noJsonNumber = () => new SyntaxError('json: unsupported value: the number is too large or is NaN')
 
 function integerOf(text: string): number | bigint | undefined {
   const match = integer.exec(text)

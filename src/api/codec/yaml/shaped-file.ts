@@ -21,6 +21,6 @@ export function parseShapedFile(text: string, source: string, { shape, logger }:
   const { value, faults, unknown } = shaped(shape, document)
   if (faults.length > 0)
     throw new QuorateError('BadConfig', `${source}: ${faults.map(({ path, detail }) => `${path}: ${detail}`).join('; ')}`)
-  if (unknown.length > 0) logger.warn(`Ignoring unknown fields of ${source}`, { fields: unknown.map(({ path }) => path).join(',') })
+  if (unknown.length > 0) logger.warn(`Ignoring unknown fields in ${source}`, { fields: unknown.map(({ path }) => path).join(',') })
   return value as Record<string, unknown>
 }

@@ -39,7 +39,7 @@ export function parseYamlFile(content: Uint8Array | string, source: string, opti
   const [first, second] = documentsOf(content, source, options)
   if (second)
     throw new QuorateError('BadYaml', `${source}: line ${second.line}: found a second document, but the file must contain only one`, {
-      remedy: 'Remove the other documents, or move each to a file of its own.',
+      remedy: 'Remove the other documents, or move each one to a separate file.',
     })
   return first?.value ?? null
 }
@@ -52,7 +52,7 @@ export function parseYamlDocuments(content: Uint8Array | string, source: string,
 function documentsOf(content: Uint8Array | string, source: string, options: YamlFileOptions): YamlDocument[] {
   if (content.length > yamlFileMaxBytes)
     throw new QuorateError('FileTooLarge', `${source}: the file is larger than ${yamlFileMaxBytes / 2 ** 20} MiB`, {
-      remedy: 'Check that the path names the right file.',
+      remedy: 'Check that the path points to the right file.',
     })
   const text = typeof content === 'string' ? normalizeText(content) : decodeText(content, source)
   const json = parseJson(text)

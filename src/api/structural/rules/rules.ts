@@ -149,6 +149,7 @@ function evaluateRules(node: Node, value: unknown, before: Before, run: Run): vo
     const outcome = spend(run, program, variables)
     if (outcome === true) continue
     if (outcome === undefined) {
+      // words-ok: Kubernetes returns this message.
       report(run, node, undefined, 'validation failed due to running out of cost budget, no further validation rules will be run')
       return
     }

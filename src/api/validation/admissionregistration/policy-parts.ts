@@ -97,7 +97,7 @@ export function matchConditionFaults(
       if ('fault' in compiled) faults.invalid(`${at}.expression`, expression, compiled.fault)
     }
     if (name === '') faults.required(`${at}.name`)
-    else if (!isQualifiedName(name)) faults.invalid(`${at}.name`, name, 'is not a qualified name')
+    else if (!isQualifiedName(name)) faults.invalid(`${at}.name`, name, 'must be a qualified name')
     if (name !== '' && seen.has(name)) faults.duplicate(`${at}.name`, name)
     seen.add(name)
   }
@@ -117,7 +117,7 @@ export function bindingFaults(faults: FieldErrors, { policyName = '', paramRef, 
   if (paramRef) {
     const { name = '', selector, parameterNotFoundAction } = paramRef
     const isNameOfPath = !/[/%]/.test(name) && name !== '.' && name !== '..'
-    if (!isNameOfPath) faults.invalid('spec.paramRef.name', name, 'is no name')
+    if (!isNameOfPath) faults.invalid('spec.paramRef.name', name, `must not be '.' or '..', and must not contain '/' or '%'`)
     const exclude = (member: string) => {
       if (name !== '' && selector) faults.forbidden(`spec.paramRef.${member}`, 'name and selector are mutually exclusive')
     }

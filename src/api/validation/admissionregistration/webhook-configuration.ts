@@ -81,7 +81,7 @@ function reviewFaults(faults: FieldErrors, path: string, versions: readonly stri
   const repeated = repeatedIndexes(versions)
   for (const [i, version] of versions.entries()) {
     if (repeated.has(i)) faults.invalid(`${path}[${i}]`, version, 'duplicate version')
-    if (!isLabel1035(version)) faults.invalid(`${path}[${i}]`, version, 'is no version')
+    if (!isLabel1035(version)) faults.invalid(`${path}[${i}]`, version, 'must be a DNS-1035 label, such as "v1"')
   }
   if (!anyReviews && !versions.some((version) => knownReviews.has(version)))
     faults.invalid(path, versions, 'must include at least one of v1, v1beta1')

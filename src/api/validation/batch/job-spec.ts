@@ -121,7 +121,11 @@ function successPolicyFaults(faults: FieldErrors, path: string, policy: SuccessP
       if (utf8Length(succeededIndexes) > indexesBytesMax) faults.tooLong(`${at}.succeededIndexes`, indexesBytesMax)
       indexes = countIndexes(succeededIndexes, completions)
       if (indexes === undefined)
-        faults.invalid(`${at}.succeededIndexes`, succeededIndexes, 'must be intervals of indexes, ascending and below completions')
+        faults.invalid(
+          `${at}.succeededIndexes`,
+          succeededIndexes,
+          'must be a comma-separated list of indexes or ranges in ascending order, each less than completions',
+        )
     }
     if (succeededCount === undefined) continue
     faults.nonNegative(`${at}.succeededCount`, succeededCount)

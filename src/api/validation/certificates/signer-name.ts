@@ -14,9 +14,9 @@ export function signerNameFaults(faults: FieldErrors, path: string, name: string
   if (utf8Length(domain) > domainLengthMax) faults.tooLong(path, domainLengthMax)
   const labels = domain.split('.')
   const badLabel = labels.find((label) => !isLabel(label))
-  if (badLabel !== undefined) faults.invalid(path, domain, `${JSON.stringify(badLabel)} is no lowercase RFC 1123 label`)
+  if (badLabel !== undefined) faults.invalid(path, domain, `${JSON.stringify(badLabel)} is not a lowercase RFC 1123 label`)
   if (labels.length < 2) faults.invalid(path, domain, 'should be a domain with at least two segments separated by dots')
   const badPart = rest.split('.').find((part) => !isSubdomain(part))
-  if (badPart !== undefined) faults.invalid(path, rest, `${JSON.stringify(badPart)} is no lowercase RFC 1123 subdomain`)
+  if (badPart !== undefined) faults.invalid(path, rest, `${JSON.stringify(badPart)} is not a lowercase RFC 1123 subdomain`)
   if (utf8Length(name) > lengthMax) faults.tooLong(path, lengthMax)
 }

@@ -29,7 +29,7 @@ export function podResizeFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
         faults.forbidden(kind === 'containers' ? 'spec' : `spec.${kind}[${i}]`, 'only cpu and memory resources are mutable')
       const runsOnce = kind === 'initContainers' && next.restartPolicy !== 'Always'
       if (runsOnce && next.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer') && !sameJson(next, container))
-        faults.forbidden(`spec.${kind}[${i}]`, 'an init container that a resize would restart cannot be resized')
+        faults.forbidden(`spec.${kind}[${i}]`, 'cannot resize a non-sidecar init container that has the resize policy RestartContainer')
     }
 }
 

@@ -46,8 +46,7 @@ function typeFaults(faults: FieldErrors, { type, metadata }: Secret, data: Reado
 
 function jsonFaults(faults: FieldErrors, key: string, data: Readonly<Record<string, string>>): void {
   if (!Object.hasOwn(data, key)) return faults.required(`data[${key}]`)
-  if (!isJsonObject(data[key] ?? ''))
-    faults.invalid(`data[${key}]`, '<secret contents redacted>', 'invalid character in the JSON of an object')
+  if (!isJsonObject(data[key] ?? '')) faults.invalid(`data[${key}]`, '<secret contents redacted>', 'must be a valid JSON object')
 }
 
 function isJsonObject(base64: string): boolean {

@@ -162,7 +162,7 @@ function capacityFaults(faults: FieldErrors, path: string, { value, requestPolic
     return faults.forbidden(at, 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time')
   // Go prints a pointer that is nil as null.
   if (!requestPolicy.default) {
-    if (validValues.length > 0 || validRange) faults.required(`${at}.default`, 'required when a policy is defined')
+    if (validValues.length > 0 || validRange) faults.required(`${at}.default`, 'required when validValues or validRange is set')
   } else if (validValues.length > 0) valuesFaults(faults, `${at}.validValues`, validValues, requestPolicy.default, value)
   else if (validRange) rangeFaults(faults, `${at}.validRange`, validRange, requestPolicy.default, value)
 }

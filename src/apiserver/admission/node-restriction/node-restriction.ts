@@ -81,7 +81,7 @@ function refuseForeignOwner(node: string, request: AdmissionRequest, pod: Pod, n
   if (!owner || more.length > 0) throw refuse('a single owner reference set to itself')
   if (owner.apiVersion !== 'v1' || owner.kind !== 'Node' || owner.name !== node) throw refuse('an owner reference set to itself')
   if (owner.controller !== true) throw refuse('an owner reference with controller set to true')
-  if (owner.blockOwnerDeletion === true) throw refuse('an owner reference that does not block its deletion')
+  if (owner.blockOwnerDeletion === true) throw refuse('an owner reference that does not set blockOwnerDeletion')
   const known = nodes.get(node)
   if (!known) throw notFound({ group: '', resource: 'node' }, node)
   if (known.metadata.uid !== owner.uid) throw refuse('an owner reference with the UID of its Node')

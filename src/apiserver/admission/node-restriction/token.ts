@@ -21,7 +21,8 @@ export async function refuseForeignToken(
   if (!ref.uid) throw refused(request, `node requested token with a pod binding without a uid`)
   const pod = await liveObject<Pod>(access, resources.pods)(request.namespace, ref.name)
   if (!pod) throw notFound({ group: '', resource: 'pod' }, ref.name)
-  if (pod.metadata.uid !== ref.uid) throw refused(request, `the pod "${ref.name}" has another UID than the bound object reference`)
+  if (pod.metadata.uid !== ref.uid)
+    throw refused(request, `the UID of pod "${ref.name}" does not match the UID in the bound object reference`)
   if (pod.spec?.nodeName !== node) throw refused(request, `node requested token bound to a pod scheduled on a different node`)
   const [audience = '', ...more] = spec?.audiences ?? []
   if (more.length > 0) throw refused(request, `node may only request 0 or 1 audiences`)

@@ -65,11 +65,12 @@ export class AdmissionEvaluation {
   }
 
   evaluate(program: Program, values: Readonly<Record<string, CelValue>>): CelValue {
-    if (this.budget < 0) return new CelError('the evaluation ran out of its cost budget')
+    if (this.budget < 0) return new CelError('the expression was not evaluated because the cost budget is exhausted')
     const { value, cost } = program.evaluate(values, perCallCostLimit)
     this.budget -= cost
     return this.budget < 0
-      ? new CelError('validation failed due to running out of cost budget, no further validation rules will be run')
+      ? // words-ok: Kubernetes returns this message.
+        new CelError('validation failed due to running out of cost budget, no further validation rules will be run')
       : value
   }
 

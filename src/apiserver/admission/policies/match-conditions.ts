@@ -34,7 +34,7 @@ export function evaluateConditions(
     const value = typeof program === 'string' ? new CelError(program) : evaluation.evaluate(program, values)
     if (value === false) return { matches: false }
     if (value !== true)
-      errors.push(`expression '${expression}' resulted in error: ${value instanceof CelError ? value.message : 'no bool'}`)
+      errors.push(`expression '${expression}' resulted in error: ${value instanceof CelError ? value.message : 'the result is not a bool'}`)
   }
   if (errors.length === 0) return { matches: true }
   return { error: errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]` }

@@ -201,7 +201,7 @@ function configured(served: ServedResource, { kind, resource }: RequestView, liv
     throw new MutationFailure(`error applying patch: no corresponding type for ${apiVersionOf(kind)}, Kind=${kind.kind}`)
   const { type } = trackingOf(served)
   const wanted = configuration as unknown as Members
-  if (hasNull(wanted)) throw new MutationFailure('error applying patch: a configuration has no null')
+  if (hasNull(wanted)) throw new MutationFailure('error applying patch: an apply configuration must not contain null')
   try {
     fieldsOfConfiguration(type, wanted)
   } catch (error) {

@@ -113,6 +113,6 @@ function requireRules(request: AdmissionRequest, rbac: RbacAuthorizer, rules: re
   const groups = request.user.groups.map((group) => JSON.stringify(group)).join(' ')
   throw refused(
     request,
-    `user ${JSON.stringify(name)} (groups=[${groups}]) is attempting to grant RBAC permissions not currently held:\n${describeRules(missing)}${isComplete ? '' : '\n(further permissions were not checked)'}`,
+    `user ${JSON.stringify(name)} (groups=[${groups}]) is attempting to grant RBAC permissions not currently held:\n${describeRules(missing)}${isComplete ? '' : '\n(the remaining permissions were not checked)'}`,
   )
 }

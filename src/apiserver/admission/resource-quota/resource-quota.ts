@@ -53,7 +53,7 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
       if (!current) return
       quota = current
     }
-    throw internalError(`resource quota "${first.metadata.name}" is changing too often to be charged`)
+    throw internalError(`cannot update the usage of ResourceQuota "${first.metadata.name}": too many concurrent updates`)
   }
   const inTurn = async (namespace: string, work: () => Promise<void>): Promise<void> => {
     const result = (queues.get(namespace) ?? Promise.resolve()).then(work, work)

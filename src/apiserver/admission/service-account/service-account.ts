@@ -132,5 +132,5 @@ function refuseOthers(
 ): void {
   const allowed = new Set((listed ?? []).map(({ name = '' }) => name))
   const other = used.map((name = '') => name).find((name) => !allowed.has(name))
-  if (other !== undefined) throw refused(request, `the service account of the pod does not reference the secret "${other}"`)
+  if (other !== undefined) throw refused(request, `the pod's ServiceAccount does not reference the Secret "${other}"`)
 }

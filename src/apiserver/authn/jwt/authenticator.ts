@@ -30,7 +30,7 @@ export function jwtTokens(
   // Most issuers are there when the server starts, and the first user need not wait for them.
   void keys.refresh()
   return {
-    name: `tokens of ${url}`,
+    name: `tokens issued by ${url}`,
     authenticateToken(token, asked) {
       if (issuerOf(token) !== url) return undefined
       const answered = agnosticAudiences(asked, own)

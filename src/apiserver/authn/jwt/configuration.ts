@@ -116,7 +116,7 @@ function issuerFaults(faults: FieldErrors, path: string, issuer: JwtConfiguratio
   if (audiences.length <= 1 && audienceMatchPolicy !== '' && audienceMatchPolicy !== 'MatchAny')
     faults.invalid(`${path}.audienceMatchPolicy`, audienceMatchPolicy, 'audienceMatchPolicy must be empty or MatchAny for single audience')
   if (certificateAuthority !== '' && !certificateAuthority.includes('-----BEGIN CERTIFICATE-----'))
-    faults.invalid(`${path}.certificateAuthority`, '<omitted>', 'must hold certificates in PEM')
+    faults.invalid(`${path}.certificateAuthority`, '<omitted>', 'must contain PEM-encoded certificates')
   if (egressSelectorType !== '') faults.forbidden(`${path}.egressSelectorType`, 'egress selectors are not implemented by Quorate')
 }
 

@@ -49,7 +49,9 @@ export class IssuerKeys {
     if (!this.#asking && clock.monotonic() - this.#askedMs >= askEveryMs) {
       this.#askedMs = clock.monotonic()
       this.#asking = this.#load()
-        .catch((error: unknown) => logger.error('The keys of a token issuer cannot be read', { issuer: url, error: messageOf(error) }))
+        .catch((error: unknown) =>
+          logger.error('Failed to fetch the signing keys of the token issuer', { issuer: url, error: messageOf(error) }),
+        )
         .finally(() => {
           this.#asking = undefined
         })
@@ -63,7 +65,8 @@ export class IssuerKeys {
     const { issuer, jwks_uri: keysAt } = JSON.parse(await fetch(where)) as { issuer?: unknown; jwks_uri?: unknown }
     if (issuer !== url)
       throw new Error(`issuer did not match the issuer returned by provider, expected ${JSON.stringify(url)} got ${JSON.stringify(issuer)}`)
-    if (typeof keysAt !== 'string' || !keysAt.startsWith('https://')) throw new Error('the discovery document names no jwks_uri of https')
+    if (typeof keysAt !== 'string' || !keysAt.startsWith('https://'))
+      throw new Error('jwks_uri in the discovery document is missing or is not an https URL')
     this.#keys = createLocalJWKSet(JSON.parse(await fetch(keysAt)) as JSONWebKeySet)
   }
 }

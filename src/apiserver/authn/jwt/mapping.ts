@@ -41,7 +41,7 @@ export function claimsToUser({ claimMappings, claimValidationRules, userValidati
     }
     for (const check of checkClaims) check(claims)
     for (const check of checkUser) check(user)
-    if (user.name === '') throw new Error('the token stands for a user without a name')
+    if (user.name === '') throw new Error('the token maps to an empty username')
     return user
   }
 }
@@ -53,7 +53,7 @@ function textMapping(what: string, { claim, prefix = '', expression }: { claim: 
   }
   return (claims: Claims) => {
     const value = Object.hasOwn(claims, claim) ? claims[claim] : undefined
-    if (typeof value !== 'string') throw new Error(`parse ${what} claims ${JSON.stringify(claim)}: claim not present, or no string`)
+    if (typeof value !== 'string') throw new Error(`parse ${what} claims ${JSON.stringify(claim)}: the claim is missing or is not a string`)
     // OpenID Connect Core 1.0, 5.1: who has not shown that an address is his does not have its name.
     if (what === 'username' && claim === 'email' && Object.hasOwn(claims, 'email_verified') && claims['email_verified'] !== true)
       throw new Error('email not verified')
@@ -70,7 +70,7 @@ function groupsMapping({ claim, prefix = '', expression }: JwtConfiguration['cla
     const value = claim !== '' && Object.hasOwn(claims, claim) ? claims[claim] : []
     const groups = Array.isArray(value) ? (value as unknown[]) : [value]
     if (!groups.every((group) => typeof group === 'string'))
-      throw new Error(`parse groups claim ${JSON.stringify(claim)}: no list of strings`)
+      throw new Error(`parse groups claim ${JSON.stringify(claim)}: the claim is not a string or a list of strings`)
     return groups.map((group) => prefix + group)
   }
 }
@@ -93,7 +93,7 @@ function claimRule({
 
 function judge(value: unknown, expression: string, message: string): void {
   if (value === true) return
-  const why = value instanceof CelError ? value.message : message || 'it is false'
+  const why = value instanceof CelError ? value.message : message || 'the expression did not evaluate to true'
   throw new Error(`validation expression '${expression}' failed: ${why}`)
 }
 

@@ -105,7 +105,7 @@ async function verify(token: string, keys: readonly VerificationKey[]): Promise<
     try {
       const { payload } = await compactVerify(token, key.publicKey, { algorithms: [key.algorithm] })
       const claims = readClaims(JSON.parse(new TextDecoder().decode(payload)) as Record<string, unknown>)
-      return claims ? { claims, user: userOf(claims) } : new TokenRefusal('claims of a service account are missing')
+      return claims ? { claims, user: userOf(claims) } : new TokenRefusal('the token is missing the ServiceAccount claims')
     } catch {
       // Another key may fit: kid is a hint, and old tokens have none.
     }

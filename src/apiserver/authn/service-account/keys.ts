@@ -21,7 +21,7 @@ export function parseVerificationKeys(pem: string): VerificationKey[] {
   const keys = blocks
     .filter((block) => !block.startsWith('-----BEGIN EC PARAMETERS'))
     .map((block) => describe(wrap(() => createPublicKey(block))))
-  if (keys.length === 0) throw keyError('there is no PEM block with a public key, a certificate or a private key')
+  if (keys.length === 0) throw keyError('it contains no PEM-encoded public key, certificate or private key')
   return keys
 }
 
@@ -51,9 +51,9 @@ function wrap(read: () => KeyObject): KeyObject {
 }
 
 function keyError(what: string, cause?: unknown): QuorateError {
-  return new QuorateError('ServiceAccountKeyInvalid', `the service-account key is unusable: ${what}`, {
+  return new QuorateError('ServiceAccountKeyInvalid', `invalid ServiceAccount key: ${what}`, {
     cause,
-    remedy: 'Give a PEM file with an RSA or ECDSA (P-256, P-384, P-521) key.',
+    remedy: 'Specify a PEM file with an RSA or ECDSA (P-256, P-384, P-521) key.',
   })
 }
 

@@ -48,7 +48,9 @@ export function abacAuthorizer(textOfFile: string, source: string): Authorizer {
 
 function readPolicy(line: string, source: string): Policy {
   const fail = (what: string) =>
-    new QuorateError('BadConfiguration', `${source}: ${what}`, { remedy: `Write one Policy of ${apiVersion} a line, as JSON.` })
+    new QuorateError('BadConfiguration', `${source}: ${what}`, {
+      remedy: `Write each line as one JSON object with kind Policy and apiVersion ${apiVersion}.`,
+    })
   let document: { readonly apiVersion?: unknown; readonly kind?: unknown; readonly spec?: unknown }
   try {
     document = (JSON.parse(line) ?? {}) as typeof document

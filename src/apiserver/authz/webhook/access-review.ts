@@ -69,7 +69,7 @@ export function compileCondition(expression: string): { readonly condition: Cond
   return {
     condition(spec) {
       const { value } = compiled.program.evaluate({ request: specSchema.adapt(spec) }, costLimit)
-      return typeof value === 'boolean' || value instanceof CelError ? value : new CelError('no bool')
+      return typeof value === 'boolean' || value instanceof CelError ? value : new CelError('the result is not a bool')
     },
   }
 }

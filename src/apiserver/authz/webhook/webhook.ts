@@ -96,7 +96,7 @@ async function answerOf(
   for (let tries = 1; ; tries++) {
     try {
       const { status } = JSON.parse(await ask(body)) as { status?: SubjectAccessReviewStatus }
-      if (!status) throw new Error('the answer has no status')
+      if (!status) throw new Error('the response has no status')
       return status
     } catch (error) {
       if (tries >= triesMax) throw error

@@ -38,7 +38,7 @@ export function versionPartsFaults(faults: FieldErrors, parts: Versioned, place:
   for (const [i, column] of additionalPrinterColumns.entries()) columnFaults(faults, `${path}.additionalPrinterColumns[${i}]`, column)
   if (!selectableFields?.length) return
   if (openApi) selectableFaults(faults, `${path}.selectableFields`, selectableFields, openApi)
-  else faults.invalid(`${path}.selectableFields`, '', 'may only be set when there is a schema')
+  else faults.invalid(`${path}.selectableFields`, '', 'may only be set when the version has a schema')
 }
 
 function wholeSchemaFaults(schema: Schema, path: string, hasStatus: boolean): readonly FieldError[] {

@@ -41,9 +41,12 @@ export function encodeBatch({ records, leases, compacted, remove }: WriteBatch):
 export function decodeBatch(body: Buffer): LoggedBatch {
   const headEnd = body.indexOf('\n')
   const head = parseJson(body.toString('latin1', 0, headEnd))
-  check(isHead(head), 'an entry has an invalid description')
+  check(isHead(head), 'an entry has an invalid header')
   const records = body.subarray(headEnd + 1)
-  check(head.records.reduce((size, record) => size + record[1], 0) === records.length, 'an entry does not have the size of its records')
+  check(
+    head.records.reduce((size, record) => size + record[1], 0) === records.length,
+    'the size of an entry does not match the size of its records',
+  )
   return { head, records }
 }
 

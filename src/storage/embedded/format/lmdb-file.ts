@@ -181,7 +181,7 @@ export class LmdbReader {
         runs.push([uint64(list, at), -item])
       }
     })
-    check(this.#usedPages - usedBefore === free.pages, 'its list of free pages has a wrong size')
+    check(this.#usedPages - usedBefore === free.pages, 'its list of free pages has the wrong size')
     let next = 2
     const skipUsed = () => {
       while (this.#isUsed[next]) next++

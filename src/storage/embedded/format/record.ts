@@ -74,7 +74,7 @@ export function decodeRecord(
   const count = bytes.readUInt32BE(0)
   let at = 4
   for (let i = 0; i < count; i++) {
-    if (at + headBytes > size) throw damaged(bytes, revision, 'is cut short')
+    if (at + headBytes > size) throw damaged(bytes, revision, 'is truncated')
     const type = bytes.readUInt8(at)
     const createRevision = bytes.readDoubleBE(at + 5)
     const version = bytes.readDoubleBE(at + 13)

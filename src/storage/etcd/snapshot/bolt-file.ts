@@ -37,10 +37,10 @@ export class BoltFile {
     try {
       const head = this.#read(0, 4096)
       this.#pageBytes = head.readUInt32LE(pageHeaderBytes + 8)
-      if (this.#pageBytes < 512 || this.#pageBytes > 2 ** 20) throw this.#fault('it has no page size')
+      if (this.#pageBytes < 512 || this.#pageBytes > 2 ** 20) throw this.#fault('its page size is invalid')
       const metas = [0, 1].flatMap((page) => this.#meta(page))
       const latest = metas.toSorted((a, b) => (a.transaction < b.transaction ? 1 : -1))[0]
-      if (!latest) throw this.#fault('it does not begin as one')
+      if (!latest) throw this.#fault('it does not start with a valid bbolt meta page')
       this.#root = latest.root
       this.#metaPage = latest.page
     } catch (error) {
@@ -76,10 +76,10 @@ export class BoltFile {
   }
 
   *#walk(page: Buffer, depth: number, visited: Set<number> = new Set()): Generator<BoltEntry & { flags: number }> {
-    if (depth > depthMax) throw this.#fault('its tree has no end')
+    if (depth > depthMax) throw this.#fault('its page tree is too deep')
     if (page.length < pageHeaderBytes) throw this.#fault('a page has no header')
     const [kind, count] = [page.readUInt16LE(8), page.readUInt16LE(10)]
-    if (kind !== branchPage && kind !== leafPage) throw this.#fault(`a page of kind ${kind} stands where data should be`)
+    if (kind !== branchPage && kind !== leafPage) throw this.#fault(`expected a branch or leaf page, but found a page of type ${kind}`)
     if (pageHeaderBytes + count * elementBytes > page.length) throw this.#fault('a page has more entries than it can hold')
     for (let index = 0; index < count; index++) {
       const at = pageHeaderBytes + index * elementBytes
@@ -115,15 +115,15 @@ export class BoltFile {
 
   #read(at: number, length: number): Buffer {
     // The length comes from the file, so check it before allocating.
-    if (at + length > fstatSync(this.#file).size) throw this.#fault('it ends too early')
+    if (at + length > fstatSync(this.#file).size) throw this.#fault('it is truncated')
     const bytes = Buffer.alloc(length)
-    if (readSync(this.#file, bytes, 0, length, at) < length) throw this.#fault('it ends too early')
+    if (readSync(this.#file, bytes, 0, length, at) < length) throw this.#fault('it is truncated')
     return bytes
   }
 
   #fault(what: string): QuorateError {
-    return new QuorateError('SnapshotUnusable', `${this.#path} is no database of etcd: ${what}`, {
-      remedy: 'Give a file that "quorate etcd snapshot save" or "etcdctl snapshot save" has written.',
+    return new QuorateError('SnapshotUnusable', `${this.#path} is not a valid etcd database: ${what}`, {
+      remedy: 'Specify a file created by "quorate etcd snapshot save" or "etcdctl snapshot save".',
     })
   }
 }

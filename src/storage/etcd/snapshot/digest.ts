@@ -17,13 +17,13 @@ export function assertDigest(path: string): void {
   const problem = digestProblem(path)
   if (problem)
     throw new QuorateError('SnapshotUnusable', `${path} ${problem}`, {
-      remedy: 'Take another snapshot: this one was cut or changed on its way.',
+      remedy: 'The file was truncated or modified. Take another snapshot.',
     })
 }
 
 function digestProblem(path: string): string | undefined {
   const { size } = statSync(path)
-  if (size % sectorBytes !== digestBytes) return 'has no checksum at its end'
+  if (size % sectorBytes !== digestBytes) return 'does not end with a checksum'
   const file = openSync(path, 'r')
   try {
     const hash = createHash('sha256')
@@ -31,7 +31,7 @@ function digestProblem(path: string): string | undefined {
     let left = size - digestBytes
     while (left > 0) {
       const read = readSync(file, piece, 0, Math.min(left, pieceBytes), null)
-      if (read === 0) return 'ends too early'
+      if (read === 0) return 'is truncated'
       hash.update(piece.subarray(0, read))
       left -= read
     }

@@ -65,7 +65,7 @@ function readRoot(path: string): { buckets: BoltEntry[]; entries: BoltEntry[]; m
   try {
     const buckets = file.buckets()
     if (!buckets.some(({ key }) => key.toString() === 'meta'))
-      throw new QuorateError('SnapshotUnusable', `${path} is not a database of etcd: it has no "meta" bucket`)
+      throw new QuorateError('SnapshotUnusable', `${path} is not a valid etcd database: it has no "meta" bucket`)
     return { buckets, entries: [...file.entries('meta')], metaPage: file.metaPage() }
   } finally {
     file.close()

@@ -13,7 +13,7 @@ export function restoreTool(): { program: string; flags: readonly string[] } {
     return { program, flags: stdout.includes('--bump-revision') ? ['--bump-revision=1000000000', '--mark-compacted'] : [] }
   }
   throw new QuorateError('EtcdctlMissing', 'neither etcdutl nor etcdctl is installed', {
-    remedy: 'Install it (Debian, Ubuntu: apt-get install etcd-client).',
+    remedy: 'Install one of them. On Debian or Ubuntu, run: apt-get install etcd-client',
   })
 }
 

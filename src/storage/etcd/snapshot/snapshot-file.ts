@@ -25,7 +25,7 @@ export interface SnapshotMember {
 /** Throws QuorateError SnapshotUnusable for a file that is none, or that was cut or changed. `checkDigest` false: a copy of a member's own file. */
 export function readSnapshot(path: string, { checkDigest = true }: { checkDigest?: boolean } = {}): SnapshotInfo {
   const sizeBytes = statSync(path, { throwIfNoEntry: false })?.size
-  if (sizeBytes === undefined) throw new QuorateError('SnapshotUnusable', `there is no file ${path}`)
+  if (sizeBytes === undefined) throw new QuorateError('SnapshotUnusable', `the snapshot file ${path} does not exist`)
   if (isEmbeddedFile(path)) {
     const { revision, totalKeys } = verifySnapshot(path, { checkDigest })
     return { store: 'embedded', sizeBytes, revision, totalKeys, members: [] }
