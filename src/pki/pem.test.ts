@@ -18,5 +18,5 @@ it('knows certificates from anything else', async () => {
   requireCertificates(`# mine\n${cert}${cert}`)
   expect(() => requireCertificates('junk')).toThrow('at least one')
   expect(() => requireCertificates(cert + key)).toThrow('only CERTIFICATE')
-  expect(() => requireCertificates(block('CERTIFICATE', 'eHg='))).toThrow('holds no certificate')
+  expect(() => requireCertificates(block('CERTIFICATE', 'eHg='))).toThrow('does not contain a valid certificate')
 })

@@ -59,7 +59,9 @@ describe('protobuf', () => {
   it('rejects a number that JSON cannot hold', () => {
     // spec.versions[0].schema.openAPIV3Schema.maximum is infinite.
     const spec = field(2, field(7, field(4, field(1, Buffer.from('49000000000000f07f', 'hex')))))
-    expect(() => decodeProtobuf(envelope('apiextensions.k8s.io/v1', 'CustomResourceDefinition', spec))).toThrow('Infinity has no JSON form')
+    expect(() => decodeProtobuf(envelope('apiextensions.k8s.io/v1', 'CustomResourceDefinition', spec))).toThrow(
+      'Infinity cannot be represented in JSON',
+    )
   })
 
   it.each([

@@ -91,7 +91,7 @@ describe('the chain', () => {
     expect(names.slice(0, 4)).toEqual(['NamespaceLifecycle', 'LimitRanger', 'ServiceAccount', 'NodeRestriction'])
     expect(names).not.toContain('PodSecurity')
     expect(names.at(-1)).toBe('ResourceQuota')
-    expect(() => buildAdmission(deps, { enable: ['Nonsense'] })).toThrow(/no admission plugin "Nonsense"/)
+    expect(() => buildAdmission(deps, { enable: ['Nonsense'] })).toThrow(/unknown admission plugin "Nonsense"/)
     expect(() => buildAdmission(deps, { enable: ['Priority'], disable: ['Priority'] })).toThrow(/both/)
   })
 })
@@ -184,7 +184,7 @@ describe('a new pod', () => {
     await using(volume('mine'))
     await using(variables('mine'))
     for (const other of [volume('pull'), variables('other'), { imagePullSecrets: [{ name: 'mine' }] }])
-      expect(await refusal(using(other))).toMatch(/^403 .*does not reference the secret/)
+      expect(await refusal(using(other))).toMatch(/^403 .*does not reference the Secret/)
   })
 
   it('gets overhead, selector and tolerations of its runtime class', async () => {

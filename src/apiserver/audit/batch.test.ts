@@ -73,7 +73,7 @@ describe('events that are too large', () => {
     void small.write([event('a', { requestObject: 'x'.repeat(300) }), event('b', { requestURI: 'x'.repeat(300) }), event('c')])
     return clock.advance(0).then(() => {
       expect(sent.flat()).toEqual(['a', 'c'])
-      expect(dropped).toEqual(['1 the event is too large even without its objects'])
+      expect(dropped).toEqual(['1 the event is too large even without its request and response objects'])
     })
   })
 })

@@ -177,7 +177,7 @@ describe('costly requests', { timeout: 60_000 }, () => {
     const missing = await grant('delete', 200)
     expect(missing.code).toBe(403)
     expect(missing.size).toBeLessThan(errorBytesMax)
-    expect(missing.body.message).toMatch(/not currently held[^]*further permissions were not checked/)
+    expect(missing.body.message).toMatch(/not currently held[^]*the remaining permissions were not checked/)
     expect((await grant('create', 1500)).body.message).toContain('too many permissions to check')
   })
 

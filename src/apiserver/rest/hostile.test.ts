@@ -88,7 +88,7 @@ describe('hostile bodies', () => {
       `a: &a {${many(2_000, (i) => `k${i}: 1`)}}\n${many(900, (i) => `b${i}: {<<: *a}`).join('\n')}`,
       /excessive aliasing/,
     ],
-    ['a compressed body', json, Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0), /not UTF-8/],
+    ['a compressed body', json, Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0), /not valid UTF-8/],
     ['messages in messages', protobufType, deepProtobuf(2_000), /max depth/],
   ])('%s are refused', (_, type, body, why) => {
     expect(read(body, type, type === protobufType ? 'CustomResourceDefinition' : 'ConfigMap').refusal).toMatch(why)

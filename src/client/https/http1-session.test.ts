@@ -94,7 +94,7 @@ test('a request without a response ends at its time limit or its signal', async 
   await vi.waitFor(() => expect(received).toBe(2), 10_000)
   stop.abort(new Error('enough'))
   await clock.advance(500)
-  expect([await timed, await aborted]).toMatchObject([{ message: 'no answer within 500 ms' }, { message: 'enough' }])
+  expect([await timed, await aborted]).toMatchObject([{ message: 'no response within 500 ms' }, { message: 'enough' }])
 })
 
 test('HTTPS goes through a tunnel, and plain HTTP is forwarded by the proxy', async () => {

@@ -147,7 +147,7 @@ describe('HTTPS transport', () => {
     await transport.request({ method: 'GET', path: '/version' })
     served.freeze()
     const failed = expect(transport.request({ method: 'POST', path: '/api/v1/namespaces', body: new Uint8Array(1) })).rejects.toThrow(
-      'no answer to a ping',
+      'no response to an HTTP/2 ping',
     )
     await clock.advance(5_000)
     await failed

@@ -113,7 +113,7 @@ describe.skipIf(etcdMissing)(`etcd that loses members${etcdMissing ? ` (${etcdMi
     const startedAtMs = clock.monotonic()
     const failure = store.commit({ key: '/q/lost', expect: 'absent', value: value('x') })
     await expect(failure).rejects.toBeInstanceOf(StoreUnavailableError)
-    await expect(store.ping()).rejects.toMatchObject({ message: expect.stringMatching(/^etcd does not answer: /) })
+    await expect(store.ping()).rejects.toMatchObject({ message: expect.stringMatching(/^etcd is unavailable: /) })
     expect(clock.monotonic() - startedAtMs).toBeLessThan(20_000)
     cluster.start(0)
     cluster.start(1)
