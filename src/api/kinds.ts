@@ -1,3 +1,7 @@
+/**
+ * Defines how a served resource is described: its names, scope, verbs, subresources and table columns. Built-in resources and custom
+ * resources use the same description, so routing, discovery and tables handle both in the same way.
+ */
 import type { GroupVersionKind, GroupVersionResource, UnknownObject } from './object.js'
 
 export type Verb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection'

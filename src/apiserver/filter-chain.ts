@@ -1,4 +1,7 @@
-/** What every request goes through before it is served: who asks, may there be one more, may they do that. */
+/**
+ * Runs the checks that come before a request is served: authentication, impersonation, API Priority and Fairness, and authorization. The
+ * chain also applies the request timeout and records audit events and request metrics.
+ */
 import type { Cancel, Clock } from '../base/clock.js'
 import { Deadlines } from '../base/deadlines.js'
 import { parseDurationMs } from '../base/duration.js'

@@ -1,6 +1,6 @@
 /**
- * The API server, transport-neutral: what comes in is a request, what goes out is bytes. http/ puts it on the network, a test
- * or another component in the process calls it directly.
+ * Assembles the API server from its parts and handles its requests. It does not depend on a transport: it takes a request and writes the
+ * response as bytes. The code in http/ serves it over the network, and tests and components in the same process call it directly.
  */
 import type { ResourceInfo } from '../api/kinds.js'
 import type { Clock } from '../base/clock.js'

@@ -1,7 +1,8 @@
 /**
- * The certificates of a cluster, laid out as kubeadm lays them out: three authorities, a key for service-account tokens, and for
- * every control plane its leaves. Everything is a value here; who writes the files decides where they lie and with which mode.
- * Unlike kubeadm's, keys are ECDSA P-256 (a twentieth of the time of RSA 2048 to make, the same strength or more).
+ * Generates a cluster's certificates and keys in kubeadm's layout: three CAs, a key pair for ServiceAccount tokens, and the leaf
+ * certificates of each control plane node. The functions only return values. The caller chooses the directory and the file permissions.
+ *
+ * The keys are ECDSA P-256 instead of kubeadm's default of RSA 2048, because they are much faster to generate and at least as strong.
  */
 import { createAuthority, createLeaf, createSigningKey, type KeyPair, type LeafOptions } from './certificates.js'
 

@@ -1,3 +1,7 @@
+/**
+ * Defines the test suite that every implementation of `Store` must pass. Each driver runs it from its own tests, so the API server can rely
+ * on the same behavior from all of them.
+ */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type Batch, CompactedError, FutureRevisionError, type Store, type StoreEvent } from './store.js'
 
@@ -11,7 +15,7 @@ export interface Opened {
   end(): Promise<void>
 }
 
-/** What every driver of the Store contract must do. Each test uses keys of its own, so that a driver may share one store. */
+/** Registers the tests for one driver. Each test uses its own keys, so `open` can return the same store every time. */
 export function storeContract(name: string, open: () => Promise<Opened>): void {
   describe(`store contract: ${name}`, () => {
     let opened: Opened

@@ -1,96 +1,106 @@
 /**
- * The store contract: etcd's data model, reduced to what an API server needs. One revision counter for the whole store;
- * every successful commit takes the next revision; watches see every revision in order, once.
+ * A Store holds the cluster's data. It implements the part of etcd's data model that an API server needs. The whole store has one revision
+ * counter, and every successful commit takes the next revision.
  *
- * Guaranteed by every driver: a resolved commit is durable; reads without `at` are linearizable unless `serializable`;
- * a watch never skips or repeats a revision. Not guaranteed: that a commit which rejected did not happen (`unknownOutcome`).
+ * Every driver guarantees that a successful commit is durable, that a read is linearizable unless it sets `at` or `serializable`, and that
+ * a watch delivers revisions in order without skipping or repeating one. A commit that throws may still have been applied: see
+ * `StoreUnavailableError.unknownOutcome`.
  */
 export interface Store {
-  /** The entry, or undefined when absent (at that revision). Throws CompactedError when `at` was compacted. */
+  /** Returns the entry, or undefined if the key does not exist. Throws CompactedError if revision `at` has been compacted. */
   get(key: string, options?: ReadOptions): Promise<Entry | undefined>
-  /** Entries whose key starts with `prefix`, in key order (bytewise). */
+  /** Returns the entries whose keys start with `prefix`, sorted by the bytes of their keys. */
   range(prefix: string, options?: RangeOptions): Promise<RangeResult>
-  /** Creates, replaces or deletes one key if its state is what `expect` says. */
+  /** Creates, replaces or deletes one key, but only if its current state matches `change.expect`. */
   commit(change: Change): Promise<CommitResult>
   /**
-   * Events of keys under `prefix` with revision >= `from`, in order, all events of a revision in one batch.
-   * A batch without events is progress: every event up to its revision has been delivered.
-   * Ends when the signal aborts. Throws CompactedError when `from` was compacted, StoreUnavailableError when the store is lost.
+   * Yields the events of keys that start with `prefix`, in order, beginning at revision `from`. All events of one revision are in the same
+   * batch. A batch without events reports progress: every event up to its revision has been delivered.
+   *
+   * The watch ends when the signal aborts. It throws CompactedError if `from` has been compacted, and StoreUnavailableError if the store
+   * becomes unavailable.
    */
   watch(prefix: string, options: { from: number; signal: AbortSignal }): AsyncIterable<Batch>
   /**
-   * True when the value should be written anew although nothing changes in it: it lies there in an old form (another key of its
-   * encryption). Left out by stores that have but one form.
+   * Returns true if the value is stored in an outdated form, such as with an old encryption key. The caller should then rewrite it even if
+   * it has not changed. A store that has only one form omits this method.
    */
   isStale?(key: string): Promise<boolean>
-  /** Rejects when the value could not be brought into the form that it is stored in; for a dry run. Left out where none can fail. */
+  /**
+   * Converts a value to its stored form without writing it, so that a dry run fails if the real write would. A store whose conversion
+   * cannot fail omits this method.
+   */
   rehearse?(value: Uint8Array): Promise<void>
-  /** The current revision, read linearizably. */
+  /** Returns the current revision, using a linearizable read. */
   revision(): Promise<number>
-  /** Asks for a progress batch on every open watch of this store (etcd's WatchProgressRequest); resolves once asked. */
+  /** Requests a progress batch on every open watch, like etcd's WatchProgressRequest. It does not wait for the batches. */
   requestProgress(): Promise<void>
-  /** Forgets history below `revision`. */
+  /** Discards the history before `revision`. */
   compact(revision: number): Promise<void>
-  /** A lease of `ttlSeconds`: keys committed with it are deleted when it ends. Not renewed by itself. */
+  /** Creates a lease that expires after `ttlSeconds` and is not renewed. Keys committed with the lease are deleted when it expires. */
   grantLease(ttlSeconds: number): Promise<LeaseId>
+  /** Revokes a lease and deletes its keys. */
   revokeLease(id: LeaseId): Promise<void>
-  /** Rejects with the cause when the store cannot answer a linearizable read in time (health checks). */
+  /** Checks the store's health. Rejects with the cause if a linearizable read does not complete in time. */
   ping(signal?: AbortSignal): Promise<void>
-  /** Bytes on disk (0 in memory); for status and metrics. */
+  /** Returns the size on disk in bytes, or 0 for an in-memory store. */
   sizeBytes(): Promise<number>
   close(): Promise<void>
 }
 
-/** Decimal text of a signed 64-bit id, as etcd prints it: JavaScript numbers would lose digits. */
+/** A lease ID is a signed 64-bit integer in decimal. It is a string because a JavaScript number would lose digits. */
 export type LeaseId = string
 
 export interface Entry {
   readonly key: string
   readonly value: Uint8Array
-  /** Revision of the last change (etcd's mod_revision). */
+  /** Holds the revision of the last change (etcd's mod_revision). */
   readonly revision: number
   readonly createRevision: number
-  /** 1 after creation, +1 for each change. */
+  /** Starts at 1 when the key is created, and increases by 1 with each change. */
   readonly version: number
   readonly lease?: LeaseId
 }
 
 export interface ReadOptions {
-  /** Read the state as of this revision. */
+  /** Reads the state at this revision. */
   readonly at?: number
-  /** Accept a possibly stale answer from any member. */
+  /** Lets any member respond, so the result may be stale. */
   readonly serializable?: boolean
 }
 
 export interface RangeOptions extends ReadOptions {
-  /** Only keys strictly greater than this one. */
+  /** Returns only the keys that sort after this one. */
   readonly after?: string
-  /** At most this many entries. */
+  /** Returns at most this many entries. */
   readonly limit?: number
 }
 
 export interface RangeResult {
   readonly entries: readonly Entry[]
-  /** The revision this was read at: `at`, or the current one. */
+  /** Holds the revision of the read: `at` if it was set, and otherwise the current revision. */
   readonly revision: number
-  /** True when `limit` cut entries off. */
+  /** Is true if `limit` excluded some entries. */
   readonly more: boolean
-  /** Keys under the prefix (after `after`), the cut ones included. */
+  /** Counts all keys that match `prefix` and `after`, including the ones that `limit` excluded. */
   readonly count: number
 }
 
 export interface Change {
   readonly key: string
-  /** The revision the key must have now; 'absent': it must not exist; 'any': whatever is there. */
+  /** Specifies the revision that the key must have. 'absent' requires that the key does not exist, and 'any' accepts any revision. */
   readonly expect: number | 'absent' | 'any'
-  /** The new value; left out to delete the key. */
+  /** Holds the new value. Omit it to delete the key. */
   readonly value?: Uint8Array
   readonly lease?: LeaseId
 }
 
 export type CommitResult =
   | { readonly ok: true; readonly revision: number; readonly createRevision: number; readonly version: number }
-  /** The key was not as expected: `current` is what is there (undefined: nothing). Deleting an absent key with 'any' is such a conflict too. */
+  /**
+   * The key did not match `expect`. `current` is its entry, or undefined if it does not exist. Deleting a key that does not exist also has
+   * this result, even with 'any'.
+   */
   | { readonly ok: false; readonly current: Entry | undefined; readonly revision: number }
 
 export interface Batch {
@@ -110,7 +120,7 @@ export type StoreEvent =
     }
   | { readonly type: 'delete'; readonly key: string; readonly revision: number }
 
-/** The revision asked for is older than the compacted one: the reader must list again (HTTP 410 Expired). */
+/** The requested revision has been compacted, so the reader must relist. The API server reports this as 410 Expired. */
 export class CompactedError extends Error {
   override readonly name = 'CompactedError'
   constructor(readonly compactedRevision: number) {
@@ -118,7 +128,7 @@ export class CompactedError extends Error {
   }
 }
 
-/** The revision asked for has not happened yet. */
+/** The requested revision is newer than the store's current revision. */
 export class FutureRevisionError extends Error {
   override readonly name = 'FutureRevisionError'
   constructor(readonly currentRevision: number) {
@@ -126,7 +136,7 @@ export class FutureRevisionError extends Error {
   }
 }
 
-/** No member answered in time, or the quorum is lost. `unknownOutcome`: a write that was under way may have happened. */
+/** No member responded in time, or the quorum is lost. If `unknownOutcome` is true, the write may have been applied. */
 export class StoreUnavailableError extends Error {
   override readonly name = 'StoreUnavailableError'
   readonly unknownOutcome: boolean

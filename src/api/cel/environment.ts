@@ -1,8 +1,9 @@
 /**
- * Environments: what an expression may use, and programs, which are expressions that were found right in one. A program is made
- * once and evaluated with values for its variables; it knows what it can cost and is stopped at a limit.
+ * Provides the entry point for compiling and evaluating CEL. An environment declares the variables, types and functions that an expression
+ * can use. A program is an expression that passed type checking in an environment. It is compiled once and can be evaluated many times with
+ * different variables. It can estimate its cost, and an evaluation stops when it exceeds its cost limit.
  *
- * Nothing here knows of Kubernetes: libraries and types come from outside.
+ * This module does not depend on Kubernetes. The caller supplies the libraries and types.
  */
 import type { Expr } from './ast.js'
 import { type Checked, check, type Declarations } from './checker.js'

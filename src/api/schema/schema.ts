@@ -1,6 +1,8 @@
 /**
- * The built-in types, read from the compact data of types.json (format: scripts/generate-api.mjs) one type at a time, on first
- * use. Decoding, protobuf, strategic merge and OpenAPI all walk these schemas; none of them interprets one per request.
+ * Provides the schemas of the built-in API types. Each schema is read on first use from types.json, whose compact format is described in
+ * scripts/generate-api.mjs.
+ *
+ * Decoding, protobuf, strategic merge and OpenAPI are all built from these schemas. None of them interprets a schema for each request.
  */
 import type { GroupVersionKind } from '../object.js'
 import data from './types.json' with { type: 'json' }

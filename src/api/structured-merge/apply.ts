@@ -1,6 +1,8 @@
 /**
- * Server-side apply (KEP-555): the live object with a configuration put over it, less what the same manager applied before, gives
- * up now and nobody else owns. Pure. The objects given are not changed; the result shares with them.
+ * Implements server-side apply (KEP-555). It merges an applied configuration into the live object. It then removes the fields that the same
+ * manager applied earlier and has left out of this configuration, unless another manager owns them.
+ *
+ * The functions are pure and never modify their inputs. The result can share nested values with the inputs.
  */
 import { groupBy } from '../lists.js'
 import { sameJson } from '../same-json.js'

@@ -1,10 +1,10 @@
 /**
- * Whether an object of a built-in kind has the shape that its type asks for: what is required is there, and what is one of a few
- * words is one of them. Types have been checked by decoding. Every fault is reported, under the path that upstream's validation
- * names. Status is what components report, and is not judged; metadata has rules of its own.
+ * Validates an object of a built-in kind against its schema: required fields must be set, and enum fields must have a supported value.
+ * Decoding has already checked the types. Every error is reported, with the field path that Kubernetes uses. The status is not validated
+ * here, and metadata has its own rules.
  *
- * As in Go, a struct that is no pointer is always there: an absent one is judged as an empty one, so that a Deployment without a
- * template is told that its containers are missing.
+ * As in Go, a struct field that is not a pointer always exists, so a missing one is validated as an empty one. For example, a Deployment
+ * without a template gets the error that its containers are required.
  */
 import type { FieldError } from '../status.js'
 import type { Field, Schema, StructSchema } from '../schema/schema.js'

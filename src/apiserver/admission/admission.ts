@@ -1,10 +1,14 @@
+/**
+ * Defines the interface for admission control. For each write, the API server runs every plugin's `mutate`, validates the object, and then
+ * runs every plugin's `validate`. The write reaches the store only if all of these steps succeed.
+ */
 import type { GroupVersionKind, GroupVersionResource, UnknownObject } from '../../api/object.js'
 import type { Annotate } from '../audit/event.js'
 import type { UserInfo } from '../authn/authenticator.js'
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT'
 
-/** One write on its way to the store. `object` is the caller's own copy and may be changed by `mutate`. */
+/** Describes one request under admission. `object` is a private copy, which `mutate` can modify. */
 export interface AdmissionRequest {
   readonly operation: Operation
   readonly resource: GroupVersionResource
@@ -12,23 +16,25 @@ export interface AdmissionRequest {
   readonly kind: GroupVersionKind
   readonly namespace: string
   readonly name: string
-  /** The request named a collection, and this object is one of it. */
+  /** Is set if the request deletes a collection and this object is one of its items. */
   readonly ofCollection?: true
-  /** What is written was never read: it lacks what the server sets. */
+  /**
+   * Is set if an update's uid, creationTimestamp or resourceVersion differs from the stored one, as in an object that was not read first.
+   */
   readonly isWrittenAnew?: true
-  /** The change came as a patch, for which rights have a verb of its own. */
+  /** Is set if the request is a patch, which is authorized with the verb "patch" instead of "update". */
   readonly isPatch?: true
   readonly user: UserInfo
   readonly dryRun: boolean
-  /** The new object; undefined on DELETE. */
+  /** Holds the new object. It is undefined for DELETE. */
   object: UnknownObject | undefined
-  /** The stored object; undefined on CREATE. */
+  /** Holds the stored object. It is undefined for CREATE. */
   readonly oldObject: UnknownObject | undefined
-  /** The request's options object (CreateOptions, DeleteOptions ...). */
+  /** Holds the request's options, such as CreateOptions or DeleteOptions. */
   readonly options: Readonly<Record<string, unknown>>
   /** Adds a Warning header to the response. */
   warn(message: string): void
-  /** Adds a note to the request's audit event ("PLUGIN/what"); absent when none is kept. */
+  /** Adds an annotation, with a key of the form "PLUGIN/name", to the audit event. It is undefined if the request is not audited. */
   readonly annotate?: Annotate
 }
 
@@ -41,13 +47,14 @@ export interface Reinvocation {
   outputs?: Map<string, UnknownObject | undefined>
 }
 
-/** A plugin of the admission chain: all `mutate` run first, then validation of the object, then all `validate`. Refusals are StatusErrors. */
+/** An AdmissionPlugin modifies or validates requests. It rejects a request by throwing a StatusError. */
 export interface AdmissionPlugin {
-  /** Upstream's name, as in --enable-admission-plugins. */
+  /** Holds the plugin's name in Kubernetes, as used in --enable-admission-plugins. */
   readonly name: string
-  /** Asked once for each resource and operation and remembered. */
+  /** Returns true if the plugin applies. The result is cached, so it must depend only on the arguments. */
   handles(operation: Operation, resource: GroupVersionResource, subresource: string): boolean
-  /** Runs a second time if a mutating policy or webhook changed the object, so it must be idempotent. */
+  /** Modifies `request.object`. It runs a second time if a mutating policy or webhook changed the object, so it must be idempotent. */
   mutate?(request: AdmissionRequest, reinvocation: Reinvocation): void | Promise<void>
+  /** Checks the request after all mutations. It must not modify the object. */
   validate?(request: AdmissionRequest): void | Promise<void>
 }

@@ -1,3 +1,7 @@
+/**
+ * Defines the interface for authentication. The API server calls its authenticators in order and uses the first user that one of them
+ * returns. If no authenticator returns a user and one rejected the credentials, the request fails and is never treated as anonymous.
+ */
 /** A UserInfo identifies the user who sends a request. */
 export interface UserInfo {
   /** Holds the username. For a ServiceAccount, it is `system:serviceaccount:NAMESPACE:NAME`. */
@@ -10,11 +14,11 @@ export interface UserInfo {
   readonly extra?: Readonly<Record<string, readonly string[]>>
 }
 
-/** What a request brings to prove it. */
+/** Holds the parts of a request that can prove the user's identity. */
 export interface Credentials {
-  /** A request header by lower-case name. */
+  /** Returns the value of a request header. The name must be lowercase. */
   header(name: string): string | undefined
-  /** The verified client certificate's subject (chain checked against --client-ca-file by TLS), when one was presented. */
+  /** Holds the subject of the client certificate, if the client presented one that was verified against --client-ca-file. */
   readonly certificate?: {
     readonly commonName: string
     readonly organizations: readonly string[]
@@ -22,22 +26,23 @@ export interface Credentials {
     readonly credentialId?: string
     readonly notAfter?: Date
   }
-  /** Set when a client certificate was presented that no authority vouches for, or that is out of date. */
+  /** Is set if the client presented a certificate that no trusted CA signed, or that is outside its validity period. */
   readonly untrustedCertificate?: true
-  /** Set when the client certificate was checked against --requestheader-client-ca-file: it is a front proxy's. */
+  /** Is set if the client certificate was verified against --requestheader-client-ca-file, so the client is a front proxy. */
   readonly frontProxyCertificate?: { readonly commonName: string }
-  /** Lower-case names of all headers, for families of them (x-remote-extra-*). */
+  /** Returns the lowercase names of all headers, so that an authenticator can find them by prefix (x-remote-extra-*). */
   headerNames?(): Iterable<string>
-  /** Every value of a header by lower-case name, as it was sent: names of groups may hold commas. */
+  /** Returns each value of a header separately, as it was sent, because group names can contain commas. The name must be lowercase. */
   headerValues?(name: string): readonly string[]
 }
 
-/**
- * Turns credentials into a user. undefined: these credentials are not of my kind (ask the next authenticator).
- * Throws StatusError Unauthorized when they are and are wrong. Synchronous answers are for the hot path (caches).
- */
+/** An Authenticator identifies the user from one type of credentials. */
 export interface Authenticator {
   readonly name: string
+  /**
+   * Returns the user, or undefined if the request has no credentials of this type. Throws an Unauthorized StatusError if the credentials
+   * are of this type but invalid. Return cached results synchronously, because this runs for every request.
+   */
   authenticate(credentials: Credentials): UserInfo | undefined | Promise<UserInfo | undefined>
 }
 

@@ -1,10 +1,14 @@
+/**
+ * Defines the interface for authorization. The API server calls its authorizers in order, and the first one that allows or denies a request
+ * decides. If none does, the request is forbidden.
+ */
 import type { UserInfo } from '../authn/authenticator.js'
 
-/** What somebody wants to do. */
+/** Describes the action that a user requests. */
 export interface Attributes {
   readonly user: UserInfo
   readonly verb: string
-  /** Set for a resource request; `path` for any other. */
+  /** Is set for a resource request. Any other request sets `path` instead. */
   readonly resource?: {
     readonly group: string
     readonly version: string
@@ -18,19 +22,20 @@ export interface Attributes {
   readonly path?: string
 }
 
-/** 'no opinion' asks the next authorizer; nobody's opinion means forbidden. */
+/** The result of one authorizer. 'no opinion' leaves the decision to the next authorizer. */
 export interface Decision {
   readonly verdict: 'allow' | 'deny' | 'no opinion'
   readonly reason: string
-  /** What went wrong on the way to it: a webhook that is away. Somebody else may still allow. */
+  /** Describes an error during the evaluation, such as an unreachable webhook. Another authorizer can still allow the request. */
   readonly error?: string
 }
 
+/** An Authorizer decides whether a user has permission to perform an action. */
 export interface Authorizer {
   readonly name: string
-  /** Synchronous whenever the answer is in memory, which is always so for RBAC, Node and AlwaysAllow. */
+  /** Returns the decision. It returns synchronously if it needs no I/O, as RBAC, Node and AlwaysAllow always do. */
   authorize(attributes: Attributes): Decision | Promise<Decision>
-  /** The rules of a user in a namespace, for SelfSubjectRulesReview. */
+  /** Returns the rules that apply to a user in a namespace, for SelfSubjectRulesReview. */
   rulesFor?(user: UserInfo, namespace: string): RuleSet
 }
 

@@ -1,9 +1,9 @@
 /**
- * Writes of objects: the same steps for every kind, its own rules from its strategy. What is read back is always the stored
- * version; views convert before and after.
+ * Creates, updates and deletes API objects. The steps are the same for every kind, and the kind's `Strategy` adds its own rules. Objects
+ * here are always in the storage version, so callers convert them before and after.
  *
- * Guaranteed: a write is judged against the state it replaces (compare and commit; on a conflict the judgement is made anew),
- * so no rule is ever applied to a stale object. A request is never retried once it may have changed the store.
+ * A write is always validated against the state that it replaces. It commits only if that state is still current, and after a conflict
+ * admission and validation run again. A request is never retried once it may have changed the store.
  */
 import { keepNullGrpcServices } from '../../api/pods/grpc-probes.js'
 import { append } from '../../api/lists.js'

@@ -6,37 +6,56 @@ import type { Random } from '../../base/random.js'
 import type { UserInfo } from '../authn/authenticator.js'
 
 /**
- * The rules of one kind that are not shape: registry/<group>/<kind>.ts exports one. Everything is optional; without a
- * strategy a kind has the generic behaviour (spec changes bump generation, status is kept apart where /status exists).
- * Every function may change its own `object` argument (a private copy) and must not touch `old` (shared with the cache).
+ * A Strategy adds one kind's behavior to the generic steps in object-store.ts. Strategies are defined in registry/GROUP/KIND.ts, and every
+ * member except `resource` is optional. By default, a change to the spec increments the generation, and a kind with a status subresource
+ * accepts status changes only through that subresource.
+ *
+ * `object` is a private copy, which a method can modify. `old` is shared with the watch cache and must never be modified.
  */
 export interface Strategy<T extends KubeObject = UnknownObject> {
   readonly resource: Pick<GroupVersionResource, 'group' | 'resource'>
-  /** After decoding and defaulting, before admission: drop what a client may not set, fill what the server sets. */
+  /**
+   * Clears the fields that a client cannot set, and fills in the fields that the server sets. It runs after mutating admission and before
+   * validation.
+   */
   prepareForCreate?(object: T, context: StrategyContext): void
+  /** Does the same as `prepareForCreate` for an update of the main resource or its scale. */
   prepareForUpdate?(object: T, old: T, context: StrategyContext): void
-  /** What an object of the kind must be like: with them, its shape is not judged apart. */
+  /** Holds the kind's validation rules. If they are set, they replace the generic validation against the schema. */
   readonly rules?: KindRules<T>
-  /** Every broken rule beyond `rules`, with its path. `old` is undefined on create. */
+  /** Returns the field errors that `rules` does not cover. `old` is undefined for a create. */
   validate?(object: T, old: T | undefined, context: StrategyContext): FieldError[]
-  /** For /status: the spec has been put back already. */
+  /** Prepares an update of the status subresource. The spec has already been restored from `old`. */
   prepareForStatusUpdate?(object: T, old: T, context: StrategyContext): void
+  /** Returns the field errors of an update of the status subresource. */
   validateStatus?(object: T, old: T): FieldError[]
+  /** Returns warnings for the client. It runs only if the object is valid. */
   warnings?(object: T, old: T | undefined): string[]
-  /** Field selectors beyond metadata.name and metadata.namespace: "spec.nodeName" → value ('' when unset). */
+  /**
+   * Maps each selectable field, such as "spec.nodeName", to a function that returns its value, or '' if it is not set. metadata.name and
+   * metadata.namespace do not need an entry.
+   */
   selectableFields?: Readonly<Record<string, (object: T) => string>>
-  /** Grace period in seconds of a delete: 0 deletes at once; undefined: this kind knows no graceful deletion. May set deletion fields. */
+  /**
+   * Returns the grace period of a deletion in seconds. With 0 or undefined, the object is deleted immediately. A kind without graceful
+   * deletion omits this method.
+   */
   gracePeriod?(object: T, requested: number | undefined): number | undefined
-  /** True when a client may give the status of a new object (a kubelet registers its Node with it). Otherwise it is dropped before prepareForCreate. */
+  /**
+   * If true, a client can set the status of a new object, as a kubelet does when it registers its Node. Otherwise the status is cleared
+   * before `prepareForCreate`.
+   */
   readonly keepsStatusOnCreate?: boolean
-  /** True when create with PUT is allowed (upstream AllowCreateOnUpdate). */
+  /** If true, a PUT can create the object (AllowCreateOnUpdate in Kubernetes). */
   readonly allowCreateOnUpdate?: boolean
-  /** True when PUT without resourceVersion is allowed (upstream AllowUnconditionalUpdate). Default true. */
+  /** If true, a PUT can omit resourceVersion (AllowUnconditionalUpdate in Kubernetes). Defaults to true. */
   readonly allowUnconditionalUpdate?: boolean
   /**
-   * Work in the store around the write, before validation: allocations that `undo` takes back when the object is refused or the
-   * write fails; `done` follows a write that succeeded (what the old object had and the new one has not). On dry run too: then it
-   * may fill the object in, but leaves nothing behind. May throw a StatusError.
+   * Allocates resources for the object, such as a cluster IP, before validation. It can throw a StatusError.
+   *
+   * `undo` releases the allocations if the object is rejected or the write fails, but not if the outcome of the write is unknown. `done`
+   * runs after a successful update and releases the allocations that only the old object used. In a dry run, this method can fill in the
+   * object but must not store anything.
    */
   beforeWrite?(
     object: T,
@@ -44,46 +63,55 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
     context: StrategyContext,
   ): Promise<{ undo(): Promise<void>; done?(): Promise<void> } | undefined>
   /**
-   * True when a default follows from what is filled in after the defaults (a Job's labels are those of its template): the object is
-   * defaulted once more before it is kept, as upstream does with all that it reads. It is not judged by that.
+   * If true, defaults are applied again just before the object is stored. This is for defaults that depend on fields that are filled in
+   * later, such as a Job's labels, which come from its template. Kubernetes gets the same result by defaulting every object that it reads.
+   * The second pass runs after validation.
    */
   readonly isDefaultedTwice?: boolean
-  /** After the object is gone from the store: give back allocations. */
+  /** Releases the object's allocations after it has been removed from the store. */
   afterDelete?(object: T, context: StrategyContext): Promise<void>
-  /** Seconds to live for a new object (events); undefined: for ever. */
+  /** Returns the time to live of a new object, such as an Event, in seconds. With undefined, the object does not expire. */
   ttlSeconds?(object: T): number | undefined
   /**
-   * When metadata.generation moves (it starts at 1 and is the server's alone). 'content' (default): when anything outside
-   * metadata and status changes; 'changes': likewise, but a new object has none yet; 'none': this kind has no generation; or
-   * the kind's own rule.
+   * Specifies when the server increments metadata.generation. With 'content', the default, it starts at 1 and increases when anything other
+   * than metadata and status changes. 'changes' is the same, except that a new object has no generation. With 'none', the kind has no
+   * generation. A function returns true if an update must increment it.
    */
   readonly generation?: 'content' | 'changes' | 'none' | ((object: T, old: T) => boolean)
-  /** False: setting deletionTimestamp does not count as a generation (kinds whose deletion has its own path upstream). */
+  /** If false, setting deletionTimestamp does not increment the generation. This is for kinds with special deletion code in Kubernetes. */
   readonly countsDeletion?: boolean
-  /** The object is about to stay as being deleted (deletionTimestamp has just been set): a Namespace's phase becomes Terminating. */
+  /** Runs when deletionTimestamp is first set. For example, a Namespace sets its phase to Terminating. */
   prepareForDeletion?(object: T, context: StrategyContext): void
-  /** What becomes of dependents when the client does not say. Kinds of before garbage collection orphan them; all others lose them in the background. */
+  /**
+   * Sets the propagation policy for a deletion that does not specify one. Kinds that are older than the garbage collector orphan their
+   * dependents. For all other kinds, dependents are deleted in the background.
+   */
   readonly defaultDeletionPolicy?: 'Orphan'
-  /** False: nothing can belong to an object of the kind, so no deletion waits for dependents. */
+  /** If false, objects of this kind cannot own other objects, so a deletion never waits for dependents. */
   readonly isOwner?: false
-  /** Names of objects that cannot be deleted (with others of their collection they can), and what is said of it. */
+  /**
+   * Lists the objects that cannot be deleted by name, with the reason for the error message. Deleting the collection still removes them.
+   */
   readonly undeletable?: { readonly names: ReadonlySet<string>; readonly why: string }
-  /** What a client is told that leaves that to the kind. */
+  /** Holds the warning for a deletion that does not specify a propagation policy. */
   readonly deletionWarning?: string
-  /** True: the first deletion does no more than mark the object, whatever holds it. */
+  /** If true, the first deletion only sets deletionTimestamp, even if the object has no finalizers. */
   readonly isMarkedFirst?: true
-  /** True while an object without metadata.finalizers must stay nevertheless (a Namespace's spec.finalizers). */
+  /** Returns true while something other than metadata.finalizers blocks the deletion, such as a Namespace's spec.finalizers. */
   holdsDeletion?(object: T): boolean
-  /** PUT and PATCH of subresources other than status that speak the object's own kind: "approval", "resize", "finalize" ... */
+  /** Handles PUT and PATCH for subresources other than status whose body is the object itself, such as "approval" and "resize". */
   readonly subresources?: Readonly<Record<string, SubresourceStrategy<T>>>
-  /** POST of subresources that speak another kind and change the object: "binding". Changes `object` by `body`, or throws a StatusError. */
+  /**
+   * Handles POST for subresources whose body is another kind, such as "binding". Each function modifies `object` according to `body`, or
+   * throws a StatusError.
+   */
   readonly actions?: Readonly<Record<string, (object: T, body: UnknownObject, context: StrategyContext) => void>>
-  /** Where the objects lie below /registry/ when it is not the resource's name ("services/specs"). */
+  /** Sets the key prefix under /registry/, such as "services/specs". Defaults to the name of the resource. */
   readonly storagePrefix?: string
 }
 
 export interface SubresourceStrategy<T extends KubeObject> {
-  /** Puts everything back that this subresource may not change. */
+  /** Restores from `old` every field that this subresource cannot change. */
   prepareForUpdate(object: T, old: T, context: StrategyContext): void
   validate?(object: T, old: T, context: StrategyContext): FieldError[]
 }
@@ -93,8 +121,8 @@ export interface StrategyContext {
   readonly random: Random
   readonly user: UserInfo
   readonly dryRun: boolean
-  /** '' for the main resource. */
+  /** Holds the name of the subresource, or '' for the main resource. */
   readonly subresource: string
-  /** For what is said whether the object is accepted or not; else see `warnings`. */
+  /** Adds a warning that the client receives even if the object is rejected. For other warnings, use `Strategy.warnings`. */
   readonly warn: (message: string) => void
 }
