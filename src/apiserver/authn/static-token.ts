@@ -19,7 +19,7 @@ export function parseTokenFile(text: string, warn: (message: string) => void = (
       .split(',')
       .map((group) => group.trim())
       .filter(Boolean)
-    if (users.has(token)) warn(`line ${index + 1} repeats a token and overrides the earlier line with that token`)
+    if (users.has(token)) warn(`line ${index + 1} repeats a token and replaces its earlier line`)
     if (fields.slice(4).some((field) => field.trim() !== '')) warn(`line ${index + 1} has more than four columns; put the groups in quotes`)
     users.set(token, { name, groups: list, ...(uid ? { uid } : {}) })
   }
