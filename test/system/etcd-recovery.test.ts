@@ -69,7 +69,7 @@ describe.skipIf(missing !== undefined)(`a stacked cluster that loses members of 
     // Of what was under way when the leader went nobody knows; what comes later is refused for sure.
     await vi.waitFor(async () => {
       const refused = await cluster.tryKubectl('create', 'configmap', 'never', '--request-timeout=20s')
-      expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(/the store cannot be reached: etcd does not answer/) })
+      expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(/the store cannot be reached: etcd is unavailable/) })
     }, slow)
     // What need not be the latest comes from the API server's own copy.
     const path = '/api/v1/namespaces/default/configmaps?resourceVersion=0'

@@ -66,7 +66,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     writeFileSync(file, bytes)
     expect(() => readSnapshot(file)).toThrow(/does not match its checksum/)
     writeFileSync(file, 'something else')
-    expect(() => readSnapshot(file)).toThrow(/is no database of etcd/)
+    expect(() => readSnapshot(file)).toThrow(/is not a valid etcd database/)
   })
 
   it('gives space back, the leader last', async () => {

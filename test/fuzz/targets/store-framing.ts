@@ -7,7 +7,7 @@ import { attempt, chunksOf, rejected, type Target } from '../target.js'
 function read(chunks: readonly Buffer[]) {
   const reader = new FrameReader()
   // A header that is not JSON gives a SyntaxError. Both ends close the connection on any error.
-  return attempt(/^(Error: a frame|SyntaxError)/, () => chunks.flatMap((chunk) => reader.push(chunk)))
+  return attempt(/^(Error: invalid frame|SyntaxError)/, () => chunks.flatMap((chunk) => reader.push(chunk)))
 }
 
 function write(frames: readonly Frame[]): Buffer {
