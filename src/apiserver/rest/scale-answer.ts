@@ -10,8 +10,8 @@ import { respondValue } from './respond.js'
 const column = (name: string, type: string, description: string) => ({ name, type, format: '', description, priority: 0 })
 const columns = [
   column('Name', 'string', 'Name must be unique within a namespace.'),
-  column('Desired', 'integer', 'The desired number of instances.'),
-  column('Available', 'integer', 'The observed number of instances.'),
+  column('Desired', 'integer', 'Desired number of replicas.'),
+  column('Available', 'integer', 'Current number of replicas.'),
   column('Age', 'string', 'Time since the object was created.'),
 ]
 
