@@ -1,31 +1,42 @@
-/** A command of several steps: each step is a phase that can be run on its own, or left out (kubeadm: init phase, --skip-phases). */
+/**
+ * The phase runner behind `init`, `join`, `upgrade` and `reset`. As in kubeadm, each of these commands is an ordered list of phases, and
+ * a phase can have subphases. A user can run one phase (`init phase certs ca`) or skip some (`--skip-phases certs/ca`).
+ */
 import { QuorateError } from '../../base/errors.js'
 
+/** The state that every phase receives. Each command extends it with its own configuration and clients. */
 export interface PhaseContext {
-  /** --dry-run: files, services and the API are only pretended to, and phases say what else they would do. */
+  /** True with --dry-run. The context's files, services and API client then record changes instead of making them. */
   readonly dryRun?: boolean
-  /** A line of progress: "[certs] ...". */
+  /** Prints one line of progress, such as "[certs] ...". */
   say(line: string): void
 }
 
+/** One step of a command. */
 export interface Phase<C extends PhaseContext> {
+  /** The name in `phase NAME` and in --skip-phases. */
   readonly name: string
-  /** One line for --help. */
+  /** The one-line description in --help. */
   readonly description: string
+  /** Does the work of the phase. It runs before the subphases. */
   readonly run?: (context: C) => void | Promise<void>
-  /** Said instead of `run` with --dry-run, by a phase that does more than files, services and the API tell. */
+  /**
+   * Returns the text that follows "[dryrun] Would", which --dry-run prints instead of calling `run`. A phase needs it if it waits for
+   * something, or has effects that the context's files, services and API client do not record.
+   */
   readonly would?: (context: C) => string
+  /** The subphases, in the order in which they run. */
   readonly phases?: readonly Phase<C>[]
-  /** False: not part of what is asked for (the local etcd of a cluster with an external one). */
+  /** Returns false to skip the phase and its subphases, such as the local etcd phase when the cluster uses external etcd. */
   readonly when?: (context: C) => boolean
 }
 
-/** Every phase by its path: "certs", "certs/ca". */
+/** Returns the path of every phase and subphase, such as "certs" and "certs/ca". */
 export function phasePaths<C extends PhaseContext>(phases: readonly Phase<C>[], parent = ''): string[] {
   return phases.flatMap(({ name, phases: inner = [] }) => [parent + name, ...phasePaths(inner, `${parent}${name}/`)])
 }
 
-/** Throws QuorateError BadUsage with the phases that there are. */
+/** Returns the phase at `path`. For an unknown path, throws a `BadUsage` error that lists the valid paths. */
 export function findPhase<C extends PhaseContext>(phases: readonly Phase<C>[], path: string): Phase<C> {
   let found: Phase<C> | undefined
   let level = phases
@@ -37,7 +48,7 @@ export function findPhase<C extends PhaseContext>(phases: readonly Phase<C>[], p
   return found as Phase<C>
 }
 
-/** Runs phases and what is in them, in order, without those in `skip`. */
+/** Runs the phases and their subphases in order, except for the paths in `skip`. An unknown path throws before any phase runs. */
 export async function runPhases<C extends PhaseContext>(
   phases: readonly Phase<C>[],
   context: C,
@@ -64,5 +75,7 @@ async function runBelow<C extends PhaseContext>(
 }
 
 function unknownPhase<C extends PhaseContext>(path: string, phases: readonly Phase<C>[]): QuorateError {
-  return new QuorateError('BadUsage', `there is no phase ${path}`, { remedy: `Phases: ${phasePaths(phases).join(', ')}.` })
+  return new QuorateError('BadUsage', `unknown phase "${path}"`, {
+    remedy: `Specify one of these phases: ${phasePaths(phases).join(', ')}.`,
+  })
 }

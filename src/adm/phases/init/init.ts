@@ -1,4 +1,8 @@
-/** `init`: from a machine to the first control plane of a cluster, in kubeadm's order. */
+/**
+ * `quorate init` sets up a host as the first control plane node of a cluster. The phases before `kubelet-start` check the host and write
+ * certificates, kubeconfigs and static Pod manifests. The kubelet then starts the control plane, and the remaining phases configure the
+ * cluster through its API.
+ */
 import type { Phase } from '../phase.js'
 import { addonPhase, showJoinCommandPhase } from './addon.js'
 import { certsPhase } from './certs.js'
@@ -12,6 +16,7 @@ import { kubeletFinalizePhase } from './kubelet-finalize.js'
 import { preflightPhase } from './preflight.js'
 import { uploadCertsPhase, uploadConfigPhase } from './upload.js'
 
+/** The phases of `init`, in kubeadm's order. Quorate adds `endpoint`, which sets up the virtual IP and the node-local load balancer. */
 export const initPhases: readonly Phase<InitContext>[] = [
   preflightPhase,
   certsPhase,
