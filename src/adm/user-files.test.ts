@@ -72,8 +72,8 @@ describe('the hosts file', () => {
   it.each([
     ['a misplaced list item', `${hosts}workers:\n  - { name: a, address: 10.0.0.2 }\n - { name: b, address: 10.0.0.3 }\n`, 'f: line 7: '],
     ['a list that is there twice', `${hosts}controlPlanes:\n- { name: cp-2, address: 10.0.0.2 }\n`, 'f: line 5: key "controlPlanes"'],
-    ['two documents of hosts', `${hosts}---\n${hosts}`, 'two documents of kind Hosts'],
-    ['an empty list item', `${hosts}-\n`, '"" is no name of a node'],
+    ['two documents of hosts', `${hosts}---\n${hosts}`, 'more than one document of kind Hosts'],
+    ['an empty list item', `${hosts}-\n`, '"" is not a valid node name'],
   ])('is rejected with %s', (_, text, message) => expect(() => readHostsFile(text, 'f')).toThrow(message))
 
   it('keeps names and ssh options as they are spelled', () => {

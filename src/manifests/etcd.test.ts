@@ -45,6 +45,8 @@ describe('the static pod of an etcd member', () => {
 
   it('is of a version from 3.4 on', () => {
     expect(etcdVersionOf('etcd Version: 3.5.16\nGit SHA: f20bbad\n', 'etcd', '')).toMatchObject({ major: 3, minor: 5, patch: 16 })
-    expect(() => etcdVersionOf('etcd Version: 3.3.25\n', 'etcd', 'Take a newer one.')).toThrow(/version 3\.3\.25, and 3\.4 or later/)
+    expect(() => etcdVersionOf('etcd Version: 3.3.25\n', 'etcd', 'Take a newer one.')).toThrow(
+      /version 3\.3\.25, but version 3\.4 or later/,
+    )
   })
 })

@@ -45,8 +45,8 @@ export function etcdVersionOf(output: string, program: string, advice: string): 
   const [major = 0, minor = 0, patch = 0] = match?.slice(1).map(Number) ?? []
   const text = `${major}.${minor}.${patch}`
   if (isUsableEtcd(text)) return { text, major, minor, patch }
-  const found = match ? `version ${text}` : 'of an unknown version'
-  throw new QuorateError('EtcdUnusable', `${program} is ${found}, and ${oldestEtcd} or later is needed`, { remedy: advice })
+  const found = match ? `version ${text}` : 'an unknown version'
+  throw new QuorateError('EtcdUnusable', `${program} reports ${found}, but version ${oldestEtcd} or later is required`, { remedy: advice })
 }
 
 export function etcdFlags(options: EtcdMemberOptions): Record<string, string> {

@@ -79,7 +79,7 @@ skipPhases: [addon]
 
   it('is made by init and known to those who join', { timeout: 300_000 }, async () => {
     const [first] = hosts as [Host]
-    expect(await install()).toContain(`The API is served at https://${address}:6443`)
+    expect(await install()).toContain(`The API server is reachable at https://${address}:6443`)
     for (const host of hosts) expect(await serverOf(host), host.name).toBe('https://127.0.0.1:6444')
     expect(await holders()).toEqual(['cp-1'])
     expect((await kubectl(first, 'get', 'nodes', '-o', 'name')).trim().split('\n')).toHaveLength(4)

@@ -40,7 +40,7 @@ describe.skipIf(missing !== undefined)(`a stacked cluster that loses members of 
   })
 
   it('finds its members by itself, on any control plane', async () => {
-    expect(await done(two, 'status')).toContain('3 of 3 voting members healthy, 2 needed; 1 more may be lost')
+    expect(await done(two, 'status')).toContain('3 of 3 voting members healthy, 2 needed. etcd can tolerate 1 member failure')
     expect(await done(three, 'health')).toMatch(/cp-1 .*is healthy/)
   })
 
@@ -51,7 +51,7 @@ describe.skipIf(missing !== undefined)(`a stacked cluster that loses members of 
     // Its member is gone already: what is left of it goes too.
     await done(one, 'member', 'remove', 'cp-3', '--delete-node')
     expect(await etcd(one, 'member', 'remove', 'cp-3', '--delete-node')).toMatchObject({
-      stderr: expect.stringContaining('no member cp-3'),
+      stderr: expect.stringContaining('no etcd member matches "cp-3"'),
     })
     await cluster.joinControlPlane(four)
     await vi.waitFor(async () => expect(await quorum(one)).toMatchObject({ voters: 3, margin: 1 }), slow)
@@ -81,7 +81,7 @@ describe.skipIf(missing !== undefined)(`a stacked cluster that loses members of 
 
   it('comes back from a snapshot: one command on one machine, one on each other', { timeout: 240_000 }, async () => {
     const alive = await etcd(one, 'snapshot', 'restore', '/root/backup.db')
-    expect(alive).toMatchObject({ code: 1, stderr: expect.stringContaining('etcd has its quorum') })
+    expect(alive).toMatchObject({ code: 1, stderr: expect.stringContaining('etcd still has quorum') })
     const printed = await done(one, 'snapshot', 'restore', '/root/backup.db', '--force')
     const [, endpoints = ''] = /etcd rejoin --endpoints (\S+)/.exec(printed) ?? []
     await vi.waitFor(async () => expect((await cluster.tryKubectl('get', 'configmap', 'kept')).code).toBe(0), slow)

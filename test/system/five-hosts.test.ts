@@ -105,7 +105,8 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
         const ready = await cluster.kubectl('get', 'nodes', '-o', 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}')
         expect(ready).toBe('True True True True True')
       }, patient)
-      if (at < 3) await vi.waitFor(async () => expect(await run(host, 'etcd', 'status')).toContain('1 more may be lost'), patient)
+      if (at < 3)
+        await vi.waitFor(async () => expect(await run(host, 'etcd', 'status')).toContain('can tolerate 1 member failure'), patient)
       await expectKept(report)
     }
   })

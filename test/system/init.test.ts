@@ -138,7 +138,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     )
 
   it('takes further control planes in, each with an etcd member that votes', { timeout: 240_000 }, async () => {
-    expect(await joins(second)).toContain('etcd has 2 members, an even number: it bears the loss of 0, as with 1')
+    expect(await joins(second)).toContain('etcd has 2 members, an even number: its failure tolerance is 0, the same as with 1')
     await joins(third)
     const all = await members(third)
     for (const host of [first, second, third]) expect(all).toMatch(new RegExp(`started, ${host.name}, .*, false`))
@@ -172,15 +172,19 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     const printAgain = 'quorate token create --print-join-command'
     await refused(
       but(joinWorker, '--discovery-token-ca-cert-hash', `sha256:${'0'.repeat(64)}`),
-      'not among those that are trusted',
+      'does not match any --discovery-token-ca-cert-hash',
       printAgain,
     )
-    await refused(but(joinWorker, '--token', `${token.slice(0, 7)}${'f'.repeat(16)}`), 'its secret is wrong', printAgain)
+    await refused(but(joinWorker, '--token', `${token.slice(0, 7)}${'f'.repeat(16)}`), 'the token secret is wrong', printAgain)
     await refused([...joinWorker, '--node-name=cp-1'], 'a node with name "cp-1" and status "Ready" already exists', '--node-name')
     const late = { NODE_OPTIONS: `--require="${packageDir}/test/hosts/late-clock.cjs"` }
-    await refused(joinWorker, 'the clock of this machine is 10 minutes behind', 'timedatectl set-ntp true', late)
-    await refused(but(joinControlPlane, '--certificate-key', '0'.repeat(64)), 'cannot be decrypted', 'upload-certs')
-    await refused([...joinWorker, '--control-plane'], 'share are not here', 'quorate init phase upload-certs --upload-certs')
+    await refused(joinWorker, 'the clock of this host is 10 minutes behind', 'timedatectl set-ntp true', late)
+    await refused(but(joinControlPlane, '--certificate-key', '0'.repeat(64)), 'cannot decrypt the certificates', 'upload-certs')
+    await refused(
+      [...joinWorker, '--control-plane'],
+      'shared certificates and keys are missing',
+      'quorate init phase upload-certs --upload-certs',
+    )
     // What the key opens goes with its token, when that has run out.
     const owner = 'jsonpath={.metadata.ownerReferences[0].name}'
     const proxy = await kubectl(second, 'get', 'secret', '-n', 'kube-system', 'kubeadm-certs', '-o', owner)

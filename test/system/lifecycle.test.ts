@@ -40,7 +40,10 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
     expect(acknowledged.length).toBeLessThan(50)
     await vi.waitFor(async () => {
       const { code, stderr } = await host.exec(quorate('etcd', 'status'))
-      expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching(/disk of \/var\/lib\/etcd is full.*free space/) })
+      expect({ code, stderr }).toEqual({
+        code: 1,
+        stderr: expect.stringMatching(/disk that holds \/var\/lib\/etcd is full.*Free up space/),
+      })
     }, slow)
     await host.must(['rm', '/var/lib/etcd/others'])
     // What cannot write its last words any more is given seconds for each round of the shutdown.

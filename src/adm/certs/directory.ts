@@ -34,14 +34,14 @@ export class CertificateDirectory {
   async ensureAuthority({ file, commonName }: AuthoritySpec): Promise<Outcome> {
     const cert = this.#read(`${file}.crt`)
     if (cert === undefined) {
-      if (this.#read(`${file}.key`) !== undefined) throw this.#fault(`${file}.crt`, 'is missing, but its key is there')
+      if (this.#read(`${file}.key`) !== undefined) throw this.#fault(`${file}.crt`, 'is missing, but its key exists')
       this.#writePair(
         file,
         await createAuthority(commonName, { nowMs: this.#nowMs, days: days(this.#cluster.caCertificateValidityPeriod), keys: this.keys }),
       )
       return 'made'
     }
-    if (!this.#certificate(`${file}.crt`).ca) throw this.#fault(`${file}.crt`, 'is not a certificate of an authority')
+    if (!this.#certificate(`${file}.crt`).ca) throw this.#fault(`${file}.crt`, 'is not a CA certificate')
     return 'kept'
   }
 
@@ -62,7 +62,7 @@ export class CertificateDirectory {
 
   async ensureServiceAccountKey(): Promise<Outcome> {
     if (this.#read('sa.key') !== undefined) {
-      if (this.#read('sa.pub') === undefined) throw this.#fault('sa.pub', 'is missing, but sa.key is there')
+      if (this.#read('sa.pub') === undefined) throw this.#fault('sa.pub', 'is missing, but sa.key exists')
       return 'kept'
     }
     const { key, publicKey } = await createSigningKey(this.keys)
@@ -77,11 +77,11 @@ export class CertificateDirectory {
     const [cert, key] = [this.#read(`${file}.crt`), this.#read(`${file}.key`)]
     if (cert !== undefined && key !== undefined) return { cert, key }
     const missing = cert === undefined ? `${file}.crt` : `${file}.key`
-    throw new QuorateError('CertificateMissing', `${this.path(missing)} is not there`, {
+    throw new QuorateError('CertificateMissing', `${this.path(missing)} does not exist`, {
       remedy:
         cert === undefined
-          ? `Run "quorate init phase certs ${name}".`
-          : 'With an external CA bring the certificates that it has to sign ("quorate certs generate-csr").',
+          ? `Run "quorate init phase certs ${name}" to generate it.`
+          : 'If you use an external CA, run "quorate certs generate-csr", have the CA sign the requests, and copy the certificates to this host.',
     })
   }
 
@@ -107,11 +107,11 @@ export class CertificateDirectory {
   /** A certificate that is kept is in force, signed by our authority, and has the names that it needs. */
   #assertGood(spec: LeafSpec, owner: CertificateOwner): void {
     const certificate = this.#certificate(`${spec.file}.crt`)
-    if (this.#read(`${spec.file}.key`) === undefined) throw this.#fault(`${spec.file}.key`, 'is missing, but its certificate is there')
+    if (this.#read(`${spec.file}.key`) === undefined) throw this.#fault(`${spec.file}.key`, 'is missing, but its certificate exists')
     const authority = this.#certificate(`${specOf(spec.authority).file}.crt`)
     if (!certificate.checkIssued(authority) || !certificate.verify(authority.publicKey))
       throw this.#fault(`${spec.file}.crt`, `is not signed by ${this.path(`${specOf(spec.authority).file}.crt`)}`)
-    if (Date.parse(certificate.validTo) <= this.#nowMs) throw this.#fault(`${spec.file}.crt`, `has expired on ${certificate.validTo}`)
+    if (Date.parse(certificate.validTo) <= this.#nowMs) throw this.#fault(`${spec.file}.crt`, `expired on ${certificate.validTo}`)
     const { dnsNames = [], ipAddresses = [] } = spec.leaf(owner)
     const lacking = [...dnsNames.filter((name) => !certificate.checkHost(name)), ...ipAddresses.filter((ip) => !certificate.checkIP(ip))]
     if (lacking.length > 0) throw this.#fault(`${spec.file}.crt`, `is not valid for ${lacking.join(', ')}`)
@@ -121,7 +121,7 @@ export class CertificateDirectory {
     try {
       return new X509Certificate(this.#read(file) ?? '')
     } catch (error) {
-      throw this.#fault(file, `cannot be read as a certificate: ${(error as Error).message}`)
+      throw this.#fault(file, `is not a valid certificate: ${(error as Error).message}`)
     }
   }
 
@@ -141,7 +141,7 @@ export class CertificateDirectory {
 
   #fault(file: string, what: string): QuorateError {
     return new QuorateError('CertificateUnusable', `${this.path(file)} ${what}`, {
-      remedy: 'Remove the file to have it made anew, or replace it.',
+      remedy: 'Replace the file, or remove both the certificate and its key so that Quorate generates new ones.',
     })
   }
 }

@@ -25,7 +25,9 @@ export async function renew(name: string, owner: CertificateOwner & KubeconfigOw
   if (config) return renewKubeconfig(config, owner, { directory, files })
   const spec = leaves.find((each) => each.name === name)
   if (!spec)
-    throw new QuorateError('BadUsage', `there is no certificate ${name}`, { remedy: `Certificates: ${renewableNames().join(', ')}.` })
+    throw new QuorateError('BadUsage', `unknown certificate "${name}"`, {
+      remedy: `Specify "all" or one of: ${renewableNames().join(', ')}.`,
+    })
   const before = directory.certificateOf(spec.file)
   if (before === undefined) return false
   await directory.makeLeaf(spec, owner, namesOf(before))

@@ -23,8 +23,9 @@ export function unseal(sealed: Uint8Array, keyHex: string): string {
     decipher.setAuthTag(tag)
     return Buffer.concat([decipher.update(sealed.subarray(nonceBytes, sealed.length - tagBytes)), decipher.final()]).toString('utf8')
   } catch (error) {
-    throw new QuorateError('CertificateKeyWrong', 'the certificates cannot be decrypted with this certificate key', {
-      remedy: 'Use the key that "quorate init phase upload-certs --upload-certs" printed; run it again for a new one.',
+    throw new QuorateError('CertificateKeyWrong', 'cannot decrypt the certificates with this certificate key', {
+      remedy:
+        'Use the key that was printed when the certificates were uploaded. For a new key, run "quorate init phase upload-certs --upload-certs" on a control plane node.',
       cause: error,
     })
   }

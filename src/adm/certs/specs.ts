@@ -33,9 +33,14 @@ export interface LeafSpec {
 }
 
 export const authorities: readonly AuthoritySpec[] = [
-  { name: 'ca', file: 'ca', commonName: 'kubernetes', purpose: 'the Kubernetes CA that signs all other Kubernetes components' },
-  { name: 'front-proxy-ca', file: 'front-proxy-ca', commonName: 'front-proxy-ca', purpose: 'the CA of the front proxy' },
-  { name: 'etcd-ca', file: 'etcd/ca', commonName: 'etcd-ca', purpose: 'the CA of etcd' },
+  {
+    name: 'ca',
+    file: 'ca',
+    commonName: 'kubernetes',
+    purpose: 'the Kubernetes CA, which signs the certificates of the Kubernetes components',
+  },
+  { name: 'front-proxy-ca', file: 'front-proxy-ca', commonName: 'front-proxy-ca', purpose: 'the front proxy CA' },
+  { name: 'etcd-ca', file: 'etcd/ca', commonName: 'etcd-ca', purpose: 'the etcd CA' },
 ]
 
 /** With external etcd its authority and its certificates are somebody else's. */
@@ -98,7 +103,7 @@ export const leaves: readonly LeafSpec[] = [
 /** The first address of the Service range: the `kubernetes` Service. */
 export function serviceAddress(serviceSubnet: string, index = 1n): string {
   const cidr = parseCidr(serviceSubnet.split(',')[0]?.trim() ?? '')
-  if (!cidr) throw new TypeError(`${serviceSubnet} is no CIDR`)
+  if (!cidr) throw new TypeError(`${serviceSubnet} is not a valid CIDR`)
   return formatIp({ family: cidr.family, value: cidr.first + index })
 }
 

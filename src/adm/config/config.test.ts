@@ -76,8 +76,10 @@ mode: nftables
   it('may have feature gates of kubeadm, in so far as they ask for what is done', () => {
     const gates = (text: string) => load(`${head}kind: ClusterConfiguration\nfeatureGates: { ${text} }\n`).cluster
     expect(gates('PublicKeysECDSA: true, NodeLocalCRISocket: true').encryptionAlgorithm).toBe('ECDSA-P256')
-    expect(faultsOf(() => gates('RootlessControlPlane: true'))).toContain('only false is possible')
-    expect(faultsOf(() => gates('NoSuchGate: true'))).toMatch(/featureGates\[NoSuchGate\].*unknown feature gate; there are ControlPlane/)
+    expect(faultsOf(() => gates('RootlessControlPlane: true'))).toContain('only false is supported')
+    expect(faultsOf(() => gates('NoSuchGate: true'))).toMatch(
+      /featureGates\[NoSuchGate\].*unknown feature gate \(known gates: ControlPlane/,
+    )
   })
 
   it('of v1beta3 is brought up, with a warning', () => {
@@ -111,10 +113,12 @@ certificateValidityPeriod: tomorrow
 
   it('is refused when it is no YAML, has an unknown kind, the same kind twice or a key twice', () => {
     expect(faultsOf(() => load('a: ['))).toContain('kubeadm.yaml is not valid')
-    expect(faultsOf(() => check('apiVersion: v1\nkind: Pod\n'))).toContain('v1, Kind=Pod is not a document that is known')
-    expect(faultsOf(() => load(`${head}kind: InitConfiguration\n---\n${head}kind: InitConfiguration\n`))).toContain('two documents of kind')
+    expect(faultsOf(() => check('apiVersion: v1\nkind: Pod\n'))).toContain('unknown document type v1, Kind=Pod')
+    expect(faultsOf(() => load(`${head}kind: InitConfiguration\n---\n${head}kind: InitConfiguration\n`))).toContain(
+      'more than one document of kind',
+    )
     expect(faultsOf(() => check(`${head}kind: InitConfiguration\nkind: InitConfiguration\n`))).toContain('Map keys must be unique')
-    expect(faultsOf(() => check('---\n'))).toContain('kind and apiVersion are mandatory')
+    expect(faultsOf(() => check('---\n'))).toContain('no document with kind and apiVersion found')
     const kubelet = 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nclusterDoman: x\n'
     expect(faultsOf(() => check(kubelet))).toMatch(/KubeletConfiguration: .*clusterDoman/)
   })
@@ -151,10 +155,10 @@ kind: Deployment
 
   it('that is for another command is refused, as the versions before v1beta3 are', () => {
     const join = `${head}kind: JoinConfiguration\n`
-    expect(faultsOf(() => load(join))).toContain('there is no InitConfiguration or ClusterConfiguration in it')
+    expect(faultsOf(() => load(join))).toContain('no InitConfiguration or ClusterConfiguration document found')
     const of = (kind: string) => ({ text: `${head}kind: ${kind}\n`, name: 'c.yaml' })
-    expect(faultsOf(() => loadJoin(of('InitConfiguration'), facts))).toContain('there is no JoinConfiguration in it')
-    expect(faultsOf(() => loadReset(of('InitConfiguration')))).toContain('there is no ResetConfiguration in it')
+    expect(faultsOf(() => loadJoin(of('InitConfiguration'), facts))).toContain('no JoinConfiguration document found')
+    expect(faultsOf(() => loadReset(of('InitConfiguration')))).toContain('no ResetConfiguration document found')
     expect(faultsOf(() => load('apiVersion: kubeadm.k8s.io/v1beta2\nkind: ClusterConfiguration\n'))).toContain('kubeadm v1.22')
   })
 
@@ -190,10 +194,10 @@ describe('rules beyond shape', () => {
       'networking.serviceSubnet: Invalid value: "10.0.0.0/8": specified service subnet is too large',
     ],
     ['networking: { serviceSubnet: 10.0.0.0/30 }', 'subnet with 4 address(es) is too small, the minimum is 10'],
-    ['kubernetesVersion: v1.30.0', 'kubernetesVersion: Invalid value: "v1.30.0": only clusters of a version >= 1.35.0'],
+    ['kubernetesVersion: v1.30.0', 'kubernetesVersion: Invalid value: "v1.30.0": must be 1.35.0 or later'],
     ['etcd: { local: {}, external: { endpoints: ["http://a:2379"] } }', 'etcd: Invalid value: local and external are mutually exclusive'],
     ['networking: { podSubnet: 10.0.0.0/28 }', 'networking.podSubnet'],
-    ['networking: { podSubnet: "10.0.0.0/16,10.1.0.0/16" }', 'expected one CIDR of each family'],
+    ['networking: { podSubnet: "10.0.0.0/16,10.1.0.0/16" }', 'two CIDRs must be one IPv4 CIDR and one IPv6 CIDR'],
     ['networking: { podSubnet: nonsense }', 'must be a CIDR'],
     ['controlPlaneEndpoint: "a b"', 'controlPlaneEndpoint'],
     ['controlPlaneEndpoint: "api:70000"', 'the port must be from 1 to 65535'],

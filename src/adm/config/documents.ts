@@ -39,7 +39,7 @@ export interface ReadOptions {
 
 /** Throws QuorateError BadConfig. `source` is how the text is called in messages. */
 export function readDocuments(text: string, source: string, { strict = false }: ReadOptions = {}): Documents {
-  if (text.length > textLengthMax) throw badConfig(source, ['it is too large'])
+  if (text.length > textLengthMax) throw badConfig(source, ['the file is larger than 4 MiB'])
   const kubeadm: Partial<Record<DocumentKind, Record<string, unknown>>> = {}
   const others: { kubelet?: Record<string, unknown>; kubeProxy?: Record<string, unknown>; endpoint?: Record<string, unknown> } = {}
   const warnings: string[] = []
@@ -55,8 +55,8 @@ export function readDocuments(text: string, source: string, { strict = false }: 
   }
   for (const value of parsed(text, source, doubts)) {
     const { apiVersion, kind, ...fields } = value
-    if (!apiVersion || !kind) faults.push('kind and apiVersion are mandatory in each document')
-    else if (kinds.has(kind)) faults.push(`there are two documents of kind ${String(kind)}`)
+    if (!apiVersion || !kind) faults.push('every document must have kind and apiVersion')
+    else if (kinds.has(kind)) faults.push(`found more than one document of kind ${String(kind)}`)
     else if (apiVersion === kubeletApiVersion && kind === 'KubeletConfiguration') {
       const { document, unknown } = knownPart(kubeletFields, fields)
       doubts.push(...unknown.map((path) => `${kind}: unknown field "${path}"`))
@@ -66,16 +66,16 @@ export function readDocuments(text: string, source: string, { strict = false }: 
     else if (apiVersion === endpointApiVersion && kind === endpointKind) others.endpoint = fitted(endpointShape, endpointKind, value)
     else if (apiVersion === kubeadmApiVersion && isKind(kind)) kubeadm[kind] = fitted(schemas[kind], kind, value)
     else if (apiVersion === oldApiVersion && isKind(kind)) {
-      warnings.push(`${kind} has the old apiVersion ${oldApiVersion}: bring it up with "quorate config migrate"`)
+      warnings.push(`${kind} uses the deprecated apiVersion ${oldApiVersion}. Run "quorate config migrate" to convert the file.`)
       kubeadm[kind] = fitted(schemas[kind], kind, fromV1beta3(kind, value))
       startTimeout ??= oldStartTimeout(value)
     } else if (endedApiVersions.has(String(apiVersion)))
       faults.push(
-        `${String(kind)} has the apiVersion ${String(apiVersion)}, which is too old: bring it up with "config migrate" of kubeadm v1.22`,
+        `${String(kind)} uses the unsupported apiVersion ${String(apiVersion)}. Convert the file with "kubeadm config migrate" from kubeadm v1.22.`,
       )
     else
       doubts.push(
-        `${String(apiVersion)}, Kind=${String(kind)} is not a document that is known (${kubeadmApiVersion}: ${Object.keys(schemas).join(', ')})`,
+        `unknown document type ${String(apiVersion)}, Kind=${String(kind)} (the kinds of ${kubeadmApiVersion} are ${Object.keys(schemas).join(', ')})`,
       )
     kinds.add(kind)
   }
@@ -99,7 +99,7 @@ function parsed(text: string, source: string, doubts: string[]): Record<string, 
   } catch (error) {
     throw badConfig(source, [messageOf(error)])
   }
-  if (!values.every(isRecord)) throw badConfig(source, ['a document is not an object'])
+  if (!values.every(isRecord)) throw badConfig(source, ['every document must be a YAML mapping'])
   return values
 }
 
@@ -132,6 +132,7 @@ export function faultText({ path, reason, value, detail }: FieldError): string {
 
 export function badConfig(source: string, faults: readonly string[]): QuorateError {
   return new QuorateError('BadConfig', `the configuration in ${source} is not valid:\n  ${faults.join('\n  ')}`, {
-    remedy: '"quorate config validate --config FILE" checks a file; "quorate config print init-defaults" and "join-defaults" show one.',
+    remedy:
+      'To check a file, run "quorate config validate --config FILE". For an example, run "quorate config print init-defaults" or "quorate config print join-defaults".',
   })
 }

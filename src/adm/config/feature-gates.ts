@@ -18,7 +18,9 @@ export function featureGateFaults(gates: Readonly<Record<string, boolean>> = {})
   return Object.entries(gates).flatMap(([name, value]) => {
     const values = Object.hasOwn(possible, name) ? possible[name] : undefined
     if (values?.includes(value)) return []
-    const detail = values ? `only ${String(values[0])} is possible` : `unknown feature gate; there are ${Object.keys(possible).join(', ')}`
+    const detail = values
+      ? `only ${String(values[0])} is supported`
+      : `unknown feature gate (known gates: ${Object.keys(possible).join(', ')})`
     return [wrong(`featureGates[${name}]`, value, detail)]
   })
 }

@@ -65,7 +65,7 @@ export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: Joi
 export function validateAll(text: string, name: string, facts: MachineFacts): { warnings: readonly string[] } {
   const { kubeadm, kubelet, kubeProxy, endpoint, warnings } = readDocuments(text, name, { strict: true })
   if (!kubelet && !kubeProxy && !endpoint && Object.keys(kubeadm).length === 0)
-    throw badConfig(name, ['there is no document in it: kind and apiVersion are mandatory'])
+    throw badConfig(name, ['no document with kind and apiVersion found'])
   const faults = [
     ...(kubeadm.InitConfiguration ? named('InitConfiguration', initFaults(defaultInit(kubeadm.InitConfiguration, facts))) : []),
     ...(kubeadm.ClusterConfiguration ? named('ClusterConfiguration', clusterFaults(defaultCluster(kubeadm.ClusterConfiguration))) : []),
@@ -83,7 +83,7 @@ export function loadReset(source: ConfigSource): ResetConfiguration {
 
 /** A file that is for something else would else mean the defaults. */
 function assertGiven({ text, name }: ConfigSource, kinds: string): void {
-  if (text !== undefined) throw badConfig(name, [`there is no ${kinds} in it`])
+  if (text !== undefined) throw badConfig(name, [`no ${kinds} document found`])
 }
 
 function read({ text, name }: ConfigSource): Documents {

@@ -15,8 +15,9 @@ export function cidrList(text: string, path: string, judge: (cidr: Cidr, part: s
     const cidr = cidrs[at]
     return cidr ? judge(cidr, part) : [wrong(path, part, 'must be a CIDR such as 10.244.0.0/16')]
   })
-  if (parts.length > 2) faults.push(wrong(path, text, 'expected one (IPv4 or IPv6) CIDR or two of different families'))
-  if (parts.length === 2 && cidrs[0]?.family === cidrs[1]?.family) faults.push(wrong(path, text, 'expected one CIDR of each family'))
+  if (parts.length > 2) faults.push(wrong(path, text, 'must be one CIDR, or one IPv4 CIDR and one IPv6 CIDR'))
+  if (parts.length === 2 && cidrs[0]?.family === cidrs[1]?.family)
+    faults.push(wrong(path, text, 'two CIDRs must be one IPv4 CIDR and one IPv6 CIDR'))
   return faults
 }
 
@@ -24,7 +25,9 @@ export function endpointFaults({ advertiseAddress, bindPort }: ApiEndpoint, path
   const ip = parseIp(advertiseAddress)
   const unusable = !ip || advertiseAddress === '0.0.0.0' || advertiseAddress === '::' || isLoopback(advertiseAddress)
   return [
-    ...(unusable ? [wrong(`${path}.advertiseAddress`, advertiseAddress, 'must be an address of this machine that others reach')] : []),
+    ...(unusable
+      ? [wrong(`${path}.advertiseAddress`, advertiseAddress, 'must be an IP address of this host that other nodes can reach')]
+      : []),
     ...(bindPort >= 1 && bindPort <= 65_535 ? [] : [wrong(`${path}.bindPort`, bindPort, 'must be a port from 1 to 65535')]),
   ]
 }
@@ -57,7 +60,7 @@ export function argFaults(args: readonly Arg[] | undefined, path: string): Field
 export function keyFaults(key: string | undefined, path: string): FieldError[] {
   return key === undefined || certificateKeyPattern.test(key)
     ? []
-    : [wrong(path, '<hidden>', 'must be the hex of a 32-byte key, as "quorate certs certificate-key" prints it')]
+    : [wrong(path, '<hidden>', 'must be a hex-encoded 32-byte key, such as the output of "quorate certs certificate-key"')]
 }
 
 export function oneOf(path: string, value: string, supported: readonly string[]): FieldError[] {

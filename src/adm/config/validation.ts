@@ -73,9 +73,7 @@ export function clusterFaults(cluster: ClusterConfiguration): FieldError[] {
 function versionFaults(version: string): FieldError[] {
   const [, minor] = /^v?1\.(\d+)(\.\d+)?/.exec(version) ?? []
   if (minor === undefined) return [wrong('kubernetesVersion', version, 'must be a version such as v1.36.0')]
-  return Number(minor) < minorVersionMin
-    ? [wrong('kubernetesVersion', version, `only clusters of a version >= 1.${minorVersionMin}.0 are made`)]
-    : []
+  return Number(minor) < minorVersionMin ? [wrong('kubernetesVersion', version, `must be 1.${minorVersionMin}.0 or later`)] : []
 }
 
 function serviceFaults(text: string): FieldError[] {
@@ -96,9 +94,9 @@ function podFaults(text: string | undefined): FieldError[] {
   if (text === undefined) return []
   return cidrList(text, path, (cidr, part) => {
     const mask = nodeMask[cidr.family]
-    if (cidr.prefix > mask) return [wrong(path, part, `the size of the pod subnet is smaller than that of a node (/${mask})`)]
+    if (cidr.prefix > mask) return [wrong(path, part, `the pod subnet is smaller than the range allocated to each node (/${mask})`)]
     return cidr.family === 'IPv6' && mask - cidr.prefix > 16
-      ? [wrong(path, part, 'the pod subnet is too large: at most 65536 nodes fit')]
+      ? [wrong(path, part, 'the pod subnet is too large: it must not contain more than 65536 node ranges')]
       : []
   })
 }
@@ -114,15 +112,15 @@ function etcdFaults({ local, external }: ClusterConfiguration['etcd']): FieldErr
   const given: Partial<ExternalEtcd> = external ?? {}
   const { caFile, certFile, keyFile } = given
   const endpoints = given.endpoints ?? []
-  const faults = endpoints.length === 0 ? [required(`${path}.endpoints`, 'at least one endpoint of etcd')] : []
+  const faults = endpoints.length === 0 ? [required(`${path}.endpoints`, 'specify at least one etcd endpoint')] : []
   for (const [at, endpoint] of endpoints.entries()) {
     if (!URL.canParse(endpoint) || !/^https?:/.test(endpoint))
       faults.push(wrong(`${path}.endpoints[${at}]`, endpoint, 'must be a URL such as https://10.0.0.1:2379'))
   }
   const secure = endpoints.some((endpoint) => endpoint.startsWith('https:'))
-  if (secure && !caFile) faults.push(required(`${path}.caFile`, 'TLS needs it'))
+  if (secure && !caFile) faults.push(required(`${path}.caFile`, 'required for https endpoints'))
   if (Boolean(certFile) !== Boolean(keyFile))
-    faults.push(required(`${path}.${certFile ? 'keyFile' : 'certFile'}`, 'certFile and keyFile come together'))
+    faults.push(required(`${path}.${certFile ? 'keyFile' : 'certFile'}`, 'certFile and keyFile must be set together'))
   for (const [name, file] of Object.entries({ caFile, certFile, keyFile }))
     if (file && !file.startsWith('/')) faults.push(wrong(`${path}.${name}`, file, 'path is not absolute'))
   return faults
@@ -131,52 +129,53 @@ function etcdFaults({ local, external }: ClusterConfiguration['etcd']): FieldErr
 function discoveryFaults({ bootstrapToken, file, tlsBootstrapToken }: Discovery): FieldError[] {
   const path = 'discovery'
   if (bootstrapToken && file) return [{ path, reason: 'FieldValueInvalid', detail: 'bootstrapToken and file cannot both be set' }]
-  if (!bootstrapToken && !file) return [{ path, reason: 'FieldValueRequired', detail: 'set bootstrapToken or file' }]
+  if (!bootstrapToken && !file) return [{ path, reason: 'FieldValueRequired', detail: 'either bootstrapToken or file must be set' }]
   const faults: FieldError[] = []
-  if (file && !file.kubeConfigPath) faults.push(required(`${path}.file.kubeConfigPath`, 'a kubeconfig file or URL'))
+  if (file && !file.kubeConfigPath) faults.push(required(`${path}.file.kubeConfigPath`, 'specify the path of a kubeconfig file'))
   if (bootstrapToken) {
     const { token, apiServerEndpoint, caCertHashes = [], unsafeSkipCAVerification } = bootstrapToken
     const at = `${path}.bootstrapToken`
-    if (!tokenPattern.test(token ?? '')) faults.push(wrong(`${at}.token`, '<hidden>', 'must be like [a-z0-9]{6}.[a-z0-9]{16}'))
+    if (!tokenPattern.test(token ?? '')) faults.push(wrong(`${at}.token`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
     faults.push(...hostPortFaults(apiServerEndpoint ?? '', `${at}.apiServerEndpoint`, { port: true }))
     for (const [index, hash] of caCertHashes.entries())
-      if (!hashPattern.test(hash)) faults.push(wrong(`${at}.caCertHashes[${index}]`, hash, 'must be sha256: and 64 hex digits'))
+      if (!hashPattern.test(hash))
+        faults.push(wrong(`${at}.caCertHashes[${index}]`, hash, 'must be "sha256:" followed by 64 hexadecimal digits'))
     if (caCertHashes.length === 0 && !unsafeSkipCAVerification)
       faults.push(
         required(
           `${at}.caCertHashes`,
-          'using token-based discovery without caCertHashes can be unsafe: set unsafeSkipCAVerification to continue',
+          'using token-based discovery without caCertHashes can be unsafe. Pass --discovery-token-ca-cert-hash, or set unsafeSkipCAVerification (--discovery-token-unsafe-skip-ca-verification) to continue without it',
         ),
       )
   }
   if (tlsBootstrapToken && !tokenPattern.test(tlsBootstrapToken))
-    faults.push(wrong(`${path}.tlsBootstrapToken`, '<hidden>', 'must be like [a-z0-9]{6}.[a-z0-9]{16}'))
+    faults.push(wrong(`${path}.tlsBootstrapToken`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
   return faults
 }
 
 export function tokenFaults({ token, usages: given, groups, ttl, expires }: BootstrapToken, path: string): FieldError[] {
   const faults: FieldError[] = []
   // One that is not given is made later.
-  if (token && !tokenPattern.test(token)) faults.push(wrong(`${path}.token`, '<hidden>', 'must be like [a-z0-9]{6}.[a-z0-9]{16}'))
+  if (token && !tokenPattern.test(token)) faults.push(wrong(`${path}.token`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
   for (const [at, usage] of given.entries()) faults.push(...oneOf(`${path}.usages[${at}]`, usage, usages))
   for (const [at, group] of groups.entries())
-    if (!groupPattern.test(group)) faults.push(wrong(`${path}.groups[${at}]`, group, 'must begin with system:bootstrappers:'))
+    if (!groupPattern.test(group)) faults.push(wrong(`${path}.groups[${at}]`, group, 'must start with "system:bootstrappers:"'))
   if (groups.length > 0 && !given.includes('authentication'))
     faults.push(wrong(`${path}.groups`, groups, 'token groups cannot be specified unless --usages includes "authentication"'))
   if (ttl && expires) faults.push(wrong(`${path}.expires`, expires, 'ttl and expires are mutually exclusive'))
-  if (expires && Number.isNaN(Date.parse(expires))) faults.push(wrong(`${path}.expires`, expires, 'must be a time of RFC 3339'))
+  if (expires && Number.isNaN(Date.parse(expires))) faults.push(wrong(`${path}.expires`, expires, 'must be an RFC 3339 timestamp'))
   return faults
 }
 
 function registrationFaults({ name, criSocket, taints = [], imagePullPolicy, kubeletExtraArgs }: NodeRegistration): FieldError[] {
   const path = 'nodeRegistration'
   return [
-    ...(isSubdomain(name) ? [] : [wrong(`${path}.name`, name, 'must be a DNS-1123 subdomain in lower case')]),
+    ...(isSubdomain(name) ? [] : [wrong(`${path}.name`, name, 'must be a lowercase DNS-1123 subdomain')]),
     ...(/^(unix|npipe):\/\//.test(criSocket) || criSocket.startsWith('/')
       ? []
       : [wrong(`${path}.criSocket`, criSocket, 'must be a URL such as unix:///run/containerd/containerd.sock')]),
     ...taints.flatMap(({ key, effect }, at) =>
-      key && effect ? [] : [wrong(`${path}.taints[${at}]`, { key, effect }, 'a taint has a key and an effect')],
+      key && effect ? [] : [wrong(`${path}.taints[${at}]`, { key, effect }, 'must have a key and an effect')],
     ),
     ...oneOf(`${path}.imagePullPolicy`, imagePullPolicy, pullPolicies),
     ...argFaults(kubeletExtraArgs, `${path}.kubeletExtraArgs`),

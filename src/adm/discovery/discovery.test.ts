@@ -100,7 +100,7 @@ describe('discovery by token', () => {
     const made = deps([{ kubeconfig: kubeconfig(caPem) }])
     const found = expect(discover(by(), '10s', made)).rejects.toMatchObject({
       code: 'DiscoveryTimeout',
-      message: expect.stringContaining('token id "abcdef" is not (or no longer) known'),
+      message: expect.stringContaining('token ID "abcdef" is not valid for this cluster, or the token has expired'),
       remedy: expect.stringContaining('--print-join-command'),
     })
     await made.clock.advance(15_000)
@@ -111,7 +111,7 @@ describe('discovery by token', () => {
     const answers = deps([await info(caPem)], 12 * 60_000)
     await expect(discover(by([authorityHash(caPem)]), '5m0s', answers)).rejects.toMatchObject({
       code: 'ClockSkew',
-      message: 'the clock of this machine is 12 minutes behind that of the control plane',
+      message: 'the clock of this host is 12 minutes behind the clock of the control plane',
       remedy: expect.stringContaining('timedatectl set-ntp true'),
     })
     expect((await discover(by(), '5m0s', deps([await info(caPem)], -30_000))).skewMs).toBeCloseTo(30_000, -3)

@@ -35,14 +35,14 @@ const retryMs = 1_000
 const signatureMs = 30_000
 /** Kubernetes' signers date certificates back by so much. */
 const skewMsMax = 5 * 60_000
-export const skewRemedy = 'Set it, and keep it so: timedatectl set-ntp true (or: chronyc makestep).'
+export const skewRemedy = 'Synchronize the clock with "timedatectl set-ntp true" or "chronyc makestep".'
 const clusterInfoPath = '/api/v1/namespaces/kube-public/configmaps/cluster-info'
 
 /** Tries until the timeout ("5m0s"). Throws QuorateError with what stood in the way last. */
 export async function discover(discovery: Discovery, timeout: string, deps: DiscoveryDeps): Promise<FoundCluster> {
   if (discovery.file) return byFile(discovery.file.kubeConfigPath, deps)
   const token = discovery.bootstrapToken
-  if (!token) throw new QuorateError('BadUsage', 'neither a token nor a file tells where the cluster is')
+  if (!token) throw new QuorateError('BadUsage', 'cannot discover the cluster: no bootstrap token or discovery file was specified')
   const deadline = deps.clock.monotonic() + (parseDurationMs(timeout) ?? 0)
   let unknownSinceMs: number | undefined
   for (;;) {
@@ -54,7 +54,7 @@ export async function discover(discovery: Discovery, timeout: string, deps: Disc
       unknownSinceMs = error.code === 'TokenUnknown' ? (unknownSinceMs ?? deps.clock.monotonic()) : undefined
       if (unknownSinceMs !== undefined && deps.clock.monotonic() - unknownSinceMs >= signatureMs) throw error
       if (deps.clock.monotonic() >= deadline)
-        throw new QuorateError('DiscoveryTimeout', `the cluster was not found within ${timeout}: ${error.message}`, {
+        throw new QuorateError('DiscoveryTimeout', `could not discover the cluster within ${timeout}: ${error.message}`, {
           remedy: error.remedy,
           cause: error,
         })
@@ -78,7 +78,10 @@ async function byToken({ token, apiServerEndpoint, caCertHashes = [] }: ByToken,
   const pinned = pinnedCas(found.caPem, caCertHashes)
   // Whoever answered first may have been somebody else with the same text: now the connection itself proves it.
   const again = verified((await clusterInfo(deps.connect(server, pinned), server)).info, token)
-  if (again !== text) throw new QuorateError('ClusterInfoChanged', 'cluster-info has changed between two reads', { remedy: 'Try again.' })
+  if (again !== text)
+    throw new QuorateError('ClusterInfoChanged', 'the cluster-info ConfigMap changed during discovery', {
+      remedy: 'Run the command again.',
+    })
   return found
 }
 
@@ -92,20 +95,20 @@ function skewOf(date: string | undefined, clock: Clock): number {
 export function skewText(skewMs: number): string {
   const seconds = Math.round(Math.abs(skewMs) / 1000)
   const amount = seconds < 120 ? `${seconds} seconds` : `${Math.round(seconds / 60)} minutes`
-  return `the clock of this machine is ${amount} ${skewMs < 0 ? 'behind' : 'ahead of'} that of the control plane`
+  return `the clock of this host is ${amount} ${skewMs < 0 ? 'behind' : 'ahead of'} the clock of the control plane`
 }
 
 async function clusterInfo(transport: Transport, server: string): Promise<{ info: ConfigMap; date: string | undefined }> {
   try {
     const { status, body, headers } = await transport.request({ method: 'GET', path: clusterInfoPath })
     if (status === 200) return { info: JSON.parse(new TextDecoder().decode(body)) as ConfigMap, date: headers.date }
-    throw new NotYet('ClusterInfoMissing', `${server} answers ${status} when asked for kube-public/cluster-info`, {
-      remedy: 'Run "quorate init phase bootstrap-token" on a control plane.',
+    throw new NotYet('ClusterInfoMissing', `${server} returned HTTP ${status} for the ConfigMap kube-public/cluster-info`, {
+      remedy: 'Run "quorate init phase bootstrap-token" on a control plane node.',
     })
   } catch (error) {
     if (error instanceof NotYet) throw error
-    throw new NotYet('ClusterUnreachable', `${server} cannot be reached: ${messageOf(error)}`, {
-      remedy: 'See that the address is right, the control plane runs, and no firewall is between.',
+    throw new NotYet('ClusterUnreachable', `cannot connect to ${server}: ${messageOf(error)}`, {
+      remedy: 'Check that the address is correct, that the control plane is running, and that no firewall blocks the connection.',
     })
   } finally {
     await transport.close()
@@ -117,13 +120,13 @@ function verified({ data = {} }: ConfigMap, token: string): string {
   const [id = '', secret = ''] = token.split('.')
   const { kubeconfig } = data
   if (!kubeconfig)
-    throw new NotYet('ClusterInfoMissing', 'cluster-info has no kubeconfig', {
-      remedy: 'Run "quorate init phase bootstrap-token" on a control plane.',
+    throw new NotYet('ClusterInfoMissing', 'the cluster-info ConfigMap contains no kubeconfig', {
+      remedy: 'Run "quorate init phase bootstrap-token" on a control plane node.',
     })
   const signature = data[`jws-kubeconfig-${id}`]
   if (!signature)
-    throw new NotYet('TokenUnknown', `the token id "${id}" is not (or no longer) known to the cluster`, {
-      remedy: 'Make a new one on a control plane: "quorate token create --print-join-command".',
+    throw new NotYet('TokenUnknown', `token ID "${id}" is not valid for this cluster, or the token has expired`, {
+      remedy: 'To create a new token, run "quorate token create --print-join-command" on a control plane node.',
     })
   const [header = '', , given = ''] = signature.split('.')
   const content = Buffer.from(kubeconfig).toString('base64url')
@@ -132,9 +135,9 @@ function verified({ data = {} }: ConfigMap, token: string): string {
   if (actual.length !== expected.length || !timingSafeEqual(actual, expected))
     throw new QuorateError(
       'TokenWrong',
-      `the signature of cluster-info does not fit the token "${id}": its secret is wrong, or somebody stands between`,
+      `cannot verify the cluster-info signature with token "${id}": the token secret is wrong, or the connection is being intercepted`,
       {
-        remedy: 'Check the token, or make a new one: "quorate token create --print-join-command".',
+        remedy: 'Check the token. To create a new one, run "quorate token create --print-join-command" on a control plane node.',
       },
     )
   return kubeconfig
@@ -145,9 +148,14 @@ function pinnedCas(caPem: string, hashes: readonly string[]): string {
   const pinned = certificatesOfBundle(caPem).filter((ca) => hashes.some((hash) => hash.toLowerCase() === authorityHash(ca)))
   if (pinned.length > 0) return pinned.join('')
   const actual = authorityHash(caPem)
-  throw new QuorateError('AuthorityWrong', `the cluster's authority has the hash ${actual}, which is not among those that are trusted`, {
-    remedy: 'Compare with "quorate token create --print-join-command" on a control plane; if that differs, somebody stands between.',
-  })
+  throw new QuorateError(
+    'AuthorityWrong',
+    `the cluster CA has the hash ${actual}, which does not match any --discovery-token-ca-cert-hash`,
+    {
+      remedy:
+        'Run "quorate token create --print-join-command" on a control plane node to get the correct hash. If it differs from the hash in this error, the connection is being intercepted.',
+    },
+  )
 }
 
 async function byFile(file: string, deps: DiscoveryDeps): Promise<FoundCluster> {
@@ -168,7 +176,7 @@ function foundCluster(source: string, server: string | undefined, caPem = ''): F
   } catch {
     // Said below.
   }
-  throw new QuorateError('ClusterInfoUnusable', `${source} does not name a server and its authority`, {
-    remedy: 'Run "quorate init phase bootstrap-token" on a control plane.',
+  throw new QuorateError('ClusterInfoUnusable', `${source} does not contain an API server address and a CA certificate`, {
+    remedy: 'Run "quorate init phase bootstrap-token" on a control plane node.',
   })
 }

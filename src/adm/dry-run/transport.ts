@@ -19,7 +19,7 @@ export function dryTransport(inner: Transport | undefined, say: (line: string) =
       if (name && (answered?.status ?? 404) === 404) return answer(200, { metadata: { name: decodeURIComponent(name) } })
       return answered ?? answer(404, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', reason: 'NotFound', code: 404 })
     },
-    stream: (request) => (inner ? inner.stream(request) : Promise.reject(new Error('there is no cluster yet'))),
+    stream: (request) => (inner ? inner.stream(request) : Promise.reject(new Error('the cluster does not exist yet'))),
     close: async () => inner?.close(),
   }
 }

@@ -52,8 +52,8 @@ export function endpointFaultsOf(
   if (virtualIP === undefined) return []
   const path = 'virtualIP'
   if (parseIp(virtualIP)?.family !== 'IPv4') return [wrong(path, virtualIP, 'must be an IPv4 address')]
-  if (virtualIP === advertiseAddress) return [wrong(path, virtualIP, 'must not be the address of a machine')]
+  if (virtualIP === advertiseAddress) return [wrong(path, virtualIP, 'must be an unused address, not the address of this host')]
   const port = portOf(controlPlaneEndpoint) ?? bindPort
   // The API servers themselves answer at the address.
-  return port === bindPort ? [] : [wrong(path, virtualIP, `needs a controlPlaneEndpoint with the port of the API servers, ${bindPort}`)]
+  return port === bindPort ? [] : [wrong(path, virtualIP, `requires controlPlaneEndpoint to use the API server port, ${bindPort}`)]
 }

@@ -35,10 +35,10 @@ describe('where etcd is', () => {
   })
 
   it('is to be said where nothing tells, with certificates that are there and belong together', () => {
-    expect(() => etcdAccess({}, files)).toThrow(/nothing on this machine says where etcd is/)
+    expect(() => etcdAccess({}, files)).toThrow(/cannot find the etcd endpoints/)
     expect(etcdAccess({ endpoints: ['http://a:2379'] }, files)).toEqual({ endpoints: ['http://a:2379'] })
-    expect(() => etcdAccess({ endpoints: ['a:2379'], cacert: '/nowhere' }, files)).toThrow(/\/nowhere is not there/)
-    expect(() => etcdAccess({ endpoints: ['a:2379'], cert: `${pki}/etcd/ca.crt` }, files)).toThrow(/--cert and --key come together/)
-    expect(() => etcdAccess({ endpoints: ['ftp://a'] }, files)).toThrow(/ftp:\/\/a is no address/)
+    expect(() => etcdAccess({ endpoints: ['a:2379'], cacert: '/nowhere' }, files)).toThrow(/\/nowhere does not exist/)
+    expect(() => etcdAccess({ endpoints: ['a:2379'], cert: `${pki}/etcd/ca.crt` }, files)).toThrow(/--cert and --key must be used together/)
+    expect(() => etcdAccess({ endpoints: ['ftp://a'] }, files)).toThrow(/ftp:\/\/a is not a valid etcd URL/)
   })
 })

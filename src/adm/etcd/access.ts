@@ -26,11 +26,16 @@ export function etcdAccess(flags: EtcdAccessFlags, files: NodeFiles): EtcdAccess
   const found = ofApiServer(files) ?? ofMember(files)
   const endpoints = (flags.endpoints ?? found?.endpoints ?? []).map((each) => (each.includes('://') ? each : `https://${each}`))
   if (endpoints.length === 0)
-    throw new QuorateError('EtcdUnknown', `nothing on this machine says where etcd is: there is no manifest in ${manifestDirectory}`, {
-      remedy: 'Run this on a control plane, or give --endpoints https://HOST:2379 --cacert FILE --cert FILE --key FILE.',
-    })
+    throw new QuorateError(
+      'EtcdUnknown',
+      `cannot find the etcd endpoints: ${manifestDirectory} contains no kube-apiserver or etcd manifest`,
+      {
+        remedy: 'Run this command on a control plane node, or pass --endpoints https://HOST:2379 --cacert FILE --cert FILE --key FILE.',
+      },
+    )
   const wrong = endpoints.find((url) => !URL.canParse(url) || !/^https?:/.test(url))
-  if (wrong) throw new QuorateError('BadUsage', `--endpoints: ${wrong} is no address of etcd`, { remedy: 'Give https://HOST:2379.' })
+  if (wrong)
+    throw new QuorateError('BadUsage', `--endpoints: ${wrong} is not a valid etcd URL`, { remedy: 'Use the format https://HOST:2379.' })
   if (endpoints.every((url) => url.startsWith('http:'))) return { endpoints }
   // Certificates belong together: some that were given and some that were found would only confuse.
   const isGiven = [flags.cacert, flags.cert, flags.key].some((file) => file !== undefined)
@@ -62,9 +67,9 @@ function tlsOf({ cacert, cert, key }: EtcdAccessFlags, files: NodeFiles): Channe
   const read = (flag: string, path: string) => {
     const text = files.read(path)
     if (text !== undefined) return text
-    throw new QuorateError('CertificateMissing', `${path} is not there`, { remedy: `Name another file by --${flag}.` })
+    throw new QuorateError('CertificateMissing', `${path} does not exist`, { remedy: `Specify a different file with --${flag}.` })
   }
-  if (Boolean(cert) !== Boolean(key)) throw new QuorateError('BadUsage', '--cert and --key come together')
+  if (Boolean(cert) !== Boolean(key)) throw new QuorateError('BadUsage', '--cert and --key must be used together')
   return {
     ...(cacert ? { ca: read('cacert', cacert) } : {}),
     ...(cert && key ? { cert: read('cert', cert), key: read('key', key) } : {}),

@@ -88,14 +88,15 @@ function memberState(
     raftTerm,
     raftIndex,
     ...(quotaBytes === undefined ? {} : { quotaBytes }),
-    ...(healthy ? {} : { fault: 'it has no leader' }),
+    ...(healthy ? {} : { fault: 'the member has no leader' }),
     lag: Math.max(0, indexMax - raftAppliedIndex),
   }
 }
 
-/** One sentence: what the cluster bears. */
+/** Describes whether the cluster has quorum and how many member failures it can tolerate. */
 export function quorumText({ quorum: { voters, needed, healthy, margin } }: EtcdClusterState): string {
   const count = `${healthy} of ${voters} voting ${voters === 1 ? 'member' : 'members'} healthy, ${needed} needed`
-  if (margin < 0) return `No quorum: ${count}. Nothing can be written.`
-  return `Quorum: ${count}; ${margin === 0 ? 'none may be lost' : `${margin} more may be lost`}.`
+  if (margin < 0) return `No quorum: ${count}. etcd cannot accept writes.`
+  if (margin === 0) return `Quorum: ${count}. etcd cannot tolerate a member failure.`
+  return `Quorum: ${count}. etcd can tolerate ${margin} member ${margin === 1 ? 'failure' : 'failures'}.`
 }

@@ -6,7 +6,7 @@ import { memberServicePath, type OwnMember } from './own-member.js'
 
 export const etcdSpec: ServiceSpec = {
   name: 'etcd',
-  description: 'etcd: the key-value store of Kubernetes clusters',
+  description: 'etcd: the key-value store for Kubernetes',
   component: 'etcd-host',
   args: [],
   flags: { path: memberServicePath, variable: 'ETCD_ARGS' },

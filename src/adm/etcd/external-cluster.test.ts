@@ -47,7 +47,7 @@ it('a machine takes its directory in once, and its member is told of the others'
   expect(member?.flag('initial-cluster')).toBe('etcd-1=https://10.0.0.21:2380,etcd-2=https://10.0.0.22:2380,etcd-3=https://10.0.0.23:2380')
   files.write('/var/lib/etcd/member/wal/0.wal', '')
   expect(() => installMember('/out/etcd-3', { files, version })).toThrow(/\/var\/lib\/etcd is not empty/)
-  expect(() => installMember('/out', { files, version })).toThrow(/is no directory of a member/)
+  expect(() => installMember('/out', { files, version })).toThrow(/is not an etcd member directory/)
 })
 
 it('a member that is there gets new certificates of the same authority, and stays who it is', async () => {

@@ -110,15 +110,17 @@ export interface Installed {
 export function installMember(directory: string, { files, version }: { files: NodeFiles; version: EtcdVersion }): Installed {
   const text = files.read(join(directory, memberFile))
   if (text === undefined)
-    throw new QuorateError('BadUsage', `${directory} is no directory of a member: it has no ${memberFile}`, {
-      remedy: 'Copy here what "quorate etcd create" has made for this machine.',
+    throw new QuorateError('BadUsage', `${directory} is not an etcd member directory: it contains no ${memberFile}`, {
+      remedy: 'Copy the directory that "quorate etcd create" generated for this host, and pass its path.',
     })
   const member = parseYamlFile(text, join(directory, memberFile), { isVerbatim: () => true })
   const { name, address, initialCluster } = member as unknown as MemberDocument
   const hasData = files.list(dataDir).length > 0
   const renewed = hasData && ownMember(files)?.flag('name') === name
   if (hasData && !renewed)
-    throw new QuorateError('DataPresent', `${dataDir} is not empty`, { remedy: "It holds another member's data: move it away." })
+    throw new QuorateError('DataPresent', `${dataDir} is not empty`, {
+      remedy: 'The directory contains the data of another etcd member. Move the data elsewhere, then run the command again.',
+    })
   const source = join(directory, 'pki/etcd')
   for (const file of files.list(source))
     files.write(`${pkiDir}/etcd/${file}`, files.read(join(source, file)) ?? '', file.endsWith('.crt') ? 0o644 : 0o600)

@@ -27,7 +27,7 @@ export function memberPlace({ flag }: OwnMember): { name: string; peerUrl: strin
   const required = (name: string) => {
     const value = flag(name)
     if (value !== undefined) return value
-    throw new QuorateError('EtcdUnknown', `the etcd member of this machine has no flag --${name}`)
+    throw new QuorateError('EtcdUnknown', `the etcd member on this host is configured without --${name}`)
   }
   return {
     name: required('name'),
@@ -44,8 +44,8 @@ export async function stopMember({ member, service, clock, survey }: MemberMachi
   for (const deadline = clock.monotonic() + endTimeoutMs; clock.monotonic() < deadline; await clock.sleep(pollMs))
     if (!(await answers(clientUrl, survey))) return
   await service.start()
-  throw new QuorateError('EtcdRuns', `etcd still answers at ${clientUrl}: something else than this package runs it`, {
-    remedy: 'Stop it by what has started it (crictl stop, systemctl stop), then run this again.',
+  throw new QuorateError('EtcdRuns', `etcd is still running at ${clientUrl}: it is not managed by Quorate`, {
+    remedy: 'Stop etcd with the tool that started it, such as "crictl stop" or "systemctl stop". Then run the command again.',
   })
 }
 
@@ -71,8 +71,8 @@ export async function startMember({ member, service, clock, survey }: MemberMach
       return await client.prove()
     } catch (error) {
       if (clock.monotonic() < deadline) continue
-      throw new QuorateError('EtcdDown', `etcd does not serve at ${clientUrl} after ${startTimeoutMs / 1000} s`, {
-        remedy: `See ${service.logs}, and the logs of the static pods below /var/log/pods.`,
+      throw new QuorateError('EtcdDown', `etcd at ${clientUrl} did not become ready within ${startTimeoutMs / 1000}s`, {
+        remedy: `Check the output of "${service.logs}" and the static pod logs in /var/log/pods.`,
         cause: error,
       })
     } finally {

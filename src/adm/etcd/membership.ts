@@ -27,7 +27,7 @@ export async function memberEndpoints(client: Client): Promise<string[]> {
 export function connectMembers(endpoints: readonly string[], files: NodeFiles, certificatesDir: string, clock: Clock): EtcdMembers {
   const read = (file: string) => {
     const text = files.read(`${certificatesDir}/etcd/${file}`)
-    if (text === undefined) throw new QuorateError('CertificateMissing', `${certificatesDir}/etcd/${file} is not there`)
+    if (text === undefined) throw new QuorateError('CertificateMissing', `${certificatesDir}/etcd/${file} does not exist`)
     return text
   }
   const tls = { ca: read('ca.crt'), cert: read('healthcheck-client.crt'), key: read('healthcheck-client.key') }
@@ -63,9 +63,9 @@ export async function promoteMember(members: EtcdMembers, id: string, timeout: s
       if (clock.monotonic() >= deadline)
         throw new QuorateError(
           'MemberNotPromoted',
-          `the etcd member of this machine has not caught up within ${timeout}: ${messageOf(error)}`,
+          `the etcd member on this host did not catch up with the leader within ${timeout}: ${messageOf(error)}`,
           {
-            remedy: 'See its log below /var/log/pods/kube-system_etcd-*, and whether the other members reach it on port 2380.',
+            remedy: 'Check its log in /var/log/pods/kube-system_etcd-*, and check that the other members can reach this host on port 2380.',
             cause: error,
           },
         )

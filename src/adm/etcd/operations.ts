@@ -24,7 +24,7 @@ export async function saveSnapshot(path: string, options: SurveyOptions): Promis
   const best = state.members
     .filter(({ raftIndex }) => raftIndex !== undefined)
     .toSorted((a, b) => Number(b.healthy) - Number(a.healthy) || (a.lag ?? 0) - (b.lag ?? 0) || order[a.role] - order[b.role])[0]
-  if (!best) throw new QuorateError('EtcdUnreachable', 'no member of etcd answers')
+  if (!best) throw new QuorateError('EtcdUnreachable', 'no etcd member is reachable')
   const beside = `${path}.part`
   const client = memberClient(best.endpoints[0] ?? '', options)
   try {
@@ -41,7 +41,7 @@ export async function saveSnapshot(path: string, options: SurveyOptions): Promis
   } catch (error) {
     rmSync(beside, { force: true })
     if (error instanceof QuorateError) throw error
-    throw new QuorateError('SnapshotFailed', `the snapshot of ${best.name} failed: ${memberFault(error)}`, { cause: error })
+    throw new QuorateError('SnapshotFailed', `cannot save a snapshot from member ${best.name}: ${memberFault(error)}`, { cause: error })
   } finally {
     client.close()
   }
@@ -51,7 +51,7 @@ function openFile(path: string): number {
   try {
     return openSync(path, 'w', 0o600)
   } catch (error) {
-    throw new QuorateError('FileUnwritable', `${path} cannot be written: ${messageOf(error)}`, { cause: error })
+    throw new QuorateError('FileUnwritable', `cannot write ${path}: ${messageOf(error)}`, { cause: error })
   }
 }
 
@@ -72,7 +72,7 @@ export async function defragment(
   for (const [at, { name, endpoints, fault, dbSizeBytes: beforeBytes }] of order.entries()) {
     const client = memberClient(endpoints[0] ?? '', options)
     try {
-      if (beforeBytes === undefined) throw new QuorateError('EtcdUnreachable', fault ?? 'it does not answer')
+      if (beforeBytes === undefined) throw new QuorateError('EtcdUnreachable', fault ?? 'the member is unreachable')
       // A member waits only for a cut that it was asked for, and none can be asked for twice: so each has a revision of its own.
       if (isFull) await client.compact(present - (order.length - 1 - at))
       await client.defragment()
@@ -101,11 +101,15 @@ export async function moveLeader(target: string | undefined, options: SurveyOpti
   const wanted = target === undefined ? undefined : hexId(findMember(membersOf(answers), target).id)
   const next = wanted === undefined ? followers.toSorted((a, b) => (a.lag ?? 0) - (b.lag ?? 0))[0] : members.find(({ id }) => id === wanted)
   if (next === leader) return { from: leader.name, to: leader.name }
-  if (members.length === 1) throw new QuorateError('NoFollower', `${leader.name} is the only member: there is nobody to hand over to`)
+  if (members.length === 1) throw new QuorateError('NoFollower', `cannot transfer leadership: ${leader.name} is the only member`)
   if (!next || !followers.includes(next))
-    throw new QuorateError('NoFollower', `${next?.name ?? 'no member'} can lead: it must vote, answer and have a leader`, {
-      remedy: 'See "quorate etcd status".',
-    })
+    throw new QuorateError(
+      'NoFollower',
+      `cannot transfer leadership${next ? ` to ${next.name}` : ''}: the new leader must be a healthy voting member`,
+      {
+        remedy: 'Run "quorate etcd status" to check the members.',
+      },
+    )
   const client = memberClient(leader.endpoints[0] ?? '', options)
   try {
     await client.moveLeader(String(BigInt(`0x${next.id}`)))
@@ -116,8 +120,8 @@ export async function moveLeader(target: string | undefined, options: SurveyOpti
 }
 
 function noLeader(margin: number): QuorateError {
-  return new QuorateError('NoQuorum', `etcd has no leader${margin < 0 ? ': its quorum is gone' : ' just now'}`, {
-    remedy: 'See "quorate etcd status"; docs/etcd.md says how a lost quorum is restored.',
+  return new QuorateError('NoQuorum', `etcd has no leader${margin < 0 ? ' because it has lost quorum' : ' at the moment'}`, {
+    remedy: 'Run "quorate etcd status" to check the members. To recover from a loss of quorum, see docs/etcd.md.',
   })
 }
 
@@ -142,8 +146,8 @@ export function findMember(members: readonly EtcdMember[], target: string): Etcd
   const isUnknown = found.length === 0
   throw new QuorateError(
     isUnknown ? 'TargetUnknown' : 'TargetAmbiguous',
-    `there is ${isUnknown ? 'no' : 'more than one'} member ${target}`,
-    { remedy: `Members: ${known}.` },
+    `${isUnknown ? 'no' : 'more than one'} etcd member matches "${target}"`,
+    { remedy: `Specify the name or ID of one of these members: ${known}.` },
   )
 }
 

@@ -22,18 +22,18 @@ export async function rejoinCluster(machine: MemberMachine, timeout: string): Pr
   await changeMembers(options, async (members, known) => {
     // While it still counts: of two members the other one could not do it alone.
     for (const old of known.filter((each) => isOwn(each, peerUrl))) await members.remove(old.id)
-    say('[rejoin] Stopping the member of this machine, and its control plane')
+    say('[rejoin] Stopping the etcd member and any control plane components on this host')
     await stopMember(machine)
     const aside = setDataAside(machine)
-    if (aside.path) say(`[rejoin] Its data from before is kept in ${aside.path}`)
+    if (aside.path) say(`[rejoin] Moved the previous etcd data to ${aside.path}`)
     const { own, others: rest } = await addMember(members, peerUrl, { timeout, clock })
     const peers = rest.filter((each) => each.name !== '' && !isOwn(each, peerUrl)).map((each) => `${each.name}=${each.peerUrls[0] ?? ''}`)
     setMemberFlags(machine, { 'initial-cluster': [...peers, `${name}=${peerUrl}`].join(','), 'initial-cluster-state': 'existing' })
-    say('[rejoin] Starting it as a new member, and waiting until it may vote')
+    say('[rejoin] Starting etcd as a learner and waiting for its promotion to a voting member')
     await machine.service.start()
     await promoteMember(members, own.id, timeout, clock)
   })
-  say(`[rejoin] ${name} is a member of the cluster again`)
+  say(`[rejoin] ${name} has rejoined the etcd cluster`)
 }
 
 function isOwn({ peerUrls }: EtcdMember, peerUrl: string): boolean {
@@ -60,9 +60,9 @@ async function otherMembers(survey: SurveyOptions, ownUrl: string): Promise<stri
   throw new QuorateError(
     found.length === 0 ? 'NoQuorum' : 'ClustersDiffer',
     found.length === 0
-      ? 'no other member of etcd answers and has a leader'
-      : `the members are of different clusters: ${found.map((urls) => urls.join(', ')).join('; ')}`,
-    { remedy: 'Name a member of the cluster to join: --endpoints https://HOST:2379.' },
+      ? 'cannot find another etcd member that is reachable and has a leader'
+      : `the endpoints belong to different etcd clusters: ${found.map((urls) => urls.join(', ')).join('; ')}`,
+    { remedy: 'Specify a member of the cluster to join with --endpoints https://HOST:2379.' },
   )
 }
 
@@ -74,7 +74,7 @@ function isLocal(url: string, ownUrl: string): boolean {
 function assertQuorumWithout({ members }: EtcdClusterState, ownUrl: string): void {
   const others = members.filter(({ endpoints, role }) => role !== 'learner' && !endpoints.includes(ownUrl))
   if (others.length > 0 && remainingLosses(others.length, others.filter(({ healthy }) => healthy).length) >= 0) return
-  throw new QuorateError('NoQuorum', 'the other members have no quorum without this one: its data is needed', {
-    remedy: 'Bring another member back first: "quorate etcd status".',
+  throw new QuorateError('NoQuorum', 'cannot discard the data of this etcd member: the other members have no quorum without it', {
+    remedy: 'Recover another member first. Run "quorate etcd status" to see which members are down.',
   })
 }

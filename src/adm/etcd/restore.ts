@@ -35,12 +35,16 @@ export async function restoreCluster(machine: MemberMachine, options: RestoreOpt
   const tool = restoreTool()
   const state = await livingCluster(machine)
   if (state && state.quorum.margin >= 0 && !options.force)
-    throw new QuorateError('ClusterAlive', `etcd has its quorum: what was written after revision ${info.revision} would be lost`, {
-      remedy: 'To go back to the snapshot all the same: --force.',
-    })
+    throw new QuorateError(
+      'ClusterAlive',
+      `etcd still has quorum, and restoring the snapshot would discard all writes after revision ${info.revision}`,
+      {
+        remedy: 'To restore the snapshot anyway, pass --force.',
+      },
+    )
   // Else they would go on beside the restored cluster, as one of their own.
   if (state && state.quorum.margin >= 0) await removeOthers(machine, state)
-  say('[restore] Stopping the member of this machine, and its control plane')
+  say('[restore] Stopping the etcd member and any control plane components on this host')
   await stopMember(machine)
   const { name, peerUrl, dataDir } = memberPlace(member)
   const aside = setDataAside(machine)
@@ -57,14 +61,18 @@ export async function restoreCluster(machine: MemberMachine, options: RestoreOpt
   } catch (error) {
     aside.undo()
     await machine.service.start()
-    throw new QuorateError('RestoreFailed', `${tool.program} snapshot restore failed; the old data is in place again: ${lastLine(error)}`, {
-      cause: error,
-    })
+    throw new QuorateError(
+      'RestoreFailed',
+      `"${tool.program} snapshot restore" failed, so the previous data was put back: ${lastLine(error)}`,
+      {
+        cause: error,
+      },
+    )
   } finally {
     rmSync(restored, { recursive: true, force: true })
   }
-  if (aside.path) say(`[restore] The data from before is kept in ${aside.path}`)
-  say('[restore] Starting the member')
+  if (aside.path) say(`[restore] Moved the previous etcd data to ${aside.path}`)
+  say('[restore] Starting the etcd member')
   await startMember(machine)
   return info
 }
@@ -80,7 +88,7 @@ async function removeOthers({ survey, member, say, clock }: MemberMachine, state
   await changeMembers(survey, async (members, known) => {
     const others = known.filter(({ peerUrls }) => !peerUrls.includes(peerUrl))
     for (const { id, name } of others.toSorted((a, b) => Number(lives(a)) - Number(lives(b)))) {
-      say(`[restore] Taking ${name || 'an unstarted member'} out of the present cluster, so that it stops`)
+      say(`[restore] Removing ${name || 'an unstarted member'} from the current etcd cluster to stop it`)
       // The one that is asked may be the one that goes, and its answer with it.
       const remove = async () => ((await members.list()).some((each) => each.id === id) ? members.remove(id) : undefined)
       await insist(remove, clock, removalTimeoutMs)

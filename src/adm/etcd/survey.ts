@@ -37,9 +37,9 @@ export async function findMembers(options: SurveyOptions): Promise<EtcdMember[]>
   }
   const own = options.ownFault?.()
   if (own !== undefined) faults.push(own)
-  throw new QuorateError('EtcdUnreachable', `no member of etcd answers:\n  ${faults.join('\n  ')}`, {
+  throw new QuorateError('EtcdUnreachable', `no etcd member is reachable:\n  ${faults.join('\n  ')}`, {
     remedy:
-      'Does it run (docs/etcd.md says what to do when not)? Other members: --endpoints https://HOST:2379,...; certificates: --cacert, --cert, --key.',
+      'Check that etcd is running (see docs/etcd.md). To try other members, pass --endpoints https://HOST:2379. To use other certificates, pass --cacert, --cert and --key.',
   })
 }
 
@@ -48,7 +48,7 @@ export async function surveyMembers(options: SurveyOptions): Promise<MemberAnswe
 }
 
 async function ask(member: EtcdMember, options: SurveyOptions): Promise<MemberAnswer> {
-  if (member.clientUrls.length === 0) return { member, fault: 'it has never started' }
+  if (member.clientUrls.length === 0) return { member, fault: 'the member has never started' }
   const faults: string[] = []
   for (const url of member.clientUrls) {
     const client = memberClient(url, options)

@@ -30,8 +30,8 @@ export async function pullImages(
   try {
     for (const image of images) {
       await client.pullImage(image).catch((error: unknown) => {
-        throw new QuorateError('PullFailed', `the image ${image} cannot be pulled: ${messageOf(error)}`, {
-          remedy: 'See that the container runtime runs (--cri-socket) and that it reaches the registry (--image-repository).',
+        throw new QuorateError('PullFailed', `cannot pull image ${image}: ${messageOf(error)}`, {
+          remedy: 'Check that the container runtime is running (--cri-socket) and can reach the registry (--image-repository).',
           cause: error,
         })
       })

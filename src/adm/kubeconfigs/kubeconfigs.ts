@@ -121,8 +121,8 @@ function assertSameCluster(
   wanted: { server: string; ca: X509Certificate | undefined },
 ): void {
   const refuse = (why: string) =>
-    new QuorateError('KubeconfigUnusable', `the kubeconfig file ${path} exists already but ${why}`, {
-      remedy: 'Remove the file to have it made anew.',
+    new QuorateError('KubeconfigUnusable', `the kubeconfig file ${path} already exists but ${why}`, {
+      remedy: 'Remove the file so that Quorate generates a new one.',
     })
   let config: Config
   try {
@@ -137,7 +137,7 @@ function assertSameCluster(
   const ca =
     cluster['certificate-authority-data'] ??
     (caFile ? new EntryReader('cluster', entry, files.locate).read('certificate-authority', caFile) : '')
-  if (wanted.ca && !isSame(ca, wanted.ca)) throw refuse('has got the wrong CA cert')
+  if (wanted.ca && !isSame(ca, wanted.ca)) throw refuse('has the wrong CA certificate')
   if (cluster.server !== wanted.server) throw refuse(`has the API server URL ${cluster.server} instead of ${wanted.server}`)
 }
 

@@ -25,8 +25,8 @@ export async function userKubeconfigText(
 ): Promise<string> {
   const validMs = parseDurationMs(user.validityPeriod)
   if (!validMs || validMs < 0)
-    throw new QuorateError('BadUsage', `--validity-period: ${JSON.stringify(user.validityPeriod)} is no duration`, {
-      remedy: 'For example 720h.',
+    throw new QuorateError('BadUsage', `--validity-period: ${JSON.stringify(user.validityPeriod)} is not a positive duration`, {
+      remedy: 'Specify a duration such as 720h.',
     })
   if (user.token)
     return tokenKubeconfigText(

@@ -26,8 +26,8 @@ export interface ClusterClientOptions {
 export function clusterClient(files: NodeFiles, paths: readonly string[], options: ClusterClientOptions = {}): Client {
   const path = paths.find((each) => files.exists(each))
   if (path === undefined)
-    throw new QuorateError('KubeconfigMissing', `there is no kubeconfig ${paths.join(' or ')}`, {
-      remedy: 'Run this on a control plane, or name a kubeconfig by --kubeconfig.',
+    throw new QuorateError('KubeconfigMissing', `cannot find a kubeconfig file at ${paths.join(' or ')}`, {
+      remedy: 'Run this command on a control plane node, or specify a kubeconfig file with --kubeconfig.',
     })
   const access = readKubeconfig(files.locate(path), (file) => file)
   return accessClient(access, options)

@@ -6,7 +6,7 @@ import { QuorateError } from '../../base/errors.js'
 import type { MachineFacts } from '../config/defaults.js'
 import { servicePath } from '../service/machine-service.js'
 
-const etcdAdvice = 'Install etcd 3.4 or later (Debian, Ubuntu: apt-get install etcd-server), or use external etcd.'
+const etcdAdvice = 'Install etcd 3.4 or later ("apt-get install etcd-server" on Debian and Ubuntu), or use external etcd.'
 
 export function machineFacts(): MachineFacts {
   return { hostname: hostname(), address: defaultAddress() ?? '' }
@@ -44,7 +44,7 @@ export function machineEtcd(): EtcdVersion {
   try {
     output = execFileSync('etcd', ['--version'], { encoding: 'utf8', env, stdio: ['ignore', 'pipe', 'ignore'] })
   } catch (error) {
-    throw new QuorateError('EtcdMissing', `etcd cannot be run: ${(error as Error).message}`, { remedy: etcdAdvice })
+    throw new QuorateError('EtcdMissing', `cannot run etcd: ${(error as Error).message}`, { remedy: etcdAdvice })
   }
   return etcdVersionOf(output, 'etcd', etcdAdvice)
 }

@@ -23,8 +23,8 @@ const endpointPattern = /kube-apiserver\.advertise-address\.endpoint["']?\s*:\s*
 export function installedNode(files: NodeFiles, hostname: string): InstalledNode {
   const configuration = files.read(kubeletConfigPath)
   if (configuration === undefined)
-    throw new QuorateError('NotANode', `this machine is no node of a cluster: there is no ${kubeletConfigPath}`, {
-      remedy: 'Run this where "quorate init" or "quorate join" was run.',
+    throw new QuorateError('NotANode', `this host is not a cluster node: ${kubeletConfigPath} does not exist`, {
+      remedy: 'Run this command on a host that was set up with "quorate init" or "quorate join".',
     })
   const override = serviceFlags(kubeletSpec, files.read(kubeletFlagsPath)).find((flag) => flag.startsWith('--hostname-override='))
   const { containerRuntimeEndpoint = defaultCriSocket } = parseStoredConfig(configuration, kubeletConfigPath, 'KubeletConfiguration') as {

@@ -30,7 +30,7 @@ export async function waitForApi({ url, caPem, timeout, clock, logs, also }: Api
     while (clock.monotonic() < deadline) {
       try {
         const { status } = await transport.request({ method: 'GET', path: '/readyz', timeoutMs: requestTimeoutMs })
-        last = `the API server answers ${status}`
+        last = `the API server returned HTTP ${status}`
         if (status === 200) {
           await also?.()
           return clock.monotonic() - startedAtMs
@@ -44,6 +44,6 @@ export async function waitForApi({ url, caPem, timeout, clock, logs, also }: Api
     await transport.close()
   }
   throw new QuorateError('ControlPlaneNotHealthy', `the control plane did not become healthy within ${timeout}: ${last}`, {
-    remedy: `"quorate doctor --kubeconfig /etc/kubernetes/admin.conf" names the cause. The logs: ${logs}, and below /var/log/pods.`,
+    remedy: `Run "quorate doctor --kubeconfig /etc/kubernetes/admin.conf" to find the cause. You can also check the output of "${logs}" and the logs in /var/log/pods.`,
   })
 }

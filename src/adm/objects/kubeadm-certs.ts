@@ -36,8 +36,8 @@ export function kubeadmCertsObjects(
       .map(([name, path]) => {
         const text = files.read(path)
         if (text === undefined)
-          throw new QuorateError('CertificateMissing', `${path} is not there, so it cannot be shared`, {
-            remedy: 'With an external CA bring the certificates to each control plane yourself.',
+          throw new QuorateError('CertificateMissing', `cannot upload the certificates: ${path} does not exist`, {
+            remedy: 'If you use an external CA, copy the certificates to each control plane node yourself.',
           })
         return [name, seal(text, keyHex).toString('base64')]
       }),
@@ -76,10 +76,10 @@ export function assertShared({ cluster, files, caPem }: { cluster: ClusterConfig
   if (missing.length === 0 && authorityHash(own) === authorityHash(caPem)) return
   const what =
     missing.length > 0
-      ? `the certificates that all control planes share are not here: ${missing.join(', ')}`
-      : `${shared['ca.crt']} is the authority of another cluster`
-  throw new QuorateError('SharedCertificatesMissing', `this machine cannot become a control plane: ${what}`, {
+      ? `these shared certificates and keys are missing: ${missing.join(', ')}`
+      : `${shared['ca.crt']} is the CA certificate of a different cluster`
+  throw new QuorateError('SharedCertificatesMissing', `this host cannot join the control plane: ${what}`, {
     remedy:
-      'Have them fetched: "quorate init phase upload-certs --upload-certs" on a control plane prints the key for --certificate-key. Or bring them here yourself.',
+      'Run "quorate init phase upload-certs --upload-certs" on a control plane node, then join with --certificate-key and the printed key. Alternatively, copy the files to this host yourself.',
   })
 }

@@ -72,7 +72,7 @@ export function upgradePlanOutput({ target, nodes }: UpgradePlan): OutputObject 
   return {
     kind: 'UpgradePlan',
     apiVersion,
-    ...(components.length > 0 ? { availableUpgrades: [{ description: 'version of this package', components }] } : {}),
+    ...(components.length > 0 ? { availableUpgrades: [{ description: 'installed version of Quorate', components }] } : {}),
     configVersions: [unchanged('kubeproxy.config.k8s.io', 'v1alpha1'), unchanged('kubelet.config.k8s.io', 'v1beta1')],
   }
 }

@@ -37,10 +37,10 @@ describe('--patches', () => {
   })
 
   it('refuses a name, a text and a patch that do not fit, with the file', () => {
-    expect(() => patches({ 'kube-proxy.yaml': 'a: b' })).toThrow(/kube-proxy\.yaml is no name of a patch/)
+    expect(() => patches({ 'kube-proxy.yaml': 'a: b' })).toThrow(/kube-proxy\.yaml is not a valid patch file name/)
     rmSync(join(root, 'patches/kube-proxy.yaml'))
-    expect(() => patches({ 'etcd.yaml': 'a: [' })).toThrow(/etcd\.yaml cannot be read/)
+    expect(() => patches({ 'etcd.yaml': 'a: [' })).toThrow(/etcd\.yaml cannot be parsed/)
     const set = patches({ 'etcd.yaml': '', 'kube-scheduler+json.yaml': '- { op: remove, path: /none }' })
-    expect(() => set.apply('kube-scheduler', pod)).toThrow(/kube-scheduler\+json\.yaml does not fit/)
+    expect(() => set.apply('kube-scheduler', pod)).toThrow(/kube-scheduler\+json\.yaml cannot be applied/)
   })
 })

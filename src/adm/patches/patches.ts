@@ -44,7 +44,7 @@ const filePattern = new RegExp(`^(${patchTargets.join('|')})([^.+]*)(?:\\+(strat
 
 /** Throws QuorateError BadPatch for a name or a text that is none. */
 export function readPatches(files: NodeFiles, directory: string): PatchSet {
-  if (files.kind(directory) !== 'directory') throw bad(directory, 'is no directory')
+  if (files.kind(directory) !== 'directory') throw bad(directory, 'is not a directory')
   const all = files
     .list(directory)
     .toSorted()
@@ -61,12 +61,15 @@ export function readPatches(files: NodeFiles, directory: string): PatchSet {
 function readPatch(files: NodeFiles, path: string, name: string): FilePatch {
   const [, target, , type = 'strategic'] = filePattern.exec(name) ?? []
   if (target === undefined)
-    throw bad(path, `is no name of a patch: TARGET[SUFFIX][+strategic|+merge|+json].yaml, with a TARGET of ${patchTargets.join(', ')}`)
+    throw bad(
+      path,
+      `is not a valid patch file name: expected TARGET[SUFFIX][+strategic|+merge|+json].yaml, where TARGET is one of ${patchTargets.join(', ')}`,
+    )
   const patch = { file: path, target: target as PatchTarget, type: type as PatchType }
   try {
     return { ...patch, patches: parseYamlDocuments(files.read(path) ?? '', path, { isString: (word) => patchesString(patch, word) }) }
   } catch (error) {
-    throw bad(path, `cannot be read: ${messageOf(error).replace(`${path}: `, '')}`)
+    throw bad(path, `cannot be parsed: ${messageOf(error).replace(`${path}: `, '')}`)
   }
 }
 
@@ -91,7 +94,7 @@ function applied({ file, target, type, patches }: FilePatch, object: JsonValue):
       return type === 'merge' || !schema ? mergePatch(value, patch) : strategicMergePatch(schema, value, patch)
     }, object)
   } catch (error) {
-    throw bad(file, `does not fit: ${messageOf(error)}`)
+    throw bad(file, `cannot be applied: ${messageOf(error)}`)
   }
 }
 
@@ -103,5 +106,7 @@ function schemaOf(target: PatchTarget): StructSchema | undefined {
 }
 
 function bad(path: string, what: string): QuorateError {
-  return new QuorateError('BadPatch', `${path} ${what}`, { remedy: 'See --patches; nothing was changed by this file.' })
+  return new QuorateError('BadPatch', `${path} ${what}`, {
+    remedy: 'Fix the patches in the --patches directory, then run the command again. This patch was not applied.',
+  })
 }

@@ -13,8 +13,8 @@ export const firstChecks: readonly Check<FirstPreflight>[] = [
     run: async ({ machine, virtualIP }) =>
       virtualIP !== undefined && (await machine.isAddressTaken(virtualIP))
         ? fail(
-            `another machine has the address ${virtualIP} already`,
-            `See who: ip neighbour show ${virtualIP}. Choose a free one: --virtual-ip.`,
+            `the virtual IP ${virtualIP} is already in use by another host`,
+            `Run "ip neighbor show ${virtualIP}" to identify that host, or choose an unused address with --virtual-ip.`,
           )
         : undefined,
   },
@@ -25,8 +25,8 @@ export const firstChecks: readonly Check<FirstPreflight>[] = [
       const faults = await machine.etcdFaults(etcd.external)
       if (faults.length === 0) return undefined
       return fail(
-        `external etcd cannot be used: ${faults.join('; ')}`,
-        'See that etcd.external.endpoints are right, etcd runs there, no firewall is between, and the certificates are of its authority.',
+        `cannot use the external etcd cluster: ${faults.join('; ')}`,
+        'Check that etcd.external.endpoints is correct, that etcd is running, that no firewall blocks it, and that the etcd CA signed the client certificate.',
       )
     },
   },

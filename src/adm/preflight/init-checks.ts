@@ -39,7 +39,8 @@ const warn = (cause: string, remedy: string): Finding => ({ cause, remedy, warni
 
 export const privilegedCheck: Check<Pick<PreflightContext, 'machine'>> = {
   id: 'IsPrivilegedUser',
-  run: ({ machine }) => (machine.isRoot() ? undefined : fail('user is not running as root', 'Run it again as root: sudo quorate ...')),
+  run: ({ machine }) =>
+    machine.isRoot() ? undefined : fail('user is not running as root', 'Run the command as root, for example with sudo.'),
 }
 
 /** Of every node. */
@@ -50,14 +51,17 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
     run: async ({ machine, node: { name } }) =>
       (await machine.isNameKnown(name))
         ? undefined
-        : warn(`the name "${name}" leads to no address`, `Tell this machine and the others: echo "ADDRESS ${name}" >> /etc/hosts`),
+        : warn(
+            `cannot resolve the hostname "${name}"`,
+            `Add it to DNS, or run this command on every node: echo "ADDRESS ${name}" >> /etc/hosts`,
+          ),
   },
   port(kubeletPort),
   {
     id: 'Swap',
     run: ({ machine }) =>
       (machine.files.read('/proc/swaps') ?? '').trim().split('\n').length > 1
-        ? warn('swap is supported for cgroup v2 only and is on here', 'Turn it off: swapoff -a')
+        ? warn('swap is enabled, and swap is supported for cgroup v2 only', 'Disable swap: swapoff -a')
         : undefined,
   },
   {
@@ -67,7 +71,7 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
       if (fault === undefined) return undefined
       return fail(
         `container runtime is not running: ${fault}`,
-        'Install and start it (apt-get install containerd; systemctl start containerd), or name another: --cri-socket.',
+        'Install and start a container runtime ("apt-get install containerd; systemctl start containerd"), or specify a different socket with --cri-socket.',
       )
     },
   },
@@ -78,8 +82,8 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
     run: ({ machine }) =>
       machine.files.read('/proc/sys/net/bridge/bridge-nf-call-iptables')?.trim() === '0'
         ? warn(
-            'bridged traffic passes by the rules of Services and policies (the built-in pod network changes that itself)',
-            'sysctl -w net.bridge.bridge-nf-call-iptables=1',
+            'bridged traffic bypasses the rules for Services and NetworkPolicies',
+            'The built-in pod network fixes this automatically. For another network plugin, run: sysctl -w net.bridge.bridge-nf-call-iptables=1',
           )
         : undefined,
   },
@@ -88,7 +92,10 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
     run({ machine }) {
       const missing = missingControllers(machine.files)
       return missing.length > 0
-        ? fail(`the kernel has no cgroup controllers ${missing.join(', ')}`, 'Turn them on at boot: cgroup_enable=memory swapaccount=1')
+        ? fail(
+            `required cgroup controllers are missing: ${missing.join(', ')}`,
+            'Enable them on the kernel command line and reboot. For the memory controller, add: cgroup_enable=memory swapaccount=1',
+          )
         : undefined
     },
   },
@@ -101,8 +108,8 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
     run: async ({ machine }) =>
       (await machine.isServiceActive('firewalld'))
         ? warn(
-            `firewalld is active: others reach port ${kubeletPort}, and that of an API server, only if it lets them`,
-            `Tell it (firewall-cmd --permanent --add-port=${kubeletPort}/tcp; firewall-cmd --reload), or turn it off: systemctl disable --now firewalld`,
+            `firewalld is active and may block the kubelet port (${kubeletPort}) and the API server port`,
+            `Open each port ("firewall-cmd --permanent --add-port=${kubeletPort}/tcp; firewall-cmd --reload"), or disable the firewall ("systemctl disable --now firewalld").`,
           )
         : undefined,
   },
@@ -110,7 +117,7 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
     id: 'MachineID',
     run: ({ machine }) =>
       (machine.files.read('/etc/machine-id') ?? '').trim() === ''
-        ? warn('/etc/machine-id is empty: clones of a machine cannot be told apart', 'Make one: systemd-machine-id-setup')
+        ? warn('/etc/machine-id is empty, so cloned hosts cannot be distinguished', 'Generate a machine ID: systemd-machine-id-setup')
         : undefined,
   },
 ]
@@ -134,10 +141,7 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
     run: ({ machine }) =>
       machine.cpuCount() >= cpuCountMin
         ? undefined
-        : fail(
-            `the number of available CPUs ${machine.cpuCount()} is less than the required ${cpuCountMin}`,
-            'Give the machine more CPUs.',
-          ),
+        : fail(`the number of available CPUs ${machine.cpuCount()} is less than the required ${cpuCountMin}`, 'Add CPUs to this host.'),
   },
   {
     id: 'Mem',
@@ -146,7 +150,7 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
         ? undefined
         : fail(
             `the system RAM (${Math.floor(machine.memoryBytes() / 2 ** 20)} MB) is less than the minimum ${memoryBytesMin / 2 ** 20} MB`,
-            'Give the machine more memory.',
+            'Add memory to this host.',
           ),
   },
   { id: ({ bindPort }) => `Port-${bindPort}`, run: (context) => portFinding(context, context.bindPort) },
@@ -157,7 +161,7 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
       run: ({ machine }) => {
         const path = `${manifestDirectory}/${name}.yaml`
         return machine.files.exists(path)
-          ? fail(`${path} already exists`, 'This machine is a control plane already; to begin anew: quorate reset')
+          ? fail(`${path} already exists`, 'This host is already a control plane node. To start over, run "quorate reset".')
           : undefined
       },
     }),
@@ -173,7 +177,10 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
     run({ cluster, machine }) {
       const dir = cluster.etcd.local?.dataDir
       if (dir === undefined || machine.files.list(dir).length === 0) return undefined
-      return fail(`${dir} is not empty`, `It holds another cluster's data: quorate reset, or move it away.`)
+      return fail(
+        `${dir} is not empty`,
+        'The directory contains data from another cluster. Move the data elsewhere, or run "quorate reset" to delete it.',
+      )
     },
   },
   {
@@ -181,7 +188,9 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
     run({ cluster, machine }) {
       const { caFile = '', certFile = '', keyFile = '' } = cluster.etcd.external ?? {}
       const missing = [caFile, certFile, keyFile].filter((file) => file !== '' && !machine.files.exists(file))
-      return missing.length > 0 ? fail(`${missing.join(', ')} cannot be read`, 'Copy the client certificates of etcd there.') : undefined
+      return missing.length > 0
+        ? fail(`cannot find ${missing.join(', ')}`, 'Copy the etcd CA certificate, client certificate and key to this host.')
+        : undefined
     },
   },
   disk('/var/lib/etcd', ({ cluster }: ControlPlanePreflight) => cluster.etcd.local?.dataDir, etcdBytesMin),
@@ -189,7 +198,7 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
     id: 'EtcdMembers',
     run({ cluster }) {
       const count = cluster.etcd.external?.endpoints.length ?? 1
-      return count % 2 === 0 ? warn(evenMembersText(count), 'Add one, or take one away: quorums are for odd numbers.') : undefined
+      return count % 2 === 0 ? warn(evenMembersText(count), 'Add or remove a member so that etcd has an odd number of members.') : undefined
     },
   },
   {
@@ -199,8 +208,8 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
       const ms = dir === undefined ? undefined : machine.syncMs(dir)
       if (ms === undefined || ms <= syncMsMax) return undefined
       return warn(
-        `a write to ${dir ?? ''} takes ${ms.toFixed(0)} ms until it is on disk: etcd wants less than ${syncMsMax}`,
-        'Put it on a faster disk: etcd.local.dataDir.',
+        `syncing a write to ${dir ?? ''} takes ${ms.toFixed(0)} ms, but etcd needs less than ${syncMsMax} ms`,
+        'Set etcd.local.dataDir to a directory on a faster disk.',
       )
     },
   },
@@ -208,7 +217,7 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
 
 /** One more member than an odd number can be lost by no more, and there is one more to lose. */
 export function evenMembersText(count: number): string {
-  return `etcd has ${count} members, an even number: it bears the loss of ${count / 2 - 1}, as with ${count - 1}`
+  return `etcd has ${count} members, an even number: its failure tolerance is ${count / 2 - 1}, the same as with ${count - 1}`
 }
 
 /** Of a machine that joins. */
@@ -226,7 +235,7 @@ function available<C extends PreflightContext>(pathOf: (context: C) => string): 
     id: (context) => `FileAvailable-${pathOf(context).replaceAll('/', '-')}`,
     run: (context) =>
       context.machine.files.exists(pathOf(context))
-        ? fail(`${pathOf(context)} already exists`, 'This machine is a node already; to begin anew: quorate reset')
+        ? fail(`${pathOf(context)} already exists`, 'This host is already a cluster node. To start over, run "quorate reset".')
         : undefined,
   }
 }
@@ -244,8 +253,8 @@ function disk<C extends PreflightContext>(usual: string, directoryOf: (context: 
       if (freeBytes >= bytesMin) return undefined
       const [free, needed] = [freeBytes, bytesMin].map((bytes) => Math.floor(bytes / 2 ** 20))
       return fail(
-        `the disk of ${directory ?? ''} has ${free} MB left; ${needed} MB are needed`,
-        `See what is on it: df -h; du -xh / | sort -h | tail`,
+        `the disk that holds ${directory ?? ''} has ${free} MiB free, but at least ${needed} MiB is required`,
+        'Free up disk space. To see what uses it, run: df -h; du -xh / | sort -h | tail',
       )
     },
   }
@@ -261,7 +270,9 @@ function missingControllers(files: NodeFiles): string[] {
 }
 
 async function portFinding({ machine }: PreflightContext, number: number): Promise<Finding | undefined> {
-  return (await machine.isPortFree(number)) ? undefined : fail(`port ${number} is in use`, `See who has it: ss -ltnp 'sport = :${number}'`)
+  return (await machine.isPortFree(number))
+    ? undefined
+    : fail(`port ${number} is in use`, `Find the process that uses it: ss -ltnp 'sport = :${number}'`)
 }
 
 /** Of a cluster with addresses of this family: packets between pods and the network go through the node. */
@@ -272,7 +283,7 @@ function forwarding(family: IpFamily, setting: string): Check<PreflightContext> 
     run({ machine, families }) {
       const isAsked = families?.size ? families.has(family) : family === 'IPv4'
       if (!isAsked || (machine.files.read(path) ?? '').trim() === '1') return undefined
-      return fail(`${path} contents are not set to 1`, `sysctl -w ${setting.replaceAll('/', '.')}=1`)
+      return fail(`${path} contents are not set to 1`, `Enable IP forwarding: sysctl -w ${setting.replaceAll('/', '.')}=1`)
     },
   }
 }

@@ -71,13 +71,13 @@ function isPortFree(port: number): Promise<boolean> {
 }
 
 async function runtimeFault(files: NodeFiles, socket: string): Promise<string | undefined> {
-  if (files.kind(socket) !== 'socket') return `there is no socket ${socket}`
+  if (files.kind(socket) !== 'socket') return `socket ${socket} does not exist`
   const client = new CriClient({ clock: realClock(), runtimeSocket: files.locate(socket) })
   try {
     await client.version()
     return undefined
   } catch (error) {
-    return `nobody answers at ${socket} (${messageOf(error)})`
+    return `no response from ${socket} (${messageOf(error)})`
   } finally {
     client.close()
   }
@@ -114,7 +114,7 @@ async function etcdFaults({ endpoints, caFile, certFile, keyFile }: ExternalEtcd
     const member = new MemberClient({ url, tls, clock: realClock() })
     try {
       const { version } = await member.status()
-      return isUsableEtcd(version) ? [] : [`${url}: it is of version ${version}, and ${oldestEtcd} or later is needed`]
+      return isUsableEtcd(version) ? [] : [`${url}: etcd ${version} is too old (${oldestEtcd} or later is required)`]
     } catch (error) {
       const fault = memberFault(error)
       return [fault.includes(url) ? fault : `${url}: ${fault}`]

@@ -65,7 +65,7 @@ ${files.map(({ path }) => `  [ -r ${path} ] && eval "$(decoded ${path})"`).join(
   setsid '${node}' '${entry}' supervise --pid-file="$pid_file" --log-file=${places.logFile} -- \\
     ${[component, ...args, ...files.map(({ variable }) => `$${variable}`)].join(' ')} </dev/null >/dev/null 2>&1 &
   for _ in $(seq 100); do running && exit 0; sleep 0.1; done
-  echo '${name} does not start' >&2
+  echo '${name} failed to start' >&2
   exit 1
   ;;
 stop)

@@ -27,7 +27,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
   const gone = async (pid: number) => {
     for (const deadline = clock.monotonic() + stopTimeoutMs; clock.monotonic() < deadline; await clock.sleep(pollMs))
       if (running() !== pid) return
-    throw new QuorateError('ServiceFailed', `${name} (process ${pid}) does not end`, { remedy: `End it: kill -9 ${pid}` })
+    throw new QuorateError('ServiceFailed', `${name} (process ${pid}) did not exit`, { remedy: `Run "kill -9 ${pid}" to terminate it.` })
   }
   const stop = async () => {
     const pid = running()
@@ -47,7 +47,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
       })
       for (const deadline = clock.monotonic() + stopTimeoutMs; clock.monotonic() < deadline; await clock.sleep(pollMs))
         if (running() !== undefined) return
-      throw new QuorateError('ServiceFailed', `${name} does not start`, { remedy: `See ${logPath}.` })
+      throw new QuorateError('ServiceFailed', `${name} failed to start`, { remedy: `Check the log in ${logPath}.` })
     },
     stop,
     async remove() {

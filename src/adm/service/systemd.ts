@@ -70,7 +70,7 @@ async function runSystemctl(name: string, args: readonly string[]): Promise<void
     await run('systemctl', args)
   } catch (error) {
     throw new QuorateError('ServiceFailed', `systemctl ${args.join(' ')} failed: ${(error as Error).message}`, {
-      remedy: `See "systemctl status ${name}" and "journalctl -xeu ${name}".`,
+      remedy: `Check the output of "systemctl status ${name}" and "journalctl -xeu ${name}".`,
       cause: error,
     })
   }

@@ -16,7 +16,7 @@ export async function createToken(client: Client, token: BootstrapToken, nowMs: 
   } catch (error) {
     if (!hasReason(error, 'AlreadyExists')) throw error
     throw new QuorateError('TokenExists', `a token with id ${token.token.split('.')[0] ?? ''} already exists`, {
-      remedy: 'Delete it first ("quorate token delete"), or let a random one be made.',
+      remedy: 'Delete the existing token with "quorate token delete", or omit the token to generate a random one.',
     })
   }
 }
@@ -30,12 +30,14 @@ export async function listTokens(client: Client): Promise<KnownToken[]> {
 export async function deleteToken(client: Client, token: string): Promise<void> {
   const id = token.split('.')[0] ?? ''
   if (!/^[a-z0-9]{6}$/.test(id))
-    throw new QuorateError('BadUsage', `given token or id does not match [a-z0-9]{6} or [a-z0-9]{6}.[a-z0-9]{16}`)
+    throw new QuorateError('BadUsage', 'the argument must be a token ([a-z0-9]{6}.[a-z0-9]{16}) or a token ID ([a-z0-9]{6})')
   try {
     await client.resource<Secret>(resources.secrets).delete(namespace, tokenSecretName(token))
   } catch (error) {
     if (hasReason(error, 'NotFound'))
-      throw new QuorateError('TokenUnknown', `there is no token ${id}`, { remedy: 'See "quorate token list".' })
+      throw new QuorateError('TokenUnknown', `bootstrap token "${id}" not found`, {
+        remedy: 'Run "quorate token list" to see the existing tokens.',
+      })
     throw error
   }
 }
@@ -46,8 +48,12 @@ export async function clusterInfo(client: Client): Promise<{ endpoint: string; c
   const cluster = currentCluster(parseKubeconfig(data?.kubeconfig ?? '', 'kube-public/cluster-info'))?.value
   const { server, 'certificate-authority-data': caPem } = cluster ?? {}
   if (!server || !caPem)
-    throw new QuorateError('ClusterInfoUnusable', 'kube-public/cluster-info has no cluster', {
-      remedy: 'Run "quorate init phase bootstrap-token".',
-    })
+    throw new QuorateError(
+      'ClusterInfoUnusable',
+      'the ConfigMap kube-public/cluster-info does not contain an API server address and a CA certificate',
+      {
+        remedy: 'Run "quorate init phase bootstrap-token" on a control plane node.',
+      },
+    )
   return { endpoint: new URL(server).host, caPem }
 }

@@ -19,7 +19,7 @@ export interface UpgradeSettings {
 /** Throws QuorateError BadConfig with every fault. */
 export function readUpgradeSettings(text: string, source: string, verb: 'plan' | 'apply' | 'node'): UpgradeSettings {
   const { UpgradeConfiguration: document } = readDocuments(text, source).kubeadm
-  if (!document) throw badConfig(source, ['there is no UpgradeConfiguration in it'])
+  if (!document) throw badConfig(source, ['no UpgradeConfiguration document found'])
   const { timeouts } = document
   const { forceUpgrade, patches, ...given } = isRecord(document[verb]) ? document[verb] : {}
   return {

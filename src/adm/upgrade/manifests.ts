@@ -48,5 +48,5 @@ export function manifestDiff({ path, before, after }: ManifestChange, files: Nod
   if (before === after) return ''
   const labels = [`--label=${path}`, '--label=new manifest']
   const { stdout, error } = spawnSync('diff', ['-u', ...labels, files.locate(path), '-'], { input: after, encoding: 'utf8' })
-  return error ? `${path} changes\n` : stdout
+  return error ? `${path} would change (install diff to see the details)\n` : stdout
 }

@@ -31,7 +31,7 @@ export async function planUpgrade(client: Client, targetText: string): Promise<U
   const controlPlanes = nodes.filter(({ role }) => role === 'control-plane').map(({ version }) => version)
   const cluster = controlPlanes.toSorted(compareVersions).at(-1)
   if (!cluster)
-    throw new QuorateError('NoControlPlane', `no node has the label ${controlPlaneLabel}: which are control planes is not known`)
+    throw new QuorateError('NoControlPlane', `cannot identify the control plane nodes: no node has the label ${controlPlaneLabel}`)
   const kubelets = nodes.map(({ name: node, version }) => ({ node, version }))
   return { target, cluster, nodes, faults: skewFaults({ target, cluster, kubelets }) }
 }
@@ -42,10 +42,12 @@ export async function planWorkerUpgrade(client: Client, { targetText, name }: { 
   const { status, body } = await client.raw({ method: 'GET', path: '/version' })
   const { gitVersion = '' } = status === 200 ? (JSON.parse(Buffer.from(body).toString()) as { gitVersion?: string }) : {}
   const cluster = parseVersion(gitVersion)
-  if (!cluster) throw new QuorateError('VersionUnknown', `the API server does not say its version: it answers ${status}`)
+  if (!cluster) throw new QuorateError('VersionUnknown', `cannot determine the API server version: /version returned HTTP ${status}`)
   const nodes = plannedNode(await client.resource<Node>(resources.nodes).get('', name), target)
   const isAhead = compareVersions(target, cluster) > 0
-  const faults = isAhead ? [`the control planes are at ${cluster.text}, older than ${target.text}: upgrade them first`] : []
+  const faults = isAhead
+    ? [`the control plane runs ${cluster.text}, which is older than ${target.text}. Upgrade the control plane nodes first.`]
+    : []
   return { target, cluster, nodes, faults }
 }
 

@@ -16,12 +16,12 @@ describe('versions', () => {
   it('go up by one minor release at a time, and never down (skew policy)', () => {
     expect(skew('v1.37.0', 'v1.36.4')).toEqual([])
     expect(skew('v1.36.0+quorate.0.2.0', 'v1.36.0+quorate.0.1.0')).toEqual([])
-    expect(skew('v1.38.0', 'v1.36.0')).toEqual([expect.stringContaining('more than one minor release after')])
+    expect(skew('v1.38.0', 'v1.36.0')).toEqual([expect.stringContaining('more than one minor version newer than')])
     expect(skew('v1.36.0+quorate.0.1.0', 'v1.36.0+quorate.0.2.0')).toEqual([expect.stringContaining('is older than')])
   })
 
   it('leave no kubelet more than three minor releases behind', () => {
     expect(skew('v1.37.0', 'v1.36.0', 'v1.34.0')).toEqual([])
-    expect(skew('v1.37.0', 'v1.36.0', 'v1.33.0')).toEqual([expect.stringContaining('the kubelet of w-1 (v1.33.0)')])
+    expect(skew('v1.37.0', 'v1.36.0', 'v1.33.0')).toEqual([expect.stringContaining('the kubelet on w-1 (v1.33.0)')])
   })
 })

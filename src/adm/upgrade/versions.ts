@@ -38,11 +38,14 @@ export function compareVersions(a: Version, b: Version): number {
 /** Everything that speaks against the upgrade. */
 export function skewFaults({ target, cluster, kubelets }: Skew): string[] {
   const faults: string[] = []
-  if (compareVersions(target, cluster) < 0) faults.push(`${target.text} is older than the cluster's ${cluster.text}: there is no way back`)
+  if (compareVersions(target, cluster) < 0)
+    faults.push(`${target.text} is older than the cluster version ${cluster.text}. Downgrades are not supported.`)
   if (target.minor - cluster.minor > 1)
-    faults.push(`${target.text} is more than one minor release after ${cluster.text}: install those between, one after another`)
+    faults.push(`${target.text} is more than one minor version newer than ${cluster.text}. Upgrade one minor version at a time.`)
   for (const { node, version } of kubelets)
     if (target.minor - version.minor > kubeletSkewMax)
-      faults.push(`the kubelet of ${node} (${version.text}) would be more than ${kubeletSkewMax} minor releases behind: upgrade it first`)
+      faults.push(
+        `the kubelet on ${node} (${version.text}) would be more than ${kubeletSkewMax} minor versions behind the control plane. Upgrade that node first.`,
+      )
   return faults
 }

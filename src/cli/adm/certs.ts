@@ -15,10 +15,11 @@ import { type NodeFiles, nodeFiles } from '../../adm/machine/node-files.js'
 import { generateCertificateKey } from '../../adm/tokens/token.js'
 import { expirationOutput } from '../../adm/output/objects.js'
 import { humanDuration } from '../../api/tables/human-duration.js'
+import { withExamples } from '../local/cluster-option.js'
 import { table } from '../local/output.js'
 import { errorText } from '../safe-output.js'
 import { formatOption, objectsText, type OutputFormat } from './output.js'
-import { configOption, configSource, examples, rootfsOption } from './options.js'
+import { configOption, configSource, rootfsOption } from './options.js'
 
 interface CertsFlags {
   readonly config?: string
@@ -32,36 +33,48 @@ const adminPath = kubeconfigPath('admin')
 const answerMs = 3_000
 
 export function addCerts(program: Command): void {
-  const certs = program.command('certs').description("the certificates of this machine's control plane")
-  const check = shared(certs.command('check-expiration').description('show when they run out')).addOption(formatOption())
-  examples(check, ['quorate certs check-expiration', 'quorate certs check-expiration -o json']).action(checkExpiration)
-  const renewal = shared(certs.command('renew').description('make them anew, whatever time they have left'))
-    .argument('<name>', `all, or one of: ${renewableNames().join(', ')}`)
+  const certs = program.command('certs').description('Manage the certificates of this control plane node')
+  const check = shared(certs.command('check-expiration').description('Show when the certificates expire'))
+    .addOption(formatOption())
+    .action(checkExpiration)
+  withExamples(check, [
+    ['quorate certs check-expiration', 'Show the expiration date of every certificate on this node'],
+    ['quorate certs check-expiration -o json', 'Print the same information as JSON'],
+  ])
+  const renewal = shared(certs.command('renew').description('Renew certificates, regardless of their expiration date'))
+    .argument('<name>', `Certificate to renew: "all", or one of ${renewableNames().join(', ')}`)
     .action(renewCertificates)
-  examples(renewal, ['quorate certs renew all', 'quorate certs renew apiserver'])
+  withExamples(renewal, [
+    ['quorate certs renew all', 'Renew all certificates on this node'],
+    ['quorate certs renew apiserver', 'Renew only the serving certificate of the API server'],
+  ])
   const requests = certs
     .command('generate-csr')
-    .description('write keys and signing requests, for an authority whose key is not here')
+    .description('Generate keys and certificate signing requests (CSRs) for an external CA')
     .addOption(configOption())
     .addOption(rootfsOption())
-    .option('--cert-dir <dir>', 'where keys and requests go (default: /etc/kubernetes/pki)')
-    .option('--kubeconfig-dir <dir>', 'where kubeconfigs and their requests go', kubeconfigDirectory)
+    .option('--cert-dir <dir>', 'Directory for the generated keys and CSRs (default: /etc/kubernetes/pki)')
+    .option('--kubeconfig-dir <dir>', 'Directory for the generated kubeconfig files and their CSRs', kubeconfigDirectory)
     .action(generateCsr)
-  examples(requests, ['quorate certs generate-csr', 'quorate certs generate-csr --cert-dir /tmp/csr --kubeconfig-dir /tmp/csr'])
-  certs
+  withExamples(requests, [
+    ['quorate certs generate-csr', 'Write the keys and CSRs to /etc/kubernetes'],
+    ['quorate certs generate-csr --cert-dir /tmp/csr --kubeconfig-dir /tmp/csr', 'Write them to a different directory'],
+  ])
+  const key = certs
     .command('certificate-key')
-    .description('print a key for --certificate-key: certificates are encrypted with it on their way to another control plane')
+    .description('Generate a key for --certificate-key, which encrypts the certificates shared between control plane nodes')
     .action(() => console.log(generateCertificateKey()))
+  withExamples(key, [['quorate certs certificate-key', 'Generate a key to pass to "quorate init --upload-certs --certificate-key"']])
 }
 
 function shared(command: Command): Command {
   return command
     .addOption(configOption())
     .addOption(rootfsOption())
-    .option('--cert-dir <dir>', 'where certificates lie')
+    .option('--cert-dir <dir>', 'Directory that contains the certificates (default: /etc/kubernetes/pki)')
     .option(
       '--kubeconfig <file>',
-      "without --config: how the cluster is asked for its own; when it cannot say, kubeadm's defaults hold",
+      'Kubeconfig file for reading the cluster configuration when --config is not set. If the cluster is unreachable, the kubeadm defaults apply',
       adminPath,
     )
 }
@@ -87,7 +100,7 @@ async function clustersOwn(files: NodeFiles, kubeconfig: string): Promise<string
   try {
     return clusterConfigurationText(await readClusterConfiguration(client, AbortSignal.timeout(answerMs)))
   } catch (error) {
-    console.error(`The cluster does not say how it was made (${errorText(error)}): kubeadm's defaults are taken.`)
+    console.error(`warning: cannot read the configuration from the cluster (${errorText(error)}). Using the kubeadm defaults.`)
     return undefined
   } finally {
     await client.close()
@@ -100,7 +113,7 @@ async function generateCsr(flags: CertsFlags & { readonly kubeconfigDir: string 
   const places = { certificatesDir: loaded.cluster.certificatesDir, kubeconfigDir: flags.kubeconfigDir }
   const written = await generateRequests(owner, places, files)
   for (const path of written) console.log(path)
-  if (written.length === 0) console.error('There is a key for every certificate already: nothing was written.')
+  if (written.length === 0) console.error('Nothing was written because every certificate already has a key.')
 }
 
 async function checkExpiration(flags: CertsFlags): Promise<void> {
@@ -144,11 +157,11 @@ async function renewCertificates(name: string, flags: CertsFlags): Promise<void>
     if (await renew(each, owner, files)) {
       console.log(`certificate ${each} renewed`)
       renewed++
-    } else console.error(`MISSING! certificate ${each} is not there`)
+    } else console.error(`MISSING! certificate ${each} does not exist`)
   }
   if (renewed === 0) return
   const { restart } = kubeletService(files, { node: process.execPath, entry: resolve(process.argv[1] as string) })
   console.log(`
-Restart kube-apiserver, kube-controller-manager, kube-scheduler and etcd, so that they use the new certificates.
-Their kubelet does it, one control plane after another: ${restart}`)
+Restart kube-apiserver, kube-controller-manager, kube-scheduler and etcd so that they use the new certificates.
+To restart them, restart the kubelet, on one control plane node at a time: ${restart}`)
 }

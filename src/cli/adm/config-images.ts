@@ -1,10 +1,12 @@
 /** `quorate config images`: what a control plane runs, and had beforehand. */
 import type { Command } from 'commander'
+import { clusterDefaults, defaultCriSocket } from '../../adm/config/defaults.js'
 import { loadInit } from '../../adm/config/load.js'
 import { imagesOf, isInPackage, pullImages } from '../../adm/images/images.js'
 import { machineFacts } from '../../adm/machine/facts.js'
 import { realClock } from '../../base/real-clock.js'
 import { imagesOutput } from '../../adm/output/objects.js'
+import { withExamples } from '../local/cluster-option.js'
 import { formatOption, objectsText, type OutputFormat } from './output.js'
 import { configOption, configSource, defined, featureGatesOption, idleOptions } from './options.js'
 
@@ -18,19 +20,29 @@ interface ImagesFlags {
 }
 
 export function addConfigImages(config: Command): void {
-  const images = config.command('images').description('images of a control plane')
-  withFlags(images.command('list').description('print them')).addOption(formatOption()).action(list)
-  withFlags(images.command('pull').description('have the container runtime pull those that are not part of this package'))
-    .option('--cri-socket <path>', 'socket of the container runtime')
+  const images = config.command('images').description('List or pull the container images that the control plane uses')
+  const listing = withFlags(images.command('list').description('List the images that the control plane uses'))
+    .addOption(formatOption())
+    .action(list)
+  withExamples(listing, [
+    ['quorate config images list', 'List the default images'],
+    ['quorate config images list --config kubeadm.yaml', 'List the images for a configuration file'],
+  ])
+  const pulling = withFlags(images.command('pull').description('Pull the images that are not built into Quorate'))
+    .option('--cri-socket <path>', `Path of the container runtime's CRI socket (default: ${defaultCriSocket})`)
     .action(pull)
+  withExamples(pulling, [['quorate config images pull --config kubeadm.yaml', 'Pull the images before you run "quorate init"']])
 }
 
 function withFlags(command: Command): Command {
   return idleOptions(command, '--kubeconfig <file>')
     .addOption(configOption())
     .addOption(featureGatesOption())
-    .option('--image-repository <repository>', 'where images of the control plane come from (default: components of this package)')
-    .option('--kubernetes-version <version>', 'version of the control plane')
+    .option(
+      '--image-repository <repository>',
+      'Container registry for the control plane images (default: run the components built into Quorate)',
+    )
+    .option('--kubernetes-version <version>', `Kubernetes version of the control plane (default: ${clusterDefaults.kubernetesVersion})`)
 }
 
 function load({ config, featureGates, imageRepository, kubernetesVersion, criSocket }: ImagesFlags) {
@@ -47,7 +59,7 @@ function list(flags: ImagesFlags): void {
 async function pull(flags: ImagesFlags): Promise<void> {
   const { init, cluster } = load(flags)
   const images = imagesOf(cluster)
-  for (const image of images.filter(isInPackage)) console.log(`[config/images] ${image} is part of this package`)
+  for (const image of images.filter(isInPackage)) console.log(`[config/images] ${image} is built into Quorate`)
   const others = images.filter((image) => !isInPackage(image))
   await pullImages(others, init.nodeRegistration.criSocket, realClock(), (image) => console.log(`[config/images] Pulled ${image}`))
 }

@@ -13,25 +13,33 @@ import { machineEtcd } from '../../adm/machine/facts.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { machineService } from '../../adm/service/choose.js'
 import { pathArgument, sh } from '../../base/shell-word.js'
+import { withExamples } from '../local/cluster-option.js'
 import { withEndpoints } from './etcd-options.js'
 import { stepTimeout, thisMember } from './etcd-recovery.js'
-import { examples } from './options.js'
 
 export function addExternal(etcd: Command): void {
   const create = etcd
     .command('create')
-    .description('write certificates and settings of an etcd cluster on machines of its own: a directory for each')
-    .argument('<member...>', 'NAME=ADDRESS of each machine')
-    .option('--output-dir <dir>', 'where the directories go; a later member is made from the same one', 'etcd-cluster')
+    .description('Generate the certificates and configuration for an external etcd cluster')
+    .argument('<member...>', 'Name and IP address of each member, as NAME=ADDRESS')
+    .option(
+      '--output-dir <dir>',
+      'Directory for the output, with one subdirectory for each member. Use the same directory to add members later',
+      'etcd-cluster',
+    )
     .action(runCreate)
-  examples(create, ['quorate etcd create etcd-1=10.0.0.21 etcd-2=10.0.0.22 etcd-3=10.0.0.23'])
-  const install = withEndpoints(
-    etcd.command('install').description('make this machine the member that a directory describes, and start it'),
-  )
-    .argument('<directory>', 'what "quorate etcd create" has written for this machine')
-    .option('--existing', 'join the members of --endpoints, which run already')
+  withExamples(create, [
+    ['quorate etcd create etcd-1=10.0.0.21 etcd-2=10.0.0.22 etcd-3=10.0.0.23', 'Generate the files for a three-member cluster'],
+    ['quorate etcd create etcd-4=10.0.0.24', 'Generate the files for a member to add later'],
+  ])
+  const install = withEndpoints(etcd.command('install').description('Install and start an external etcd member on this host'))
+    .argument('<directory>', 'Directory that "quorate etcd create" generated for this host')
+    .option('--existing', 'Join the running etcd cluster at --endpoints')
     .action(runInstall)
-  examples(install, ['quorate etcd install etcd-1', 'quorate etcd install etcd-4 --existing --endpoints https://10.0.0.21:2379'])
+  withExamples(install, [
+    ['quorate etcd install etcd-1', 'Start a member of a new cluster'],
+    ['quorate etcd install etcd-4 --existing --endpoints https://10.0.0.21:2379', 'Add a member to a running cluster'],
+  ])
 }
 
 async function runCreate(texts: readonly string[], { outputDir }: { outputDir: string }): Promise<void> {
@@ -40,9 +48,9 @@ async function runCreate(texts: readonly string[], { outputDir }: { outputDir: s
   if (count % 2 === 0)
     throw new QuorateError(
       'BadUsage',
-      `${count} members need ${quorumOf(count)} of them: they bear no more losses than ${count - 1} would`,
+      `an etcd cluster needs an odd number of members: ${count} members have a quorum of ${quorumOf(count)} and the same failure tolerance as ${count - 1}`,
       {
-        remedy: `Give ${count - 1} or ${count + 1}.`,
+        remedy: `Specify ${count - 1} or ${count + 1} members.`,
       },
     )
   const directory = resolve(outputDir)
@@ -52,7 +60,8 @@ async function runCreate(texts: readonly string[], { outputDir }: { outputDir: s
     ({ name, address }) =>
       sh`  scp -r ${pathArgument(outputDir)}/${name} root@${address}: && ssh root@${address} quorate etcd install ${name}` + how,
   )
-  console.log(`${directory} holds a directory for each member, secret as keys are. Take them there:
+  console.log(`Wrote a directory for each member to ${directory}. The directories contain private keys, so keep them secret.
+Copy each directory to its host and install the member:
 
 ${copies.join('\n')}
 
@@ -60,26 +69,32 @@ ${running === undefined ? firstSteps(outputDir) : laterSteps(members)}`)
 }
 
 function firstSteps(outputDir: string): string {
-  return sh`Then, on the first control plane before it is one (the others are given the certificates when they join):
+  return sh`Then copy the etcd client certificate and the configuration to the host of the first control plane node:
 
-  scp -r ${pathArgument(outputDir)}/control-planes root@HOST:   # from here, then there:
+  scp -r ${pathArgument(outputDir)}/control-planes root@HOST:
+
+On that host, create the cluster. The other control plane nodes download the certificates when they join.
+
   mkdir -p /etc/kubernetes && cp -r control-planes/pki /etc/kubernetes/
   quorate init --upload-certs --config control-planes/kubeadm.yaml`
 }
 
 function laterSteps(members: readonly ExternalMember[]): string {
   const urls = members.map(({ address }) => clientUrl(address))
-  return `Then name ${urls.join(', ')} below etcd.external.endpoints, and on each control plane, one after another, bring it into force:
+  return `Then add ${urls.join(', ')} to etcd.external.endpoints in the cluster configuration:
 
   kubectl edit configmap -n kube-system kubeadm-config
+
+Apply the change on each control plane node, one node at a time:
+
   quorate upgrade node phase control-plane`
 }
 
 function memberOf(text: string): ExternalMember {
   const [, name = '', address = ''] = /^([a-z0-9][a-z0-9.-]*)=(\S+)$/.exec(text) ?? []
   if (isIP(address) === 0)
-    throw new QuorateError('BadUsage', `${JSON.stringify(text)} is no NAME=ADDRESS of a member`, {
-      remedy: 'For example etcd-1=10.0.0.21.',
+    throw new QuorateError('BadUsage', `${JSON.stringify(text)} is not a valid member`, {
+      remedy: 'Use the format NAME=ADDRESS, such as etcd-1=10.0.0.21.',
     })
   return { name, address }
 }
@@ -91,6 +106,8 @@ async function runInstall(directory: string, { existing, ...access }: EtcdAccess
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
   const service = machineService(etcdSpec, files, launcher)
   await service.start()
-  if (renewed) return console.log(`${name} runs with new certificates (${service.logs})`)
-  console.log(`${name} runs (${service.logs}). Once more than half of the members do: quorate etcd status`)
+  if (renewed) return console.log(`Restarted etcd member ${name} with the new certificates. To see its log, run "${service.logs}".`)
+  console.log(
+    `Started etcd member ${name}. To see its log, run "${service.logs}".\nWhen a majority of the members are running, check the cluster with "quorate etcd status".`,
+  )
 }

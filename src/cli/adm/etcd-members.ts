@@ -12,15 +12,16 @@ import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { insist } from '../../adm/objects/ensure.js'
 import type { NodeFiles } from '../../adm/machine/node-files.js'
+import { withExamples } from '../local/cluster-option.js'
 import { outputOption, table } from '../local/output.js'
 import { type AccessFlags, controlPlaneFiles, surveyOf, withAccess } from './etcd-options.js'
-import { examples } from './options.js'
 
 export function addMembers(etcd: Command): void {
-  withAccess(etcd.command('members').description('show who is a member, whether it runs or not'))
+  const members = withAccess(etcd.command('members').description('List the etcd members, including those that are down'))
     .addOption(outputOption())
     .action(showMembers)
-  addMemberChanges(etcd.command('member').description('change who is a member'))
+  withExamples(members, [['quorate etcd members', 'List the members from a control plane node']])
+  addMemberChanges(etcd.command('member').description('Remove or promote an etcd member'))
 }
 
 async function showMembers(flags: AccessFlags & { output?: 'json' }): Promise<void> {
@@ -38,27 +39,32 @@ async function showMembers(flags: AccessFlags & { output?: 'json' }): Promise<vo
 }
 
 function addMemberChanges(member: Command): void {
-  const remove = withAccess(member.command('remove').description('take a member out: one whose machine is lost for good'))
-    .argument('<member>', 'name or id')
-    .option('--delete-node', 'delete the node of that name too: a control plane that is lost')
+  const remove = withAccess(
+    member.command('remove').description('Remove an etcd member, for example after its host has failed permanently'),
+  )
+    .argument('<member>', 'Name or ID of the member')
+    .option('--delete-node', 'Also delete the control plane Node that has the same name')
     .action(runRemove)
-  examples(remove, ['quorate etcd member remove cp-2 --delete-node'])
-  withAccess(member.command('promote').description('give a learner its vote'))
-    .argument('<member>', 'name or id')
+  withExamples(remove, [
+    ['quorate etcd member remove cp-2 --delete-node', 'Remove the member and the Node of a control plane host that has failed permanently'],
+  ])
+  const promote = withAccess(member.command('promote').description('Promote a learner to a voting member'))
+    .argument('<member>', 'Name or ID of the member')
     .action((target: string, flags: AccessFlags) =>
       changeMembers(surveyOf(flags), async (members, known) => {
         const found = findMember(known, target)
-        await refusal(members.promote(found.id), `${found.name || target} cannot be promoted`)
+        await refusal(members.promote(found.id), `cannot promote member ${found.name || target}`)
         console.log(`member ${found.name} (${hexId(found.id)}) promoted`)
       }),
     )
+  withExamples(promote, [['quorate etcd member promote cp-3', 'Promote the learner cp-3 after it has caught up with the leader']])
 }
 
 async function runRemove(target: string, { deleteNode, ...access }: AccessFlags & { deleteNode?: true }): Promise<void> {
   let unknown: unknown
   const name = await changeMembers(surveyOf(access), async (members, known) => {
     const found = findMember(known, target)
-    await refusal(members.remove(found.id), `${found.name || target} cannot be removed`)
+    await refusal(members.remove(found.id), `cannot remove member ${found.name || target}`)
     console.log(`member ${found.name || 'unstarted'} (${hexId(found.id)}) removed`)
     return found.name
   }).catch((error: unknown) => {
@@ -97,6 +103,9 @@ async function refusal(change: Promise<void>, what: string): Promise<void> {
   try {
     await change
   } catch (error) {
-    throw new QuorateError('EtcdRefused', `${what}: ${messageOf(error)}`, { remedy: 'See "quorate etcd status".', cause: error })
+    throw new QuorateError('EtcdRefused', `${what}: ${messageOf(error)}`, {
+      remedy: 'Run "quorate etcd status" to check the members.',
+      cause: error,
+    })
   }
 }

@@ -18,15 +18,23 @@ export interface AccessFlags extends EtcdAccessFlags {
 
 /** For what can be done from anywhere. */
 export function withAccess(command: Command): Command {
-  return withEndpoints(command).option('-c, --cluster <name>', 'name of a `quorate up` cluster, instead of endpoints and certificates')
+  return withEndpoints(command).option(
+    '-c, --cluster <name>',
+    'Name of a local cluster created by "quorate up". Replaces --endpoints and the certificate flags',
+  )
 }
 
 export function withEndpoints(command: Command): Command {
   return command
-    .addOption(listOption('--endpoints <urls>', 'members of etcd (default: those that this control plane uses)').env('ETCDCTL_ENDPOINTS'))
-    .addOption(new Option('--cacert <file>', "the authority of the members' certificates").env('ETCDCTL_CACERT'))
-    .addOption(new Option('--cert <file>', "the client's certificate").env('ETCDCTL_CERT'))
-    .addOption(new Option('--key <file>', 'its key').env('ETCDCTL_KEY'))
+    .addOption(
+      listOption(
+        '--endpoints <urls>',
+        'Comma-separated client URLs of the etcd members (default: the endpoints configured on this host)',
+      ).env('ETCDCTL_ENDPOINTS'),
+    )
+    .addOption(new Option('--cacert <file>', 'CA certificate used to verify the etcd members').env('ETCDCTL_CACERT'))
+    .addOption(new Option('--cert <file>', 'Client certificate used to authenticate to etcd').env('ETCDCTL_CERT'))
+    .addOption(new Option('--key <file>', 'Private key of the client certificate').env('ETCDCTL_KEY'))
 }
 
 export function surveyOf(flags: AccessFlags): SurveyOptions {

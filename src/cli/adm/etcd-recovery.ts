@@ -18,9 +18,9 @@ import { nodeFiles } from '../../adm/machine/node-files.js'
 import { waitForApi } from '../../adm/machine/wait-for-api.js'
 import { markAnew } from '../../adm/phases/init/cluster.js'
 import { realClock } from '../../base/real-clock.js'
+import { withExamples } from '../local/cluster-option.js'
 import { restoreDataDirectory, restoreLocalCluster } from './etcd-local-restore.js'
 import { withEndpoints } from './etcd-options.js'
-import { examples } from './options.js'
 
 export const stepTimeout = '2m0s'
 const apiTimeout = '4m0s'
@@ -28,29 +28,37 @@ const apiTimeout = '4m0s'
 export function addRestore(snapshot: Command): void {
   const restore = snapshot
     .command('restore')
-    .description("restore this host's etcd member, a `quorate up` cluster or an embedded store from a snapshot")
-    .argument('<file>', 'a snapshot')
-    .option('--force', 'also while the cluster is alive: what was written since the snapshot is given up')
-    .option('--skip-hash-check', 'the file is a copy of member/snap/db or data.mdb, which has no checksum')
-    .option('-c, --cluster <name>', 'name of a `quorate up` cluster to stop, restore and start')
-    .addOption(new Option('--data-dir <dir>', 'data directory of a stopped standalone embedded store').conflicts('cluster'))
+    .description("Restore this host's etcd member, a local cluster or an embedded store from a snapshot")
+    .argument('<file>', 'Snapshot file to restore')
+    .option('--force', 'Restore even if the cluster is running, and discard all writes made after the snapshot')
+    .option('--skip-hash-check', 'Skip checksum verification. Required for a copy of member/snap/db or data.mdb, which has no checksum')
+    .option('-c, --cluster <name>', 'Name of a local cluster created by "quorate up" to stop, restore and restart')
+    .addOption(
+      new Option('--data-dir <dir>', 'Data directory of a standalone embedded store to restore. Stop the store first').conflicts('cluster'),
+    )
     .action(runRestore)
-  examples(restore, ['quorate etcd snapshot restore /var/backups/etcd.db', 'quorate etcd snapshot restore dev.db -c dev --force'])
+  withExamples(restore, [
+    ['quorate etcd snapshot restore /var/backups/etcd.db', 'Restore on one etcd host, then run "quorate etcd rejoin" on the others'],
+    ['quorate etcd snapshot restore dev.db -c dev --force', 'Restore the running local cluster "dev"'],
+  ])
 }
 
 export function addRejoin(etcd: Command): void {
   const rejoin = withEndpoints(
-    etcd.command('rejoin').description('make the member of this machine a new one of a cluster that runs'),
+    etcd.command('rejoin').description("Set aside the data of this host's etcd member and rejoin a running etcd cluster"),
   ).action(runRejoin)
-  examples(rejoin, ['quorate etcd rejoin', 'quorate etcd rejoin --endpoints https://10.0.0.11:2379'])
+  withExamples(rejoin, [
+    ['quorate etcd rejoin', 'Replace the damaged data of this member with a copy from the other members'],
+    ['quorate etcd rejoin --endpoints https://10.0.0.11:2379', 'Rejoin a cluster that was restored on another host'],
+  ])
 }
 
 export function thisMember(flags: EtcdAccessFlags): MemberMachine {
   const files = nodeFiles()
   const member = ownMember(files)
   if (!member)
-    throw new QuorateError('EtcdUnknown', 'this machine has no member of etcd', {
-      remedy: 'Run this on a control plane with stacked etcd, or on a host of an external etcd cluster.',
+    throw new QuorateError('EtcdUnknown', 'this host has no etcd member', {
+      remedy: 'Run this command on a control plane node with stacked etcd, or on a host of an external etcd cluster.',
     })
   const clock = realClock()
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
@@ -67,13 +75,13 @@ async function runRestore(file: string, flags: { force?: true; skipHashCheck?: t
   const { members, revision } = await restoreCluster(machine, options)
   await waitForControlPlane(machine)
   const others = members.filter((each) => each.name !== name).map((each) => each.name)
-  console.log(`\nThe cluster is back at revision ${revision}, with ${name} as the only member of etcd.`)
+  console.log(`\nRestored the cluster to revision ${revision}. ${name} is now the only etcd member.`)
   if (others.length > 0)
-    console.log(`On each of the others (${others.join(', ')}) that is still there, before anything else:
+    console.log(`Next, run this command on the host of each other member (${others.join(', ')}) that still exists:
 
   quorate etcd rejoin --endpoints ${clientUrl}
 
-In the place of one that is lost a new machine joins. The first of these forgets the old one, the second prints a key, the third the command:
+To replace a host that is lost, remove its member, upload the certificates to get a key, and print the join command for the new host:
 
   quorate etcd member remove NAME --delete-node
   quorate init phase upload-certs --upload-certs
@@ -97,8 +105,8 @@ async function knownEndpoints(): Promise<string[]> {
     await client.close()
   }
   if (found.length > 0) return [...new Set(found)]
-  throw new QuorateError('EtcdUnreachable', 'neither etcd nor the API says who the other members are', {
-    remedy: 'Name one: --endpoints https://HOST:2379.',
+  throw new QuorateError('EtcdUnreachable', 'cannot get the list of etcd members from etcd or from the API server', {
+    remedy: 'Specify a running member with --endpoints https://HOST:2379.',
   })
 }
 
@@ -112,7 +120,7 @@ async function waitForControlPlane({ member, files, clock, service, say }: Membe
     const caPem = files.read('/etc/kubernetes/pki/ca.crt') ?? ''
     const also = () => markAnew(client, name)
     const tookMs = await waitForApi({ url, caPem, timeout: apiTimeout, clock, logs: service.logs, also })
-    say(`The API server of this machine is ready after ${(tookMs / 1000).toFixed(1)} s`)
+    say(`The API server on this node is ready after ${(tookMs / 1000).toFixed(1)}s`)
   } finally {
     await client.close()
   }

@@ -2,32 +2,36 @@
 import type { Command } from 'commander'
 import { saveSnapshot } from '../../adm/etcd/operations.js'
 import { assertSnapshotOf, readSnapshot } from '../../storage/etcd/snapshot/snapshot-file.js'
+import { withExamples } from '../local/cluster-option.js'
 import { outputOption, table } from '../local/output.js'
 import { type AccessFlags, bytesText, embeddedCluster, surveyOf, withAccess } from './etcd-options.js'
 import { addRestore } from './etcd-recovery.js'
-import { examples } from './options.js'
 
 export function addSnapshot(snapshot: Command): void {
-  const save = withAccess(snapshot.command('save').description('write everything that etcd holds to a file'))
-    .argument('<file>', 'the new file; its directory must be there')
+  const save = withAccess(snapshot.command('save').description('Save a snapshot of etcd to a file'))
+    .argument('<file>', 'Snapshot file to write. Its directory must exist')
     .addOption(outputOption())
     .action(runSave)
-  examples(save, ['quorate etcd snapshot save /var/backups/etcd.db', 'quorate etcd snapshot save dev.db -c dev'])
-  snapshot
+  withExamples(save, [
+    ['quorate etcd snapshot save /var/backups/etcd.db', 'Save a snapshot on a control plane node'],
+    ['quorate etcd snapshot save dev.db -c dev', 'Save a snapshot of the local cluster "dev"'],
+  ])
+  const status = snapshot
     .command('status')
-    .description('check a file, and show what is in it')
-    .argument('<file>', 'a snapshot')
+    .description('Verify a snapshot file and show its revision, key count, size and members')
+    .argument('<file>', 'Snapshot file to verify')
     .addOption(outputOption())
-    .option('-c, --cluster <name>', 'name of a `quorate up` cluster; also check that the snapshot fits its kind of store')
+    .option('-c, --cluster <name>', 'Name of a local cluster created by "quorate up". Also checks that the snapshot matches its store type')
     .action(showSnapshot)
+  withExamples(status, [['quorate etcd snapshot status /var/backups/etcd.db', 'Verify a backup']])
   addRestore(snapshot)
 }
 
 async function runSave(file: string, { output, ...access }: AccessFlags & { output?: 'json' }): Promise<void> {
   const saved = await saveSnapshot(file, surveyOf(access))
-  if (!saved.hasQuorum) console.error('warning: etcd has no quorum: what was written last may be missing')
+  if (!saved.hasQuorum) console.error('warning: etcd has no quorum, so the snapshot may be missing the most recent writes')
   if (output === 'json') return console.log(JSON.stringify({ file, ...saved }))
-  console.log(`snapshot of ${saved.member} saved at ${file}: revision ${saved.revision}, ${bytesText(saved.sizeBytes)}`)
+  console.log(`Saved a snapshot of ${saved.member} to ${file}: revision ${saved.revision}, ${bytesText(saved.sizeBytes)}`)
 }
 
 function showSnapshot(file: string, { output, cluster }: { output?: 'json'; cluster?: string }): void {

@@ -6,13 +6,13 @@ import { findMembers, memberClient, type SurveyOptions, surveyMembers } from '..
 import { escapeLine } from '../../base/terminal-text.js'
 import { memberFault } from '../../storage/etcd/member-client.js'
 import { runComponent } from '../component-command.js'
+import { withExamples } from '../local/cluster-option.js'
 import { outputOption, table } from '../local/output.js'
 import { addExternal } from './etcd-external.js'
 import { addMembers } from './etcd-members.js'
 import { type AccessFlags, bytesText, embeddedCluster, surveyOf, withAccess } from './etcd-options.js'
 import { addRejoin } from './etcd-recovery.js'
 import { addSnapshot } from './etcd-snapshot.js'
-import { examples } from './options.js'
 
 interface OutputFlags extends AccessFlags {
   readonly output?: 'json'
@@ -21,46 +21,62 @@ interface OutputFlags extends AccessFlags {
 export function addEtcd(program: Command): void {
   const etcd = program
     .command('etcd')
-    .description("look after a cluster's etcd; with flags instead of a command: the embedded store as a server")
+    .description('Manage the etcd cluster, or run the embedded store as a server')
     .allowUnknownOption()
     .allowExcessArguments()
     .action((_: unknown, command: Command) => serve(command))
-  const status = withAccess(etcd.command('status').description('every member, who leads, and how many more may be lost'))
+  const status = withAccess(
+    etcd.command('status').description('Show the status of each member, the leader, and how many failures etcd can tolerate'),
+  )
     .addOption(outputOption())
     .action(showStatus)
-  examples(status, [
-    'quorate etcd status',
-    'quorate etcd status -c dev',
-    'quorate etcd status --endpoints https://10.0.0.21:2379 --cacert ca.crt --cert c.crt --key c.key',
+  withExamples(status, [
+    ['quorate etcd status', 'Show the status from a control plane node'],
+    ['quorate etcd status -c dev', 'Show the status of the local cluster "dev"'],
+    [
+      'quorate etcd status --endpoints https://10.0.0.21:2379 --cacert ca.crt --cert client.crt --key client.key',
+      'Connect from any other host',
+    ],
   ])
-  withAccess(etcd.command('health').description('let every member answer a read that needs the quorum'))
+  const health = withAccess(etcd.command('health').description('Check the health of each member with a read that requires quorum'))
     .addOption(outputOption())
     .action(showHealth)
+  withExamples(health, [['quorate etcd health', 'Check all members. The exit code is 1 if any member is unhealthy']])
   addMembers(etcd)
-  withAccess(
-    etcd.command('defrag').description('give disk space back that is not in use: one member after another, the leader last'),
+  const defrag = withAccess(
+    etcd.command('defrag').description('Defragment the members to free disk space, one at a time and the leader last'),
   ).action(runDefragment)
-  const alarm = etcd.command('alarm').description('alarms, which "status" shows')
-  withAccess(alarm.command('disarm').description('take them back, once their cause is gone')).action(async (flags: AccessFlags) => {
-    const alarms = await disarm(surveyOf(flags))
-    console.log(alarms.length === 0 ? 'there is no alarm' : alarms.map((each) => `alarm ${each.alarm} taken back`).join('\n'))
-  })
-  withAccess(etcd.command('move-leader').description('let another member lead, before work on the machine of the leader'))
-    .argument('[member]', 'name or id (default: the one that is least behind)')
+  withExamples(defrag, [['quorate etcd defrag', 'Defragment all members']])
+  const alarm = etcd.command('alarm').description('Manage the etcd alarms that "quorate etcd status" reports')
+  const disarming = withAccess(alarm.command('disarm').description('Disarm all etcd alarms (fix their cause first)')).action(
+    async (flags: AccessFlags) => {
+      const alarms = await disarm(surveyOf(flags))
+      console.log(alarms.length === 0 ? 'no alarms are active' : alarms.map((each) => `alarm ${each.alarm} disarmed`).join('\n'))
+    },
+  )
+  withExamples(disarming, [['quorate etcd alarm disarm', 'Accept writes again after "quorate etcd defrag" has freed space']])
+  const move = withAccess(
+    etcd.command('move-leader').description("Transfer leadership to another member, for example before maintenance on the leader's host"),
+  )
+    .argument('[member]', 'Name or ID of the new leader (default: the most up-to-date follower)')
     .action(async (target: string | undefined, flags: AccessFlags) => {
       const { from, to } = await moveLeader(target, surveyOf(flags))
-      console.log(from === to ? `${to} leads already` : `leadership moved from ${from} to ${to}`)
+      console.log(from === to ? `${to} is already the leader` : `leadership transferred from ${from} to ${to}`)
     })
+  withExamples(move, [
+    ['quorate etcd move-leader', 'Transfer leadership to the most up-to-date follower'],
+    ['quorate etcd move-leader cp-2', 'Transfer leadership to cp-2'],
+  ])
   addRejoin(etcd)
   addExternal(etcd)
-  addSnapshot(etcd.command('snapshot').description('save the whole cluster to a file, and bring it back'))
+  addSnapshot(etcd.command('snapshot').description('Save, verify and restore etcd snapshots'))
   // The server's flags have a --help of their own. Not before: the commands take over what is set here.
   etcd.helpOption(false)
 }
 
 async function serve(command: Command): Promise<void> {
   const asksForHelp = command.args.some((argument) => argument === '--help' || argument === '-h')
-  if (asksForHelp) console.log(`${command.helpInformation()}\nThe server:\n`)
+  if (asksForHelp) console.log(`${command.helpInformation()}\nWithout a subcommand, "quorate etcd" runs the embedded store as a server:\n`)
   await runComponent('etcd', command.args)
 }
 
@@ -90,14 +106,14 @@ function statusText(state: EtcdClusterState): string {
     table([['MEMBER', 'ID', 'ROLE', 'HEALTHY', 'VERSION', 'SIZE', 'TERM', 'INDEX', 'LAG'], ...rows]),
     '',
     ...faults.map(escapeLine),
-    ...state.alarms.map(({ member, alarm }) => `ALARM ${alarm} of ${escapeLine(member)}: ${alarmAdvice[alarm] ?? 'see docs/etcd.md'}`),
+    ...state.alarms.map(({ member, alarm }) => `ALARM ${alarm} on ${escapeLine(member)}: ${alarmAdvice[alarm] ?? 'See docs/etcd.md.'}`),
     quorumText(state),
   ].join('\n')
 }
 
 const alarmAdvice: Readonly<Record<string, string>> = {
-  NOSPACE: 'nothing can be written; quorate etcd defrag, then quorate etcd alarm disarm (docs/etcd.md)',
-  CORRUPT: 'its data differs from that of the others; replace the member (docs/etcd.md)',
+  NOSPACE: 'The database is full, so etcd rejects writes. Run "quorate etcd defrag", then "quorate etcd alarm disarm" (see docs/etcd.md).',
+  CORRUPT: 'The data of this member differs from the data of the other members. Replace the member (see docs/etcd.md).',
 }
 
 function sizeText({ dbSizeBytes, dbSizeInUseBytes, quotaBytes }: MemberState): string {
@@ -111,7 +127,7 @@ async function showHealth(flags: OutputFlags): Promise<void> {
   const results = await Promise.all(
     (await findMembers(options)).map(async ({ name, clientUrls, peerUrls }) => {
       const [endpoint = peerUrls[0] ?? ''] = clientUrls
-      if (clientUrls.length === 0) return { member: 'unstarted', endpoint, health: false, error: 'it has never started' }
+      if (clientUrls.length === 0) return { member: 'unstarted', endpoint, health: false, error: 'the member has never started' }
       const client = memberClient(endpoint, options)
       const startedAtMs = options.clock.monotonic()
       try {
@@ -136,8 +152,8 @@ async function runDefragment(flags: AccessFlags): Promise<void> {
   if (embeddedCluster(flags)) await compactHistory(survey)
   const failures = await defragment(survey, (member, outcome) =>
     'fault' in outcome
-      ? console.error(`${member}: failed: ${outcome.fault}`)
-      : console.log(`${member}: ${bytesText(outcome.beforeBytes)} before, ${bytesText(outcome.afterBytes)} now`),
+      ? console.error(`${member}: defragmentation failed: ${outcome.fault}`)
+      : console.log(`${member}: defragmented from ${bytesText(outcome.beforeBytes)} to ${bytesText(outcome.afterBytes)}`),
   )
   if (failures > 0) process.exitCode = 1
 }

@@ -4,6 +4,8 @@ import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { realClock } from '../../base/real-clock.js'
 import type { Client } from '../../client/client.js'
+import { defaultBindPort, defaultCriSocket } from '../../adm/config/defaults.js'
+import { kubernetesVersion } from '../../api/version.js'
 import { keysFor } from '../../adm/certs/keys.js'
 import { loadInit } from '../../adm/config/load.js'
 import { kubeconfigPath, localUrl } from '../../adm/kubeconfigs/kubeconfigs.js'
@@ -17,6 +19,7 @@ import { readPatches } from '../../adm/patches/patches.js'
 import { dryTransport } from '../../adm/dry-run/transport.js'
 import { QuorateError } from '../../base/errors.js'
 import { restClient } from '../../client/rest-client.js'
+import { withExamples } from '../local/cluster-option.js'
 import { addPhases } from './phase-commands.js'
 import { machineOf } from './pretend.js'
 import { portNumber } from '../local/values.js'
@@ -25,7 +28,6 @@ import {
   configSource,
   defined,
   dryRunOption,
-  examples,
   featureGatesOption,
   ignoredErrorsOption,
   listOption,
@@ -65,15 +67,20 @@ interface InitFlags {
 }
 
 export function addInit(program: Command): void {
-  const init = withFlags(program.command('init').description("make this machine the first control plane of a cluster, kubeadm's way"))
-    .addOption(listOption('--skip-phases <phases>', 'phases that are left out'))
+  const init = withFlags(
+    program.command('init').description('Set up this host as the first control plane node of a cluster, like "kubeadm init"'),
+  )
+    .addOption(listOption('--skip-phases <phases>', 'Comma-separated phases to skip, such as addon/kube-proxy'))
     .action((flags: InitFlags) => run(undefined, flags))
-  examples(init, [
-    'quorate init --pod-network-cidr 10.244.0.0/16',
-    'quorate init --control-plane-endpoint api.example.com:6443 --upload-certs',
-    'quorate init --virtual-ip 10.0.0.5 --upload-certs',
-    'quorate init --config kubeadm.yaml',
-    'quorate init phase certs all',
+  withExamples(init, [
+    ['quorate init --pod-network-cidr 10.244.0.0/16', 'Create a cluster with one control plane node and the built-in pod network'],
+    [
+      'quorate init --control-plane-endpoint api.example.com:6443 --upload-certs',
+      'Start a highly available cluster behind your own load balancer',
+    ],
+    ['quorate init --virtual-ip 10.0.0.5 --upload-certs', 'Start a highly available cluster with a virtual IP'],
+    ['quorate init --config kubeadm.yaml', 'Create a cluster from a configuration file'],
+    ['quorate init phase certs all', 'Run only the phase that generates the certificates'],
   ])
   addPhases(init, initPhases, { withFlags, run: (path, words, flags: InitFlags) => run(path, flags, words) })
 }
@@ -83,27 +90,47 @@ function withFlags(command: Command): Command {
     .addOption(configOption())
     .addOption(rootfsOption())
     .addOption(verbosityOption())
-    .option('--node-name <name>', 'name of this node (default: the host name)')
-    .option('--cri-socket <path>', 'socket of the container runtime')
-    .option('--apiserver-advertise-address <address>', 'where this API server is reached (default: the address of the default route)')
-    .option('--apiserver-bind-port <port>', 'port of the API server', portNumber)
-    .addOption(listOption('--apiserver-cert-extra-sans <names>', 'further names of the API server'))
-    .option('--cert-dir <dir>', 'where certificates lie (default: /etc/kubernetes/pki)')
-    .option('--control-plane-endpoint <host:port>', 'a stable name or address of all API servers')
-    .option('--virtual-ip <address>', 'an address that the control planes hold by turns: no load balancer is needed')
-    .option('--node-load-balancer', 'each node reaches all API servers by a load balancer of its own')
-    .option('--image-repository <repository>', 'where images of the control plane come from (default: components of this package)')
-    .option('--kubernetes-version <version>', 'version of the control plane')
+    .option('--node-name <name>', 'Name of this node (default: the hostname)')
+    .option('--cri-socket <path>', `Path of the container runtime's CRI socket (default: ${defaultCriSocket})`)
+    .option(
+      '--apiserver-advertise-address <address>',
+      'IP address that the API server advertises (default: the address of the interface with the default route)',
+    )
+    .option('--apiserver-bind-port <port>', `Port that the API server listens on (default: ${defaultBindPort})`, portNumber)
+    .addOption(
+      listOption(
+        '--apiserver-cert-extra-sans <names>',
+        "Comma-separated additional DNS names and IP addresses for the API server's serving certificate",
+      ),
+    )
+    .option('--cert-dir <dir>', 'Directory for the certificates (default: /etc/kubernetes/pki)')
+    .option(
+      '--control-plane-endpoint <host:port>',
+      'Stable DNS name or IP address shared by all API servers, such as the address of a load balancer',
+    )
+    .option(
+      '--virtual-ip <address>',
+      'Unused IPv4 address that fails over between the control plane nodes, so that no external load balancer is needed',
+    )
+    .option('--node-load-balancer', 'Run a load balancer on each node that forwards to all API servers')
+    .option(
+      '--image-repository <repository>',
+      'Container registry for the control plane images (default: run the components built into Quorate)',
+    )
+    .option('--kubernetes-version <version>', `Kubernetes version of the control plane (default: ${kubernetesVersion})`)
     .addOption(featureGatesOption())
-    .option('--pod-network-cidr <cidr>', 'range of pod addresses')
-    .option('--service-cidr <cidr>', 'range of Service addresses')
-    .option('--service-dns-domain <domain>', 'domain of Services')
-    .option('--token <token>', 'what other machines join with (default: a random one)')
-    .option('--token-ttl <duration>', 'how long the token holds (default: 24h0m0s)')
-    .option('--upload-certs', 'share the certificates with further control planes, sealed')
-    .option('--certificate-key <key>', 'the key that they are sealed with (default: a new one, which is printed)')
-    .option('--skip-token-print', 'do not print the token')
-    .option('--skip-certificate-key-print', 'do not print the key of the shared certificates')
+    .option('--pod-network-cidr <cidr>', 'IP address range for pods. Setting it also installs the built-in pod network')
+    .option('--service-cidr <cidr>', 'IP address range for Services (default: 10.96.0.0/12)')
+    .option('--service-dns-domain <domain>', 'DNS domain for Services (default: cluster.local)')
+    .option('--token <token>', 'Bootstrap token that other nodes use to join (default: a random token)')
+    .option('--token-ttl <duration>', 'Time until the bootstrap token expires, or 0 for no expiration (default: 24h0m0s)')
+    .option(
+      '--upload-certs',
+      'Upload the control plane certificates, encrypted, to the kubeadm-certs Secret for other control plane nodes to download',
+    )
+    .option('--certificate-key <key>', 'Key that encrypts the uploaded certificates (default: generate and print a new key)')
+    .option('--skip-token-print', 'Do not print the bootstrap token')
+    .option('--skip-certificate-key-print', 'Do not print the certificate key')
     .addOption(patchesOption())
     .addOption(dryRunOption())
     .addOption(ignoredErrorsOption())
@@ -111,7 +138,9 @@ function withFlags(command: Command): Command {
 
 async function run(path: string | undefined, flags: InitFlags, words: readonly string[] = []): Promise<void> {
   if (words.length > 0)
-    throw new QuorateError('BadUsage', `init knows no ${words.join(' ')}`, { remedy: 'See "quorate init phase --help".' })
+    throw new QuorateError('BadUsage', `unknown subphase or argument "${words.join(' ')}"`, {
+      remedy: 'Run "quorate init phase --help" to list the phases.',
+    })
   const { init, cluster, endpoint, kubelet, kubeProxy, warnings } = loadInit(configSource(flags.config, overridesOf(flags)), machineFacts())
   for (const warning of warnings) console.error(`warning: ${warning}`)
   const say = (line: string) => console.log(line)

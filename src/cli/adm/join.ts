@@ -9,6 +9,7 @@ import type { Client } from '../../client/client.js'
 import { httpsTransport } from '../../client/https/transport.js'
 import { patientTransport } from '../../client/patient-transport.js'
 import { restClient } from '../../client/rest-client.js'
+import { defaultBindPort, defaultCriSocket } from '../../adm/config/defaults.js'
 import { keysFor } from '../../adm/certs/keys.js'
 import type { KeyStock } from '../../pki/key-stock.js'
 import { loadJoin } from '../../adm/config/load.js'
@@ -28,6 +29,7 @@ import { findPhase, runPhases } from '../../adm/phases/phase.js'
 import { bootstrapForKubelet } from '../../adm/kubelet/bootstrap.js'
 import { readPatches } from '../../adm/patches/patches.js'
 import { dryTransport } from '../../adm/dry-run/transport.js'
+import { withExamples } from '../local/cluster-option.js'
 import { addPhases } from './phase-commands.js'
 import { machineOf } from './pretend.js'
 import { portNumber } from '../local/values.js'
@@ -36,7 +38,6 @@ import {
   configSource,
   defined,
   dryRunOption,
-  examples,
   ignoredErrorsOption,
   listOption,
   patchesOption,
@@ -66,13 +67,22 @@ interface JoinFlags {
 }
 
 export function addJoin(program: Command): void {
-  const join = withFlags(program.command('join').description('make this machine a node of a cluster'))
-    .argument('[endpoint]', 'HOST:PORT of the API')
-    .addOption(listOption('--skip-phases <phases>', 'phases that are left out'))
+  const join = withFlags(
+    program.command('join').description('Join this host to a cluster as a worker or control plane node, like "kubeadm join"'),
+  )
+    .argument('[endpoint]', 'Address of the API server or control plane endpoint, as HOST:PORT')
+    .addOption(listOption('--skip-phases <phases>', 'Comma-separated phases to skip, such as control-plane-prepare/download-certs'))
     .action((endpoint: string | undefined, flags: JoinFlags) => run(undefined, endpoint, flags))
-  examples(join, [
-    'quorate join 10.0.0.11:6443 --token abcdef.0123456789abcdef --discovery-token-ca-cert-hash sha256:...',
-    'quorate join --config join.yaml',
+  withExamples(join, [
+    [
+      'quorate join 10.0.0.11:6443 --token abcdef.0123456789abcdef --discovery-token-ca-cert-hash "$CA_HASH"',
+      'Join as a worker. "quorate token create --print-join-command" prints this command with the real values',
+    ],
+    [
+      'quorate join 10.0.0.5:6443 --token abcdef.0123456789abcdef --discovery-token-ca-cert-hash "$CA_HASH" --control-plane --certificate-key "$KEY"',
+      'Join as a control plane node',
+    ],
+    ['quorate join --config join.yaml', 'Join with a configuration file'],
   ])
   addPhases(join, joinPhases, { withFlags, run: (path, [endpoint], flags: JoinFlags) => run(path, endpoint, flags) })
 }
@@ -82,18 +92,36 @@ function withFlags(command: Command): Command {
     .addOption(configOption())
     .addOption(rootfsOption())
     .addOption(verbosityOption())
-    .option('--node-name <name>', 'name of this node (default: the host name)')
-    .option('--cri-socket <path>', 'socket of the container runtime')
-    .option('--token <token>', 'the token for both of the following')
-    .option('--discovery-token <token>', 'the token that vouches for the cluster')
-    .option('--tls-bootstrap-token <token>', 'the token that a certificate is asked for with')
-    .addOption(listOption('--discovery-token-ca-cert-hash <hashes>', 'sha256:HEX of the public key of the authority'))
-    .option('--discovery-token-unsafe-skip-ca-verification', 'trust whatever authority answers')
-    .option('--control-plane', 'join as a control plane')
-    .option('--certificate-key <key>', 'what the shared certificates were sealed with')
-    .option('--apiserver-advertise-address <address>', 'where this API server is reached (default: the address of the default route)')
-    .option('--apiserver-bind-port <port>', 'port of the API server', portNumber)
-    .option('--discovery-file <path>', 'a kubeconfig file that names the cluster')
+    .option('--node-name <name>', 'Name of this node (default: the hostname)')
+    .option('--cri-socket <path>', `Path of the container runtime's CRI socket (default: ${defaultCriSocket})`)
+    .option('--token <token>', 'Bootstrap token to use for both --discovery-token and --tls-bootstrap-token')
+    .option('--discovery-token <token>', 'Token used to verify the cluster information that the API server returns')
+    .option('--tls-bootstrap-token <token>', 'Token that the kubelet uses to request its client certificate')
+    .addOption(
+      listOption(
+        '--discovery-token-ca-cert-hash <hashes>',
+        "Expected hash of the cluster CA's public key, as sha256:HEX. Separate multiple hashes with commas",
+      ),
+    )
+    .option(
+      '--discovery-token-unsafe-skip-ca-verification',
+      'Join without verifying the cluster CA. Anyone who has the token can then impersonate the control plane',
+    )
+    .option('--control-plane', 'Join as a control plane node instead of a worker')
+    .option('--certificate-key <key>', 'Key that decrypts the certificates uploaded by "quorate init --upload-certs"')
+    .option(
+      '--apiserver-advertise-address <address>',
+      'IP address that the API server advertises, with --control-plane (default: the address of the interface with the default route)',
+    )
+    .option(
+      '--apiserver-bind-port <port>',
+      `Port that the API server listens on, with --control-plane (default: ${defaultBindPort})`,
+      portNumber,
+    )
+    .option(
+      '--discovery-file <path>',
+      'Kubeconfig file with the address and CA certificate of the cluster, used instead of token-based discovery',
+    )
     .addOption(patchesOption())
     .addOption(dryRunOption())
     .addOption(ignoredErrorsOption())
@@ -141,8 +169,8 @@ async function run(path: string | undefined, address: string | undefined, flags:
     async client() {
       const token = join.discovery.tlsBootstrapToken
       if (!token)
-        throw new QuorateError('BadUsage', 'there is no token to speak with the cluster', {
-          remedy: 'Give --token or --tls-bootstrap-token.',
+        throw new QuorateError('BadUsage', 'cannot authenticate to the cluster without a bootstrap token', {
+          remedy: 'Pass --token or --tls-bootstrap-token.',
         })
       const { server, caPem } = await cluster()
       const transport = asksAgain(patientTransport(wire(server, caPem, token), { clock }), clock, join.timeouts.kubernetesAPICall)
@@ -158,7 +186,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
         : (admin ??= clusterClient(files, [kubeconfigPath('admin')], { patience: join.timeouts.kubernetesAPICall })),
     etcdVersion: machineEtcd,
     async requestCertificate(server) {
-      if (dryRun) return say("[dryrun] Would ask for the kubelet's certificate")
+      if (dryRun) return say("[dryrun] Would request the kubelet's client certificate")
       await bootstrapForKubelet({ files, clock, join, server })
     },
   }

@@ -8,7 +8,8 @@ import { userKubeconfigText } from '../../adm/kubeconfigs/user.js'
 import { machineFacts } from '../../adm/machine/facts.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { realClock } from '../../base/real-clock.js'
-import { configOption, configSource, examples, listOption, rootfsOption } from './options.js'
+import { withExamples } from '../local/cluster-option.js'
+import { configOption, configSource, listOption, rootfsOption } from './options.js'
 
 interface UserFlags {
   readonly config?: string
@@ -22,11 +23,13 @@ interface UserFlags {
 export function addKubeconfigUser(kubeconfig: Command): void {
   const user = kubeconfig
     .command('user')
-    .description('print a kubeconfig for a further user, on a control plane')
-    .requiredOption('--client-name <name>', 'the user: common name of the certificate')
-    .addOption(listOption('--org <groups>', 'groups of the user'))
-    .option('--token <token>', 'use this token instead of a certificate')
-    .option('--validity-period <duration>', 'how long the certificate holds', '8760h0m0s')
+    .description('Print a kubeconfig for an additional user (run on a control plane node)')
+    .requiredOption('--client-name <name>', 'Name of the user, which becomes the common name (CN) of the client certificate')
+    .addOption(
+      listOption('--org <groups>', 'Comma-separated groups of the user, which become the organizations (O) of the client certificate'),
+    )
+    .option('--token <token>', 'Token to authenticate with instead of a client certificate')
+    .option('--validity-period <duration>', 'Validity period of the client certificate', '8760h0m0s')
     .addOption(configOption())
     .addOption(rootfsOption())
     .action(async ({ config, rootfs, clientName, org = [], token, validityPeriod }: UserFlags) => {
@@ -40,8 +43,14 @@ export function addKubeconfigUser(kubeconfig: Command): void {
       const asked = { clientName, organizations: org, validityPeriod, ...(token ? { token } : {}) }
       process.stdout.write(await userKubeconfigText(asked, { server, cluster, nowMs }, certificates))
     })
-  examples(user, [
-    'quorate kubeconfig user --client-name jane --org developers > jane.conf',
-    'quorate kubeconfig user --client-name ci --validity-period 24h --config kubeadm.yaml',
+  withExamples(user, [
+    [
+      'quorate kubeconfig user --client-name jane --org developers > jane.conf',
+      'Create a kubeconfig for the user "jane" in the group "developers"',
+    ],
+    [
+      'quorate kubeconfig user --client-name ci --validity-period 24h --config kubeadm.yaml',
+      'Print a kubeconfig that expires after one day',
+    ],
   ])
 }

@@ -6,7 +6,8 @@ import { hostOf, portOf } from '../../adm/certs/specs.js'
 import { defaultBindPort } from '../../adm/config/defaults.js'
 import { loadBalancerFiles } from '../../adm/load-balancer/files.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
-import { examples, listOption } from './options.js'
+import { withExamples } from '../local/cluster-option.js'
+import { listOption } from './options.js'
 
 interface LoadBalancerFlags {
   readonly controlPlaneEndpoint: string
@@ -23,18 +24,32 @@ const routerIdMax = 255
 export function addLoadBalancerConfig(config: Command): void {
   const command = config
     .command('load-balancer')
-    .description('print what HAProxy and keepalived need to lead to the API servers')
-    .requiredOption('--control-plane-endpoint <address:port>', 'as init has it: the address that keepalived moves, the port of HAProxy')
-    .addOption(listOption('--servers <servers>', 'the API servers: NAME=ADDRESS[:PORT]').makeOptionMandatory())
-    .option('--interface <link>', 'the link that the address is put on', 'eth0')
-    .option('--virtual-router-id <id>', 'one for each such address in a network (1 to 255)', routerId, 51)
-    .option('--static-pods', 'for control planes themselves: as static pods; the port is then not that of the API servers')
-    .option('--write', 'write the files to their places on this machine')
-    .option('--rootfs <dir>', 'with --write: below this directory')
+    .description('Generate HAProxy and keepalived configuration for load balancing the API servers')
+    .requiredOption(
+      '--control-plane-endpoint <address:port>',
+      'Virtual IP for keepalived and port for HAProxy. Use the same value for "quorate init"',
+    )
+    .addOption(
+      listOption('--servers <servers>', 'Comma-separated API servers, each as NAME=ADDRESS or NAME=ADDRESS:PORT').makeOptionMandatory(),
+    )
+    .option('--interface <link>', 'Network interface that holds the virtual IP', 'eth0')
+    .option('--virtual-router-id <id>', 'VRRP router ID from 1 to 255, unique for each virtual IP in the network', routerId, 51)
+    .option(
+      '--static-pods',
+      'Also generate static Pod manifests to run HAProxy and keepalived on the control plane nodes. The endpoint port must then differ from the API server port',
+    )
+    .option('--write', 'Write the files to this host instead of printing them')
+    .option('--rootfs <dir>', 'Root directory for the files that --write creates (default: /)')
     .action(run)
-  examples(command, [
-    'quorate config load-balancer --control-plane-endpoint 10.0.0.5:6443 --servers cp-1=10.0.0.11,cp-2=10.0.0.12,cp-3=10.0.0.13',
-    'quorate config load-balancer --control-plane-endpoint 10.0.0.5:8443 --servers cp-1=10.0.0.11,cp-2=10.0.0.12 --static-pods --write',
+  withExamples(command, [
+    [
+      'quorate config load-balancer --control-plane-endpoint 10.0.0.5:6443 --servers cp-1=10.0.0.11,cp-2=10.0.0.12,cp-3=10.0.0.13',
+      'Print the configuration for dedicated load balancer hosts',
+    ],
+    [
+      'quorate config load-balancer --control-plane-endpoint 10.0.0.5:8443 --servers cp-1=10.0.0.11,cp-2=10.0.0.12 --static-pods --write',
+      'Run HAProxy and keepalived as static Pods on this control plane node',
+    ],
   ])
 }
 
@@ -42,16 +57,24 @@ function run(flags: LoadBalancerFlags): void {
   const virtualIp = hostOf(flags.controlPlaneEndpoint)
   const port = portOf(flags.controlPlaneEndpoint) ?? defaultBindPort
   const servers = flags.servers.map(serverOf)
-  if (isIP(virtualIp) === 0) throw usage(`--control-plane-endpoint: ${virtualIp} is no IP address`, 'keepalived moves an address, no name.')
-  if (!/^[A-Za-z0-9_.-]{1,15}$/.test(flags.interface)) throw usage(`--interface: ${flags.interface} is no name of a link`, 'See "ip link".')
+  if (isIP(virtualIp) === 0)
+    throw usage(
+      `--control-plane-endpoint: ${virtualIp} is not an IP address`,
+      'Specify an IP address, because keepalived cannot use a DNS name.',
+    )
+  if (!/^[A-Za-z0-9_.-]{1,15}$/.test(flags.interface))
+    throw usage(`--interface: ${flags.interface} is not a valid network interface name`, 'Run "ip link" to list the interfaces.')
   if (flags.staticPods && servers.some((server) => (portOf(server.address) ?? defaultBindPort) === port))
-    throw usage(`port ${port} is that of the API servers on the same machines`, 'Give the endpoint another one, such as 8443.')
+    throw usage(
+      `HAProxy cannot listen on port ${port} because the API servers use that port on the same hosts`,
+      'Specify a different port in --control-plane-endpoint, such as 8443.',
+    )
   const { interface: link, virtualRouterId, staticPods = false, write, rootfs } = flags
   const files = loadBalancerFiles({ virtualIp, port, servers, interface: link, routerId: virtualRouterId, staticPods })
   const machine = nodeFiles(rootfs)
   for (const { path, text } of files) {
     if (write) machine.write(path, text, 0o644)
-    console.log(write ? `${path} written` : `# ${path}\n${text}`)
+    console.log(write ? `Wrote ${path}` : `# ${path}\n${text}`)
   }
 }
 
@@ -59,14 +82,17 @@ function serverOf(text: string): { name: string; address: string } {
   const [, name = '', address = '', port = String(defaultBindPort)] =
     /^([A-Za-z0-9_.-]+)=([A-Za-z0-9.-]+|\[[0-9a-fA-F:]+\])(?::(\d+))?$/.exec(text) ?? []
   if (address === '' || Number(port) > 65_535)
-    throw usage(`--servers: ${JSON.stringify(text)} is no NAME=ADDRESS[:PORT]`, 'For example cp-1=10.0.0.11.')
+    throw usage(
+      `--servers: ${JSON.stringify(text)} is not a valid server`,
+      'Use the format NAME=ADDRESS or NAME=ADDRESS:PORT, such as cp-1=10.0.0.11.',
+    )
   return { name, address: `${address}:${port}` }
 }
 
 function routerId(text: string): number {
   const id = Number(text)
   if (!Number.isInteger(id) || id < 1 || id > routerIdMax)
-    throw usage(`--virtual-router-id: ${text} is not from 1 to ${routerIdMax}`, 'For example 51.')
+    throw usage(`--virtual-router-id: ${text} is not a valid router ID`, `Specify an integer from 1 to ${routerIdMax}.`)
   return id
 }
 

@@ -5,16 +5,16 @@ import type { ConfigSource } from '../../adm/config/load.js'
 import { readStandardInput, readTextFile } from '../../base/node/text-file.js'
 
 export function configOption(): Option {
-  return new Option('--config <file>', 'a configuration file of kubeadm (kubeadm.k8s.io/v1beta4)')
+  return new Option('--config <file>', 'Path of a kubeadm configuration file (kubeadm.k8s.io/v1beta4)')
 }
 
 export function rootfsOption(): Option {
-  return new Option('--rootfs <dir>', 'work on the files below this directory instead of those of this machine')
+  return new Option('--rootfs <dir>', 'Directory to use as the root of the host file system (default: /)')
 }
 
 /** Where a configuration comes from; `overrides` are what flags say. */
 export function configSource(file: string | undefined, overrides: ConfigSource['overrides'] = {}): ConfigSource {
-  if (file === undefined) return { name: 'the flags', overrides }
+  if (file === undefined) return { name: 'the command-line flags', overrides }
   return { name: file, text: readText(file), overrides }
 }
 
@@ -23,32 +23,32 @@ export function readText(file: string): string {
     return file === '-' ? readStandardInput() : readTextFile(file)
   } catch (error) {
     if (error instanceof QuorateError) throw error
-    throw new QuorateError('BadUsage', `${file} cannot be read: ${messageOf(error)}`)
+    throw new QuorateError('BadUsage', `cannot read ${file}: ${messageOf(error)}`)
   }
 }
 
 /** What init, join and reset have in common. */
 export function dryRunOption(): Option {
-  return new Option('--dry-run', 'say what would be done, and change nothing')
+  return new Option('--dry-run', 'Print what would be done without changing anything')
 }
 
 export function patchesOption(): Option {
   return new Option(
     '--patches <dir>',
-    'files TARGET[SUFFIX][+strategic|+merge|+json].yaml that change static pods and the kubelet configuration',
+    'Directory of patches for the static Pods, the kubelet configuration and the CoreDNS Deployment. Name each file TARGET[SUFFIX][+strategic|+merge|+json].yaml',
   )
 }
 
 /** NAME=true|false,...: which gates and values there are, the configuration judges. */
 export function featureGatesOption(): Option {
-  return new Option('--feature-gates <gates>', "kubeadm's feature gates: NAME=true|false, separated by commas").argParser(
+  return new Option('--feature-gates <gates>', 'Comma-separated kubeadm feature gates, each as NAME=true or NAME=false').argParser(
     (text: string, before: Record<string, boolean> | undefined) => {
       const gates = text
         .split(',')
         .filter(Boolean)
         .map((part) => part.trim().split('='))
       const faulty = gates.find(([, value]) => value !== 'true' && value !== 'false')
-      if (faulty) throw new InvalidArgumentError(`${faulty.join('=')} is no NAME=true or NAME=false.`)
+      if (faulty) throw new InvalidArgumentError(`Expected NAME=true or NAME=false, but got "${faulty.join('=')}".`)
       return { ...before, ...Object.fromEntries(gates.map(([name, value]) => [name, value === 'true'])) }
     },
   )
@@ -59,17 +59,20 @@ export function featureGatesOption(): Option {
  * scripts.
  */
 export function idleOptions(command: Command, ...flags: readonly string[]): Command {
-  for (const each of flags) command.addOption(new Option(each, 'taken as kubeadm takes it: it changes nothing here').hideHelp())
+  for (const each of flags) command.addOption(new Option(each, 'Accepted for compatibility with kubeadm and ignored').hideHelp())
   return command
 }
 
 /** Read by whoever prints an error. */
 export function verbosityOption(): Option {
-  return new Option('-v, --v <level>', 'how much is said; from 5 on also where an error comes from')
+  return new Option('-v, --v <level>', 'Log verbosity. At 5 or higher, errors include a stack trace')
 }
 
 export function ignoredErrorsOption(): Option {
-  return listOption('--ignore-preflight-errors <checks>', 'failures that are only warned about, by their ids; all: every one')
+  return listOption(
+    '--ignore-preflight-errors <checks>',
+    'Comma-separated pre-flight checks whose errors are reported as warnings, or "all" for every check',
+  )
 }
 
 /** A list given by commas, or by the flag several times. */
@@ -78,10 +81,6 @@ export function listOption(flags: string, description: string): Option {
     ...(before ?? []),
     ...value.split(',').filter(Boolean),
   ])
-}
-
-export function examples(command: Command, lines: readonly string[]): Command {
-  return command.addHelpText('after', `\nExamples:\n${lines.map((line) => `  ${line}`).join('\n')}`)
 }
 
 /** Without what was not given. */

@@ -7,7 +7,7 @@ import { escapeText } from '../../base/terminal-text.js'
 export type OutputFormat = 'text' | 'json' | 'yaml'
 
 export function formatOption(): Option {
-  return new Option('-o, --output <format>', 'text for people; json or yaml for scripts').choices(['text', 'json', 'yaml']).default('text')
+  return new Option('-o, --output <format>', 'Output format').choices(['text', 'json', 'yaml']).default('text')
 }
 
 /** One document each, as kubeadm prints them: JSON one after another, YAML with a line between. */

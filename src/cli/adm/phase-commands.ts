@@ -14,14 +14,14 @@ export function addPhases<C extends PhaseContext, F>(
   phases: readonly Phase<C>[],
   { withFlags, run }: PhaseCommands<F>,
 ): void {
-  const parent = command.command('phase').description(`run one phase of ${command.name()}`)
+  const parent = command.command('phase').description('Run a single phase instead of the whole command')
   for (const { name, description, phases: inner = [] } of phases) {
     const parts = inner.map((each) => each.name)
     const each = withFlags(parent.command(name).description(description))
     if (parts.length > 0)
-      each.addHelpText('after', `\nParts:\n${inner.map((part) => `  ${part.name.padEnd(28)}${part.description}`).join('\n')}`)
+      each.addHelpText('after', `\nSubphases:\n${inner.map((part) => `  ${part.name.padEnd(28)}${part.description}`).join('\n')}`)
     each
-      .argument('[words...]', parts.length > 0 ? `one part of it: ${['all', ...parts].join(', ')}` : '')
+      .argument('[args...]', parts.length > 0 ? `Subphase to run: ${['all', ...parts].join(', ')} (default: all)` : '')
       .action((words: string[], flags: F) => {
         const [part = '', ...rest] = words
         if (parts.includes(part)) return run(`${name}/${part}`, rest, flags)

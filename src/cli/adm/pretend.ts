@@ -48,6 +48,6 @@ export function machineOf(
 
 function withUndo(error: unknown): QuorateError {
   const { code, remedy } = error instanceof QuorateError ? error : { code: 'Failed', remedy: undefined }
-  const undo = 'This machine is halfway: "quorate reset --force" takes back what was made; then run the command again.'
+  const undo = 'This host is partially configured. Run "quorate reset --force" to undo the changes before you try again.'
   return new QuorateError(code, messageOf(error), { cause: error, remedy: remedy ? `${remedy}\n${undo}` : undo })
 }

@@ -11,35 +11,59 @@ import { exampleHostsFile, readHostsFile } from '../../adm/provider/ssh/hosts-fi
 import { installCluster, removeCluster } from '../../adm/provider/ssh/install.js'
 import { sshRemote } from '../../adm/provider/ssh/remote.js'
 import { provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
-import { examples, readText } from './options.js'
+import { withExamples } from '../local/cluster-option.js'
+import { readText } from './options.js'
 
 const defaultPackage = `quorate@${packageVersion}`
+const tarball = `quorate-${packageVersion}.tgz`
+
+/** Explains how hosts get Quorate. `setting` names the place where the user specifies a tarball. */
+function installHelp(setting: string): string {
+  return `
+Installing Quorate on the hosts:
+  Each host downloads Node.js, containerd and etcd, and installs Quorate with npm.
+  Build a tarball with "make package" and specify it with ${setting}.
+  Otherwise, npm requests ${defaultPackage} from the registry. Quorate is not
+  published there, so that fails or installs an unrelated package.`
+}
 
 export function addProvider(program: Command): void {
-  const provider = program.command('provider').description('machines for a cluster: VMs of Vagrant, or any that ssh reaches')
+  const provider = program.command('provider').description('Provision hosts for a cluster with Vagrant or over SSH')
   const vagrant = provider
     .command('vagrant')
-    .description('write a Vagrantfile whose VMs are ready for init and join')
-    .option('--control-planes <count>', 'how many', count, 3)
-    .option('--workers <count>', 'how many', count, 2)
-    .option('--box <name>', 'Debian or Ubuntu', 'bento/debian-12')
-    .option('--network <prefix>', 'first three numbers of their private network', prefix, '192.168.56')
-    .option('--cpus <count>', 'of each VM', count, 2)
-    .option('--memory <MiB>', 'of each VM', count, 2048)
-    .option('--package <spec>', 'what npm installs: a name, or a .tgz beside the Vagrantfile', defaultPackage)
-    .option('--dir <dir>', 'where the files go', '.')
-    .option('--force', 'replace files that are there')
+    .description('Generate a Vagrantfile for VMs that are ready for "quorate init" and "quorate join"')
+    .option('--control-planes <count>', 'Number of control plane VMs', count, 3)
+    .option('--workers <count>', 'Number of worker VMs', count, 2)
+    .option('--box <name>', 'Vagrant box, which must be based on Debian or Ubuntu', 'bento/debian-12')
+    .option('--network <prefix>', "First three octets of the VMs' private network", prefix, '192.168.56')
+    .option('--cpus <count>', 'Number of CPUs for each VM', count, 2)
+    .option('--memory <MiB>', 'Memory for each VM, in MiB', count, 2048)
+    .option('--package <spec>', 'Quorate tarball (.tgz) in --dir, or another npm package spec, for each VM to install', defaultPackage)
+    .option('--dir <dir>', 'Directory to write the Vagrantfile and provision.sh to', '.')
+    .option('--force', 'Overwrite existing files')
+    .addHelpText('after', installHelp('--package'))
     .action(runVagrant)
-  examples(vagrant, ['quorate provider vagrant', 'quorate provider vagrant --control-planes 1 --workers 1 --dir lab'])
+  withExamples(vagrant, [
+    [`quorate provider vagrant --package ${tarball}`, 'Define three control plane VMs and two workers that install Quorate from a tarball'],
+    [
+      `quorate provider vagrant --package ${tarball} --control-planes 1 --workers 1 --dir lab`,
+      'Define two VMs in the directory "lab", which contains the tarball',
+    ],
+  ])
   const ssh = provider
     .command('ssh')
-    .description('make a cluster of machines that ssh reaches; run it again after a failure, or with more machines')
-    .argument('[file]', 'which machines (--example prints one)', 'hosts.yaml')
-    .option('--example', 'print a file to begin with')
-    .option('--kubeconfig <file>', "where the administrator's kubeconfig goes", 'kubeconfig')
-    .option('--reset', 'take the cluster away again')
+    .description('Create a cluster on existing hosts over SSH. Run it again to resume after a failure or to add hosts')
+    .argument('[file]', 'File that lists the hosts, in the format that --example prints', 'hosts.yaml')
+    .option('--example', 'Print an example hosts file and exit')
+    .option('--kubeconfig <file>', 'File to write the admin kubeconfig to', 'kubeconfig')
+    .option('--reset', 'Delete the cluster by running "quorate reset --force" on every host')
+    .addHelpText('after', installHelp('"package" in the hosts file'))
     .action(runSsh)
-  examples(ssh, ['quorate provider ssh --example > hosts.yaml', 'quorate provider ssh hosts.yaml'])
+  withExamples(ssh, [
+    ['quorate provider ssh --example > hosts.yaml', 'Create a hosts file that you can edit'],
+    ['quorate provider ssh hosts.yaml', 'Create the cluster'],
+    ['quorate provider ssh hosts.yaml --reset', 'Delete the cluster'],
+  ])
 }
 
 interface VagrantFlags {
@@ -56,15 +80,17 @@ interface VagrantFlags {
 
 function runVagrant({ memory, package: packageSpec, dir, force, ...flags }: VagrantFlags): void {
   const options: VagrantOptions = { ...flags, memoryMiB: memory, packageSpec, nodeVersion: process.version }
-  if (flags.controlPlanes === 0) throw new QuorateError('BadUsage', '--control-planes: a cluster has one at least')
+  if (flags.controlPlanes === 0) throw new QuorateError('BadUsage', '--control-planes must be at least 1')
   const files = { Vagrantfile: vagrantfile(options), 'provision.sh': provisionScript(options) }
   const there = Object.keys(files).filter((name) => existsSync(join(dir, name)))
   if (there.length > 0 && !force)
-    throw new QuorateError('FileExists', `${there.join(' and ')} exist already in ${resolve(dir)}`, {
-      remedy: 'Use --force, or another --dir.',
+    throw new QuorateError('FileExists', `${resolve(dir)} already contains ${there.join(' and ')}`, {
+      remedy: 'Pass --force to overwrite, or choose a different directory with --dir.',
     })
   for (const [name, text] of Object.entries(files)) writeFileWhole(join(dir, name), text, { mode: 0o644 })
-  console.log(`Wrote ${Object.keys(files).join(' and ')} to ${resolve(dir)}. There:\n\n${vagrantSteps(options)}`)
+  console.log(
+    `Wrote ${Object.keys(files).join(' and ')} to ${resolve(dir)}. To create the cluster, run these commands in that directory:\n\n${vagrantSteps(options)}`,
+  )
 }
 
 async function runSsh(path: string, { example, kubeconfig, reset }: { example?: true; kubeconfig: string; reset?: true }): Promise<void> {
@@ -84,7 +110,7 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
   try {
     if (reset) return await removeCluster(file, deps)
     writeFileWhole(kubeconfig, await installCluster(file, deps))
-    console.log(sh`\nThe cluster has ${hosts.length} nodes. KUBECONFIG=${resolve(kubeconfig)}`)
+    console.log(sh`\nThe cluster has ${hosts.length} nodes. To use it, run:\n  export KUBECONFIG=${resolve(kubeconfig)}`)
   } finally {
     rmSync(controlDir, { recursive: true, force: true })
   }
@@ -92,13 +118,13 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
 
 function count(text: string): number {
   const value = Number(text)
-  if (!Number.isInteger(value) || value < 0) throw new QuorateError('BadUsage', `${JSON.stringify(text)} is no number`)
+  if (!Number.isInteger(value) || value < 0) throw new QuorateError('BadUsage', `${JSON.stringify(text)} is not a non-negative integer`)
   return value
 }
 
 function prefix(text: string): string {
   if (/^\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(text)) return text
-  throw new QuorateError('BadUsage', `--network: ${JSON.stringify(text)} is no beginning of an address`, {
-    remedy: 'For example 192.168.56.',
+  throw new QuorateError('BadUsage', `--network: ${JSON.stringify(text)} is not a valid network prefix`, {
+    remedy: 'Specify the first three octets of an IPv4 address, such as 192.168.56.',
   })
 }

@@ -2,9 +2,11 @@
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { realClock } from '../../base/real-clock.js'
+import { defaultCriSocket } from '../../adm/config/defaults.js'
 import { loadReset } from '../../adm/config/load.js'
 import { findPhase, runPhases } from '../../adm/phases/phase.js'
 import { resetPhases } from '../../adm/phases/reset/reset.js'
+import { withExamples } from '../local/cluster-option.js'
 import { ask } from './confirm.js'
 import { addPhases } from './phase-commands.js'
 import { machineOf } from './pretend.js'
@@ -12,7 +14,6 @@ import {
   configOption,
   configSource,
   dryRunOption,
-  examples,
   idleOptions,
   ignoredErrorsOption,
   listOption,
@@ -33,10 +34,16 @@ interface ResetFlags {
 }
 
 export function addReset(program: Command): void {
-  const reset = withFlags(program.command('reset').description('take away what init and join have made on this machine'))
-    .addOption(listOption('--skip-phases <phases>', 'phases that are left out'))
+  const reset = withFlags(
+    program.command('reset').description('Revert the changes that "quorate init" or "quorate join" made to this host'),
+  )
+    .addOption(listOption('--skip-phases <phases>', 'Comma-separated phases to skip, such as remove-etcd-member'))
     .action((flags: ResetFlags) => run(undefined, flags))
-  examples(reset, ['quorate reset', 'quorate reset --force'])
+  withExamples(reset, [
+    ['quorate reset', 'Reset this host after a confirmation prompt'],
+    ['quorate reset --dry-run', 'Show what would be removed'],
+    ['quorate reset --force', 'Reset this host without a prompt'],
+  ])
   addPhases(reset, resetPhases, { withFlags, run: (path, _, flags: ResetFlags) => run(path, flags) })
 }
 
@@ -46,10 +53,10 @@ function withFlags(command: Command): Command {
     .addOption(configOption())
     .addOption(rootfsOption())
     .addOption(verbosityOption())
-    .option('--cert-dir <dir>', 'where certificates lie (default: /etc/kubernetes/pki)')
-    .option('--cleanup-tmp-dir', 'take away /etc/kubernetes/tmp too')
-    .option('--cri-socket <path>', 'socket of the container runtime')
-    .option('-f, --force', 'do not ask, and go on where the etcd members of others would miss this one')
+    .option('--cert-dir <dir>', 'Directory that contains the certificates to delete (default: /etc/kubernetes/pki)')
+    .option('--cleanup-tmp-dir', 'Also delete /etc/kubernetes/tmp, which holds the backups made during upgrades')
+    .option('--cri-socket <path>', `Path of the container runtime's CRI socket (default: ${defaultCriSocket})`)
+    .option('-f, --force', 'Skip the confirmation prompt, and continue even if etcd would be left without quorum')
     .addOption(dryRunOption())
     .addOption(ignoredErrorsOption())
 }

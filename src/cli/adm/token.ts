@@ -20,10 +20,11 @@ import { generateToken } from '../../adm/tokens/token.js'
 import { clusterInfo, createToken, deleteToken, listTokens } from '../../adm/tokens/tokens.js'
 import { kubeconfigFiles } from '../../local/kubeconfig-merge.js'
 import { readUserKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
+import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { table } from '../local/output.js'
 import { formatOption, objectsText, type OutputFormat } from './output.js'
-import { configOption, configSource, defined, dryRunOption, examples, idleOptions, listOption } from './options.js'
+import { configOption, configSource, defined, dryRunOption, idleOptions, listOption } from './options.js'
 
 const adminPath = '/etc/kubernetes/admin.conf'
 
@@ -43,30 +44,32 @@ interface CreateFlags extends ClusterFlags {
 }
 
 export function addToken(program: Command): void {
-  const token = program.command('token').description('bootstrap tokens: what machines join with')
-  idleOptions(token.command('generate'), '--kubeconfig <file>', '--dry-run')
-    .description('print a random token, without making it known to a cluster')
+  const token = program.command('token').description('Manage the bootstrap tokens that nodes use to join the cluster')
+  const generate = idleOptions(token.command('generate'), '--kubeconfig <file>', '--dry-run')
+    .description('Generate and print a random token without creating it in the cluster')
     .action(() => console.log(generateToken()))
-  const create = onCluster(token.command('create').description('make a token known to the cluster'))
-    .argument('[token]', 'ID.SECRET (default: a random one)')
+  withExamples(generate, [['quorate token generate', 'Generate a token to pass to "quorate init --token"']])
+  const create = onCluster(token.command('create').description('Create a bootstrap token in the cluster'))
+    .argument('[token]', 'Token to create, in the format [a-z0-9]{6}.[a-z0-9]{16} (default: a random token)')
     .addOption(configOption())
-    .option('--ttl <duration>', `how long it holds; 0: for ever (default: ${defaultTokenTtl})`)
-    .addOption(listOption('--usages <usages>', `what it is for (default: ${tokenUsages.join(',')})`))
-    .addOption(listOption('--groups <groups>', `whom it stands for (default: ${nodeTokenGroup})`))
-    .option('--description <text>', 'for people')
-    .option('--print-join-command', 'print the command by which a machine joins with it')
-    .option('--certificate-key <key>', 'with --print-join-command: the command of a control plane')
+    .option('--ttl <duration>', `Time until the token expires, or 0 for no expiration (default: ${defaultTokenTtl})`)
+    .addOption(listOption('--usages <usages>', `Comma-separated ways in which the token can be used (default: ${tokenUsages.join(',')})`))
+    .addOption(listOption('--groups <groups>', `Comma-separated extra groups that the token authenticates as (default: ${nodeTokenGroup})`))
+    .option('--description <text>', 'Human-readable description of the token')
+    .option('--print-join-command', 'Print the full "quorate join" command instead of only the token')
+    .option('--certificate-key <key>', 'Certificate key to include with --print-join-command, for joining a control plane node')
     .action(runCreate)
-  examples(create, [
-    'quorate token create',
-    'quorate token create --ttl 2h --print-join-command',
-    'quorate token create --config kubeadm.yaml   # its bootstrapTokens',
+  withExamples(create, [
+    ['quorate token create', 'Create a random token that expires after 24 hours'],
+    ['quorate token create --ttl 2h --print-join-command', 'Create a token and print the command for joining a worker'],
+    ['quorate token create --config kubeadm.yaml', 'Create the tokens listed under bootstrapTokens in a configuration file'],
   ])
-  onCluster(token.command('list').description('show the tokens'))
+  const list = onCluster(token.command('list').description('List the bootstrap tokens in the cluster'))
     .addOption(formatOption())
     .action(async ({ output, ...flags }: ClusterFlags & { output: OutputFormat }) => withClient(flags, (client) => runList(client, output)))
-  onCluster(token.command('delete').description('take tokens away'))
-    .argument('<token...>', 'tokens, or their ids')
+  withExamples(list, [['quorate token list', 'List the tokens and their expiration times']])
+  const deletion = onCluster(token.command('delete').description('Delete bootstrap tokens from the cluster'))
+    .argument('<token...>', 'Tokens or token IDs to delete')
     .action(async (tokens: string[], flags: ClusterFlags) =>
       withClient(flags, async (client) => {
         for (const each of tokens) {
@@ -75,11 +78,15 @@ export function addToken(program: Command): void {
         }
       }),
     )
+  withExamples(deletion, [['quorate token delete abcdef', 'Delete the token whose ID is abcdef']])
 }
 
 function onCluster(command: Command): Command {
   return command
-    .option('--kubeconfig <file>', `how the cluster is reached (default: $KUBECONFIG or ~/.kube/config, else ${adminPath})`)
+    .option(
+      '--kubeconfig <file>',
+      `Kubeconfig file for connecting to the cluster (default: $KUBECONFIG, then ~/.kube/config, then ${adminPath})`,
+    )
     .addOption(dryRunOption())
 }
 
@@ -119,9 +126,11 @@ function tokensOf(given: string | undefined, { config, ttl, usages, groups, desc
   const said = defined({ ttl, usages, groups, description })
   if (config === undefined)
     return [{ token: given ?? '', ttl: defaultTokenTtl, usages: [...tokenUsages], groups: [nodeTokenGroup], ...said }]
-  const [flag = given === undefined ? undefined : 'a token'] = Object.keys(said).map((name) => `--${name}`)
+  const [flag = given === undefined ? undefined : 'a token argument'] = Object.keys(said).map((name) => `--${name}`)
   if (flag !== undefined)
-    throw new QuorateError('BadUsage', `--config and ${flag} cannot be given together`, { remedy: 'Write it below bootstrapTokens.' })
+    throw new QuorateError('BadUsage', `cannot use --config together with ${flag}`, {
+      remedy: 'Set the value under bootstrapTokens in the configuration file instead.',
+    })
   return loadInit(configSource(config), machineFacts()).init.bootstrapTokens
 }
 

@@ -12,6 +12,7 @@ import { QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { gitVersion, kubernetesVersion } from '../../api/version.js'
 import { table } from '../local/output.js'
+import { withExamples } from '../local/cluster-option.js'
 import { configOption, idleOptions, readText } from './options.js'
 import { formatOption, objectsText, type OutputFormat } from './output.js'
 
@@ -25,10 +26,16 @@ interface PlanFlags extends UpgradeSettings {
 export function addUpgradePlan(command: Command): void {
   // There is one version to go to, and no check stops a plan.
   idleOptions(command, '--etcd-upgrade <bool>', '--ignore-preflight-errors <checks>')
-    .argument('[version]', `the version of this package: ${kubernetesVersion}`)
+    .argument(
+      '[version]',
+      `Kubernetes version to upgrade to. It must be the version that the installed Quorate provides (default: ${kubernetesVersion})`,
+    )
     .addOption(configOption())
     .addOption(formatOption())
     .action(showPlan)
+  withExamples(command, [
+    ['quorate upgrade plan', 'Plan the upgrade on a control plane node after you install the new version of Quorate on it'],
+  ])
 }
 
 async function showPlan(version: string | undefined, { config, kubeconfig, output, ...flags }: PlanFlags): Promise<void> {
@@ -52,17 +59,17 @@ export function planText({ target, cluster, nodes, faults }: UpgradePlan): strin
   const ordered = behind.toSorted((a, b) => Number(a.role === 'worker') - Number(b.role === 'worker'))
   return [
     `[upgrade/versions] Cluster version: ${escapeLine(cluster.text)}`,
-    `[upgrade/versions] Version of this package: ${target.text}`,
+    `[upgrade/versions] Installed Quorate version: ${target.text}`,
     '',
     ...(behind.length === 0
-      ? ['Every node is at this version: there is nothing to upgrade.']
+      ? ['All nodes are up to date. There is nothing to upgrade.']
       : [
           table([
-            ['NODE', 'ROLE', 'CURRENT', 'TARGET', 'COMMAND THERE'],
+            ['NODE', 'ROLE', 'CURRENT', 'TARGET', 'COMMAND'],
             ...ordered.map(({ name, role, version }) => [name, role, version.text, target.text, command(name)]),
           ]),
           '',
-          'Install this version of the package on a node, then run its command; one node after another, in this order.',
+          'Upgrade one node at a time, in this order. On each node, install this version of Quorate and then run the command shown.',
         ]),
     ...faults.map((fault) => `[ERROR] ${escapeLine(fault)}`),
   ].join('\n')
@@ -72,7 +79,7 @@ export function planText({ target, cluster, nodes, faults }: UpgradePlan): strin
 export function assertOwnVersion(version: string | undefined): void {
   const asked = version === undefined ? undefined : parseVersion(version)
   if (version === undefined || asked?.text === gitVersion || asked?.text.replace(/^v?/, 'v') === kubernetesVersion) return
-  throw new QuorateError('BadUsage', `this package brings ${gitVersion}, not ${version}`, {
-    remedy: 'Install the package of that version first: npm install -g quorate@VERSION.',
+  throw new QuorateError('BadUsage', `cannot upgrade to ${version}: the installed Quorate provides ${gitVersion}`, {
+    remedy: 'Install the Quorate release that provides that version first. See docs/getting-started.md#installing-quorate.',
   })
 }

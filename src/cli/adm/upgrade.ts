@@ -25,8 +25,9 @@ import { kubeletService } from '../../adm/service/choose.js'
 import { manifestDiff } from '../../adm/upgrade/manifests.js'
 import { planUpgrade, planWorkerUpgrade } from '../../adm/upgrade/plan.js'
 import { gitVersion, kubernetesVersion } from '../../api/version.js'
+import { withExamples } from '../local/cluster-option.js'
 import { ask } from './confirm.js'
-import { configOption, dryRunOption, examples, idleOptions, ignoredErrorsOption, listOption, patchesOption, readText } from './options.js'
+import { configOption, dryRunOption, idleOptions, ignoredErrorsOption, listOption, patchesOption, readText } from './options.js'
 import { addPhases } from './phase-commands.js'
 import { addUpgradePlan, assertOwnVersion, planText } from './upgrade-plan.js'
 
@@ -37,30 +38,47 @@ interface UpgradeFlags extends UpgradeSettings {
 }
 
 export function addUpgrade(program: Command): void {
-  const upgrade = program.command('upgrade').description('bring a cluster up to the version of this package')
-  addUpgradePlan(choosing(upgrade.command('plan').description('show what an upgrade would change, and what speaks against it')))
-  onCluster(upgrade.command('diff').description('show how the static pods of this control plane would change')).action(
-    (flags: UpgradeFlags) =>
-      withContext(flags, async (context) => {
-        for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change, context.files)))
-      }),
+  const upgrade = program.command('upgrade').description('Upgrade a cluster to the installed version of Quorate')
+  addUpgradePlan(choosing(upgrade.command('plan').description('Show which nodes need an upgrade and whether anything blocks it')))
+  const diff = onCluster(
+    upgrade.command('diff').description('Show how an upgrade would change the static Pod manifests on this node'),
+  ).action((flags: UpgradeFlags) =>
+    withContext(flags, async (context) => {
+      for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change, context.files)))
+    }),
   )
-  const apply = whole(choosing(upgrade.command('apply').description('upgrade the first control plane, and what the cluster shares')))
-    .argument('[version]', `the version of this package: ${kubernetesVersion}`)
-    .option('-y, --yes', 'do not ask')
-    .option('-f, --force', 'do not ask, and go on whatever speaks against it')
+  withExamples(diff, [['quorate upgrade diff', 'Preview the changes on a control plane node']])
+  const apply = whole(
+    choosing(upgrade.command('apply').description('Upgrade the first control plane node, the cluster configuration and the addons')),
+  )
+    .argument(
+      '[version]',
+      `Kubernetes version to upgrade to. It must be the version that the installed Quorate provides (default: ${kubernetesVersion})`,
+    )
+    .option('-y, --yes', 'Skip the confirmation prompt')
+    .option('-f, --force', 'Skip the confirmation prompt and ignore all pre-flight errors')
     .action((version: string | undefined, flags: UpgradeFlags) => {
       assertOwnVersion(version)
       return run(upgradeApplyPhases, withConfiguration(flags, 'apply'))
     })
-  examples(apply, [`quorate upgrade apply ${kubernetesVersion}`, 'quorate upgrade apply --dry-run'])
-  const node = whole(onCluster(upgrade.command('node').description('upgrade another control plane, or a worker'))).action(
+  withExamples(apply, [
+    [
+      `quorate upgrade apply ${kubernetesVersion}`,
+      'Upgrade the first control plane node after you install the new version of Quorate on it',
+    ],
+    ['quorate upgrade apply --dry-run', 'Show what the upgrade would change'],
+  ])
+  const node = whole(onCluster(upgrade.command('node').description('Upgrade an additional control plane node or a worker node'))).action(
     (flags: UpgradeFlags) => run(upgradeNodePhases, { ...withConfiguration(flags, 'node'), yes: true }),
   )
+  withExamples(node, [
+    ['quorate upgrade node', 'Upgrade this node after "quorate upgrade apply" has finished on the first control plane node'],
+  ])
   const phasesOf = (phases: readonly Phase<UpgradeContext>[], verb: 'apply' | 'node') => ({
     withFlags: (command: Command) => changing(onCluster(command)),
     run: (path: string, words: readonly string[], flags: UpgradeFlags) => {
-      if (words.length > 0) throw new QuorateError('BadUsage', `upgrade ${verb} phase ${path} knows no ${words.join(' ')}`)
+      if (words.length > 0)
+        throw new QuorateError('BadUsage', `unknown subphase or argument "${words.join(' ')}" for "upgrade ${verb} phase ${path}"`)
       return run([findPhase(phases, path)], { ...withConfiguration(flags, verb), yes: true })
     },
   })
@@ -69,27 +87,30 @@ export function addUpgrade(program: Command): void {
 }
 
 function onCluster(command: Command): Command {
-  return command.option('--kubeconfig <file>', `how the cluster is reached (default: ${kubeconfigPath('admin')})`)
+  return command.option(
+    '--kubeconfig <file>',
+    `Kubeconfig file for connecting to the cluster (default: ${kubeconfigPath('admin')}, or kubelet.conf when upgrading a worker)`,
+  )
 }
 
 /** Where kubeadm could go to several versions: here there is that of the package. */
 function choosing(command: Command): Command {
   return idleOptions(onCluster(command), '--allow-experimental-upgrades', '--allow-release-candidate-upgrades').option(
     '--print-config',
-    'print the configuration of the cluster too',
+    'Also print the ClusterConfiguration',
   )
 }
 
 function whole(command: Command): Command {
-  return changing(command).addOption(listOption('--skip-phases <phases>', 'phases that are left out'))
+  return changing(command).addOption(listOption('--skip-phases <phases>', 'Comma-separated phases to skip, such as addon/coredns'))
 }
 
 function changing(command: Command): Command {
   const truth = (flags: string, description: string) => new Option(flags, `${description} (default: true)`).argParser(boolean)
   return command
     .addOption(configOption())
-    .addOption(truth('--certificate-renewal <bool>', 'renew the certificates of this control plane too'))
-    .addOption(truth('--etcd-upgrade <bool>', 'change the static pod of etcd too'))
+    .addOption(truth('--certificate-renewal <bool>', 'Whether to renew the certificates of this control plane node'))
+    .addOption(truth('--etcd-upgrade <bool>', 'Whether to upgrade the etcd static Pod'))
     .addOption(patchesOption())
     .addOption(dryRunOption())
     .addOption(ignoredErrorsOption())
@@ -97,7 +118,7 @@ function changing(command: Command): Command {
 
 function boolean(text: string): boolean {
   const value = parseBool(text)
-  if (value === undefined) throw new InvalidArgumentError('Give true or false.')
+  if (value === undefined) throw new InvalidArgumentError('Specify true or false.')
   return value
 }
 

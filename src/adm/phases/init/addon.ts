@@ -12,7 +12,7 @@ import { certificatesOf, type InitContext, patched } from './context.js'
 
 export const addonPhase: Phase<InitContext> = {
   name: 'addon',
-  description: 'Install required addons for passing conformance tests',
+  description: 'Install the CoreDNS, kube-proxy and pod network addons',
   phases: [
     {
       name: 'coredns',
@@ -51,7 +51,7 @@ export const addonPhase: Phase<InitContext> = {
       async run(context) {
         const { client, say } = context
         await ensureObjects(await client(), networkManifests({ image: nativeImage('network'), server: serverOfNodes(context) }))
-        say('[addons] Applied addon: the pod network')
+        say('[addons] Applied addon: pod network')
       },
     },
   ],
@@ -71,8 +71,8 @@ function serverOfNodes({ cluster, init, endpoint }: InitContext): string {
 
 export const showJoinCommandPhase: Phase<InitContext> = {
   name: 'show-join-command',
-  description: 'Show the join command for control-plane and worker node',
-  would: () => 'print the commands by which other machines join',
+  description: 'Show the join commands for control plane and worker nodes',
+  would: () => 'print the commands for joining other nodes',
   run(context) {
     const { say, cluster, init, withheld } = context
     const shown = (value: string | undefined, isWithheld = false) => (value && isWithheld ? '<value withheld>' : value)
@@ -100,7 +100,8 @@ You can now join any number of control-plane nodes running the following command
 
   ${command(certificateKey)}
 
-The certificate key gives access to the certificates of the cluster: keep it secret. They are deleted in two hours; for more time:
+Keep the certificate key secret: it decrypts the CA keys of the cluster.
+The uploaded certificates are deleted after two hours. To upload them again, run:
 
   quorate init phase upload-certs --upload-certs
 `

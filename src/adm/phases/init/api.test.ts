@@ -97,7 +97,7 @@ describe('phases of init that speak with the API', () => {
     const other = mkdtempSync(join(tmpdir(), 'quorate-adm-'))
     roots.push(other)
     const files = nodeFiles(other)
-    expect(() => writeShared(data, { cluster: made.cluster, files, keyHex: '0'.repeat(64) })).toThrow(/cannot be decrypted/)
+    expect(() => writeShared(data, { cluster: made.cluster, files, keyHex: '0'.repeat(64) })).toThrow(/cannot decrypt the certificates/)
     expect(files.list('/etc/kubernetes/pki')).toEqual([])
     writeShared(data, { cluster: made.cluster, files, keyHex: made.certificateKey ?? '' })
     for (const file of ['ca.crt', 'ca.key', 'sa.pub', 'etcd/ca.key', 'front-proxy-ca.key'])
@@ -110,10 +110,10 @@ describe('phases of init that speak with the API', () => {
     const judge = (authority: string) => () => assertShared({ cluster, files, caPem: authority })
     files.remove('/etc/kubernetes/pki/ca.key')
     expect(judge(caPem)).not.toThrow()
-    expect(judge((await createAuthority('kubernetes', { nowMs })).cert)).toThrow(/ca.crt is the authority of another cluster/)
+    expect(judge((await createAuthority('kubernetes', { nowMs })).cert)).toThrow(/ca.crt is the CA certificate of a different cluster/)
     files.remove('/etc/kubernetes/pki/sa.key')
     files.remove('/etc/kubernetes/pki/ca.crt')
-    expect(judge(caPem)).toThrow(/not here: \/etc\/kubernetes\/pki\/ca.crt, \/etc\/kubernetes\/pki\/sa.key$/)
+    expect(judge(caPem)).toThrow(/keys are missing: \/etc\/kubernetes\/pki\/ca.crt, \/etc\/kubernetes\/pki\/sa.key$/)
   })
 
   it('make the token, and cluster-info that anybody may read', async () => {

@@ -5,7 +5,7 @@ import { certificatesOf, type InitContext, ownerOf } from './context.js'
 /** Each authority before what it signs: kubeadm's order. */
 export const certsPhase: Phase<InitContext> = {
   name: 'certs',
-  description: 'Certificate generation',
+  description: 'Generate the certificates and keys of the control plane',
   run: ({ cluster, say }) => say(`[certs] Using certificateDir folder "${cluster.certificatesDir}"`),
   phases: [
     ...authorities.flatMap((authority) => [

@@ -18,7 +18,7 @@ export const controlPlaneLabels = {
 
 export const markControlPlanePhase: Phase<InitContext> = {
   name: 'mark-control-plane',
-  description: 'Mark a node as a control-plane',
+  description: 'Add the control plane labels and taint to this node',
   async run({ say, init, client }) {
     const { name, taints = [controlPlaneTaint] } = init.nodeRegistration
     say(
@@ -50,12 +50,12 @@ async function mark(nodes: ResourceClient<Node>, { metadata, spec }: Node, taint
 
 export const bootstrapTokenPhase: Phase<InitContext> = {
   name: 'bootstrap-token',
-  description: 'Generates bootstrap tokens used to join a node to a cluster',
+  description: 'Generate the bootstrap tokens that nodes use to join the cluster',
   async run(context) {
     const { say, init, cluster, nowMs } = context
     const client = await context.client()
     await ensureObjects(client, [adminBinding()])
-    say('[bootstrap-token] Using token(s) to configure the cluster-info ConfigMap and RBAC rules')
+    say('[bootstrap-token] Configuring bootstrap tokens, the cluster-info ConfigMap and RBAC rules')
     const tokens = init.bootstrapTokens.map((token) => ({ ...token, token: token.token || generateToken() }))
     await ensureObjects(client, [
       ...tokens.map((token) => tokenSecret(token, nowMs)),

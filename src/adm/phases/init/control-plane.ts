@@ -5,12 +5,12 @@ import { type InitContext, ownerOf, patched } from './context.js'
 
 export const etcdPhase: Phase<InitContext> = {
   name: 'etcd',
-  description: 'Generate static Pod manifest file for local etcd',
+  description: 'Generate the static Pod manifest file for local etcd',
   when: ({ cluster }) => cluster.etcd.local !== undefined,
   phases: [
     {
       name: 'local',
-      description: 'Generate the static Pod manifest file for a local, single-node local etcd instance',
+      description: 'Generate the static Pod manifest file for a local, single-member etcd cluster',
       run(context) {
         context.say(`[etcd] Creating static Pod manifest for local etcd in "${manifestDirectory}"`)
         writePod(context.files, patched(context, 'etcd', memberPod(ownerOf(context), context.etcdVersion())))
@@ -25,7 +25,7 @@ export const controlPlanePhase: Phase<InitContext> = {
   run: ({ say }) => say(`[control-plane] Using manifest folder "${manifestDirectory}"`),
   phases: controlPlaneComponents.map((component) => ({
     name: component.replace(/^kube-/, ''),
-    description: `Generates the ${component} static Pod manifest`,
+    description: `Generate the ${component} static Pod manifest`,
     run(context) {
       context.say(`[control-plane] Creating static Pod manifest for "${component}"`)
       writePod(context.files, patched(context, component, componentPod(component, ownerOf(context), context.files)))

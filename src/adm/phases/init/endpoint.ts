@@ -17,26 +17,26 @@ const pollMs = 200
 /** What kubeadm has no part for: it needs a load balancer that somebody else runs. */
 export const endpointPhase: Phase<InitContext> = {
   name: 'endpoint',
-  description: "Generate the static Pod manifests of the cluster's own endpoint",
+  description: 'Generate the static Pod manifests for the built-in control plane endpoint',
   phases: [
     {
       name: 'load-balancer',
-      description: 'Generate the static Pod manifest of the load balancer of this node',
+      description: 'Generate the static Pod manifest for the node-local load balancer',
       when: ({ endpoint }) => endpoint?.nodeLoadBalancer === true,
       run({ say, files, init, cluster }) {
         const { advertiseAddress, bindPort } = init.localAPIEndpoint
-        say(`[endpoint] Creating static Pod manifest for the load balancer of this node, ${loadBalancerUrl}`)
+        say(`[endpoint] Creating static Pod manifest for the node-local load balancer at ${loadBalancerUrl}`)
         const caFile = `${cluster.certificatesDir}/ca.crt`
         writePod(files, loadBalancerPod({ caFile, firstServer: hostPort(advertiseAddress, bindPort) }))
       },
     },
     {
       name: 'virtual-ip',
-      description: 'Generate the static Pod manifest of the virtual address of the control planes',
+      description: 'Generate the static Pod manifest for the control plane virtual IP',
       when: ({ endpoint }) => endpoint?.virtualIP !== undefined,
       run({ say, files, init, cluster, endpoint }) {
         const address = endpoint?.virtualIP ?? ''
-        say(`[endpoint] Creating static Pod manifest for the virtual address ${address}`)
+        say(`[endpoint] Creating static Pod manifest for the virtual IP ${address}`)
         writePod(files, virtualIpPod({ address, caFile: `${cluster.certificatesDir}/ca.crt`, nodeName: init.nodeRegistration.name }))
       },
     },
@@ -45,11 +45,11 @@ export const endpointPhase: Phase<InitContext> = {
 
 export const uploadEndpointPhase: Phase<InitContext> = {
   name: 'endpoint',
-  description: "Upload the configuration of the cluster's own endpoint to a ConfigMap",
+  description: 'Upload the EndpointConfiguration to a ConfigMap',
   when: ({ endpoint }) => endpoint?.virtualIP !== undefined || endpoint?.nodeLoadBalancer === true,
   async run(context) {
     const { say, client, endpoint = {} } = context
-    say('[upload-config] Storing the endpoint in ConfigMap "quorate-endpoint" in the "kube-system" Namespace')
+    say('[upload-config] Storing the endpoint configuration in ConfigMap "quorate-endpoint" in the "kube-system" Namespace')
     await ensureObjects(await client(), endpointObjects(endpoint))
     if (endpoint.virtualIP && !context.dryRun) await waitForVirtualIp(context)
   },
@@ -67,8 +67,8 @@ async function waitForVirtualIp(context: InitContext): Promise<void> {
     while (clock.monotonic() < deadline) {
       try {
         const { status } = await transport.request({ method: 'GET', path: '/readyz', timeoutMs: 2_000 })
-        if (status === 200) return say(`[endpoint] The API is served at ${url}`)
-        last = `it answers ${status}`
+        if (status === 200) return say(`[endpoint] The API server is reachable at ${url}`)
+        last = `the endpoint returned HTTP ${status}`
       } catch (error) {
         last = messageOf(error)
       }
@@ -77,7 +77,7 @@ async function waitForVirtualIp(context: InitContext): Promise<void> {
   } finally {
     await transport.close()
   }
-  throw new QuorateError('EndpointUnreachable', `${url} does not lead to this API server within ${timeout}: ${last}`, {
-    remedy: `See why ${endpoint?.virtualIP ?? ''} is not held: the log below /var/log/pods/kube-system_quorate-virtual-ip-*.`,
+  throw new QuorateError('EndpointUnreachable', `the API server did not become reachable at ${url} within ${timeout}: ${last}`, {
+    remedy: `To find out why this node does not hold the virtual IP ${endpoint?.virtualIP ?? ''}, check the log in /var/log/pods/kube-system_quorate-virtual-ip-*.`,
   })
 }

@@ -3,7 +3,7 @@ import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, ownerOf } from './context.js'
 
 const descriptions: Readonly<Record<KubeconfigName, string>> = {
-  admin: 'Generate a kubeconfig file for the admin to use and for kubeadm itself',
+  admin: 'Generate a kubeconfig file for the admin and for Quorate to use',
   'super-admin': 'Generate a kubeconfig file for the super-admin',
   kubelet: 'Generate a kubeconfig file for the kubelet to use *only* for cluster bootstrapping purposes',
   'controller-manager': 'Generate a kubeconfig file for the controller manager to use',

@@ -8,7 +8,7 @@ const current = `${kubeletCertificateDirectory}/kubelet-client-current.pem`
 
 export const kubeletFinalizePhase: Phase<InitContext> = {
   name: 'kubelet-finalize',
-  description: 'Updates settings relevant to the kubelet after TLS bootstrap',
+  description: 'Update the kubelet settings after TLS bootstrap',
   phases: [
     {
       name: 'enable-client-cert-rotation',

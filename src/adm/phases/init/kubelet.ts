@@ -51,7 +51,7 @@ export function kubeletFlags({ name, kubeletExtraArgs = [], taints }: NodeRegist
 export const waitControlPlanePhase: Phase<InitContext> = {
   name: 'wait-control-plane',
   description: 'Wait for the control plane to start',
-  would: () => 'wait until the control plane is healthy',
+  would: () => 'wait for the control plane to become healthy',
   async run(context) {
     const { say, init, service, clock } = context
     const timeout = init.timeouts.controlPlaneComponentHealthCheck
@@ -66,6 +66,6 @@ export const waitControlPlanePhase: Phase<InitContext> = {
       // The node is there once its kubelet has registered: what follows marks it.
       also: async () => (await context.client()).resource<Node>(resources.nodes).get('', init.nodeRegistration.name),
     })
-    say(`[wait-control-plane] The control plane is healthy after ${(tookMs / 1000).toFixed(1)} s`)
+    say(`[wait-control-plane] The control plane is healthy after ${(tookMs / 1000).toFixed(1)}s`)
   },
 }

@@ -182,7 +182,7 @@ describe('files that are there already', () => {
     const made = context()
     await runPhases([certsPhase, kubeconfigPhase], made)
     const other = { ...made, cluster: { ...made.cluster, controlPlaneEndpoint: 'other.example:6443' } }
-    await expect(runPhases([kubeconfigPhase], other)).rejects.toThrow(/admin\.conf exists already but has the API server URL/)
+    await expect(runPhases([kubeconfigPhase], other)).rejects.toThrow(/admin\.conf already exists but has the API server URL/)
   })
 })
 

@@ -43,7 +43,7 @@ export const uploadConfigPhase: Phase<InitContext> = {
 
 export const uploadCertsPhase: Phase<InitContext> = {
   name: 'upload-certs',
-  description: 'Upload certificates to kubeadm-certs',
+  description: 'Upload the shared certificates to the kubeadm-certs Secret',
   async run(context) {
     const { say, cluster, files, init, nowMs } = context
     if (!context.uploadCerts) return say('[upload-certs] Skipping phase. Please see --upload-certs')
@@ -53,7 +53,7 @@ export const uploadCertsPhase: Phase<InitContext> = {
     const proxy = { token: generateToken(), description, ttl: sharedCertificatesTtl, usages: [], groups: [] }
     const owner = await client.resource<Secret>(resources.secrets).create(tokenSecret(proxy, nowMs))
     const { name = '', uid } = owner.metadata
-    if (!uid) throw new QuorateError('NotStored', 'the API server has given the token no uid')
+    if (!uid) throw new QuorateError('NotStored', 'the API server returned no UID for the bootstrap token Secret')
     say('[upload-certs] Storing the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace')
     await ensureObjects(client, kubeadmCertsObjects(cluster, files, { keyHex, owner: { name, uid } }))
     context.certificateKey = keyHex

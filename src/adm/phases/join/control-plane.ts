@@ -23,7 +23,7 @@ const isControlPlane = ({ join }: JoinContext) => join.controlPlane !== undefine
 
 export const prepareControlPlanePhase: Phase<JoinContext> = {
   name: 'control-plane-prepare',
-  description: 'Prepare the machine for serving a control plane',
+  description: 'Prepare this host to run the control plane',
   when: isControlPlane,
   async run(context) {
     const { say, files, join, ignoredErrors } = context
@@ -44,7 +44,8 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
         'EndpointUnstable',
         "unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address",
         {
-          remedy: 'Make the cluster with --control-plane-endpoint: an address that stays when control planes come and go.',
+          remedy:
+            'Create the cluster with --control-plane-endpoint or --virtual-ip, so that its address does not depend on one control plane node.',
         },
       )
   },
@@ -55,7 +56,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
       async run(context) {
         const { say, join, files } = context
         const key = join.controlPlane?.certificateKey
-        if (key === undefined) return say('[download-certs] Skipping: there is no --certificate-key')
+        if (key === undefined) return say('[download-certs] Skipping phase because --certificate-key was not specified')
         say(`[download-certs] Downloading the certificates in Secret "${kubeadmCertsName}" in the "kube-system" Namespace`)
         const cluster = await context.configuration()
         writeShared(await sharedData(context), { cluster, files, keyHex: key })
@@ -86,13 +87,13 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
 
 export const etcdJoinPhase: Phase<JoinContext> = {
   name: 'etcd-join',
-  description: 'Join etcd for control plane nodes',
+  description: 'Add an etcd member for this control plane node',
   when: isControlPlane,
-  would: () => 'add an etcd member for this machine, unless etcd is external, and wait until it may vote',
+  would: () => 'add a local etcd member and wait for its promotion to a voting member, unless the cluster uses external etcd',
   async run(context) {
     const { say, files, join, clock } = context
     const cluster = await context.configuration()
-    if (cluster.etcd.external) return say('[etcd] Using external etcd: there is nothing to join')
+    if (cluster.etcd.external) return say('[etcd] Skipping phase because the cluster uses external etcd')
     const init = await asInit(context)
     const endpoints = await memberEndpoints(await context.admin())
     const members = connectMembers(endpoints, files, cluster.certificatesDir, clock)
@@ -102,10 +103,11 @@ export const etcdJoinPhase: Phase<JoinContext> = {
       say(`[etcd] Announced new etcd member joining to the existing etcd cluster: ${peerUrl}`)
       const known = others.filter(({ name }) => name !== '').map(({ name, peerUrls }) => ({ name, peerUrl: peerUrls[0] ?? '' }))
       writePod(files, patched(init, 'etcd', memberPod(ownerOf(init), init.etcdVersion(), known)))
-      say('[etcd] Creating static Pod manifest for "etcd" and waiting until it may vote')
+      say('[etcd] Creating static Pod manifest for "etcd" and waiting for its promotion to a voting member')
       await promoteMember(members, own.id, join.timeouts.etcdAPICall, clock)
       const count = others.length + 1
-      if (count % 2 === 0) say(`[etcd] WARNING: ${evenMembersText(count)}\n\tJoin one more control plane: quorate join ... --control-plane`)
+      if (count % 2 === 0)
+        say(`[etcd] WARNING: ${evenMembersText(count)}\n\tJoin one more control plane node with "quorate join --control-plane".`)
     } finally {
       members.close()
     }
@@ -114,12 +116,12 @@ export const etcdJoinPhase: Phase<JoinContext> = {
 
 export const controlPlaneJoinPhase: Phase<JoinContext> = {
   name: 'control-plane-join',
-  description: 'Join a machine as a control plane instance',
+  description: 'Join this host as a control plane node',
   when: isControlPlane,
   phases: [
     {
       name: 'mark-control-plane',
-      description: 'Mark a node as a control-plane',
+      description: 'Add the control plane labels and taint to this node',
       run: async (context) => runPhases([markControlPlanePhase], await asInit(context)),
     },
   ],
@@ -129,7 +131,7 @@ export const joinWaitControlPlanePhase: Phase<JoinContext> = {
   name: 'wait-control-plane',
   description: 'Wait for the control plane to start',
   when: isControlPlane,
-  would: () => 'wait until the control plane of this machine is healthy',
+  would: () => 'wait for the control plane on this node to become healthy',
   run: async (context) => runPhases([waitControlPlanePhase], await asInit(context)),
 }
 
@@ -142,7 +144,7 @@ async function sharedData({ client }: JoinContext): Promise<Readonly<Record<stri
       'CertificatesGone',
       `Secret "${kubeadmCertsName}" was not found in the "kube-system" Namespace: it may have expired`,
       {
-        remedy: 'On a control plane: quorate init phase upload-certs --upload-certs',
+        remedy: 'Run "quorate init phase upload-certs --upload-certs" on a control plane node, then join with the new certificate key.',
         cause: error,
       },
     )
@@ -153,7 +155,7 @@ async function sharedData({ client }: JoinContext): Promise<Readonly<Record<stri
 async function asInit(context: JoinContext): Promise<InitContext> {
   const { join, files, clock, hostname, service, ignoredErrors, say, dryRun = false, patches } = context
   const endpoint = join.controlPlane?.localAPIEndpoint
-  if (!endpoint) throw new QuorateError('BadUsage', 'this machine joins as a worker', { remedy: 'Give --control-plane.' })
+  if (!endpoint) throw new QuorateError('BadUsage', 'this phase applies only to control plane nodes', { remedy: 'Pass --control-plane.' })
   return {
     init: { bootstrapTokens: [], nodeRegistration: join.nodeRegistration, localAPIEndpoint: endpoint, timeouts: join.timeouts },
     cluster: await context.configuration(),

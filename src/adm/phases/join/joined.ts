@@ -18,7 +18,7 @@ This node has joined the cluster and a new control plane instance was created:
 * Control plane label and taint were applied to the new node.
 * The Kubernetes control plane instances scaled up.
 ${member}
-To use the cluster from this machine as a regular user:
+To use the cluster from this node, run the following as a regular user:
 
   mkdir -p $HOME/.kube
   sudo cp -i /etc/kubernetes/admin.conf $HOME/.kube/config

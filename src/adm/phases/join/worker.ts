@@ -41,7 +41,7 @@ export const joinPreflightPhase: Phase<JoinContext> = {
     const { warnings } = await runChecks([...nodeChecks, ...joinChecks, ...(join.controlPlane ? [] : workerChecks)], checked, ignored)
     for (const warning of warnings) say(`\t${warning}`)
     const { server, skewMs = 0 } = await cluster()
-    say(`[preflight] The cluster is at ${server}`)
+    say(`[preflight] Discovered the cluster at ${server}`)
     if (Math.abs(skewMs) > skewWarningMs) say(`\t[WARNING TimeSkew]: ${skewText(skewMs)}\n\t${skewRemedy}`)
     // Before anything is written.
     await assertNameFree(context)
@@ -58,8 +58,8 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
     const client = await context.client()
     const token = join.discovery.tlsBootstrapToken
     if (!token)
-      throw new QuorateError('BadUsage', 'there is no token to ask for a certificate with', {
-        remedy: 'Give --token or --tls-bootstrap-token.',
+      throw new QuorateError('BadUsage', 'cannot request a kubelet certificate without a bootstrap token', {
+        remedy: 'Pass --token or --tls-bootstrap-token.',
       })
     say('[kubelet-start] Reading configuration from the "kubelet-config" ConfigMap in namespace "kube-system"')
     const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
@@ -72,14 +72,14 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
     files.write(join.caCertPath, found.caPem, 0o644)
     files.write(bootstrapKubeconfigPath, bootstrapKubeconfigText(found, token))
     if ((await context.endpoint()).nodeLoadBalancer) await prepareLoadBalancer(context, found)
-    say(`[kubelet-start] Starting the kubelet of ${name}`)
+    say(`[kubelet-start] Starting the kubelet on ${name}`)
     await service.start()
   },
 }
 
 /** The kubelet is to reach the API by a load balancer that it runs itself, so it cannot ask for its certificate that way. */
 async function prepareLoadBalancer({ say, files, join, requestCertificate }: JoinContext, { server }: FoundCluster): Promise<void> {
-  say(`[kubelet-start] Creating static Pod manifest for the load balancer of this node, ${loadBalancerUrl}`)
+  say(`[kubelet-start] Creating static Pod manifest for the node-local load balancer at ${loadBalancerUrl}`)
   writePod(files, loadBalancerPod({ caFile: join.caCertPath, firstServer: new URL(server).host }))
   await requestCertificate(loadBalancerUrl)
 }
@@ -92,7 +92,7 @@ async function assertNameFree({ join, client }: JoinContext): Promise<void> {
     const isReady = status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True')
     if (isReady)
       throw new QuorateError('NodeExists', `a node with name "${name}" and status "Ready" already exists in the cluster`, {
-        remedy: sh`Is it gone? "kubectl delete node ${name}" on a control plane. Else give this machine another name: --node-name NAME.`,
+        remedy: sh`If that node no longer exists, run "kubectl delete node ${name}" on a control plane node. Otherwise, choose a different name with --node-name.`,
       })
   } catch (error) {
     if (!hasReason(error, 'NotFound')) throw error
@@ -102,7 +102,7 @@ async function assertNameFree({ join, client }: JoinContext): Promise<void> {
 export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
   name: 'kubelet-wait-bootstrap',
   description: 'Wait for the kubelet to bootstrap itself',
-  would: () => 'wait until the kubelet has its certificate and this node is there',
+  would: () => 'wait for the kubelet to obtain its certificate and register this node',
   async run({ say, files, join, clock, service, client }) {
     const timeout = join.timeouts.tlsBootstrap
     say(`[kubelet-wait-bootstrap] Waiting for the kubelet to perform the TLS Bootstrap. This can take up to ${timeout}`)
@@ -117,8 +117,8 @@ export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
     }
     while (!(await isThere())) {
       if (clock.monotonic() >= deadline)
-        throw new QuorateError('BootstrapTimeout', `the kubelet has not registered this node within ${timeout}`, {
-          remedy: `See what it says: ${service.logs}. Is its certificate request granted ("kubectl get csr")?`,
+        throw new QuorateError('BootstrapTimeout', `the kubelet did not register this node within ${timeout}`, {
+          remedy: `Check the kubelet log with "${service.logs}". Run "kubectl get csr" to check that its certificate signing request was approved.`,
         })
       await clock.sleep(pollMs)
     }

@@ -19,8 +19,8 @@ describe('an etcd member that is to go', () => {
     ['a b c', undefined],
     ['a b- c d e', undefined],
     ['a b', undefined],
-    ['a b- c', 'the other etcd members could not go on without this one: b does not answer'],
-    ['a b- c-', 'etcd has lost its quorum (b, c do not answer): nobody can take a member out'],
+    ['a b- c', 'etcd would lose quorum without this member because b is unhealthy'],
+    ['a b- c-', 'etcd has lost quorum (b, c are unhealthy), so no member can be removed'],
   ])('of %s: %s', (members, fault) => {
     expect(faultOf(cluster(members), 'a')).toBe(fault)
   })

@@ -19,8 +19,8 @@ export function faultOf({ members, quorum }: Pick<EtcdClusterState, 'members' | 
   const others = members.filter(({ name, role }) => name !== own && role !== 'learner')
   if (others.length === 0) return undefined
   const silent = members.filter(({ healthy }) => !healthy).map(({ name }) => name)
-  const who = `${silent.join(', ')} ${silent.length === 1 ? 'does' : 'do'} not answer`
-  if (quorum.margin < 0) return `etcd has lost its quorum (${who}): nobody can take a member out`
+  const who = `${silent.join(', ')} ${silent.length === 1 ? 'is' : 'are'} unhealthy`
+  if (quorum.margin < 0) return `etcd has lost quorum (${who}), so no member can be removed`
   const healthy = others.filter((member) => member.healthy).length
-  return healthy < quorumOf(others.length) ? `the other etcd members could not go on without this one: ${who}` : undefined
+  return healthy < quorumOf(others.length) ? `etcd would lose quorum without this member because ${who}` : undefined
 }

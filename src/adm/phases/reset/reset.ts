@@ -54,8 +54,9 @@ const cleaners = ['kube-proxy', 'network']
 
 class MemberNeeded extends QuorateError {
   constructor(why: string) {
-    super('MemberNeeded', `${why}. Nothing was changed`, {
-      remedy: 'Bring the others back first ("quorate etcd status"), or leave the member behind in its cluster: quorate reset --force',
+    super('MemberNeeded', `cannot reset this host: ${why}. Nothing was changed`, {
+      remedy:
+        'Recover the other members first ("quorate etcd status" lists them). To reset this host without removing its member from etcd, run "quorate reset --force".',
     })
   }
 }
@@ -70,26 +71,28 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       if (dryRun) return
       say('[reset] WARNING: Changes made to this host by "init" or "join" will be reverted.')
       if (await confirmed()) return
-      throw new QuorateError('NotConfirmed', 'aborted: nothing was changed', { remedy: 'Say y, or use --force.' })
+      throw new QuorateError('NotConfirmed', 'reset canceled: nothing was changed', {
+        remedy: 'Answer "y" at the prompt, or pass --force.',
+      })
     },
   },
   {
     name: 'remove-etcd-member',
-    description: 'Remove a local etcd member.',
+    description: 'Remove the local etcd member from the etcd cluster',
     when: ({ files }) => ownMember(files) !== undefined,
-    would: () => 'take the etcd member of this machine out of its cluster',
+    would: () => 'remove the local etcd member from the etcd cluster',
     async run({ say, files, reset, clock, force }) {
-      say('[reset] Removing the etcd member of this machine from its cluster')
+      say('[reset] Removing the local etcd member from the etcd cluster')
       const leftBehind = (why: string) => {
-        say(`[reset] WARNING: it is left behind: ${why}`)
-        say('[reset] If there are others, then on one of them: quorate etcd member remove NAME --delete-node')
+        say(`[reset] WARNING: the etcd member was not removed: ${why}`)
+        say('[reset] If the cluster has other members, run "quorate etcd member remove NAME --delete-node" on one of them')
       }
       try {
         const fault = await departureFault(files, clock)
         if (fault !== undefined && !force) throw new MemberNeeded(fault)
         if (fault !== undefined) return leftBehind(fault)
         const left = await leaveMembers(files, reset.certificatesDir, clock)
-        if (left === 0) say('[reset] It is the only member: its data goes with it')
+        if (left === 0) say('[reset] This is the only etcd member, so all cluster data will be deleted')
       } catch (error) {
         if (error instanceof MemberNeeded) throw error
         leftBehind(messageOf(error).replaceAll(/\n\s*/g, ' '))
@@ -98,13 +101,13 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
   },
   {
     name: 'cleanup-node',
-    description: 'Run cleanup node.',
+    description: 'Stop the kubelet and delete the pods, network configuration and files of this node',
     would: ({ files, reset }) =>
       [
-        'stop and remove the kubelet, the pods of the container runtime, and the rules, routes, links and mounts of this node; then',
-        `empty ${[manifestDirectory, reset.certificatesDir, ...stateDirectories, etcdDataDir(files) ?? []].flat().join(', ')}`,
-        `and remove ${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(', ')} and ${stateDirectory}`,
-      ].join(' '),
+        'remove the kubelet service, all pods, and the nftables rules, routes, network interfaces and mounts of this node',
+        `[dryrun] Would empty ${[manifestDirectory, reset.certificatesDir, ...stateDirectories, etcdDataDir(files) ?? []].flat().join(', ')}`,
+        `[dryrun] Would remove ${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(', ')} and ${stateDirectory}`,
+      ].join('\n'),
     async run(context) {
       const { say, files, service, reset } = context
       const dataDir = etcdDataDir(files)
@@ -121,7 +124,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       say(`[reset] Deleting files: [${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(' ')}]`)
       for (const name of kubeconfigs) files.remove(`/etc/kubernetes/${name}.conf`)
       if (dataDir !== undefined && files.list(dataDir).length > 0) {
-        say(`[reset] Deleting the data of etcd: ${dataDir}`)
+        say(`[reset] Deleting the etcd data in ${dataDir}`)
         files.empty(dataDir)
       }
       files.remove(stateDirectory)
@@ -137,7 +140,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       ])
       if (reset.cleanupTmpDir) files.remove('/etc/kubernetes/tmp')
       say(
-        '\nThis machine is as it was, but for kubeconfig files of users ($HOME/.kube/config) and CNI configurations of others (/etc/cni/net.d).',
+        '\nThis host has been reset. User kubeconfig files ($HOME/.kube/config) and third-party CNI configuration (/etc/cni/net.d) were not removed.',
       )
     },
   },
@@ -163,7 +166,7 @@ async function removePods({ reset, clock, say, files }: ResetContext): Promise<v
     const count = await removeSandboxes(reset.criSocket, clock)
     if (count > 0) say(`[reset] Removed ${count} pods from the container runtime`)
   } catch (error) {
-    say(`[reset] WARNING: the pods of the container runtime could not be removed: ${messageOf(error)}`)
+    say(`[reset] WARNING: cannot remove the pods from the container runtime: ${messageOf(error)}`)
   }
 }
 

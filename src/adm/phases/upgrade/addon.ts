@@ -30,7 +30,7 @@ export const upgradeAddonPhase: Phase<UpgradeContext> = {
     },
     {
       name: 'kube-proxy',
-      description: 'Upgrade the kube-proxy addon, and the pod network',
+      description: 'Upgrade the kube-proxy addon and the built-in pod network',
       async run(context) {
         const found = await configMap(await context.client(), 'kube-proxy')
         const kubeProxy = parseStoredConfig(

@@ -74,7 +74,7 @@ it('a control plane that does not come up is put back as it was, and started so'
     await new Promise((resolve) => setImmediate(resolve))
     await clock.advance(100)
   }
-  await expect(upgrade).rejects.toThrow(/the old control plane is in place again: kube-apiserver did not become healthy/)
+  await expect(upgrade).rejects.toThrow(/failed and was rolled back: kube-apiserver did not become healthy/)
   expect(started).toHaveLength(2)
   expect(started[0]).not.toContain('of the version before')
   expect(started[1]).toBe(old)

@@ -31,11 +31,11 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
     const changes = manifestChanges(context)
     const directory = `/etc/kubernetes/tmp/quorate-backup-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
     for (const { path, before } of changes) files.write(join(directory, path.slice(manifestDirectory.length)), before)
-    say(`[upgrade/staticpods] The manifests of before are kept in "${directory}"`)
+    say(`[upgrade/staticpods] Backed up the current manifests to "${directory}"`)
     await leaveLeadership(context, changes, directory)
     if (context.renewsCertificates) await renewAll(context)
     const before = await context.service.launched()
-    say(`[upgrade/staticpods] Moving the control plane of this machine to ${plan.target.text}`)
+    say(`[upgrade/staticpods] Upgrading the control plane on this node to ${plan.target.text}`)
     try {
       for (const { pod } of changes) writePod(files, pod)
       await runPhases([endpointPhase], context)
@@ -43,14 +43,10 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
       for (const { pod } of changes) await waitForPod(context, pod)
     } catch (error) {
       await rollBack(context, changes, before)
-      throw new QuorateError(
-        'UpgradeFailed',
-        `the upgrade of this machine failed, and the old control plane is in place again: ${messageOf(error)}`,
-        {
-          remedy: `See ${context.service.logs} and the logs below /var/log/pods; then run this again.`,
-          cause: error,
-        },
-      )
+      throw new QuorateError('UpgradeFailed', `the upgrade of this node failed and was rolled back: ${messageOf(error)}`, {
+        remedy: `Check the output of "${context.service.logs}" and the logs in /var/log/pods. Fix the cause, then run the command again.`,
+        cause: error,
+      })
     }
   },
 }
@@ -69,11 +65,11 @@ async function renewAll(context: UpgradeContext): Promise<void> {
   const { files, say } = context
   for (const name of renewableNames())
     try {
-      if (await renew(name, ownerOf(context), files)) say(`[upgrade/staticpods] Renewing the certificate of ${name}`)
+      if (await renew(name, ownerOf(context), files)) say(`[upgrade/staticpods] Renewing ${name} certificate`)
     } catch (error) {
       // An external CA renews what it has signed.
       if (!(error instanceof QuorateError) || error.code !== 'CertificateMissing') throw error
-      say(`[upgrade/staticpods] Leaving ${name} as it is: the key of its authority is elsewhere`)
+      say(`[upgrade/staticpods] Not renewing ${name} certificate because the CA key is not on this host`)
     }
 }
 
@@ -84,16 +80,17 @@ async function leaveLeadership(context: UpgradeContext, changes: readonly Manife
   const options = { access: etcdAccess({}, files), clock }
   const state = clusterStateOf(await surveyMembers(options))
   const { fault, warning } = standstillOf(state)
-  if (fault) throw new QuorateError('NoQuorum', fault, { remedy: 'Bring the other members back first: quorate etcd status.' })
+  if (fault)
+    throw new QuorateError('NoQuorum', fault, { remedy: 'Recover the other members first. Run "quorate etcd status" to check them.' })
   if (warning) say(`[upgrade/etcd] WARNING: ${warning}`)
   if (changes.some(({ path, before, after }) => path.endsWith('/etcd.yaml') && before !== after)) {
     const file = files.locate(join(directory, 'etcd.db'))
     await saveSnapshot(file, options)
-    say(`[upgrade/etcd] A snapshot of etcd is kept in "${file}"`)
+    say(`[upgrade/etcd] Saved an etcd snapshot to "${file}"`)
   }
   if (state.leader !== init.nodeRegistration.name || state.quorum.voters === 1) return
   const { to } = await moveLeader(undefined, options)
-  say(`[upgrade/etcd] ${to} leads etcd now`)
+  say(`[upgrade/etcd] Transferred etcd leadership to ${to}`)
 }
 
 /** By the probe that its kubelet asks too. */
@@ -122,9 +119,11 @@ async function rollBack(
   changes: readonly ManifestChange[],
   before: UpgradeContext['launcher'] | undefined,
 ): Promise<void> {
-  say('[upgrade/staticpods] A component does not come up: putting the old manifests back')
+  say('[upgrade/staticpods] A component failed to start. Restoring the previous manifests')
   for (const { path, before: text } of changes) files.write(path, text)
   if (before && before.entry !== launcher.entry) return kubeletService(files, before).start()
-  say(`[upgrade/staticpods] The old package is no more where this one is: if the control plane stays down, install it again`)
+  say(
+    '[upgrade/staticpods] Cannot switch back to the previous version of Quorate because this installation replaced it. If the control plane stays down, reinstall the previous version',
+  )
   await service.start()
 }

@@ -24,7 +24,7 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
     }
     // That of a control plane has been started by this package already.
     if (isControlPlane && !isNew) return
-    say('[upgrade/kubelet-config] Starting the kubelet anew')
+    say('[upgrade/kubelet-config] Restarting the kubelet')
     await service.start()
   },
 }

@@ -6,9 +6,9 @@ import { standstillOf } from './standstill.js'
 /** "a b-": b does not answer. */
 it.each([
   ['a', {}],
-  ['a b', { warning: expect.stringContaining('nothing can be written while') }],
+  ['a b', { warning: expect.stringContaining('cannot accept writes while') }],
   ['a b c', {}],
-  ['a b c-', { fault: expect.stringContaining('while c cannot be reached') }],
+  ['a b c-', { fault: expect.stringContaining('these members are unhealthy: c') }],
   ['a b c d e-', {}],
 ])('a member of %s may stand still: %j', (text, expected) => {
   const members = text

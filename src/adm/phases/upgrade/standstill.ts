@@ -14,6 +14,8 @@ export function standstillOf({ members, quorum }: Pick<EtcdClusterState, 'member
   if (quorum.margin > 0) return {}
   const down = members.filter(({ healthy }) => !healthy).map(({ name }) => name)
   if (down.length > 0)
-    return { fault: `etcd bears no further loss while ${down.join(', ')} cannot be reached, and its member here is about to stand still` }
-  return quorum.voters > 1 ? { warning: 'nothing can be written while the member of this machine restarts: etcd has no third' } : {}
+    return {
+      fault: `restarting the local etcd member would leave etcd without quorum because these members are unhealthy: ${down.join(', ')}`,
+    }
+  return quorum.voters > 1 ? { warning: 'etcd has only two members, so it cannot accept writes while the local member restarts' } : {}
 }

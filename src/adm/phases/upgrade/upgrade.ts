@@ -22,15 +22,18 @@ const preflightPhase: Phase<UpgradeContext> = {
     const down = plan.nodes.filter(({ role, ready }) => role === 'control-plane' && !ready).map(({ name }) => name)
     const findings = [
       ...plan.faults.map((fault) => ({ id: 'VersionSkew', fault })),
-      ...(down.length > 0 ? [{ id: 'ControlPlaneNodesReady', fault: `control planes that are not Ready: ${down.join(', ')}` }] : []),
+      ...(down.length > 0 ? [{ id: 'ControlPlaneNodesReady', fault: `these control plane nodes are not Ready: ${down.join(', ')}` }] : []),
     ]
     const isIgnored = (id: string) => force || ignoredErrors.some((each) => ['all', id.toLowerCase()].includes(each.toLowerCase()))
     for (const { id, fault } of findings) say(`\t[${isIgnored(id) ? 'WARNING' : 'ERROR'} ${id}]: ${fault}`)
     if (findings.some(({ id }) => !isIgnored(id)))
-      throw new QuorateError('PreflightFailed', 'the cluster cannot be upgraded as it is: nothing was changed', {
-        remedy: 'Mend what is said above, or ignore it: --ignore-preflight-errors=ID.',
+      throw new QuorateError('PreflightFailed', 'the upgrade pre-flight checks failed: nothing was changed', {
+        remedy: 'Fix the errors above, or ignore a check with --ignore-preflight-errors=ID.',
       })
-    if (!(await confirmed())) throw new QuorateError('NotConfirmed', 'aborted: nothing was changed', { remedy: 'Say y, or use --yes.' })
+    if (!(await confirmed()))
+      throw new QuorateError('NotConfirmed', 'upgrade canceled: nothing was changed', {
+        remedy: 'Answer "y" at the prompt, or pass --yes.',
+      })
   },
 }
 
@@ -56,18 +59,20 @@ const bootstrapTokenPhase: Phase<UpgradeContext> = {
     const caPem = certificatesOf(context).pemOf('ca')
     const objects = bootstrapTokenObjects({ serverUrl: clusterUrl(cluster, init.localAPIEndpoint), caPem })
     await ensureObjects(await context.client(), [adminBinding(), ...objects])
-    say('[bootstrap-token] Configured cluster-info and the RBAC rules of bootstrap tokens')
+    say('[bootstrap-token] Configured the cluster-info ConfigMap and the RBAC rules for bootstrap tokens')
   },
 }
 
 const postUpgradePhase: Phase<UpgradeContext> = {
   name: 'post-upgrade',
-  description: 'Run post upgrade tasks',
+  description: 'Report the result and list the nodes that still need an upgrade',
   run({ say, plan, init }) {
     const left = plan.nodes.filter(({ isBehind, name }) => isBehind && name !== init.nodeRegistration.name).map(({ name }) => name)
-    say(`\n[upgrade] SUCCESS! This node is at ${plan.target.text}.`)
+    say(`\n[upgrade] SUCCESS! This node was upgraded to ${plan.target.text}.`)
     if (left.length > 0)
-      say(`[upgrade] On each of the others, control planes first, install this version and run "quorate upgrade node": ${left.join(', ')}`)
+      say(
+        `[upgrade] Install this version and run "quorate upgrade node" on each remaining node, control plane nodes first: ${left.join(', ')}`,
+      )
   },
 }
 

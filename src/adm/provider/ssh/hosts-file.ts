@@ -3,6 +3,7 @@
  * kubeadm has it.
  */
 import { isIP } from 'node:net'
+import { packageVersion } from '../../../api/version.js'
 import { isStringInShape, type Shape, shapeFaults } from '../../../api/codec/config-shape.js'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { parseYamlDocuments } from '../../../api/codec/yaml/yaml-file.js'
@@ -56,8 +57,8 @@ const namePattern = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/
 export function readHostsFile(text: string, source: string): HostsFile {
   const values = documentsOf(text, source)
   const [hosts, another] = values.filter(isHosts)
-  if (hosts?.apiVersion !== apiVersion) throw bad(source, [`there is no document of kind ${kind}, ${apiVersion}`])
-  if (another) throw bad(source, [`there are two documents of kind ${kind}; list all hosts in one`])
+  if (hosts?.apiVersion !== apiVersion) throw bad(source, [`no document with kind ${kind} and apiVersion ${apiVersion} found`])
+  if (another) throw bad(source, [`found more than one document of kind ${kind} (list all hosts in one document)`])
   const misshapen = shapeFaults(shape, hosts)
   if (misshapen.length > 0) throw bad(source, misshapen.map(faultText))
   const { ssh = {}, controlPlanes = [], workers = [], files = {}, package: spec } = withoutNulls(hosts) as Partial<HostsFile>
@@ -66,7 +67,7 @@ export function readHostsFile(text: string, source: string): HostsFile {
     .map((value) => writeYaml(value))
     .join('---\n')
   const faults = [...entryFaults([...controlPlanes, ...workers]), ...endpointFault(controlPlanes, config, source)]
-  if (controlPlanes.length === 0) faults.push('controlPlanes: a cluster has one at least')
+  if (controlPlanes.length === 0) faults.push('controlPlanes: must list at least one host')
   if (faults.length > 0) throw bad(source, faults)
   return { ssh, controlPlanes, workers, files, config, ...(spec ? { package: spec } : {}) }
 }
@@ -96,30 +97,32 @@ function withoutNulls(value: unknown): unknown {
 
 function entryFaults(hosts: readonly HostEntry[]): string[] {
   const faults = hosts.flatMap(({ name, address }) => [
-    ...(namePattern.test(name ?? '') ? [] : [`${JSON.stringify(name ?? '')} is no name of a node`]),
-    ...(isIP(address ?? '') ? [] : [`${name}: ${JSON.stringify(address ?? '')} is no IP address`]),
+    ...(namePattern.test(name ?? '') ? [] : [`${JSON.stringify(name ?? '')} is not a valid node name`]),
+    ...(isIP(address ?? '') ? [] : [`${name}: ${JSON.stringify(address ?? '')} is not a valid IP address`]),
   ])
   const doubled = (values: readonly string[]) => values.filter((value, at) => values.indexOf(value) !== at)
-  return [...faults, ...doubled(hosts.flatMap(({ name, address }) => [name, address])).map((value) => `${value} is there twice`)]
+  return [...faults, ...doubled(hosts.flatMap(({ name, address }) => [name, address])).map((value) => `${value} is listed more than once`)]
 }
 
 function endpointFault(controlPlanes: readonly HostEntry[], config: string, source: string): string[] {
   const { kubeadm, endpoint } = readDocuments(config, source)
   if (controlPlanes.length < 2 || kubeadm.ClusterConfiguration?.controlPlaneEndpoint || endpoint?.virtualIP) return []
   return [
-    'several control planes need one address: a document EndpointConfiguration with virtualIP, or controlPlaneEndpoint of a load balancer',
+    'multiple control plane nodes require a shared endpoint: set virtualIP in an EndpointConfiguration document, or set controlPlaneEndpoint in ClusterConfiguration to the address of a load balancer',
   ]
 }
 
 function bad(source: string, faults: readonly string[]): QuorateError {
   return new QuorateError('BadConfig', `${source} is not valid:\n  ${faults.join('\n  ')}`, {
-    remedy: '"quorate provider ssh --example" prints one.',
+    remedy: 'Run "quorate provider ssh --example" to print an example file.',
   })
 }
 
 export const exampleHostsFile = `apiVersion: ${apiVersion}
 kind: ${kind}
 ssh: { user: root, identityFile: ~/.ssh/id_ed25519 }
+# Quorate tarball to copy to each host and install. Create it with "make package".
+package: quorate-${packageVersion}.tgz
 controlPlanes:
 - { name: cp-1, address: 10.0.0.11 }
 - { name: cp-2, address: 10.0.0.12 }

@@ -37,7 +37,7 @@ export async function installCluster(file: HostsFile, deps: InstallDeps): Promis
     states.set(name, await prepared(remote(name), file, deps))
   })
   const first = controlPlanes.find(({ name }) => states.get(name)?.isControlPlane) ?? controlPlanes[0]
-  if (!first) throw new QuorateError('BadConfig', 'there is no control plane')
+  if (!first) throw new QuorateError('BadConfig', 'the hosts file lists no control plane node')
   if (!states.get(first.name)?.isControlPlane) await makeFirst(remote(first.name), file, deps)
   const missing = (hosts: typeof workers) => hosts.filter(({ name }) => name !== first.name && !states.get(name)?.isNode)
   const [joiningPlanes, joiningWorkers] = [missing(controlPlanes), missing(workers)]
@@ -69,10 +69,10 @@ async function prepared(remote: Remote, { package: spec }: HostsFile, deps: Inst
   const [found = '', node, controlPlane] = asked.stdout.trim().split('\n')
   const state = { version: found, isNode: node === 'node', isControlPlane: controlPlane === 'control-plane' }
   if (found.includes(` ${version} `)) {
-    say(name, state.isNode ? 'is a node already' : 'is ready')
+    say(name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
     return state
   }
-  say(name, 'is made ready')
+  say(name, 'is being provisioned')
   if (spec?.endsWith('.tgz')) await must(remote, ['sh', '-c', 'cat > /tmp/quorate.tgz'], deps, { input: readFileSync(spec), quiet: true })
   await must(remote, ['bash', '-s', '--', address], deps, { input: provision })
   return state
@@ -128,11 +128,11 @@ async function must(
   const isSsh = result.code === 255
   throw new QuorateError(
     'HostFailed',
-    `${name} (${address}): ${isSsh ? 'ssh does not get through' : command.slice(0, 2).join(' ')}: ${said}`,
+    `${name} (${address}): ${isSsh ? 'SSH connection failed' : `"${command.slice(0, 2).join(' ')}" failed`}: ${said}`,
     {
       remedy: isSsh
-        ? sh`Try it by hand: ssh ${address}. Keys, users and options are set below "ssh" of the file.`
-        : 'Mend that, and run the same command again: what is done is kept.',
+        ? sh`Test the connection with "ssh ${address}". Set the user, key and SSH options under "ssh" in the hosts file.`
+        : 'Fix the error, then run the command again. It skips the hosts that are already set up.',
     },
   )
 }

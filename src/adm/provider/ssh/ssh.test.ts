@@ -64,7 +64,7 @@ describe('a cluster by ssh', () => {
     const { file, deps } = machines({}, { 'cp-2': 'join' })
     await expect(installCluster(file, deps)).rejects.toMatchObject({
       code: 'HostFailed',
-      message: 'cp-2 (10.0.0.12): quorate join: it hurts',
+      message: 'cp-2 (10.0.0.12): "quorate join" failed: it hurts',
     })
   })
 })
@@ -73,10 +73,10 @@ describe('hosts.yaml', () => {
   it('is refused with every fault', () => {
     const read = (text: string) => () => readHostsFile(`apiVersion: quorate.dev/v1alpha1\nkind: Hosts\n${text}`, 'hosts.yaml')
     expect(read('controlPlanes: [{ name: A, address: x }, { name: b, address: 10.0.0.1 }, { name: b, address: 10.0.0.1 }]')).toThrow(
-      /"A" is no name[^]*"x" is no IP address[^]*b is there twice[^]*10\.0\.0\.1 is there twice[^]*several control planes need one address/,
+      /"A" is not a valid node name[^]*"x" is not a valid IP address[^]*b is listed more than once[^]*10\.0\.0\.1 is listed more than once[^]*multiple control plane nodes require a shared endpoint/,
     )
     expect(read('masters: []')).toThrow(/masters: Invalid value: unknown field/)
-    expect(read('workers: []')).toThrow(/controlPlanes: a cluster has one at least/)
+    expect(read('workers: []')).toThrow(/controlPlanes: must list at least one host/)
   })
 })
 
