@@ -101,7 +101,7 @@ function bundle() {
   try {
     return readFileSync(file, 'latin1')
   } catch {
-    console.error('quorate: the package is not built (dist/quorate.cjs is missing); run `make build` first')
+    console.error('quorate: cannot start: dist/quorate.cjs is missing\nRun `make build` in the repository to build it.')
     process.exit(1)
   }
 }

@@ -22,7 +22,7 @@ type Config =
 export function addMachine(program: Command): void {
   program
     .command('machine', { hidden: true })
-    .requiredOption('--config <file>', 'what it is')
+    .requiredOption('--config <file>', 'Path to the JSON file that describes the node')
     .action(({ config }: { config: string }) => runMachine(config))
 }
 

@@ -1,3 +1,7 @@
+/**
+ * The entry point of the `quorate` command. It runs the command tree from program.ts on the process's arguments, and turns an error into
+ * a message on stderr and an exit code: 1 if the command failed, 2 if it was used incorrectly.
+ */
 import { setMaxListeners } from 'node:events'
 import { CommanderError } from 'commander'
 import { QuorateError } from '../base/errors.js'
@@ -6,27 +10,27 @@ import { verbosityOf } from './component-command.js'
 import { createProgram } from './program.js'
 import { errorText, escapeConsole } from './safe-output.js'
 
-// A signal here has as many listeners as there are watches and controllers; node's warning is meant for emitters that leak.
+// One abort signal can have a listener for every watch and controller, which Node would report as a leak.
 setMaxListeners(0)
 
 escapeConsole(console)
 
-// Whoever reads what is printed may have seen enough (`| head`): that is no failure.
+// A reader that closes the pipe early, such as `head`, is not an error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE') process.exit(0)
   throw error
 })
 
-/** From here on kubeadm and its like show where an error comes from. */
+/** The lowest verbosity at which errors include a stack trace, as in kubeadm. */
 const stackVerbosity = 5
 
-/** 0: done; 1: it failed; 2: it was asked for wrongly. */
+/** The error codes that mean incorrect usage. */
 const usageCodes = new Set(['BadConfig', 'BadFlag', 'BadUsage', 'TargetAmbiguous', 'TargetUnknown'])
 
 const program = createProgram()
 program.parseAsync(plainBooleans(program, process.argv.slice(2)), { from: 'user' }).catch((error: unknown) => {
   if (error instanceof CommanderError) {
-    // Commander has said what is wrong, or printed the help that was asked for.
+    // Commander has already printed the usage error or the requested help.
     process.exitCode = error.exitCode === 0 ? 0 : 2
     return
   }

@@ -1,4 +1,7 @@
-/** The tree of commands: what there is, in the order and groups of --help. */
+/**
+ * Assembles the command tree, in the order and groups that `quorate --help` shows. Each `add...` function registers commands that parse
+ * their flags, call into another layer and print the result. Shell completion and docs/cli.md are derived from this tree.
+ */
 import { Command, Option } from 'commander'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { gitVersion, packageVersion, platformName } from '../api/version.js'
@@ -20,6 +23,7 @@ import { addDrill } from './drill/drill.js'
 import { addMachine } from './machine-command.js'
 import { writeUsageError } from './safe-output.js'
 import { addSupervise } from './supervise-command.js'
+import { withExamples } from './local/cluster-option.js'
 import { addDelete, addDown } from './local/down.js'
 import { addEnvtest } from './local/envtest.js'
 import { addKubeconfig } from './local/kubeconfig.js'
@@ -48,43 +52,57 @@ const local = [
 ]
 const real = [addInit, addJoin, addReset, addUpgrade, addEtcd, addCerts, addToken, addConfig, addProvider, addSupervise]
 
+/** Returns the root command. Parsing throws a CommanderError instead of exiting, so the caller chooses the exit code. */
 export function createProgram(): Command {
   const program = new Command('quorate')
-    .description('A Kubernetes-compatible, highly available cluster in one npm package.')
-    .version(packageVersion, '--version', 'print the version of this package')
-    // Else a command would take the flags of the commands below it, where they have the same names, for its own.
+    .description('Create and manage highly available, Kubernetes-compatible clusters')
+    .version(packageVersion, '--version', 'Print the Quorate version')
+    .helpOption('-h, --help', 'Show help for this command')
+    // Without this, a command would consume a subcommand's flag that has the same name as one of its own.
     .enablePositionalOptions()
     .showSuggestionAfterError()
     .configureOutput({ outputError: writeUsageError })
     .exitOverride()
-  program.commandsGroup('A cluster on this machine:')
+  program.commandsGroup('Local cluster commands:')
   for (const add of local) add(program)
-  program.commandsGroup('A cluster on real hosts:')
+  program.commandsGroup('Commands for clusters on real hosts:')
   for (const add of real) add(program)
-  program.commandsGroup('Any cluster:')
+  program.commandsGroup('Diagnosis and planning commands:')
   addDoctor(program)
   addDesign(program)
-  program.commandsGroup('Components, each by itself (flags: quorate COMPONENT --help):')
+  program.commandsGroup('Cluster components:')
   addComponents(program)
-  program.commandsGroup('Commands:')
-  program
-    .command('version')
-    .description('print the version of this package and of the Kubernetes API it serves')
-    .addOption(
-      new Option('-o, --output <format>', 'short: that of the API alone; json or yaml for scripts').choices(['short', 'json', 'yaml']),
-    )
-    .action(({ output }: { output?: 'short' | 'json' | 'yaml' }) => console.log(versionText(output)))
+  program.commandsGroup('Other commands:')
+  addVersion(program)
   addCompletion(program)
   addHelp(program)
   leadToHelp(program, 'quorate')
-  return program
+  return withExamples(program, [
+    ['quorate up', 'Create a local cluster and point kubectl at it'],
+    ['quorate status', 'Show its nodes and control plane components'],
+    ['quorate up --help', 'Show the flags and examples of a command'],
+  ])
+}
+
+function addVersion(program: Command): void {
+  const version = program
+    .command('version')
+    .description('Print the Quorate and Kubernetes API versions')
+    .addOption(
+      new Option('-o, --output <format>', 'Output format, where "short" is only the Kubernetes version').choices(['short', 'json', 'yaml']),
+    )
+    .action(({ output }: { output?: 'short' | 'json' | 'yaml' }) => console.log(versionText(output)))
+  withExamples(version, [
+    ['quorate version', 'Print both versions'],
+    ['quorate version -o short', 'Print only the Kubernetes version'],
+  ])
 }
 
 function addHelp(program: Command): void {
-  program
+  const help = program
     .command('help')
-    .description('what --help prints: quorate help up, quorate help drill start')
-    .argument('[command...]')
+    .description('Show help for a command')
+    .argument('[command...]', 'Name of the command, followed by any subcommands')
     .action(async (words: string[]) => {
       let command = program
       for (const word of words) {
@@ -94,15 +112,19 @@ function addHelp(program: Command): void {
       }
       await program.parseAsync([...words, '--help'], { from: 'user' })
     })
+  withExamples(help, [
+    ['quorate help up', 'Show help for a command'],
+    ['quorate help node add', 'Show help for a subcommand'],
+  ])
 }
 
-/** Whoever has given a command wrong flags is sent to the help of that command. `help` is there once, not in every group. */
+/** Ends each usage error with a pointer to the command's help, and removes the `help` subcommand that Commander adds to every group. */
 function leadToHelp(command: Command, path: string): void {
   command.helpCommand(false).showHelpAfterError(`See \`${path} --help\`.`)
   for (const each of command.commands) leadToHelp(each, `${path} ${each.name()}`)
 }
 
-/** In the shape of kubectl's and kubeadm's, with the version of the package beside it. */
+/** The JSON and YAML forms follow kubectl and kubeadm, and add Quorate's own version. */
 function versionText(output: 'short' | 'json' | 'yaml' | undefined): string {
   if (output === undefined) return `quorate ${packageVersion} (Kubernetes ${gitVersion})`
   if (output === 'short') return gitVersion
@@ -113,7 +135,7 @@ function versionText(output: 'short' | 'json' | 'yaml' | undefined): string {
 
 function addComponents(program: Command): void {
   for (const [name, purpose] of Object.entries(componentPurposes)) {
-    // `quorate etcd` is a component with commands beside it.
+    // `addEtcd` registers this component, because `quorate etcd` also has subcommands.
     if (name === 'etcd') continue
     program
       .command(name)

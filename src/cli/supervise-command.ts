@@ -17,9 +17,9 @@ const graceMs = 30_000
 export function addSupervise(program: Command): void {
   program
     .command('supervise', { hidden: true })
-    .requiredOption('--pid-file <file>', 'names this process while it runs')
-    .requiredOption('--log-file <file>', 'what the command prints is added here')
-    .argument('<command...>', 'command of this package and its flags')
+    .requiredOption('--pid-file <file>', "File that holds the supervisor's process ID while it runs")
+    .requiredOption('--log-file <file>', "File to which the command's output is appended")
+    .argument('<command...>', 'Quorate command to run, with its flags')
     .action((command: string[], flags: { pidFile: string; logFile: string }) => supervise(command, flags))
 }
 

@@ -80,8 +80,8 @@ const nameRule = /^[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?$/
 
 export function checkClusterName(name: string): void {
   if (!nameRule.test(name))
-    throw new QuorateError('BadUsage', `${JSON.stringify(name)} is no name for a cluster`, {
-      remedy: 'Use at most 40 lower-case letters, digits and hyphens, with a letter or digit at both ends.',
+    throw new QuorateError('BadUsage', `invalid cluster name ${JSON.stringify(name)}`, {
+      remedy: 'Use at most 40 lowercase letters, digits and hyphens. Start and end the name with a letter or digit.',
     })
 }
 
@@ -98,8 +98,8 @@ export function readState(paths: ClusterPaths): ClusterState | undefined {
       `${paths.state} has format version ${version}, and this release supports version ${stateVersion}: upgrade Quorate to use the cluster`,
       { remedy: 'A newer release of Quorate wrote the file. The cluster has not been changed.' },
     )
-  if (!state || version !== stateVersion) throw damaged(paths, `its version is ${JSON.stringify(version)}, and must be ${stateVersion}`)
-  if (![state.controlPlanes, state.workers, state.etcdMembers].every(Array.isArray)) throw damaged(paths, 'its nodes are missing')
+  if (!state || version !== stateVersion) throw damaged(paths, `its version is ${JSON.stringify(version)}, but must be ${stateVersion}`)
+  if (![state.controlPlanes, state.workers, state.etcdMembers].every(Array.isArray)) throw damaged(paths, 'its node lists are missing')
   return state
 }
 
@@ -115,8 +115,8 @@ function parseState(paths: ClusterPaths): ClusterState | null | undefined {
 }
 
 function damaged(paths: ClusterPaths, why: string): QuorateError {
-  return new QuorateError('StateDamaged', `${paths.state} cannot be used: ${why}`, {
-    remedy: `Restore the file, or remove ${paths.dir}: the processes of the cluster end by themselves then.`,
+  return new QuorateError('StateDamaged', `the cluster state file ${paths.state} is damaged: ${why}`, {
+    remedy: `Restore the file, or delete the cluster by removing ${paths.dir}. Its processes then exit automatically.`,
   })
 }
 
@@ -156,7 +156,7 @@ export function listClusterNames(home: string): string[] {
       .toSorted()
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return []
-    throw new QuorateError('FileUnreadable', `${clustersDirectory(home)} cannot be read: ${(error as Error).message}`, { cause: error })
+    throw new QuorateError('FileUnreadable', `cannot read ${clustersDirectory(home)}: ${(error as Error).message}`, { cause: error })
   }
 }
 

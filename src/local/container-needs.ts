@@ -42,7 +42,7 @@ const rootlessPrograms = { newuidmap: 'uidmap', newgidmap: 'uidmap' }
 
 export function missingNeeds(machine: ContainerMachine): Need[] {
   if (machine.os !== 'linux')
-    return [{ cause: 'containers are a thing of Linux', remedy: 'Run it in a Linux machine, or use --runtime process or sim here.' }]
+    return [{ cause: 'containers require Linux', remedy: 'Run Quorate on Linux, or use --runtime process on this host.' }]
   const wanted = Object.entries({ ...programs, ...(machine.isRoot ? {} : rootlessPrograms) })
   const absent = wanted.filter(([program]) => !machine.hasProgram(program))
   const packages = new Set(absent.map(([, name]) => name))
@@ -64,11 +64,12 @@ function rootlessNeeds(machine: ContainerMachine): Need[] {
   if (without.length > 0) {
     const range = `100000-${100_000 + idsNeeded - 1}`
     needs.push({
-      cause: `${name} has no range of ${idsNeeded} ids in ${without.map((kind) => `/etc/sub${kind}`).join(' and ')}`,
+      cause: `user ${name} has no range of ${idsNeeded} subordinate IDs in ${without.map((kind) => `/etc/sub${kind}`).join(' and ')}`,
       remedy: `sudo usermod ${without.map((kind) => `--add-sub${kind}s ${range}`).join(' ')} ${sh`${name}`}`,
     })
   }
-  if (!machine.canMakeNamespaces()) needs.push({ cause: 'users may not make user namespaces here', remedy: namespaceRemedy(machine) })
+  if (!machine.canMakeNamespaces())
+    needs.push({ cause: 'unprivileged users cannot create user namespaces', remedy: namespaceRemedy(machine) })
   return needs
 }
 
@@ -81,7 +82,7 @@ const guards = [
 
 function namespaceRemedy({ read }: ContainerMachine): string {
   const set = guards.filter(([setting, forbids]) => read(`/proc/sys/${setting.replaceAll('.', '/')}`)?.trim() === forbids)
-  if (set.length === 0) return 'In a container, start it with the right to make them; else run this command as root.'
+  if (set.length === 0) return 'Run this command as root. If Quorate runs in a container, allow that container to create user namespaces.'
   return `sudo sysctl -w ${set.map(([setting, , allows]) => `${setting}=${allows}`).join(' ')}`
 }
 
@@ -91,9 +92,9 @@ export function checkContainerNeeds(machine: ContainerMachine): void {
   if (needs.length === 0) return
   throw new QuorateError(
     'RuntimeMissing',
-    `--runtime cri cannot run containers here:\n${needs.map(({ cause }) => `  - ${cause}`).join('\n')}`,
+    `--runtime cri cannot run containers on this host:\n${needs.map(({ cause }) => `  - ${cause}`).join('\n')}`,
     {
-      remedy: `${needs.map(({ remedy }) => `  ${remedy}`).join('\n')}\nWithout containers: --runtime process, or sim.`,
+      remedy: `To fix this:\n${needs.map(({ remedy }) => `  ${remedy}`).join('\n')}\nTo run without containers, use --runtime process or --runtime sim.`,
     },
   )
 }

@@ -31,7 +31,7 @@ describe('the lock of a cluster', () => {
   })
 
   it('is of a cluster alone: other names lead nowhere', async () => {
-    await expect(withClusterLock(context, '../x', async () => 'in')).rejects.toThrow(/is no name for a cluster/)
+    await expect(withClusterLock(context, '../x', async () => 'in')).rejects.toThrow(/invalid cluster name/)
   })
 
   it('is nobody\u2019s once its holder has died', async () => {
@@ -47,9 +47,9 @@ describe('a cluster by its name', () => {
   })
 
   it('that does not exist, or can be none, is refused', () => {
-    expect(() => openCluster(context, 'dev')).toThrow(/there is no cluster dev/)
+    expect(() => openCluster(context, 'dev')).toThrow(/cluster "dev" does not exist/)
     for (const name of ['', 'Dev', '../x', 'a'.repeat(41), '-a'])
-      expect(() => openCluster(context, name), name).toThrow(/is no name for a cluster/)
+      expect(() => openCluster(context, name), name).toThrow(/invalid cluster name/)
   })
 
   it('is the default one when none is named and not exactly one is there', () => {

@@ -42,11 +42,11 @@ export function openCluster(context: LocalContext, name: string): LocalCluster {
   const cluster = findCluster(context, name)
   if (cluster) return cluster
   const others = listClusterNames(context.home)
-  throw new QuorateError('ClusterUnknown', `there is no cluster ${name}`, {
+  throw new QuorateError('ClusterUnknown', `cluster "${name}" does not exist`, {
     remedy:
       others.length > 0
-        ? `There is ${others.join(', ')}. Name one of them, or run \`quorate up ${name}\`.`
-        : `Run \`quorate up ${name}\` first.`,
+        ? `Specify an existing cluster (${others.join(', ')}), or run \`quorate up ${name}\` to create this one.`
+        : `Run \`quorate up ${name}\` to create it.`,
   })
 }
 
@@ -80,8 +80,8 @@ export async function withClusterLock<T>({ home, platform, clock }: LocalContext
       continue
     }
     if (clock.monotonic() > deadline)
-      throw new QuorateError('ClusterBusy', `another command is changing the cluster ${name}`, {
-        remedy: 'Wait for it to end, then try again.',
+      throw new QuorateError('ClusterBusy', `another command is changing cluster "${name}"`, {
+        remedy: 'Wait for that command to finish, then try again.',
       })
     await clock.sleep(lockPollMs)
   }

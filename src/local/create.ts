@@ -45,7 +45,7 @@ export interface ClusterShape {
 
 export function checkWorkers(count: number): void {
   if (!Number.isInteger(count) || count < 0 || count > maxWorkers)
-    throw new QuorateError('BadUsage', `--workers ${count}: give a number from 0 to ${maxWorkers}`)
+    throw new QuorateError('BadUsage', `--workers ${count} is out of range`, { remedy: `Specify a number from 0 to ${maxWorkers}.` })
 }
 
 export async function createCluster(context: LocalContext, shape: ClusterShape): Promise<LocalCluster> {

@@ -13,9 +13,13 @@ const ownPrograms = ['kube-apiserver', 'etcd']
 /** Returns the directory, for KUBEBUILDER_ASSETS. Throws QuorateError on Windows, where envtest wants programs of the system's own kind. */
 export function writeEnvtestAssets({ home, platform, launcher }: LocalContext): string {
   if (platform.os === 'win32')
-    throw new QuorateError('NotOnWindows', 'envtest starts kube-apiserver.exe and etcd.exe on Windows, and this package has scripts', {
-      remedy: 'Run the tests in WSL, or against a cluster of `quorate up` (envtest: UseExistingCluster).',
-    })
+    throw new QuorateError(
+      'NotOnWindows',
+      'envtest is not supported on Windows: it needs kube-apiserver.exe and etcd.exe, but Quorate provides shell scripts',
+      {
+        remedy: 'Run the tests in WSL, or create a cluster with `quorate up` and set UseExistingCluster in envtest.',
+      },
+    )
   const dir = join(home, 'envtest')
   const write = (name: string, ...command: readonly string[]) =>
     writeFileWhole(join(dir, name), `#!/bin/sh\nexec ${command.map(shellWord).join(' ')} "$@"\n`, { mode: 0o700 })

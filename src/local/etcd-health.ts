@@ -66,7 +66,7 @@ function post(port: number, tls: Tls, path: string, timeoutMs: number): Promise<
       response.once('end', () => {
         const text = Buffer.concat(chunks).toString('utf8')
         if (response.statusCode === 200) resolve(text)
-        else reject(new Error(`the member answers ${response.statusCode}`))
+        else reject(new Error(`the etcd member returned HTTP status ${response.statusCode}`))
       })
       response.once('error', reject)
     })

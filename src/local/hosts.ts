@@ -28,7 +28,7 @@ export async function hostsOf(context: LocalContext, name: string) {
         name: 'load balancer' as const,
         isServing: balancer?.pid !== undefined,
         startCommand: commandOn(name, 'start lb'),
-        message: 'its process does not run',
+        message: 'its process is not running',
       },
     ],
   }

@@ -27,6 +27,6 @@ describe('the installed etcd', () => {
       installedEtcd(platform('etcd'), () => {
         throw new Error('exit 1')
       }),
-    ).toThrow(/--version fails: exit 1/)
+    ).toThrow(/--version failed: exit 1/)
   })
 })

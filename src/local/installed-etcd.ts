@@ -7,14 +7,14 @@ import type { Platform } from './platform.js'
 export function installedEtcd(platform: Platform, run: (program: string) => string): EtcdVersion {
   const program = platform.findProgram('etcd')
   if (program === undefined)
-    throw new QuorateError('EtcdMissing', 'etcd is not installed: there is no program of that name on the PATH', {
-      remedy: `${platform.etcdAdvice} Or leave out --etcd: the embedded store needs nothing.`,
+    throw new QuorateError('EtcdMissing', 'etcd is not installed: no etcd binary was found on the PATH', {
+      remedy: `${platform.etcdAdvice} To use the embedded store instead, omit --etcd.`,
     })
   let text: string
   try {
     text = run(program)
   } catch (error) {
-    throw new QuorateError('EtcdUnusable', `${program} --version fails: ${(error as Error).message}`, { remedy: platform.etcdAdvice })
+    throw new QuorateError('EtcdUnusable', `${program} --version failed: ${(error as Error).message}`, { remedy: platform.etcdAdvice })
   }
   return etcdVersionOf(text, program, platform.etcdAdvice)
 }

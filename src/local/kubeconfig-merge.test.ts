@@ -104,7 +104,7 @@ describe('merging a context', () => {
 
   it('refuses a file that is no kubeconfig', () => {
     for (const text of ['a: [', '- 1', 'clusters: 3'])
-      expect(() => mergedKubeconfig(text, config('quorate-a'), 'the-file'), text).toThrow(/the-file is no kubeconfig/)
+      expect(() => mergedKubeconfig(text, config('quorate-a'), 'the-file'), text).toThrow(/the-file is not a valid kubeconfig/)
   })
 })
 

@@ -53,7 +53,7 @@ const isNamed = (item: unknown, name: string): boolean => isRecord(item) && item
 
 function parse(text: string, file: string): Data {
   const damaged = (problem: string) =>
-    new QuorateError('KubeconfigDamaged', `${file} is no kubeconfig: ${problem}`, {
+    new QuorateError('KubeconfigDamaged', `${file} is not a valid kubeconfig: ${problem}`, {
       remedy: 'The file was left unchanged. Correct it, or choose another file with --kubeconfig.',
     })
   let data: Record<string, unknown>

@@ -1,7 +1,7 @@
 /** Starts processes of a cluster, once it is sure that their ports are free. */
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
-import { type ClusterState, reservedPorts } from './cluster-state.js'
+import { type ClusterState, type ControlPlanePorts, reservedPorts } from './cluster-state.js'
 import type { LocalCluster, LocalContext } from './context.js'
 import { isPortFree, loadBalancerPort } from './port-allotment.js'
 import { balancerProcess, fleetProcess, prepareProcess, processNames, processSpec } from './process-specs.js'
@@ -28,6 +28,17 @@ export async function startProcess(context: LocalContext, cluster: LocalCluster,
   return cluster.processes.start(processSpec(context, cluster, name))
 }
 
+const controlPlanePortUses: Readonly<Record<string, string>> = {
+  apiServer: 'the API server',
+  kubelet: 'the kubelet',
+  kubeletHealthz: "the kubelet's health endpoint",
+  controllerManager: 'the controller manager',
+  scheduler: 'the scheduler',
+  etcdClient: 'etcd client traffic',
+  etcdPeer: 'etcd peer traffic',
+  etcdMetrics: 'etcd metrics',
+} satisfies Record<keyof ControlPlanePorts, string>
+
 export interface UsedPort {
   readonly port: number
   /** Its purpose, as errors name it. */
@@ -37,16 +48,18 @@ export interface UsedPort {
 /** Returns the ports that a process listens on. */
 export function portsOf(state: ClusterState, name: string): UsedPort[] {
   const ports = state.controlPlanes.find((controlPlane) => controlPlane.name === name)?.ports
-  const used: UsedPort[] = ports ? Object.entries(ports).map(([use, port]) => ({ port, use: `${use} of ${name}` })) : []
+  const used: UsedPort[] = ports
+    ? Object.entries(ports).map(([use, port]) => ({ port, use: `${controlPlanePortUses[use]} on ${name}` }))
+    : []
   if (name === balancerProcess) used.push({ port: state.apiPort, use: 'the API' })
-  if (name === fleetProcess) used.push({ port: state.fleetPort, use: 'the fleet' })
-  if (name === state.realNode?.name) used.push({ port: state.realNode.kubeletPort, use: `the kubelet of ${name}` })
+  if (name === fleetProcess) used.push({ port: state.fleetPort, use: 'the simulated workers' })
+  if (name === state.realNode?.name) used.push({ port: state.realNode.kubeletPort, use: `the kubelet on ${name}` })
   const member = state.etcdMembers.find((each) => each.name === name)
   if (member)
     used.push(
-      { port: member.clientPort, use: `clients of ${name}` },
-      { port: member.peerPort, use: `peers of ${name}` },
-      { port: member.metricsPort, use: `metrics of ${name}` },
+      { port: member.clientPort, use: `client traffic on ${name}` },
+      { port: member.peerPort, use: `peer traffic on ${name}` },
+      { port: member.metricsPort, use: `metrics on ${name}` },
     )
   return used
 }
@@ -61,8 +74,9 @@ async function checkPorts(context: LocalContext, { state }: LocalCluster, name: 
 
 function busyRemedy({ home }: LocalContext, state: ClusterState, port: number): string {
   const other = reservedPorts(home).find(({ cluster, apiPort }) => cluster !== state.name && apiPort === port)?.cluster
-  if (other) return `The cluster ${other} was given the same --api-port: \`quorate down ${other}\` first.`
-  const stop = "Stop the program that listens there, which may be a cluster of another user or QUORATE_HOME. The cluster's data is intact."
+  if (other) return `Cluster "${other}" uses the same --api-port. Run \`quorate down ${other}\` first.`
+  const stop =
+    "Stop the process that listens on the port. It may belong to a cluster of another user or in another QUORATE_HOME. The cluster's data is intact."
   const isChosen = port === state.apiPort && port !== loadBalancerPort(state.portBlock)
   if (isChosen || !canMovePorts(state)) return stop
   return `${stop} To move the cluster to free ports instead, run \`quorate down ${state.name}\` and \`quorate up ${state.name}\`.`
@@ -90,5 +104,5 @@ export async function becomesFree<T>(attempt: () => Promise<T>, clock: Clock): P
 }
 
 export function busy(port: number, use: string, remedy: string): QuorateError {
-  return new QuorateError('PortBusy', `port ${port}, for ${use}, is in use by another program`, { remedy })
+  return new QuorateError('PortBusy', `port ${port} is needed for ${use}, but is already in use`, { remedy })
 }

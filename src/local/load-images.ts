@@ -11,11 +11,11 @@ export async function loadImages(context: LocalContext, name: string, archive: s
   const { state, paths, processes } = openCluster(context, name)
   const node = state.realNode
   if (node?.runtime !== 'cri')
-    throw new QuorateError('BadUsage', `the cluster ${name} has no node that runs containers`, {
-      remedy: 'Make one that has: `quorate up NAME --runtime cri`.',
+    throw new QuorateError('BadUsage', `cannot load images: cluster "${name}" has no node that runs containers`, {
+      remedy: 'Run `quorate up NAME --runtime cri` to create a cluster that has one.',
     })
   if (!processes.running(node.name))
-    throw new QuorateError('NotRunning', `${node.name} does not run`, {
+    throw new QuorateError('NotRunning', `${node.name} is not running`, {
       remedy: `Start it with \`${commandOn(name, `start ${node.name}`)}\`.`,
     })
   const file = archive === '-' ? '-' : resolve(archive)
@@ -32,6 +32,8 @@ export async function loadImages(context: LocalContext, name: string, archive: s
     child.once('close', done)
   })
   if (code !== 0)
-    throw new QuorateError('LoadFailed', `${archive} cannot be loaded: ${words.trim()}`, { remedy: 'Give what `docker save` writes.' })
+    throw new QuorateError('LoadFailed', `cannot load images from ${archive}: ${words.trim()}`, {
+      remedy: 'Specify an archive created by `docker save`.',
+    })
   return [...out.matchAll(/^unpacking (\S+)/gm)].map(([, image = '']) => image)
 }

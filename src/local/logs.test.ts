@@ -56,7 +56,7 @@ it('shows a machine or a process its own log', async () => {
 })
 
 it('says so when there is no log yet', async () => {
-  await expect(read({ target: 'kube-scheduler/cp-1' })).rejects.toThrow(/has not written a log yet/)
+  await expect(read({ target: 'kube-scheduler/cp-1' })).rejects.toThrow(/has not written any logs yet/)
 })
 
 it('followed, goes on with new lines and with the next container', async () => {

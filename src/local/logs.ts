@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
 import { rotatedLogPath } from '../base/node/process-log.js'
-import type { LocalCluster } from './context.js'
+import { commandOn, type LocalCluster } from './context.js'
 import { LogReader } from './log-reader.js'
 import { parseTarget, type Target } from './targets.js'
 
@@ -27,8 +27,8 @@ export async function showLogs(cluster: LocalCluster, clock: Clock, options: Log
   const source = sourceOf(cluster, target)
   const file = source.file()
   if (file === undefined)
-    throw new QuorateError('NoLog', `${options.target} has not written a log yet`, {
-      remedy: `See \`quorate status ${cluster.state.name}\`.`,
+    throw new QuorateError('NoLog', `${options.target} has not written any logs yet`, {
+      remedy: `Run \`quorate status ${cluster.state.name}\` to check whether it is running.`,
     })
   let reader = new LogReader(file, source.plain)
   const lines = [...readWhole(rotatedLogPath(file), source.plain), ...reader.read()]
@@ -65,10 +65,10 @@ interface LogSource {
   plain(line: string): string
 }
 
-function sourceOf({ paths }: LocalCluster, target: Target): LogSource {
+function sourceOf({ state, paths }: LocalCluster, target: Target): LogSource {
   if (target.kind === 'worker')
-    throw new QuorateError('BadUsage', `${target.name} is simulated: it has no log of its own`, {
-      remedy: `See \`quorate logs fleet\`, or \`kubectl logs\` for its pods.`,
+    throw new QuorateError('BadUsage', `${target.name} is a simulated node and has no logs of its own`, {
+      remedy: `Run \`${commandOn(state.name, 'logs fleet')}\` for the process that simulates it, or \`kubectl logs\` for its pods.`,
     })
   if (target.kind !== 'component') {
     const file = paths.log(target.name)

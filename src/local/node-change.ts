@@ -54,7 +54,8 @@ type Changed = [cluster: LocalCluster, names: string[], started?: StartedProcess
 
 async function addWorkers(cluster: LocalCluster, count: number): Promise<Changed> {
   const { state, paths } = cluster
-  if (state.workers.length + count > maxWorkers) throw new QuorateError('BadUsage', `a cluster has at most ${maxWorkers} workers`)
+  if (state.workers.length + count > maxWorkers)
+    throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${maxWorkers} workers`)
   const free = freeNumbers(state.workers, 'worker-', count)
   const added: Worker[] = free.map((number) => ({ name: `worker-${number}`, address: workerAddress(number - 1) }))
   const after = { ...cluster, state: { ...state, workers: [...state.workers, ...added] } }
@@ -66,11 +67,11 @@ async function addWorkers(cluster: LocalCluster, count: number): Promise<Changed
 async function addControlPlanes(context: LocalContext, cluster: LocalCluster, count: number): Promise<Changed> {
   const { state, paths } = cluster
   if (state.store === 'stacked')
-    throw new QuorateError('NotSupported', 'a control plane with a member of etcd on it cannot be added to a running cluster', {
-      remedy: 'Make the cluster with more control planes: `quorate up --etcd stacked --control-planes 5`.',
+    throw new QuorateError('NotSupported', 'cannot add control plane nodes to a local cluster that uses stacked etcd', {
+      remedy: 'Create a larger cluster instead, for example with `quorate up NAME --etcd stacked --control-planes 5`.',
     })
   if (state.controlPlanes.length + count > controlPlanesMax)
-    throw new QuorateError('BadUsage', `a cluster on one machine has at most ${controlPlanesMax} control planes`)
+    throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${controlPlanesMax} control plane nodes`)
   const added = freeNumbers(state.controlPlanes, 'cp-', count).map((number) => plannedControlPlane(state.portBlock, number - 1))
   const after = { ...cluster, state: { ...state, controlPlanes: [...state.controlPlanes, ...added] } }
   const credentials = { state: after.state, paths, pki: readAuthorities(paths), nowMs: context.clock.now() }
@@ -129,12 +130,12 @@ export async function removeNode(context: LocalContext, name: string, node: stri
     const cluster = openCluster(context, name)
     const { state, paths, processes } = cluster
     if (!nodeNames(state).includes(node))
-      throw new QuorateError('TargetUnknown', `the cluster ${name} has no node ${JSON.stringify(node)}`, {
-        remedy: `It has ${nodeNames(state).slice(0, 12).join(', ')}${nodeNames(state).length > 12 ? ', ...' : ''}.`,
+      throw new QuorateError('TargetUnknown', `cluster "${name}" has no node ${JSON.stringify(node)}`, {
+        remedy: `Specify one of its nodes: ${nodeNames(state).slice(0, 12).join(', ')}${nodeNames(state).length > 12 ? ', ...' : ''}.`,
       })
     if (node === state.realNode?.name)
-      throw new QuorateError('NotSupported', `${node} is what the cluster ${name} was made for (--runtime ${state.realNode.runtime})`, {
-        remedy: `Turn it off with \`${commandOn(name, `stop ${node}`)}\`, or remove the cluster with \`quorate delete ${name}\`.`,
+      throw new QuorateError('NotSupported', `cannot remove ${node}: cluster "${name}" needs it for --runtime ${state.realNode.runtime}`, {
+        remedy: `Stop the node with \`${commandOn(name, `stop ${node}`)}\`, or delete the cluster with \`quorate delete ${name}\`.`,
       })
     const controlPlane = state.controlPlanes.find((each) => each.name === node)
     if (controlPlane) checkRemoval(state, controlPlane)
@@ -150,15 +151,17 @@ export async function removeNode(context: LocalContext, name: string, node: stri
   })
 }
 
-function checkRemoval({ store, controlPlanes }: ClusterState, { name }: ControlPlane): void {
+function checkRemoval({ name: cluster, store, controlPlanes }: ClusterState, { name }: ControlPlane): void {
   if (controlPlanes.length === 1)
-    throw new QuorateError('BadUsage', `${name} is the only control plane`, { remedy: 'Remove the cluster with `quorate delete`.' })
+    throw new QuorateError('BadUsage', `cannot remove ${name}: it is the only control plane node`, {
+      remedy: `To delete the whole cluster, run \`quorate delete ${cluster}\`.`,
+    })
   if (store === 'stacked')
     throw new QuorateError(
       'NotSupported',
-      `${name} holds a member of etcd: without it ${controlPlanes.length} members with a quorum of ${quorumOf(controlPlanes.length)} ` +
-        `would be left to survive ${toleratedLosses(controlPlanes.length) - 1} further losses`,
-      { remedy: 'To try the loss of a member, use `quorate kill`.' },
+      `cannot remove ${name}: it runs one of ${controlPlanes.length} etcd members (quorum ${quorumOf(controlPlanes.length)}), ` +
+        `and etcd's failure tolerance would drop to ${toleratedLosses(controlPlanes.length) - 1}`,
+      { remedy: `To simulate the failure of a member, run \`${commandOn(cluster, `kill ${name}`)}\`.` },
     )
 }
 

@@ -1,6 +1,6 @@
 /**
- * Everything in which Linux, macOS and Windows differ for a cluster on this machine, in one place. The rest of local/ sees only
- * `Platform`, and a test can be any platform by giving `platformOf` its own machine.
+ * Hides the differences between Linux, macOS and Windows from the code that manages local clusters. That code uses the `Platform`
+ * interface, so a test can simulate any operating system by passing a fake `Machine` to `platformOf`.
  */
 import { createHash } from 'node:crypto'
 import { accessSync, chmodSync, constants, mkdirSync } from 'node:fs'
@@ -10,42 +10,44 @@ import { newMark, type ProcessMark } from '../base/node/process-marks.js'
 import { pipePath } from '../base/local-socket.js'
 import { type ProcessMachine, processStart, thisMachine } from '../base/node/process-start.js'
 
+/** The operations on processes, sockets and paths that depend on the operating system. */
 export interface Platform {
   readonly os: NodeJS.Platform
-  /** What tells a process from a later one with the same id; undefined when no process has this id. */
+  /** Returns a value that distinguishes a process from a later one with the same PID, or undefined if no process has this PID. */
   startOf(pid: number): string | undefined
-  /** What a new process must hold for `startOf` to know it; undefined where the system tells of every process. */
+  /** Returns the file that a new process must hold open for `startOf` to identify it. Only Windows needs one. */
   newMark(): ProcessMark | undefined
-  /** SIGKILL's likeness. True when there was such a process. */
+  /** Kills a process immediately, as SIGKILL does. Returns whether the signal was sent. */
   kill(pid: number): boolean
-  /** Asks a process to end in order. Windows has no such signal: false means that it could not be asked. */
+  /** Requests a graceful shutdown with SIGTERM. Returns whether the signal was sent, which is never the case on Windows. */
   terminate(pid: number): boolean
-  /** Where a local socket listens for which `path` would be the file: a shorter path or a named pipe where the system wants it. */
+  /** Returns the address for a local socket at `path`: the path itself, a shorter path if it is too long, or a named pipe on Windows. */
   socketAddress(path: string): string
-  /** Full path of a program on the PATH. */
+  /** Returns the path of an executable on the PATH, or undefined if there is none. */
   findProgram(name: string): string | undefined
-  /** How a user of this system gets etcd, as a sentence. */
+  /** A sentence that explains how to install etcd on this operating system. */
   readonly etcdAdvice: string
-  /** The directory of the user. */
+  /** Returns the user's home directory. */
   home(): string
-  /** Separates the files of $KUBECONFIG. */
+  /** The character that separates the paths in $KUBECONFIG. */
   readonly listSeparator: string
 }
 
-/** The parts of a machine that a platform asks; a test gives its own. */
+/** The system calls and environment that a `Platform` is built on. Tests replace them with fakes. */
 export interface Machine extends ProcessMachine {
   readonly env: Readonly<Record<string, string | undefined>>
   home(): string
   temporaryDirectory(): string
   userName(): string
   isExecutable(path: string): boolean
-  /** Makes a directory that only this user may enter. */
+  /** Creates a directory that only the current user can access. */
   makePrivate(path: string): void
 }
 
 /** sockaddr_un holds 104 bytes on macOS and 108 on Linux, its end mark included. */
 const socketPathMax = 100
 
+/** Returns the `Platform` for the operating system of `machine`. */
 export function platformOf(machine: Machine): Platform {
   const { os } = machine
   const windows = os === 'win32'
@@ -93,16 +95,16 @@ function findProgram(machine: Machine, name: string): string | undefined {
 
 function etcdAdvice(os: NodeJS.Platform): string {
   const release = 'https://github.com/etcd-io/etcd/releases'
-  if (os === 'darwin') return `Install it with \`brew install etcd\`, or put a release of ${release} on the PATH.`
-  if (os === 'win32') return `Put etcd.exe of a release of ${release} on the PATH.`
-  return `Install it (Debian, Ubuntu: \`apt-get install etcd-server\`), or put a release of ${release} on the PATH.`
+  if (os === 'darwin') return `Install etcd with \`brew install etcd\`, or download it from ${release} and add it to your PATH.`
+  if (os === 'win32') return `Download etcd.exe from ${release} and add it to your PATH.`
+  return `Install etcd (on Debian or Ubuntu, run \`apt-get install etcd-server\`), or download it from ${release} and add it to your PATH.`
 }
 
 function digest(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }
 
-/** This machine. */
+/** Returns the `Platform` of the host that this process runs on. */
 export function thisPlatform(): Platform {
   return platformOf({
     ...thisMachine,

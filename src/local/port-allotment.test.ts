@@ -42,6 +42,6 @@ describe('the ports of a cluster', () => {
   })
 
   it('run out with a clear error', async () => {
-    await expect(allot({ seed: 0, taken: [], isFree: async () => false })).rejects.toThrow(/no 100 consecutive ports are free/)
+    await expect(allot({ seed: 0, taken: [], isFree: async () => false })).rejects.toThrow(/cannot find 100 consecutive free ports/)
   })
 })

@@ -65,9 +65,9 @@ export async function allotBlock({ seed, taken, claim, isFree }: BlockSearch): P
   }
   throw new QuorateError(
     'PortsExhausted',
-    `no ${blockSize} consecutive ports are free between ${firstBlock} and ${firstBlock + blockCount * blockSize}`,
+    `cannot find ${blockSize} consecutive free ports between ${firstBlock} and ${firstBlock + blockCount * blockSize}`,
     {
-      remedy: 'Remove clusters that are no longer needed (`quorate list`, `quorate delete NAME`).',
+      remedy: 'Run `quorate list` to find clusters that you do not need, and delete them with `quorate delete NAME`.',
     },
   )
 }

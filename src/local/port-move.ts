@@ -94,7 +94,7 @@ export async function finishMove(context: LocalContext, cluster: LocalCluster): 
   const ca = Buffer.from(readIfPresent(join(cluster.paths.pki, 'ca.crt')) ?? '').toString('base64')
   const { warnings } = await refreshMergedContexts(context, cluster, (text) => text.includes(ca))
   writeState(cluster.paths, state)
-  const message = `Ports ${movedFrom}-${movedFrom + blockSize - 1} were taken, so the cluster moved: the API is at ${apiUrl(state)}`
+  const message = `Ports ${movedFrom}-${movedFrom + blockSize - 1} are not all free, so the cluster moved to other ports. The API is now at ${apiUrl(state)}`
   return { cluster: { ...cluster, state }, messages: [message, ...warnings] }
 }
 

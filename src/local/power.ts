@@ -1,4 +1,5 @@
 /** `quorate kill`, `stop` and `start`: machines, components and processes of a cluster, one at a time. */
+import { join } from 'node:path'
 import { QuorateError } from '../base/errors.js'
 import { type ClusterState, writeState } from './cluster-state.js'
 import { commandOn, type LocalCluster, type LocalContext, openCluster, withClusterLock } from './context.js'
@@ -24,13 +25,13 @@ export async function killTarget(context: LocalContext, name: string, target: st
       case 'component': {
         if (!cluster.processes.running(found.node)) throw off(name, found.node)
         await killComponent(context, cluster, { node: found.node, component: found.component, timeoutMs: controlTimeoutMs })
-        return `${target} is killed; the kubelet of ${found.node} starts it again.`
+        return `Killed ${target}. The kubelet on ${found.node} will restart it.`
       }
       case 'worker':
         return setWorkerPower(cluster, { name: found.name, on: false })
       default:
         if (!(await cluster.processes.kill(found.name))) throw off(name, found.name)
-        return `${found.name} is killed; it stays down until \`${commandOn(name, `start ${found.name}`)}\`.`
+        return `Killed ${found.name}. Run \`${commandOn(name, `start ${found.name}`)}\` to start it again.`
     }
   })
 }
@@ -39,9 +40,9 @@ export async function stopTarget(context: LocalContext, name: string, target: st
   return withClusterLock(context, name, async () => {
     const cluster = openCluster(context, name)
     const found = parseTarget(cluster.state, target)
-    if (found.kind === 'component') throw componentHasNoPower(found)
+    if (found.kind === 'component') throw componentHasNoPower(cluster, found)
     if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: false })
-    return (await cluster.processes.stop(found.name, graceMs)) ? `${found.name} is stopped.` : `${found.name} did not run.`
+    return (await cluster.processes.stop(found.name, graceMs)) ? `Stopped ${found.name}.` : `${found.name} is already stopped.`
   })
 }
 
@@ -49,17 +50,17 @@ export async function startTarget(context: LocalContext, name: string, target: s
   const outcome = await withClusterLock(context, name, async () => {
     const { cluster } = await finishMove(context, openCluster(context, name))
     const found = parseTarget(cluster.state, target)
-    if (found.kind === 'component') throw componentHasNoPower(found)
+    if (found.kind === 'component') throw componentHasNoPower(cluster, found)
     if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: true })
-    if (cluster.processes.running(found.name)) return `${found.name} runs already.`
+    if (cluster.processes.running(found.name)) return `${found.name} is already running.`
     const notes = await renewForStart(cluster, found.name, context.clock.now())
     return { cluster, notes, started: await startProcess(context, cluster, found.name) }
   })
   if (typeof outcome === 'string') return outcome
   const { cluster, notes, started } = outcome
   const summary = (await untilListening(context, cluster, started, listenWaitMs))
-    ? `${started.name} is started.`
-    : `${started.name} is started but does not listen yet. See \`${commandOn(name, `logs ${started.name}`)}\`.`
+    ? `Started ${started.name}.`
+    : `Started ${started.name}, but it is not listening yet. Run \`${commandOn(name, `logs ${started.name}`)}\` to see why.`
   return [summary, ...notes].join(' ')
 }
 
@@ -74,19 +75,22 @@ async function renewForStart(cluster: LocalCluster, process: string, nowMs: numb
   return [
     ...(own.length > 0 ? [`${renewalMessage(own.length)}.`] : []),
     ...(due.length > own.length
-      ? [`Other certificates are expired or expiring: run \`quorate up ${cluster.state.name}\` to renew them.`]
+      ? [`Other certificates are expired or expiring. Run \`quorate up ${cluster.state.name}\` to renew them.`]
       : []),
     ...warnings,
   ]
 }
 
 function off(cluster: string, name: string): QuorateError {
-  return new QuorateError('NotRunning', `${name} does not run`, { remedy: `Start it with \`${commandOn(cluster, `start ${name}`)}\`.` })
+  return new QuorateError('NotRunning', `${name} is not running`, { remedy: `Start it with \`${commandOn(cluster, `start ${name}`)}\`.` })
 }
 
-function componentHasNoPower({ component, node }: { component: string; node: string }): QuorateError {
-  return new QuorateError('BadUsage', `${component}/${node} is a static pod: the kubelet of ${node} starts and stops it by its manifest`, {
-    remedy: `Move etc/kubernetes/manifests/${component}.yaml out of the node's directory to stop it and back to start it, or \`quorate kill\` it.`,
+function componentHasNoPower({ state, paths }: LocalCluster, { component, node }: { component: string; node: string }): QuorateError {
+  const manifests = join(paths.node(node), 'etc/kubernetes/manifests')
+  return new QuorateError('BadUsage', `cannot stop or start ${component}/${node}: it is a static pod, which the kubelet manages`, {
+    remedy:
+      `To stop it, move ${component}.yaml out of ${manifests}. To start it, move the file back. ` +
+      `To simulate a crash, run \`${commandOn(state.name, `kill ${component}/${node}`)}\`.`,
   })
 }
 
@@ -101,5 +105,5 @@ async function setWorkerPower(cluster: LocalCluster, { name, on }: { name: strin
   }
   writeState(cluster.paths, state)
   writeFleetNodes({ ...cluster, state })
-  return on ? `${name} is started.` : `${name} is off; it stays so until \`${commandOn(state.name, `start ${name}`)}\`.`
+  return on ? `Started ${name}.` : `Powered off ${name}. Run \`${commandOn(state.name, `start ${name}`)}\` to start it again.`
 }

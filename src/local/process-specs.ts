@@ -1,4 +1,7 @@
-/** The processes that a cluster is made of, and how each is started. */
+/**
+ * Defines the processes of a local cluster: the embedded store or the external etcd members, one process for each control plane node, the
+ * load balancer, the fleet and the optional real node. This file provides their command lines and configuration files. launch.ts starts them.
+ */
 import { join } from 'node:path'
 import smallHeap from './small-heap.json' with { type: 'json' }
 import type { MachineConfig } from './node-process/machine.js'
@@ -15,14 +18,17 @@ import { programPath } from './container-needs.js'
 import { writeRealNode } from './real-node.js'
 import { maintenanceUrl } from './store-access.js'
 
+/** The name of the embedded store's process. */
 export const storeProcess = 'store'
+/** The name of the process that balances connections across the API servers. */
 export const balancerProcess = 'lb'
+/** The name of the process that simulates all workers. */
 export const fleetProcess = 'fleet'
 
-/** What the nodes of a cluster know the store's socket as; see node-root.ts. */
+/** The path of the store's socket as the nodes see it. node-process/node-root.ts maps it to the real socket. */
 export const storeSocketOnNodes = '/run/quorate/store.sock'
 
-/** Every process that runs when the whole cluster does, in the order in which their absence is told. */
+/** Returns the names of all processes of a cluster, in the order in which they are started and listed. */
 export function processNames({ store, controlPlanes, etcdMembers, realNode }: ClusterState): string[] {
   return [
     ...(store === 'embedded' ? [storeProcess] : []),
@@ -34,6 +40,7 @@ export function processNames({ store, controlPlanes, etcdMembers, realNode }: Cl
   ]
 }
 
+/** Returns the command, arguments and environment of a process. `name` must be one of `processNames`. */
 export function processSpec(context: LocalContext, cluster: LocalCluster, name: string): ProcessSpec {
   if (name === storeProcess) return withinCluster(storeSpec(context, cluster))
   if (name === balancerProcess) return withinCluster(balancerSpec(context, cluster))
@@ -125,7 +132,7 @@ function machineConfigFile(nodeDirectory: string): string {
   return join(nodeDirectory, 'machine.json')
 }
 
-/** Writes what a process reads as it starts. Anew at every start: a home may have moved. */
+/** Writes the files that a process reads at startup. Call it before every start, because QUORATE_HOME may have moved. */
 export function prepareProcess(context: LocalContext, cluster: LocalCluster, name: string): void {
   const controlPlane = cluster.state.controlPlanes.find((each) => each.name === name)
   if (name === fleetProcess) writeFleetNodes(cluster)

@@ -23,7 +23,7 @@ export interface ProcessSpec {
 export interface StartedProcess {
   readonly name: string
   readonly pid: number
-  /** Resolves with an explanation when it ends while this command runs. */
+  /** Resolves with a phrase such as "exited with code 1" if the process exits while this command runs. */
   readonly ended: Promise<string>
 }
 
@@ -60,14 +60,16 @@ export class ProcessTable {
     mark?.giveTo(child.pid)
     closeProcessLog(log)
     const ended = new Promise<string>((resolve) => {
-      child.once('error', (error) => resolve(`it cannot be started: ${error.message}`))
+      child.once('error', (error) => resolve(`could not be started: ${error.message}`))
       child.once('exit', (code, signal) => resolve(this.#obituary(name, { code, signal, logFrom })))
     })
     child.unref()
     const { pid } = child
     const start = pid === undefined ? undefined : this.#platform.startOf(pid)
     if (pid === undefined || start === undefined)
-      throw new QuorateError('StartFailed', `${name} ended as it was started`, { remedy: `See ${this.#paths.log(name)}.` })
+      throw new QuorateError('StartFailed', `process ${name} exited immediately after it started`, {
+        remedy: `Check its log, ${this.#paths.log(name)}.`,
+      })
     writeFileWhole(record, `${JSON.stringify({ pid, start } satisfies RunRecord)}\n`)
     return { name, pid, ended }
   }
@@ -105,7 +107,7 @@ export class ProcessTable {
   }
 
   #obituary(name: string, { code, signal, logFrom }: { code: number | null; signal: string | null; logFrom: number }): string {
-    const how = signal ? `it was ended by ${signal}` : `it exited with code ${code}`
+    const how = signal ? `was terminated by ${signal}` : `exited with code ${code}`
     const last = tail(this.#paths.log(name), logFrom)
     return last ? `${how}: ${last}` : how
   }

@@ -4,8 +4,8 @@ import { checkControlPlanes } from './quorum.js'
 describe('the number of control planes', () => {
   it('refuses an even number of control planes with the numbers spelled out', () => {
     for (const count of [1, 3, 5]) expect(() => checkControlPlanes(count)).not.toThrow()
-    expect(() => checkControlPlanes(4)).toThrow(/quorum of 4 is 3.* loss of 1, as 3 would \(quorum 2, survives 1\)/)
-    expect(() => checkControlPlanes(2)).toThrow(/quorum of 2 is 2.* loss of none, as 1 would/)
+    expect(() => checkControlPlanes(4)).toThrow(/4 nodes \(quorum 3\) tolerate 1 failure, the same as 3 \(quorum 2\)/)
+    expect(() => checkControlPlanes(2)).toThrow(/2 nodes \(quorum 2\) tolerate no failures, the same as 1 \(quorum 1\)/)
   })
 
   it('refuses what is no number of machines', () => {

@@ -87,7 +87,7 @@ async function insist<T>({ clock }: LocalContext, signal: AbortSignal, act: () =
       // While a cluster starts, namespaces and roles are still being made: only a refusal of the request itself is final.
       if (error instanceof StatusError && (error.reason === 'Invalid' || error.reason === 'BadRequest')) throw error
       await clock.sleep(pollMs, signal).catch(() => {
-        throw new QuorateError('NotReady', `the API does not answer: ${messageOf(error)}`)
+        throw new QuorateError('NotReady', `timed out waiting for the API: ${messageOf(error)}`)
       })
     }
   }
@@ -157,10 +157,15 @@ export async function nodesReady(
 }
 
 function notReady({ name }: ClusterState, waiting: ReadonlySet<string>): QuorateError {
+  const nodes = waiting.size === 1 ? '1 node' : `${waiting.size} nodes`
   const some = [...waiting].slice(0, 5).join(', ')
-  return new QuorateError('NotReady', `${waiting.size} of the nodes of ${name} are not Ready: ${some}${waiting.size > 5 ? ', ...' : ''}`, {
-    remedy: `The cluster is left running: see \`quorate status ${name}\` and \`${commandOn(name, `logs kubelet/${[...waiting][0] ?? 'cp-1'}`)}\`.`,
-  })
+  return new QuorateError(
+    'NotReady',
+    `timed out waiting for ${nodes} of cluster "${name}" to be Ready: ${some}${waiting.size > 5 ? ', ...' : ''}`,
+    {
+      remedy: `The cluster is still running. To find the cause, run \`quorate status ${name}\` and \`${commandOn(name, `logs kubelet/${[...waiting][0] ?? 'cp-1'}`)}\`.`,
+    },
+  )
 }
 
 export function isReady({ status }: Node): boolean {

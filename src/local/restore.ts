@@ -45,7 +45,7 @@ async function whileStopped<T>(context: LocalContext, { state: { name } }: Local
   return withClusterLock(context, name, () => {
     const { state, processes } = openCluster(context, name)
     if (processNames(state).some((each) => processes.running(each)))
-      throw new QuorateError('ClusterBusy', `another command started the cluster ${name} during the restore`, {
+      throw new QuorateError('ClusterBusy', `another command started cluster "${name}" during the restore`, {
         remedy: 'No data was changed. Run the restore again.',
       })
     return work()

@@ -14,7 +14,7 @@ const vitalComponents = ['etcd', 'kube-apiserver']
 
 /** Rejects with the process's last error when the process exits. */
 export async function failure({ name, ended }: StartedProcess): Promise<never> {
-  throw new QuorateError('ProcessEnded', `${name} has ended: ${await ended}`)
+  throw new QuorateError('ProcessEnded', `process ${name} ${await ended}`)
 }
 
 /** Rejects when etcd or the API server of a started node keeps crashing. Resolves when the signal is aborted. */
@@ -37,7 +37,7 @@ export async function watchStaticPods(
       const { exitCode, message = '' } = crashing.lastState?.terminated ?? {}
       const target = `${crashing.name}/${node}`
       throw new QuorateError('NotReady', `${target} keeps exiting with code ${exitCode}: ${message.trim()}`, {
-        remedy: `The cluster is left running. See \`${commandOn(clusterName, `logs ${target}`)}\`.`,
+        remedy: `The cluster is still running. To find the cause, run \`${commandOn(clusterName, `logs ${target}`)}\`.`,
       })
     }
   }

@@ -21,14 +21,17 @@ describe('how many more losses a cluster survives', () => {
   })
 
   it('is none once the quorum or every API server is gone, and says which', () => {
-    expect(survival(etcd(true, false, false), 3)).toMatchObject({ losses: 0, because: expect.stringContaining('nothing can be written') })
+    expect(survival(etcd(true, false, false), 3)).toMatchObject({ losses: 0, because: expect.stringContaining('cannot accept writes') })
     expect(survival(etcd(true, true, true), 0)).toMatchObject({ losses: 0, because: 'no API server is ready' })
-    expect(survival(etcd(false, false, false), 0).because).toContain('the quorum is 2')
-    expect(survival(embedded(false), 0)).toMatchObject({ losses: 0, because: 'the store does not run' })
+    expect(survival(etcd(false, false, false), 0).because).toContain('0 of 3 members healthy, 2 needed')
+    expect(survival(embedded(false), 0)).toMatchObject({ losses: 0, because: 'the embedded store is not running' })
   })
 
   it('with the embedded store counts API servers, and says that the store is one process', () => {
-    expect(survival(embedded(true), 3)).toMatchObject({ losses: 2, because: expect.stringContaining('the embedded store is one process') })
+    expect(survival(embedded(true), 3)).toMatchObject({
+      losses: 2,
+      because: expect.stringContaining('the embedded store is a single process'),
+    })
   })
 })
 

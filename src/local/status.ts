@@ -259,18 +259,18 @@ export function survival({ kind, members, quorum }: StoreStatus, servers: number
       losses: 0,
       because:
         kind === 'embedded'
-          ? 'the store does not run'
-          : `${healthy} of ${count(members.length, 'etcd member')} healthy, and the quorum is ${quorum}: nothing can be written`,
+          ? 'the embedded store is not running'
+          : `etcd has lost quorum and cannot accept writes: ${healthy} of ${count(members.length, 'member')} healthy, ${quorum} needed`,
     }
   if (servers === 0) return { losses: 0, because: 'no API server is ready' }
   if (kind === 'embedded')
     return {
       losses: servers - 1,
-      because: `${count(servers, 'API server')} ${servers === 1 ? 'is' : 'are'} ready; the embedded store is one process, which keeps its data and can be started again`,
+      because: `${count(servers, 'API server')} ready; the embedded store is a single process that keeps its data across restarts`,
     }
   return {
     losses: Math.min(margin, servers - 1),
-    because: `${healthy} of ${count(members.length, 'etcd member')} healthy with a quorum of ${quorum}, ${count(servers, 'API server')} ready`,
+    because: `${healthy} of ${count(members.length, 'etcd member')} healthy, ${quorum} needed for quorum, ${count(servers, 'API server')} ready`,
   }
 }
 

@@ -33,12 +33,12 @@ describe('the target of a command', () => {
 
   it('with a member of etcd on each control plane can be that member', () => {
     expect(parseTarget({ ...state, store: 'stacked' }, 'etcd/cp-1')).toMatchObject({ kind: 'component', component: 'etcd' })
-    expect(() => parseTarget({ ...state, store: 'stacked' }, 'store')).toThrow(/has no "store"/)
+    expect(() => parseTarget({ ...state, store: 'stacked' }, 'store')).toThrow(/has no node, component or process named "store"/)
   })
 
   it('that there is not is refused with the names there are', () => {
     for (const text of ['cp-9', 'etcd/cp-1', 'kube-scheduler/worker-1', 'kube-proxy/cp-1', 'a/b/c', '']) {
-      expect(() => parseTarget(state, text), text).toThrow(/the cluster dev has no/)
+      expect(() => parseTarget(state, text), text).toThrow(/cluster "dev" has no node, component or process/)
       try {
         parseTarget(state, text)
       } catch (error) {

@@ -41,9 +41,10 @@ function unknown(state: ClusterState, text: string): QuorateError {
   const { length } = state.workers
   const workers = length > 3 ? [`worker-1 to worker-${length}`] : state.workers.map(({ name }) => name)
   const own = [...processNames(state).filter((name) => !nodes.includes(name))]
-  return new QuorateError('TargetUnknown', `the cluster ${state.name} has no ${JSON.stringify(text)}`, {
+  return new QuorateError('TargetUnknown', `cluster "${state.name}" has no node, component or process named ${JSON.stringify(text)}`, {
     remedy:
-      `Nodes: ${[...nodes, ...workers].join(', ')}. Components: ${componentNames(state).join(', ')}, written as COMPONENT/NODE ` +
-      `(${componentNames(state)[0]}/${nodes[0]}). Further processes: ${own.join(', ')}.`,
+      `Specify one of these targets:\n  Nodes: ${[...nodes, ...workers].join(', ')}\n` +
+      `  Components: ${componentNames(state).join(', ')} (with a node, as in ${componentNames(state)[0]}/${nodes[0]})\n` +
+      `  Processes: ${own.join(', ')}`,
   })
 }

@@ -119,7 +119,9 @@ async function launch(context: LocalContext, prepared: Prepared, options: UpOpti
     await undo(context, launched)
     throw error
   }
-  progress.done(started.length === 0 ? 'Every process runs already' : `Processes started: ${started.map(({ name }) => name).join(', ')}`)
+  progress.done(
+    started.length === 0 ? 'All processes are already running' : `Started processes: ${started.map(({ name }) => name).join(', ')}`,
+  )
   return launched
 }
 
@@ -140,15 +142,16 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
     progress.working('Waiting for the API')
     await makeUsable(context, cluster, client, waiting)
     if (launched.hasMoved) await republishAddress(context, cluster, client, waiting)
-    progress.done(`The API answers at ${apiUrl(cluster.state)}`)
+    progress.done(`The API is available at ${apiUrl(cluster.state)}`)
     await nodesReady(context, cluster, client, {
       signal: waiting,
       forReady: waitMs > 0,
-      onProgress: ({ ready, of, missing }) => progress.working(`Waiting for nodes to be Ready: ${ready} of ${of} (${missing.join(', ')})`),
+      onProgress: ({ ready, of, missing }) =>
+        progress.working(`${ready} of ${of} nodes are Ready, waiting for ${missing.join(', ') || 'the control plane'}`),
     })
     if (waitMs > 0) await podsWelcome(context, client, waiting)
     await Promise.all(cluster.state.controlPlanes.map((each) => untilServing(context, cluster, each, waiting)))
-    if (waitMs > 0) progress.done(`Nodes Ready: ${nodeNames(cluster.state).length}`)
+    if (waitMs > 0) progress.done(`All nodes are Ready (${nodeNames(cluster.state).length})`)
   }
   try {
     const crashed = watchStaticPods(context, cluster, started, waiting)
@@ -158,7 +161,7 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
     late.abort()
     const ended = error instanceof QuorateError && error.code === 'ProcessEnded'
     if (signal.aborted || (ended && launched.created)) await withClusterLock(context, cluster.state.name, () => undo(context, launched))
-    if (signal.aborted) throw new QuorateError('Interrupted', 'interrupted; what was started is ended again')
+    if (signal.aborted) throw new QuorateError('Interrupted', 'interrupted: the processes that this command started have been stopped')
     throw error
   } finally {
     cancel()
@@ -183,7 +186,7 @@ async function startDying(context: LocalContext, { cluster, started }: Launched,
 async function create(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<LocalCluster> {
   const apiPort = options.apiPort ?? defaults.apiPort
   if (apiPort !== 0 && !(await isPortFree(apiPort)))
-    throw busy(apiPort, 'the API (--api-port)', 'Give another --api-port, or 0 for any free one.')
+    throw busy(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
   const runtime = options.runtime ?? defaults.runtime
   const claim = await claimFreeBlock(clusterPaths(context.home, options.name).dir, reservedBlocks(context.home))
   claims.push(claim)
@@ -198,7 +201,7 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
     portBlock: claim.block,
     kubeconfig: options.kubeconfig,
   })
-  options.progress.done('Certificates, kubeconfigs and manifests are written')
+  options.progress.done('Generated certificates, kubeconfigs and static pod manifests')
   return cluster
 }
 
@@ -206,7 +209,7 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
 function checkUnchanged({ state }: LocalCluster, options: UpOptions): void {
   const differences: string[] = []
   const compare = (flag: string, given: unknown, is: unknown) => {
-    if (given !== undefined && given !== is) differences.push(`--${flag} ${String(given)} (it has ${String(is)})`)
+    if (given !== undefined && given !== is) differences.push(`--${flag} is ${String(is)}, not ${String(given)}`)
   }
   compare('control-planes', options.controlPlanes, state.controlPlanes.length)
   compare('workers', options.workers, state.workers.length)
@@ -214,8 +217,10 @@ function checkUnchanged({ state }: LocalCluster, options: UpOptions): void {
   compare('runtime', options.runtime, state.realNode?.runtime ?? 'sim')
   if (options.apiPort) compare('api-port', options.apiPort, state.apiPort)
   if (differences.length > 0)
-    throw new QuorateError('ClusterDiffers', `the cluster ${state.name} exists and is not as asked for: ${differences.join(', ')}`, {
-      remedy: 'Leave the flags out to start it as it is, change it with `quorate node add` or `remove`, or `quorate delete` it first.',
+    throw new QuorateError('ClusterDiffers', `cluster "${state.name}" already exists with different settings: ${differences.join('; ')}`, {
+      remedy:
+        'To start it unchanged, omit these flags. To resize it, use `quorate node add` or `quorate node remove`.\n' +
+        `For other settings, create a second cluster with \`quorate up NAME\`, or run \`quorate delete ${state.name}\` first.`,
     })
 }
 

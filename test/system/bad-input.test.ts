@@ -71,7 +71,7 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster (skipped without kubectl)', () 
     const [list, status] = await Promise.all([cluster.tryQuorate('list'), cluster.tryQuorate('status', 'hurt')])
     rmSync(dir, { recursive: true })
     expect(list).toMatchObject({ code: 0, stdout: expect.stringMatching(/bad +Running.*\nhurt +Damaged/) })
-    expect(status).toMatchObject({ code: 1, stderr: expect.stringContaining('cluster.json cannot be used') })
+    expect(status).toMatchObject({ code: 1, stderr: expect.stringContaining('cluster.json is damaged') })
   })
 
   it('refuses a body of 10 MB', async () => {

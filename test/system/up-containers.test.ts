@@ -127,7 +127,7 @@ describe.skipIf(missingForHosts() !== undefined || unreadable() !== undefined)(
       user.close()
       expect(code).toBe(1)
       expect(stderr).toMatch(
-        /plain has no range of 65536 ids in \/etc\/subuid and \/etc\/subgid[^]*sudo usermod --add-subuids \S+ --add-subgids \S+ plain/,
+        /plain has no range of 65536 subordinate IDs in \/etc\/subuid and \/etc\/subgid[^]*sudo usermod --add-subuids \S+ --add-subgids \S+ plain/,
       )
     })
   },

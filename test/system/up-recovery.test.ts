@@ -109,7 +109,7 @@ describe.skipIf(!isOnPath('kubectl'))('certificates of an old cluster (skipped w
       stderr: expect.stringMatching(/expired.*\n.*quorate up dev/),
     })
     await quorate('kill', 'fleet')
-    expect(await quorate('start', 'fleet')).toMatch(/Renewed 2 .* run `quorate up dev`/)
+    expect(await quorate('start', 'fleet')).toMatch(/Renewed 2 .* Run `quorate up dev`/)
     if (store === 'embedded') await quorate('down', 'dev')
 
     expect(await quorate('up', 'dev', '--wait=40s')).toContain('Renewed')
@@ -164,7 +164,7 @@ describe.skipIf(!isOnPath('kubectl'))('one cluster through several faults (skipp
     renameSync(`${store}.aside`, store)
     for (const { code, stderr } of outcomes) {
       expect(code).toBe(1)
-      expect(stderr).toContain('store has ended')
+      expect(stderr).toContain('process store exited')
       expect(stderr).toContain(store)
     }
   })
@@ -183,7 +183,7 @@ describe.skipIf(!isOnPath('kubectl'))('one cluster through several faults (skipp
     await cluster.quorate('down', 'dev')
     const before = cluster.state()
     await occupy(before.controlPlanes[0].ports.apiServer)
-    expect(await cluster.quorate('up', 'dev')).toContain('were taken, so the cluster moved')
+    expect(await cluster.quorate('up', 'dev')).toContain('are not all free, so the cluster moved')
     const { apiPort, portBlock } = cluster.state()
     expect(portBlock).not.toBe(before.portBlock)
     await expectData()
@@ -246,6 +246,6 @@ it('keeps the data of a cluster that has lost its cluster.json when the start fa
   // The store cannot open a directory as its data file.
   const data = join(dir, 'store/data.mdb')
   mkdirSync(data, { recursive: true })
-  expect(await tryQuorate('up', 'dev', ...small)).toMatchObject({ code: 1, stderr: expect.stringContaining('store has ended') })
+  expect(await tryQuorate('up', 'dev', ...small)).toMatchObject({ code: 1, stderr: expect.stringContaining('process store exited') })
   expect(existsSync(data)).toBe(true)
 })

@@ -8,12 +8,17 @@ import { completionScripts, type Shell } from './scripts.js'
 export function addCompletion(program: Command): void {
   const completion = program
     .command('completion')
-    .description('print what lets the Tab key complete commands, flags and names of clusters')
-    .addArgument(new Argument('<shell>').choices(Object.keys(completionScripts)))
+    .description('Print a shell completion script')
+    .addArgument(new Argument('<shell>', 'Shell to print the script for').choices(Object.keys(completionScripts)))
+    .addHelpText(
+      'after',
+      '\nThe script completes commands, flags and cluster names. To load it in every\nsession, add the example for your shell to its startup file, such as ~/.bashrc.',
+    )
     .action((shell: Shell) => void process.stdout.write(completionScripts[shell]))
   withExamples(completion, [
-    ['source <(quorate completion bash)', 'for this shell; in ~/.bashrc for every one. zsh: the same'],
-    ['quorate completion fish | source', 'fish'],
+    ['source <(quorate completion bash)', 'Enable completion in the current bash session'],
+    ['source <(quorate completion zsh)', 'Enable completion in the current zsh session'],
+    ['quorate completion fish | source', 'Enable completion in the current fish session'],
   ])
   program
     .command('complete', { hidden: true })

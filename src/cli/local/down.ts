@@ -7,31 +7,33 @@ import { localContext } from './context.js'
 export function addDown(program: Command): void {
   const command = program
     .command('down')
-    .description('end every process of a cluster and keep its data')
+    .description('Stop a local cluster and keep its data')
     .addArgument(clusterArgument())
     .action(async (given: string | undefined) => {
       const context = localContext()
       const name = clusterOf(context, given)
       const stopped = await down(context, name)
       console.log(
-        stopped.length > 0 ? `The cluster ${name} is down; \`quorate up ${name}\` starts it again.` : `The cluster ${name} was down.`,
+        stopped.length > 0
+          ? `Stopped cluster "${name}". Run \`quorate up ${name}\` to start it again.`
+          : `Cluster "${name}" is already stopped.`,
       )
     })
   withExamples(command, [
-    ['quorate down', 'stop the cluster; its data, certificates and ports stay'],
-    ['quorate down dev', 'the cluster dev'],
+    ['quorate down', 'Stop the cluster, keeping its data, certificates and ports'],
+    ['quorate down dev', 'Stop the cluster "dev"'],
   ])
 }
 
 export function addDelete(program: Command): void {
   const command = program
     .command('delete')
-    .description('end every process of a cluster, and remove its data and its kubeconfig context')
+    .description('Delete a local cluster, including its data and its kubeconfig context')
     .addArgument(clusterArgument())
     .action(async (given: string | undefined) => {
       const context = localContext()
       const name = clusterOf(context, given)
-      console.log((await deleteCluster(context, name)) ? `The cluster ${name} is deleted.` : `There is no cluster ${name}.`)
+      console.log((await deleteCluster(context, name)) ? `Deleted cluster "${name}".` : `Cluster "${name}" does not exist.`)
     })
-  withExamples(command, [['quorate delete dev', 'nothing of the cluster dev is left']])
+  withExamples(command, [['quorate delete dev', 'Stop the cluster "dev" and delete it, without a confirmation prompt']])
 }

@@ -7,18 +7,19 @@ import { localContext } from './context.js'
 export function addEnvtest(program: Command): void {
   const command = program
     .command('envtest')
-    .description("print the directory of this package's kube-apiserver and etcd for controller-runtime's envtest (KUBEBUILDER_ASSETS)")
+    .description("Print the KUBEBUILDER_ASSETS directory for controller-runtime's envtest")
     .addOption(
-      new Option('-p, --print <what>', 'path: the directory; env: a line for the shell, as setup-envtest has them')
+      new Option('-p, --print <what>', 'Output format, as in setup-envtest: the directory, or a shell command that exports it')
         .choices(['path', 'env'])
         .default('path'),
     )
+    .addHelpText('after', "\nThe directory contains kube-apiserver and etcd executables that run Quorate's\nAPI server and embedded store.")
     .action(({ print }: { print: 'path' | 'env' }) => {
       const dir = writeEnvtestAssets(localContext())
       process.stdout.write(print === 'env' ? `export KUBEBUILDER_ASSETS=${shellWord(dir)}\n` : `${dir}\n`)
     })
   withExamples(command, [
-    ['KUBEBUILDER_ASSETS="$(quorate envtest)" go test ./...', 'the tests of an operator on this package'],
-    ['eval "$(quorate envtest -p env)"', 'the same for all tests of this shell'],
+    ['KUBEBUILDER_ASSETS="$(quorate envtest)" go test ./...', "Run an operator's tests against Quorate"],
+    ['eval "$(quorate envtest -p env)"', 'Set KUBEBUILDER_ASSETS for the current shell session'],
   ])
 }

@@ -9,19 +9,20 @@ import { localContext } from './context.js'
 export function addKubeconfig(program: Command): void {
   const command = program
     .command('kubeconfig')
-    .description("print a cluster's kubeconfig, or merge it into a file")
+    .description("Print a local cluster's kubeconfig, or merge it into a file")
     .addArgument(clusterArgument())
-    .option('--merge', 'merge it into $KUBECONFIG or ~/.kube/config and make it the current context')
-    .option('--kubeconfig <file>', 'merge it into this file')
+    .option('--merge', 'Merge into $KUBECONFIG or ~/.kube/config and switch to the context')
+    .option('--kubeconfig <file>', 'Merge into this file and switch to the context')
     .action(async (given: string | undefined, { merge, kubeconfig }: { merge?: true; kubeconfig?: string }) => {
       const context = localContext()
       const cluster = openCluster(context, clusterOf(context, given))
-      if (merge || kubeconfig !== undefined) console.log(`Merged into ${(await writeContext(context, cluster, kubeconfig)).entriesFile}.`)
+      if (merge || kubeconfig !== undefined)
+        console.log(`Merged the kubeconfig into ${(await writeContext(context, cluster, kubeconfig)).entriesFile}.`)
       else process.stdout.write(readIfPresent(cluster.paths.kubeconfig) ?? '')
     })
   addKubeconfigUser(command)
   withExamples(command, [
-    ['quorate kubeconfig > dev.conf', 'a kubeconfig of its own'],
-    ['quorate kubeconfig --merge', 'the context again in the usual file'],
+    ['quorate kubeconfig > dev.conf', 'Save the kubeconfig to a separate file'],
+    ['quorate kubeconfig --merge', 'Add the context to your kubeconfig and switch to it'],
   ])
 }

@@ -7,7 +7,7 @@ import { outputOption, table } from './output.js'
 export function addList(program: Command): void {
   const command = program
     .command('list')
-    .description('the clusters on this machine')
+    .description('List local clusters')
     .addOption(outputOption())
     .action(({ output }: { output?: 'json' }) => {
       const clusters = listClusters(localContext())
@@ -16,7 +16,7 @@ export function addList(program: Command): void {
         return
       }
       if (clusters.length === 0) {
-        console.log('There is no cluster; `quorate up` starts one.')
+        console.log('No local clusters found. Run `quorate up` to create one.')
         return
       }
       const rows = clusters.map((each) =>
@@ -26,10 +26,10 @@ export function addList(program: Command): void {
       )
       console.log(table([['NAME', 'STATE', 'CONTROL-PLANES', 'WORKERS', 'STORE', 'SERVER'], ...rows]))
       if (clusters.some(({ state }) => state === 'NeedsUpgrade'))
-        console.error('NeedsUpgrade: a newer release wrote this cluster; upgrade Quorate to use it.')
+        console.error('A cluster in the NeedsUpgrade state was written by a newer release. Upgrade Quorate to use it.')
     })
   withExamples(command, [
-    ['quorate list', 'every cluster, running or not'],
-    ['quorate list -o json', 'for scripts'],
+    ['quorate list', 'List all clusters, including stopped ones'],
+    ['quorate list -o json', 'Print the list as JSON'],
   ])
 }

@@ -8,8 +8,8 @@ import { outputOption } from './output.js'
 export function addLoad(program: Command): void {
   const load = program
     .command('load')
-    .description('load container images into the real node of a cluster (up --runtime cri)')
-    .argument('<archive>', 'a file that `docker save` has written, or - for standard input')
+    .description('Load container images into a local cluster created with --runtime cri')
+    .argument('<archive>', 'Image archive from `docker save`, or - for standard input')
     .addOption(clusterOption())
     .addOption(outputOption())
     .action(async (archive: string, { cluster, output }: { cluster?: string; output?: 'json' }) => {
@@ -19,7 +19,7 @@ export function addLoad(program: Command): void {
       console.log(output === 'json' ? JSON.stringify({ cluster: of, images }) : `Loaded ${escapeLine(images.join(', '))}.`)
     })
   withExamples(load, [
-    ['docker save app:dev | quorate load -', 'an image that was just built; pods name it with `imagePullPolicy: IfNotPresent`'],
-    ['quorate load images.tar -c dev', 'from a file, into the cluster dev'],
+    ['docker save app:dev | quorate load -', 'Load a local image, for pods with imagePullPolicy: IfNotPresent'],
+    ['quorate load images.tar -c dev', 'Load an archive into the cluster "dev"'],
   ])
 }

@@ -15,11 +15,12 @@ interface LogsFlags {
 export function addLogs(program: Command): void {
   const command = program
     .command('logs')
-    .description('the log of a component, a node or a process; works when no API server does')
-    .argument('<target>', 'COMPONENT/NODE (kube-apiserver/cp-1, kubelet/cp-1), or a process (store, lb, fleet)')
-    .option('-f, --follow', 'go on as the log grows')
-    .option('--tail <lines>', 'only so many of the last lines', wholeNumber)
+    .description('Print the logs of a component, node or process')
+    .argument('<target>', 'Component on a node (kube-apiserver/cp-1, kubelet/cp-1) or process (store, lb, fleet)')
+    .option('-f, --follow', 'Stream new lines as they are written')
+    .option('--tail <lines>', 'Number of most recent lines to print (default: all)', wholeNumber)
     .addOption(clusterOption())
+    .addHelpText('after', '\nThe logs are read from disk, so this command works when the API server is down.')
     .action(async (target: string, { cluster, follow, tail }: LogsFlags) => {
       const context = localContext()
       const ending = new AbortController()
@@ -33,8 +34,8 @@ export function addLogs(program: Command): void {
       })
     })
   withExamples(command, [
-    ['quorate logs kube-apiserver/cp-1', 'the log of that API server'],
-    ['quorate logs kube-scheduler/cp-2 -f', 'followed, across restarts'],
-    ['quorate logs kubelet/cp-1 --tail 20', 'the node itself'],
+    ['quorate logs kube-apiserver/cp-1', 'Print the logs of the API server on cp-1'],
+    ['quorate logs kube-scheduler/cp-2 -f', 'Stream the logs of the scheduler on cp-2, even across restarts'],
+    ['quorate logs kubelet/cp-1 --tail 20', 'Print the last 20 lines from the kubelet on cp-1'],
   ])
 }

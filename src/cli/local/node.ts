@@ -14,13 +14,13 @@ interface AddFlags {
 }
 
 export function addNode(program: Command): void {
-  const node = program.command('node').description('add and remove nodes')
+  const node = program.command('node').description('Add or remove nodes in a local cluster')
   const add = node
     .command('add')
-    .description('add workers, or a control plane')
-    .option('--control-plane', 'a control plane instead of a worker')
-    .option('--count <number>', 'so many', countingNumber, 1)
-    .addOption(waitOption('how long to wait for them to be Ready; 0: do not wait'))
+    .description('Add simulated workers or control plane nodes to a local cluster')
+    .option('--control-plane', 'Add control plane nodes instead of workers')
+    .option('--count <number>', 'Number of nodes to add', countingNumber, 1)
+    .addOption(waitOption('Maximum time to wait for the new nodes to be Ready, or 0 to skip the wait'))
     .addOption(clusterOption())
     .addOption(outputOption())
     .action(async (flags: AddFlags) => {
@@ -34,14 +34,14 @@ export function addNode(program: Command): void {
       console.log(flags.output === 'json' ? JSON.stringify({ cluster: name, added }) : `Added ${shortList(added)}.`)
     })
   withExamples(add, [
-    ['quorate node add', 'one more worker'],
-    ['quorate node add --count 100', 'a hundred of them'],
-    ['quorate node add --control-plane --count 2', 'from three control planes to five'],
+    ['quorate node add', 'Add one worker'],
+    ['quorate node add --count 100', 'Add 100 workers'],
+    ['quorate node add --control-plane --count 2', 'Grow the control plane from three nodes to five'],
   ])
   const remove = node
     .command('remove')
-    .description('remove a node from the cluster')
-    .argument('<node>', 'its name')
+    .description('Remove a node from a local cluster')
+    .argument('<node>', 'Name of the node')
     .addOption(clusterOption())
     .addOption(outputOption())
     .action(async (removed: string, { cluster, output }: { cluster?: string; output?: 'json' }) => {
@@ -50,7 +50,7 @@ export function addNode(program: Command): void {
       await removeNode(context, name, removed)
       console.log(output === 'json' ? JSON.stringify({ cluster: name, removed }) : `Removed ${removed}.`)
     })
-  withExamples(remove, [['quorate node remove worker-2', 'its pods are made anew elsewhere']])
+  withExamples(remove, [['quorate node remove worker-2', 'Remove a worker (controllers recreate its pods on other nodes)']])
 }
 
 function shortList(names: readonly string[]): string {

@@ -2,7 +2,7 @@ import { Option } from 'commander'
 import { escapeLine } from '../../base/terminal-text.js'
 
 export function outputOption(): Option {
-  return new Option('-o, --output <format>', 'json: for scripts').choices(['json'])
+  return new Option('-o, --output <format>', 'Machine-readable output format').choices(['json'])
 }
 
 /** Columns padded to their widest cell, two spaces apart; the first row is the header. */

@@ -7,11 +7,24 @@ import { outputOption } from './output.js'
 
 type Act = (context: LocalContext, cluster: string, target: string) => Promise<string>
 
-function addTargetCommand(program: Command, name: string, { description, act }: { description: string; act: Act }): Command {
+interface TargetCommand {
+  readonly description: string
+  /** The help text of the target argument. */
+  readonly targets: string
+  readonly act: Act
+}
+
+const nodeOrProcess = 'Node (cp-1, worker-2) or process (store, lb, fleet)'
+const processesNote = `
+The process "store" is the embedded store, "lb" is the API load balancer, and
+"fleet" runs all simulated workers. \`quorate status\` lists the processes.`
+
+function addTargetCommand(program: Command, name: string, { description, targets, act }: TargetCommand): Command {
   return program
     .command(name)
     .description(description)
-    .argument('<target>', 'a node (cp-1, worker-2), COMPONENT/NODE (kube-scheduler/cp-1), or a process (store, lb, fleet)')
+    .argument('<target>', targets)
+    .addHelpText('after', processesNote)
     .addOption(clusterOption())
     .addOption(outputOption())
     .action(async (target: string, { cluster, output }: { cluster?: string; output?: 'json' }) => {
@@ -24,17 +37,26 @@ function addTargetCommand(program: Command, name: string, { description, act }: 
 
 export function addPower(program: Command): void {
   const kill = addTargetCommand(program, 'kill', {
-    description: 'end a node, a component or a process as SIGKILL and a power cut do',
+    description: 'Kill a node, component or process to simulate a crash',
+    targets: 'Node (cp-1, worker-2), component on a node (kube-scheduler/cp-1) or process (store, lb, fleet)',
     act: killTarget,
   })
   withExamples(kill, [
-    ['quorate kill cp-1', 'a control plane loses power; it stays down until `quorate start cp-1`'],
-    ['quorate kill kube-scheduler/cp-2', 'one component dies; its kubelet starts it again'],
-    ['quorate kill worker-1', 'a simulated node goes silent'],
-    ['quorate kill store -c dev', 'the embedded store of the cluster dev'],
+    ['quorate kill cp-1', 'Simulate a power failure on cp-1, which stays down until you start it'],
+    ['quorate kill kube-scheduler/cp-2', 'Crash the scheduler on cp-2, which the kubelet then restarts'],
+    ['quorate kill worker-1', 'Make a simulated worker stop sending heartbeats'],
+    ['quorate kill store -c dev', 'Kill the embedded store of the cluster "dev"'],
   ])
-  const stop = addTargetCommand(program, 'stop', { description: 'end a node or a process in order', act: stopTarget })
-  withExamples(stop, [['quorate stop cp-1', 'leases are released, requests finished, connections closed']])
-  const start = addTargetCommand(program, 'start', { description: 'start a node or a process that is down', act: startTarget })
-  withExamples(start, [['quorate start cp-1', 'the machine comes back with its data']])
+  const stop = addTargetCommand(program, 'stop', {
+    description: 'Stop a node or process gracefully',
+    targets: nodeOrProcess,
+    act: stopTarget,
+  })
+  withExamples(stop, [['quorate stop cp-1', 'Stop cp-1 after it finishes its requests and releases its leases']])
+  const start = addTargetCommand(program, 'start', {
+    description: 'Start a node or process that was stopped or killed',
+    targets: nodeOrProcess,
+    act: startTarget,
+  })
+  withExamples(start, [['quorate start cp-1', 'Start cp-1 again with its existing data']])
 }

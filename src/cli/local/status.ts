@@ -8,7 +8,7 @@ import { outputOption, table } from './output.js'
 export function addStatus(program: Command): void {
   const command = program
     .command('status')
-    .description('nodes, components, who leads, store members, and how many more losses the cluster survives')
+    .description('Show the health, leaders and failure tolerance of a local cluster')
     .addArgument(clusterArgument())
     .addOption(outputOption())
     .action(async (given: string | undefined, { output }: { output?: 'json' }) => {
@@ -17,8 +17,8 @@ export function addStatus(program: Command): void {
       console.log(output === 'json' ? JSON.stringify(status) : statusText(status))
     })
   withExamples(command, [
-    ['quorate status', 'the state of the cluster, in words and tables'],
-    ['quorate status dev -o json', 'for scripts'],
+    ['quorate status', 'Show the nodes, components, processes and etcd members'],
+    ['quorate status dev -o json', 'Print the status of the cluster "dev" as JSON'],
   ])
 }
 
@@ -29,17 +29,18 @@ function statusText(status: ClusterStatus): string {
   const { name, state, server, context, apiAnswers, nodes, components, processes, store, survives } = status
   const workers = nodes.filter(({ role }) => role === 'worker')
   const shown = workers.length > workersShown ? nodes.filter(({ role }) => role !== 'worker') : nodes
+  const api = `The API is ${apiAnswers ? 'available' : 'not responding'} at ${server} (context ${context}).`
   const parts = [
-    `${name}: ${state}${state === 'Down' ? '' : `; the API ${apiAnswers ? 'answers' : 'does not answer'} at ${server} (context ${context})`}`,
-    table([['NODE', 'ROLE', 'MACHINE', 'STATUS', 'ADDRESS'], ...shown.map(nodeRow)]),
+    `Cluster "${name}" is ${state}. ${state === 'Down' ? `Run \`quorate up ${name}\` to start it.` : api}`,
+    table([['NODE', 'ROLE', 'POWER', 'STATUS', 'ADDRESS'], ...shown.map(nodeRow)]),
   ]
   if (shown.length < nodes.length)
     parts.push(
-      `and ${workers.length} workers, ${workers.filter(({ ready }) => ready).length} of them Ready, ${workers.filter(({ machine }) => machine === 'off').length} off`,
+      `${workers.length} workers are not listed: ${workers.filter(({ ready }) => ready).length} Ready, ${workers.filter(({ machine }) => machine === 'off').length} powered off.`,
     )
   parts.push(
     table([
-      ['COMPONENT', 'STATE', 'READY', 'RESTARTS', 'LEADS'],
+      ['COMPONENT', 'STATE', 'READY', 'RESTARTS', 'LEADER'],
       ...components.map((each) => [
         `${each.name}/${each.node}`,
         each.state,
@@ -52,7 +53,7 @@ function statusText(status: ClusterStatus): string {
   for (const { name: component, node, message } of components.filter((each) => each.message))
     parts.push(escapeLine(`${component}/${node}: ${message}`))
   parts.push(
-    table([['PROCESS', 'PID'], ...processes.map(({ name: process, pid }) => [process, pid === undefined ? 'does not run' : String(pid)])]),
+    table([['PROCESS', 'PID'], ...processes.map(({ name: process, pid }) => [process, pid === undefined ? 'not running' : String(pid)])]),
   )
   if (store.kind !== 'embedded')
     parts.push(
@@ -61,7 +62,7 @@ function statusText(status: ClusterStatus): string {
         ...store.members.map((member) => [member.name, member.healthy ? 'yes' : 'no', member.leader ? 'yes' : '', member.version ?? '']),
       ]),
     )
-  parts.push(`Survives ${survives.losses === 0 ? 'no further loss' : `the loss of ${survives.losses} more`}: ${survives.because}.`)
+  parts.push(`Control plane failures that the cluster can tolerate: ${survives.losses} (${survives.because}).`)
   return parts.join('\n\n')
 }
 

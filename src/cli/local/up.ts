@@ -4,6 +4,7 @@ import { type RuntimeKind, runtimeKinds, type StoreKind, storeKinds } from '../.
 import { defaultClusterName } from '../../local/context.js'
 import { apiUrl, contextName } from '../../local/credentials.js'
 import { up } from '../../local/up.js'
+import { withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
 import { terminalProgress } from './progress.js'
@@ -20,44 +21,45 @@ interface UpFlags {
   readonly output?: 'json'
 }
 
-const examples = `
-Examples:
-  quorate up                                three control planes, two workers, in about three seconds
-  quorate up dev --control-planes 1         the smallest cluster, as the context quorate-dev
-  quorate up big --workers 1000             a thousand simulated nodes
-  quorate up --etcd stacked                 a member of real etcd on each control plane
-  quorate up --runtime cri                  a node that runs real containers
-  quorate up --api-port 6443 -o json        a fixed port, and the result as JSON
-
-Run again on a cluster that exists, it starts what does not run and renews certificates that
-are expired or expire within 30 days.`
+const details = `
+If the cluster already exists, this command starts any stopped processes and
+renews certificates that have expired or expire within 30 days.`
 
 export function addUp(program: Command): void {
-  program
+  const command = program
     .command('up')
-    .description('start a highly available cluster on this machine, or what is missing of one')
-    .argument('[cluster]', 'its name', defaultClusterName)
-    .option('--control-planes <count>', 'control planes: 1, 3, 5, ... (default: 3)', wholeNumber)
-    .option('--workers <count>', 'simulated workers: 0 to thousands (default: 2)', wholeNumber)
+    .description('Create or start a local cluster')
+    .argument('[cluster]', 'Name of the cluster', defaultClusterName)
+    .option('--control-planes <count>', 'Number of control plane nodes: 1, 3, 5, 7 or 9 (default: 3)', wholeNumber)
+    .option('--workers <count>', 'Number of simulated workers (default: 2, or 0 with --runtime cri or process)', wholeNumber)
     .addOption(
       new Option(
         '--etcd <kind>',
-        "the store: Quorate's own, real etcd on each control plane, or real etcd beside them (default: embedded)",
+        'Store for cluster data. "embedded" is Quorate\'s single-process store, "stacked" runs an etcd member on each control plane node, ' +
+          'and "external" runs three separate etcd members. The last two need etcd on your PATH (default: embedded)',
       ).choices([...storeKinds]),
     )
     .addOption(
       new Option(
         '--runtime <kind>',
-        'sim: workers are simulated; cri: one real node, its containers run by containerd, with or without root; ' +
-          'process: one real node, its containers run as processes of this user (default: sim)',
+        'Runtime for pods. "sim" simulates them, "cri" adds a node that runs real containers with containerd (Linux only, root is optional), ' +
+          'and "process" adds a node that runs each container\'s command as a local process (default: sim)',
       ).choices([...runtimeKinds]),
     )
-    .option('--api-port <port>', 'port of the API on 127.0.0.1; 0: any free one (default: 0)', portNumber)
-    .option('--kubeconfig <file>', 'merge the context into this file instead of $KUBECONFIG or ~/.kube/config')
-    .addOption(waitOption('how long to wait for all nodes to be Ready; 0: do not wait'))
+    .option('--api-port <port>', 'Port of the Kubernetes API on 127.0.0.1, or 0 to choose a free port (default: 0)', portNumber)
+    .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
+    .addOption(waitOption('Maximum time to wait for all nodes to be Ready, or 0 to wait only for the control plane'))
     .addOption(outputOption())
-    .addHelpText('after', examples)
+    .addHelpText('after', details)
     .action(runUp)
+  withExamples(command, [
+    ['quorate up', 'Create a cluster with three control plane nodes and two simulated workers'],
+    ['quorate up dev --control-planes 1', 'Create a small cluster named "dev", with the context quorate-dev'],
+    ['quorate up big --workers 1000', 'Simulate 1,000 workers'],
+    ['quorate up --etcd stacked', 'Replicate the data with an etcd member on each control plane node'],
+    ['quorate up --runtime cri', 'Run real containers'],
+    ['quorate up --api-port 6443 -o json', 'Use a fixed API port and print the result as JSON'],
+  ])
 }
 
 async function runUp(name: string, flags: UpFlags): Promise<void> {
@@ -101,9 +103,7 @@ async function runUp(name: string, flags: UpFlags): Promise<void> {
     else {
       // Without the flag kubectl reads the file that the context is in.
       const kubectl = flags.kubeconfig === undefined ? 'kubectl' : sh`kubectl --kubeconfig ${pathArgument(flags.kubeconfig)}`
-      console.log(
-        `\nThe cluster ${name} is up: \`${kubectl} get nodes\` uses it (context ${contextName(name)}); \`${statusCommand(name)}\` shows its parts.`,
-      )
+      console.log(`\nCluster "${name}" is up (context ${contextName(name)}). Try \`${kubectl} get nodes\` or \`${statusCommand(name)}\`.`)
     }
   } finally {
     progress.end()

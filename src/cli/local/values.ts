@@ -3,24 +3,24 @@ import { durationMs } from '../../node/flags/flags.js'
 
 /** Values of options, refused in commander's way when they are not what they should be. */
 export function wholeNumber(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Give a whole number.')
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Specify a whole number.')
   return Number(text)
 }
 
 export function countingNumber(text: string): number {
   const number = wholeNumber(text)
-  if (number === 0) throw new InvalidArgumentError('Give 1 or more.')
+  if (number === 0) throw new InvalidArgumentError('Specify 1 or more.')
   return number
 }
 
 export function portNumber(text: string): number {
   const port = wholeNumber(text)
-  if (port > 65_535) throw new InvalidArgumentError('Ports end at 65535.')
+  if (port > 65_535) throw new InvalidArgumentError('Specify a port from 0 to 65535.')
   return port
 }
 
 function duration(text: string): number {
-  const refused = () => new InvalidArgumentError('Give a duration such as 90s or 2m.')
+  const refused = () => new InvalidArgumentError('Specify a duration such as 90s or 2m.')
   const ms = durationMs(text, refused)
   if (ms < 0) throw refused()
   return ms

@@ -42,9 +42,9 @@ export async function startContainerd(options: ContainerdOptions): Promise<Conta
       stdio: ['ignore', 'inherit', 'inherit'],
       env: { ...process.env, HTTPS_PROXY: proxy, NO_PROXY: 'localhost,127.0.0.1' },
     })
-    child.once('error', (error) => logger.error('containerd cannot be started', { error: messageOf(error) }))
+    child.once('error', (error) => logger.error('Failed to start containerd', { error: messageOf(error) }))
     child.once('exit', (code, signal) => {
-      if (!stopped) logger.error('containerd has ended and is started again', { code: code ?? '', signal: signal ?? '' })
+      if (!stopped) logger.error('Restarting containerd because it exited', { code: code ?? '', signal: signal ?? '' })
     })
     child.once('close', () => clock.timer(restartMs, run))
   }
@@ -61,7 +61,10 @@ export async function startContainerd(options: ContainerdOptions): Promise<Conta
 async function importPause(socket: string, clock: Clock): Promise<void> {
   const endMs = clock.monotonic() + patienceMs
   while (!existsSync(socket)) {
-    if (clock.monotonic() > endMs) throw new QuorateError('RuntimeUnavailable', 'containerd does not start: its log says why')
+    if (clock.monotonic() > endMs)
+      throw new QuorateError('RuntimeUnavailable', `containerd did not start within ${patienceMs / 1000} seconds`, {
+        remedy: "Check the node's log for errors from containerd.",
+      })
     await clock.sleep(pollMs)
   }
   if (!hasPauseImage) return
@@ -75,7 +78,7 @@ function ctr(socket: string, args: readonly string[], input: Uint8Array): Promis
     let words = ''
     child.stderr.setEncoding('utf8').on('data', (text: string) => (words += text))
     child.once('error', reject)
-    child.once('close', (code) => (code === 0 ? resolve() : reject(new Error(`ctr ${args.join(' ')}: ${words.trim()}`))))
+    child.once('close', (code) => (code === 0 ? resolve() : reject(new Error(`ctr ${args.join(' ')} failed: ${words.trim()}`))))
     child.stdin.on('error', () => undefined)
     child.stdin.end(input)
   })

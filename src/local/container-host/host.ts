@@ -52,7 +52,7 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
       if (config.cgroupRoot !== undefined) await removeCgroups(config.cgroupRoot, deps.clock)
     }
     ended.then(() => {
-      if (!stopping) clear().then(() => fail(new QuorateError('HostEnded', 'the host of the containers has ended')), fail)
+      if (!stopping) clear().then(() => fail(new QuorateError('HostEnded', "the node's container host exited")), fail)
     }, fail)
     const stop = async ({ crash = false } = {}) => {
       stopping = true
@@ -70,10 +70,10 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
         writeFileWhole(mappedName, '')
       }
       openWayOut(await firstProcess(pid, deps.clock), deps)
-      const failed = ended.then(() => Promise.reject(new Error('the host of the containers has ended')))
+      const failed = ended.then(() => Promise.reject(new Error("the node's container host exited")))
       await untilAborted(Promise.race([untilReady(deps), failed]), interrupted)
     } catch (error) {
-      logger.error('The host of the containers does not start', { error: messageOf(error) })
+      logger.error("Failed to start the node's container host", { error: messageOf(error) })
       await stop({ crash: true })
       throw error
     }
@@ -112,7 +112,7 @@ async function openRelays({ address, apiServers, kubeletPort, httpsProxy }: Cont
   const opened: Promise<Relay>[] = [...ports].map((port) => relay({ path: socketNames.api(port) }, { host: '127.0.0.1', port }))
   opened.push(relay({ host: '127.0.0.1', port: kubeletPort }, { path: socketNames.kubelet }))
   opened.push(serveHttpsProxy({ socket: socketNames.proxy, parent: httpsProxy, logger }))
-  logger.info('The kubelet is reached here', { address: `127.0.0.1:${kubeletPort}`, node: address })
+  logger.info('Forwarding a local port to the kubelet', { address: `127.0.0.1:${kubeletPort}`, node: address })
   return Promise.all(opened)
 }
 
@@ -135,7 +135,7 @@ function openWayOut(pid: number, { logger }: ComponentDeps): void {
   child.stderr.setEncoding('utf8').on('data', (text: string) => (words = (words + text).slice(-1_000)))
   child.stdout.resume()
   child.once('exit', (code) => {
-    if (code === 127) logger.warn('Pods have no way out of the cluster: slirp4netns is not installed')
-    else if (code) logger.warn('Pods have no way out of the cluster: slirp4netns has ended', { code, words: words.trim() })
+    if (code === 127) logger.warn('Pods have no outbound network access because slirp4netns is not installed')
+    else if (code) logger.warn('Pods have no outbound network access because slirp4netns exited', { code, stderr: words.trim() })
   })
 }

@@ -38,7 +38,7 @@ export async function serveHttpsProxy({ socket, parent, logger }: HttpsProxyOpti
   server.on('connect', (request, client: Socket, head: Buffer) => {
     client.on('error', () => client.destroy())
     tunnel(request.url ?? '', client, head).catch((error: unknown) => {
-      logger.warn('A registry cannot be reached', { address: request.url ?? '', error: messageOf(error) })
+      logger.warn('Failed to connect to an image registry', { address: request.url ?? '', error: messageOf(error) })
       client.end('HTTP/1.1 502 Bad Gateway\r\n\r\n')
     })
   })
@@ -57,7 +57,8 @@ export async function serveHttpsProxy({ socket, parent, logger }: HttpsProxyOpti
 async function tunnel(target: string, client: Socket, head: Buffer): Promise<void> {
   const { hostname, port } = new URL(`https://${target}`)
   const { address, family } = await lookup(hostname.replace(/^\[|\]$/g, ''))
-  if (closed.check(address, family === 6 ? 'ipv6' : 'ipv4')) throw new Error(`${address} is the machine itself`)
+  if (closed.check(address, family === 6 ? 'ipv6' : 'ipv4'))
+    throw new Error(`the proxy does not connect to ${address}, which is a local address of the host`)
   const upstream = connect({ host: address, port: Number(port || 443), allowHalfOpen: true })
   await new Promise<void>((resolve, reject) => {
     upstream.once('connect', resolve)

@@ -10,18 +10,19 @@ const patienceMs = 30_000
 
 /** To a process that has just been started as `unshare --user`. */
 export async function giveIds(pid: number, clock: Clock): Promise<void> {
-  await until('the user namespace is not made', clock, () => isApart(pid, 'user'))
+  await until('timed out waiting for unshare to create the user namespace', clock, () => isApart(pid, 'user'))
   const { username: name, uid, gid } = userInfo()
   const users = subordinateRange(readFileSync('/etc/subuid', 'utf8'), { name, id: uid })
   const groups = subordinateRange(readFileSync('/etc/subgid', 'utf8'), { name, id: uid })
-  if (!users || !groups) throw new QuorateError('NoSubordinateIds', `${name} has no ids of his own in /etc/subuid and /etc/subgid`)
+  if (!users || !groups)
+    throw new QuorateError('NoSubordinateIds', `user ${name} needs a range of subordinate IDs in both /etc/subuid and /etc/subgid`)
   await writeIdMaps(pid, { ...users, self: uid }, { ...groups, self: gid })
 }
 
 /** The first process in the namespaces that `unshare --pid --net --fork` makes, as this machine counts. */
 export async function firstProcess(unshare: number, clock: Clock): Promise<number> {
   let found = 0
-  await until('the namespaces are not made', clock, () => {
+  await until('timed out waiting for unshare to create the PID and network namespaces', clock, () => {
     const children = readFileSync(`/proc/${unshare}/task/${unshare}/children`, 'utf8').trim().split(' ').map(Number)
     found = children.find((pid) => pid > 0 && isApart(pid, 'pid') && isApart(pid, 'net')) ?? 0
     return found > 0

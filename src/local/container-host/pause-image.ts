@@ -8,7 +8,7 @@ export const hasPauseImage = process.arch === 'x64'
 
 /** It sleeps until it is told to end, and what it is a parent of is reaped by the kernel. */
 export function pauseImage(name = pauseName): Uint8Array {
-  if (process.arch !== 'x64') throw new Error(`no pause program is known for ${process.arch}`)
+  if (process.arch !== 'x64') throw new Error(`Quorate has no built-in pause image for the ${process.arch} architecture`)
   return makeImage(name, { files: [{ path: 'pause', content: pauseProgram(), mode: 0o755 }], entrypoint: ['/pause'], user: '65535:65535' })
 }
 

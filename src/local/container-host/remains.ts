@@ -22,7 +22,8 @@ export async function removeCgroups(root: string, clock: Clock): Promise<void> {
   const endMs = clock.monotonic() + patienceMs
   for (const { path } of hierarchies)
     while (!removeGroup(join(path, root))) {
-      if (clock.monotonic() > endMs) throw new QuorateError('CgroupBusy', `processes are left in the cgroup ${join(path, root)}`)
+      if (clock.monotonic() > endMs)
+        throw new QuorateError('CgroupBusy', `cannot remove cgroup ${join(path, root)}: it still contains processes`)
       await clock.sleep(pollMs)
     }
 }

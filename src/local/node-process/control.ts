@@ -62,7 +62,7 @@ async function serveLines(socket: Socket, handle: ControlHandler): Promise<void>
 /** Throws QuorateError: Unreachable when nobody listens, else what the other side refused with. */
 export async function askControl<T>(address: string, request: ControlRequest, timeoutMs: number): Promise<T> {
   const socket = connect(address)
-  socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`no answer within ${timeoutMs} ms`)))
+  socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`timed out after ${timeoutMs} ms`)))
   try {
     socket.write(`${JSON.stringify(request)}\n`)
     for await (const line of lines(socket)) {
@@ -73,7 +73,7 @@ export async function askControl<T>(address: string, request: ControlRequest, ti
     throw new Error('the connection was closed')
   } catch (error) {
     if (error instanceof QuorateError) throw error
-    throw new QuorateError('Unreachable', `the process does not answer: ${messageOf(error)}`, { cause: error })
+    throw new QuorateError('Unreachable', `the node's process is not responding: ${messageOf(error)}`, { cause: error })
   } finally {
     socket.destroy()
   }
@@ -87,6 +87,6 @@ async function* lines(socket: Socket): AsyncGenerator<string> {
     const parts = rest.split('\n')
     rest = parts.pop() as string
     yield* parts
-    if (rest.length > lineMax) throw new Error('the line is too long')
+    if (rest.length > lineMax) throw new Error('the control message is too long')
   }
 }

@@ -56,7 +56,7 @@ function answer(kubelet: KubeletComponent, { op, component }: ControlRequest): u
     case 'faults':
       return Object.fromEntries(kubelet.manifestFaults())
     case 'kill':
-      if (!kubelet.crashComponent(String(component))) throw new QuorateError('NotRunning', `${String(component)} does not run`)
+      if (!kubelet.crashComponent(String(component))) throw new QuorateError('NotRunning', `${String(component)} is not running`)
       return undefined
     default:
       throw new QuorateError('BadRequest', `unknown operation ${op}`)
