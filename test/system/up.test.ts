@@ -42,6 +42,13 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
     expect(taints).toBe('NoSchedule')
   })
 
+  it('ends with one line about what is simulated and not replicated, except with -o json', async () => {
+    expect(await cluster.quorate('up', 'up')).toMatch(/\nNote: pods are simulated.* single processes.*--runtime cri.*--etcd stacked.*\n$/)
+    const { stdout, stderr } = await cluster.tryQuorate('up', 'up', '-o', 'json')
+    expect(JSON.parse(stdout)).toMatchObject({ name: 'up', created: false })
+    expect(stdout + stderr).not.toContain('simulated')
+  })
+
   it('shows the static pods of each control plane, and their logs', async () => {
     const expected = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].flatMap((name) =>
       ['cp-1', 'cp-2', 'cp-3'].map((node) => `${name}-${node}`),

@@ -8,6 +8,7 @@ import { withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
 import { terminalProgress } from './progress.js'
+import { limitsNote } from './up-note.js'
 import { portNumber, waitOption, wholeNumber } from './values.js'
 
 interface UpFlags {
@@ -104,6 +105,7 @@ async function runUp(name: string, flags: UpFlags): Promise<void> {
       // Without the flag kubectl reads the file that the context is in.
       const kubectl = flags.kubeconfig === undefined ? 'kubectl' : sh`kubectl --kubeconfig ${pathArgument(flags.kubeconfig)}`
       console.log(`\nCluster "${name}" is up (context ${contextName(name)}). Try \`${kubectl} get nodes\` or \`${statusCommand(name)}\`.`)
+      console.log(limitsNote(state, context.platform.os))
     }
   } finally {
     progress.end()
