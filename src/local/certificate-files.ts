@@ -1,6 +1,7 @@
 /** The files in which a cluster keeps the certificates that `quorate up` issued. */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
+import { pemCertificates } from '../base/pem.js'
 import type { LocalCluster } from './context.js'
 import { fleetFiles } from './fleet-nodes.js'
 import { fleetProcess } from './process-specs.js'
@@ -52,7 +53,7 @@ export function certificateFiles({ state, paths }: Pick<LocalCluster, 'state' | 
 /** Returns the first certificate of a PEM file, or the client certificates of `user` in a kubeconfig. Skips what does not parse. */
 export function certificatesIn(text: string, user: string | undefined): StoredCertificate[] {
   if (user === undefined) {
-    const [block = ''] = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/.exec(text) ?? []
+    const [block = ''] = pemCertificates(text)
     const certificate = parseCertificate(block)
     return certificate ? [{ certificate, replacedBy: (pem) => text.replace(block, pem.trimEnd()) }] : []
   }
