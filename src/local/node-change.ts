@@ -131,7 +131,7 @@ export async function removeNode(context: LocalContext, name: string, node: stri
     const { state, paths, processes } = cluster
     if (!nodeNames(state).includes(node))
       throw new QuorateError('TargetUnknown', `cluster "${name}" has no node ${JSON.stringify(node)}`, {
-        remedy: `Specify one of its nodes: ${nodeNames(state).slice(0, 12).join(', ')}${nodeNames(state).length > 12 ? ', ...' : ''}.`,
+        remedy: `Specify one of its nodes: ${nodeNames(state).slice(0, 12).join(', ')}${nodeNames(state).length > 12 ? ` and ${nodeNames(state).length - 12} more` : ''}.`,
       })
     if (node === state.realNode?.name)
       throw new QuorateError('NotSupported', `cannot remove ${node}: cluster "${name}" needs it for --runtime ${state.realNode.runtime}`, {

@@ -8,7 +8,7 @@ import { outputOption } from './output.js'
 export function addLoad(program: Command): void {
   const load = program
     .command('load')
-    .description('Load container images into a local cluster created with --runtime cri')
+    .description('Load container images into a local cluster created with `--runtime cri`')
     .argument('<archive>', 'Image archive from `docker save`, or - for standard input')
     .addOption(clusterOption())
     .addOption(outputOption())

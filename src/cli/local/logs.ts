@@ -18,7 +18,7 @@ export function addLogs(program: Command): void {
     .description('Print the logs of a component, node or process')
     .argument('<target>', 'Component on a node (kube-apiserver/cp-1, kubelet/cp-1) or process (store, lb, fleet)')
     .option('-f, --follow', 'Stream new lines as they are written')
-    .option('--tail <lines>', 'Number of most recent lines to print (default: all)', wholeNumber)
+    .option('--tail <lines>', 'Number of most recent lines to print (default: all lines)', wholeNumber)
     .addOption(clusterOption())
     .addHelpText('after', '\nThe logs are read from disk, so this command works when the API server is down.')
     .action(async (target: string, { cluster, follow, tail }: LogsFlags) => {

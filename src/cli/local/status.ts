@@ -62,7 +62,7 @@ function statusText(status: ClusterStatus): string {
         ...store.members.map((member) => [member.name, member.healthy ? 'yes' : 'no', member.leader ? 'yes' : '', member.version ?? '']),
       ]),
     )
-  parts.push(`Control plane failures that the cluster can tolerate: ${survives.losses} (${survives.because}).`)
+  parts.push(`Control plane failures that the cluster can tolerate: ${survives.losses}\nReason: ${survives.because}.`)
   return parts.join('\n\n')
 }
 

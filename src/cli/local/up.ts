@@ -32,7 +32,7 @@ export function addUp(program: Command): void {
     .description('Create or start a local cluster')
     .argument('[cluster]', 'Name of the cluster', defaultClusterName)
     .option('--control-planes <count>', 'Number of control plane nodes: 1, 3, 5, 7 or 9 (default: 3)', wholeNumber)
-    .option('--workers <count>', 'Number of simulated workers (default: 2, or 0 with --runtime cri or process)', wholeNumber)
+    .option('--workers <count>', 'Number of simulated workers (default: 2, or 0 if --runtime is cri or process)', wholeNumber)
     .addOption(
       new Option(
         '--etcd <kind>',
