@@ -1,0 +1,33 @@
+/** Keeps docs/cli.md equal to the command tree. `make docs` regenerates the page. */
+import { existsSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import type { Command } from 'commander'
+import { expect, test } from 'vitest'
+import { createProgram } from '../../src/cli/program.js'
+import { cliPage, helpFooter, isComponent, pathOf, subcommands } from './cli-page.js'
+
+const page = fileURLToPath(new URL('../../docs/cli.md', import.meta.url))
+
+function descendants(command: Command): Command[] {
+  return subcommands(command).flatMap((each) => [each, ...descendants(each)])
+}
+
+test('docs/cli.md is up to date', async () => {
+  // Outside CI, Vitest writes a missing snapshot and passes.
+  const existed = existsSync(page)
+  await expect(cliPage(createProgram())).toMatchFileSnapshot(page)
+  expect(existed, 'docs/cli.md was missing').toBe(true)
+})
+
+test('every command has a description', () => {
+  const undescribed = descendants(createProgram()).filter((command) => command.description().trim() === '')
+  expect(undescribed.map(pathOf)).toEqual([])
+})
+
+test('every command without subcommands has an example of itself, except phases and components', () => {
+  const leaves = descendants(createProgram()).filter(
+    (command) => subcommands(command).length === 0 && command.parent?.name() !== 'phase' && !isComponent(command),
+  )
+  expect(leaves.map(pathOf)).toContain('quorate node add')
+  expect(leaves.filter((command) => !helpFooter(command).examples.includes(pathOf(command))).map(pathOf)).toEqual([])
+})
