@@ -1,7 +1,9 @@
 /**
- * One address for all API servers, held by one control plane at a time, by a Lease of the cluster. It guarantees: the address is on a link
- * only where the lease is held, and leaves a machine that dies by itself. When no API server can write (etcd has lost its quorum) nobody
- * could take it over: then it stays where it is, so that clients get the API's own answer instead of silence.
+ * Maintains one virtual IP for all API servers. The control plane node that holds a Lease assigns the IP to its network interface. The IP
+ * expires unless it is refreshed, so it is removed automatically if the holder crashes.
+ *
+ * Only the holder of the Lease has the IP, with one exception. If no API server is ready, as when etcd has lost quorum, no other node can
+ * acquire the Lease. The last holder then keeps the IP, so that clients receive an error from the API server instead of a timeout.
  */
 import type { ComponentDeps } from '../../base/component.js'
 import { messageOf } from '../../base/errors.js'
@@ -105,7 +107,7 @@ class Holder implements VirtualIp {
         if (await this.#mayHold()) await this.#hold()
         else if (this.isHeld) await this.#drop()
       } catch (error) {
-        logger.error('The virtual address cannot be kept', { error: messageOf(error) })
+        logger.error('Failed to update the virtual IP on this host', { error: messageOf(error) })
       }
       await clock.sleep(refreshMs, AbortSignal.any([signal, this.#wake.signal])).catch(() => undefined)
     }
@@ -123,7 +125,7 @@ class Holder implements VirtualIp {
     if (this.#stopping.signal.aborted) return
     // A second more: the kernel counts whole ones.
     await address.hold(Math.ceil(leaseDurationMs / 1000) + 1)
-    if (this.#heldFor++ === 0) logger.info('The virtual address is here')
+    if (this.#heldFor++ === 0) logger.info('Acquired the virtual IP')
     if (this.#heldFor <= firstAnnouncements || this.#heldFor % announceEvery === 0) await address.announce()
   }
 
@@ -131,8 +133,8 @@ class Holder implements VirtualIp {
     const wasHeld = this.isHeld
     this.#heldFor = 0
     await this.#options.address.drop().catch((error: unknown) => {
-      this.#options.logger.error('The virtual address cannot be taken away; it runs out by itself', { error: messageOf(error) })
+      this.#options.logger.error('Failed to remove the virtual IP, which will expire automatically', { error: messageOf(error) })
     })
-    if (wasHeld) this.#options.logger.info('The virtual address has been given up')
+    if (wasHeld) this.#options.logger.info('Released the virtual IP')
   }
 }
