@@ -1,149 +1,298 @@
 /**
- * Messages of protobuf services as tables: "name=number", then ":type" (string when left out; bool, int, bytes, map of strings, or another
- * message) and "[]" for repeated ones, "{}" for a map of messages by text. The wire format skips fields that a table does not name.
+ * Compiles protobuf messages from tables of fields (name, number, type) to typed encoders and decoders. It follows proto3: a field with its
+ * default value is not written, and an unknown field is skipped.
  */
-import { ProtoReader, ProtoWriter, wire } from './protowire.js'
+import { assertWireType, ProtoReader, ProtoWriter, wire } from './protowire.js'
 
-export type Message = Readonly<Record<string, unknown>>
-
-interface Field {
-  readonly name: string
+export interface Field<Out, In = Out> {
   readonly number: number
-  readonly type: string
-  readonly many: 'list' | 'map' | undefined
+  /** The wire type that the field must have. A packed list has none: it accepts two, and `read` checks them. */
+  readonly wireType?: number
+  /** Returns a new default value. */
+  initial(): Out
+  write(writer: ProtoWriter, value: In): void
+  /** `before` is the value read so far. Repeated fields and maps add to it. */
+  read(reader: ProtoReader, before: Out, wireType: number): Out
 }
 
-interface Table {
-  readonly fields: readonly Field[]
-  readonly byNumber: ReadonlyMap<number, Field>
+export interface Message<Out, In = never> {
+  encode(value: In): Uint8Array
+  /** Throws ProtoError if the bytes are not a valid message. */
+  decode(bytes: Uint8Array): Out
+  write(writer: ProtoWriter, value: In): void
+  read(reader: ProtoReader): Out
 }
 
-export interface ProtoMessages<Name extends string> {
-  encode(name: Name, message: object): Uint8Array
-  /** The message with every field that has a value other than its type's zero. */
-  decode(name: Name, bytes: Uint8Array): Message
+/** The type that `decode` returns. */
+export type Decoded<M> = M extends Message<infer Out> ? Out : never
+/** The type that `encode` accepts. Every field is optional. */
+export type Encodable<M> = M extends Message<unknown, infer In> ? In : never
+
+type AnyFields<F> = { readonly [K in keyof F]: Field<unknown, never> }
+type DecodedFields<F> = { -readonly [K in keyof F]: F[K] extends { initial(): infer Out } ? Out : never }
+type EncodableFields<F> = { readonly [K in keyof F]?: F[K] extends { write(writer: ProtoWriter, value: infer In): void } ? In : never }
+type Loose = Record<string, unknown>
+
+/** Decodes as etcd does: a missing field gets its default value, and a field with the wrong wire type is an error. */
+export function message<F extends AnyFields<F>>(fields: F): Message<DecodedFields<F>, EncodableFields<F>> {
+  return compile(fields, false) as Message<DecodedFields<F>, EncodableFields<F>>
 }
 
-export function protoMessages<Name extends string>(tables: Readonly<Record<Name, string>>): ProtoMessages<Name> {
-  const codec = new Codec(tables)
-  return {
-    encode(name, message) {
-      const writer = new ProtoWriter()
-      codec.write(writer, name, message as Message)
-      return writer.finish()
-    },
-    decode: (name, bytes) => codec.read(new ProtoReader(bytes), name),
-  }
+/** Leaves a missing field out of the decoded value. Like protobuf-go, it skips a field with the wrong wire type. */
+export function sparseMessage<F extends AnyFields<F>>(fields: F): Message<Partial<DecodedFields<F>>, EncodableFields<F>> {
+  return compile(fields, true) as Message<Partial<DecodedFields<F>>, EncodableFields<F>>
 }
 
-const wireTypeOf = (type: string): number => (type === 'int' || type === 'bool' ? wire.varint : wire.bytes)
-
-/** Whether a field may have this wire type. Map entries and packed lists of numbers are length-delimited. */
-function fits({ type, many }: Field, wireType: number): boolean {
-  if (many === 'map') return wireType === wire.bytes
-  return wireType === wireTypeOf(type) || (many === 'list' && type === 'int' && wireType === wire.bytes)
-}
-
-class Codec {
-  readonly #tables: Readonly<Record<string, string>>
-  readonly #compiled = new Map<string, Table>()
-
-  constructor(tables: Readonly<Record<string, string>>) {
-    this.#tables = tables
-  }
-
-  #tableOf(name: string): Table {
-    let table = this.#compiled.get(name)
-    if (table) return table
-    const text = this.#tables[name]
-    if (text === undefined) throw new Error(`no message ${name}`)
-    const fields = text
-      .split(' ')
-      .filter(Boolean)
-      .map((entry): Field => {
-        const [, field = '', number, type = 'string', many] = /^(\w+)=(\d+)(?::(\w+))?(\[\]|\{\})?$/.exec(entry) ?? []
-        // A map of strings has a short name.
-        if (type === 'map') return { name: field, number: Number(number), type: 'string', many: 'map' }
-        return { name: field, number: Number(number), type, many: many === undefined ? undefined : many === '[]' ? 'list' : 'map' }
-      })
-    table = { fields, byNumber: new Map(fields.map((field) => [field.number, field])) }
-    this.#compiled.set(name, table)
-    return table
-  }
-
-  write(writer: ProtoWriter, name: string, message: Message): void {
-    for (const field of this.#tableOf(name).fields) {
-      const value = message[field.name]
-      if (value === undefined) continue
-      if (field.many === 'map') this.#writeMap(writer, field, value as Message)
-      else if (field.many) for (const each of value as readonly unknown[]) this.#writeValue(writer, field.number, field.type, each)
-      else if (value !== '' && value !== 0 && value !== false) this.#writeValue(writer, field.number, field.type, value)
+function compile(fields: object, isSparse: boolean): Message<unknown> {
+  const known = Object.entries(fields) as [string, Field<unknown>][]
+  const defaulted = isSparse ? [] : known
+  const byNumber: ([string, Field<unknown>] | undefined)[] = []
+  for (const entry of known) byNumber[entry[1].number] = entry
+  const write = (writer: ProtoWriter, value: Loose) => {
+    for (const [name, field] of known) {
+      const part = value[name]
+      if (part !== undefined) field.write(writer, part)
     }
   }
-
-  #writeMap(writer: ProtoWriter, { number, type }: Field, entries: Message): void {
-    for (const [key, value] of Object.entries(entries)) {
-      writer.tag(number, wire.bytes)
-      writer.message(() => {
-        writer.tag(1, wire.bytes)
-        writer.string(key)
-        this.#writeValue(writer, 2, type, value)
-      })
-    }
-  }
-
-  #writeValue(writer: ProtoWriter, number: number, type: string, value: unknown): void {
-    if (type === 'bool' || type === 'int') {
-      writer.tag(number, wire.varint)
-      return writer.varint(Number(value))
-    }
-    writer.tag(number, wire.bytes)
-    if (type === 'string') writer.string(String(value))
-    else if (type === 'bytes') writer.bytes(value as Uint8Array)
-    else writer.message(() => this.write(writer, type, value as Message))
-  }
-
-  read(reader: ProtoReader, name: string): Message {
-    const { byNumber } = this.#tableOf(name)
-    const message: Record<string, unknown> = {}
+  const read = (reader: ProtoReader): Loose => {
+    const value: Loose = {}
+    for (const [name, field] of defaulted) value[name] = field.initial()
     while (!reader.done) {
       const { field: number, type } = reader.tag()
-      const field = byNumber.get(number)
-      // Like protobuf-go, treat a field with the wrong wire type as an unknown field.
-      if (!field || !fits(field, type)) reader.skip(type)
-      else if (field.many === 'map') this.#readEntry(reader.nested(), field.type, (message[field.name] ??= {}) as Record<string, unknown>)
-      else if (!field.many) message[field.name] = this.#readValue(reader, field.type)
+      const entry = byNumber[number]
+      if (!entry || (isSparse && !accepts(entry[1], type))) reader.skip(type)
       else {
-        const list = (message[field.name] ??= []) as unknown[]
-        // Numbers of a list come packed, or one by one.
-        if (field.type === 'int' && type === wire.bytes) {
-          const packed = reader.nested()
-          while (!packed.done) list.push(packed.varint())
-        } else list.push(this.#readValue(reader, field.type))
+        assertWireType(number, type, entry[1].wireType ?? type)
+        value[entry[0]] = entry[1].read(reader, value[entry[0]] ?? entry[1].initial(), type)
       }
     }
-    return message
+    return value
   }
-
-  #readEntry(reader: ProtoReader, type: string, into: Record<string, unknown>): void {
-    let key = ''
-    // What is left out has its type's zero.
-    let value: unknown = type === 'string' ? '' : {}
-    while (!reader.done) {
-      const { field, type: kind } = reader.tag()
-      if (field === 1 && kind === wire.bytes) key = reader.string()
-      else if (field === 2 && kind === wireTypeOf(type)) value = this.#readValue(reader, type)
-      else reader.skip(kind)
-    }
-    // An assignment to "__proto__" would replace the map's prototype.
-    Object.defineProperty(into, key, { value, enumerable: true, writable: true, configurable: true })
+  const encode = (value: Loose) => {
+    const writer = new ProtoWriter()
+    write(writer, value)
+    return writer.finish()
   }
+  return { encode, write, read, decode: (bytes) => read(new ProtoReader(bytes)) }
+}
 
-  #readValue(reader: ProtoReader, type: string): unknown {
-    if (type === 'int') return reader.varint()
-    if (type === 'bool') return reader.varint() !== 0
-    if (type === 'string') return reader.string()
-    if (type === 'bytes') return reader.bytes().slice()
-    return this.read(reader.nested(), type)
+function accepts({ wireType }: Field<unknown>, type: number): boolean {
+  return wireType === undefined ? type === wire.varint || type === wire.bytes : type === wireType
+}
+
+/** Whole numbers that fit 53 bits: revisions, versions, counts, enumerations. */
+export function int(number: number): Field<number> {
+  return {
+    number,
+    wireType: wire.varint,
+    initial: () => 0,
+    write(writer, value) {
+      if (value === 0) return
+      writer.tag(number, wire.varint)
+      writer.varint(value)
+    },
+    read: (reader) => reader.varint(),
+  }
+}
+
+export function bool(number: number): Field<boolean> {
+  return {
+    number,
+    wireType: wire.varint,
+    initial: () => false,
+    write(writer, value) {
+      if (!value) return
+      writer.tag(number, wire.varint)
+      writer.varint(1)
+    },
+    read: (reader) => reader.varint() !== 0,
+  }
+}
+
+/** 64-bit identities, as decimal text: JavaScript numbers would lose digits. '0' is none. */
+export function id64(number: number, signedness: 'int64' | 'uint64' = 'int64'): Field<string> {
+  return {
+    number,
+    wireType: wire.varint,
+    initial: () => '0',
+    write(writer, value) {
+      if (value === '0' || value === '') return
+      writer.tag(number, wire.varint)
+      writer.varint(BigInt(value))
+    },
+    read: (reader) => String(signedness === 'int64' ? BigInt.asIntN(64, reader.varint64()) : reader.varint64()),
+  }
+}
+
+const noBytes = new Uint8Array(0)
+
+/** Decodes to a view into the message. Copy it before you keep it. */
+export function bytes(number: number): Field<Uint8Array> {
+  return {
+    number,
+    wireType: wire.bytes,
+    initial: () => noBytes,
+    write(writer, value) {
+      if (value.length === 0) return
+      writer.tag(number, wire.bytes)
+      writer.bytes(value)
+    },
+    read: (reader) => reader.bytes(),
+  }
+}
+
+export function string(number: number): Field<string> {
+  return {
+    number,
+    wireType: wire.bytes,
+    initial: () => '',
+    write(writer, value) {
+      if (value === '') return
+      writer.tag(number, wire.bytes)
+      writer.string(value)
+    },
+    read: (reader) => reader.string(),
+  }
+}
+
+export function nested<Out, In>(number: number, of: Message<Out, In>): Field<Out | undefined, In | undefined> {
+  return {
+    number,
+    wireType: wire.bytes,
+    initial: () => undefined,
+    write(writer, value) {
+      if (value === undefined) return
+      writer.tag(number, wire.bytes)
+      writer.message(() => of.write(writer, value))
+    },
+    read: (reader) => of.read(reader.nested()),
+  }
+}
+
+export function repeated<Out, In>(number: number, of: Message<Out, In>): Field<Out[], readonly In[]> {
+  return {
+    number,
+    wireType: wire.bytes,
+    initial: () => [],
+    write(writer, values) {
+      for (const value of values) {
+        writer.tag(number, wire.bytes)
+        writer.message(() => of.write(writer, value))
+      }
+    },
+    read(reader, before) {
+      before.push(of.read(reader.nested()))
+      return before
+    },
+  }
+}
+
+/** A member of a oneof whose message refers to itself (a transaction inside a transaction): kept as bytes, also when empty. */
+export function lazily(number: number): Field<Uint8Array | undefined> {
+  return {
+    number,
+    wireType: wire.bytes,
+    initial: () => undefined,
+    write(writer, value) {
+      if (value === undefined) return
+      writer.tag(number, wire.bytes)
+      writer.bytes(value)
+    },
+    read: (reader) => reader.bytes(),
+  }
+}
+
+/** Packed whole numbers (an enumeration's list). */
+export function packedInts(number: number): Field<number[], readonly number[]> {
+  return {
+    number,
+    initial: () => [],
+    write(writer, values) {
+      if (values.length === 0) return
+      writer.tag(number, wire.bytes)
+      writer.message(() => {
+        for (const value of values) writer.varint(value)
+      })
+    },
+    read(reader, before, wireType) {
+      // A sender may also write the numbers one by one.
+      if (wireType === wire.varint) {
+        before.push(reader.varint())
+        return before
+      }
+      assertWireType(number, wireType, wire.bytes)
+      const inner = reader.nested()
+      while (!inner.done) before.push(inner.varint())
+      return before
+    },
+  }
+}
+
+export function repeatedBytes(number: number): Field<Uint8Array[], readonly Uint8Array[]> {
+  return {
+    number,
+    wireType: wire.bytes,
+    initial: () => [],
+    write(writer, values) {
+      for (const value of values) {
+        writer.tag(number, wire.bytes)
+        writer.bytes(value)
+      }
+    },
+    read(reader, before) {
+      before.push(reader.bytes())
+      return before
+    },
+  }
+}
+
+export function repeatedStrings(number: number): Field<string[], readonly string[]> {
+  return {
+    number,
+    wireType: wire.bytes,
+    initial: () => [],
+    write(writer, values) {
+      for (const value of values) {
+        writer.tag(number, wire.bytes)
+        writer.string(value)
+      }
+    },
+    read(reader, before) {
+      before.push(reader.string())
+      return before
+    },
+  }
+}
+
+export function stringMap(number: number): Field<Record<string, string>, Readonly<Record<string, string>>> {
+  return map(number, string(2), () => '')
+}
+
+export function messageMap<Out, In>(number: number, of: Message<Out, In>): Field<Record<string, Out>, Readonly<Record<string, In>>> {
+  return map(number, nested(2, of), () => of.decode(noBytes))
+}
+
+/** On the wire, a map is a list of messages with the key in field 1 and the value in field 2. */
+function map<Out, In>(
+  number: number,
+  valueField: Field<unknown, never>,
+  missing: () => Out,
+): Field<Record<string, Out>, Readonly<Record<string, In>>> {
+  const entry = compile({ key: string(1), value: valueField }, true) as Message<{ key?: string; value?: Out }, { key: string; value: In }>
+  return {
+    number,
+    wireType: wire.bytes,
+    initial: () => ({}),
+    write(writer, values) {
+      for (const [key, value] of Object.entries(values)) {
+        writer.tag(number, wire.bytes)
+        writer.message(() => entry.write(writer, { key, value }))
+      }
+    },
+    read(reader, before) {
+      const { key = '', value = missing() } = entry.read(reader.nested())
+      // An assignment to "__proto__" would replace the map's prototype.
+      return Object.defineProperty(before, key, { value, enumerable: true, writable: true, configurable: true })
+    },
   }
 }

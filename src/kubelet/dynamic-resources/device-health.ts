@@ -4,27 +4,22 @@
  */
 import type { ResourceHealth } from '../../api/types/core-v1.js'
 import type { Cancel, Clock } from '../../base/clock.js'
-import { protoMessages } from '../../base/proto-messages.js'
+import { type Decoded, int, nested, repeated, sparseMessage, string } from '../../base/proto-messages.js'
 
 export interface HealthCaller {
   /** Messages of a server's stream, until it ends; throws when it breaks. */
   stream(path: string, request: Uint8Array): AsyncIterable<Uint8Array>
 }
 
-const { decode } = protoMessages({
-  Report: 'devices=1:Device[]',
-  Device: 'device=1:Identifier health=2:int lastUpdatedTime=3:int healthCheckTimeoutSeconds=4:int message=5',
-  Identifier: 'poolName=1 deviceName=2',
+const identifier = sparseMessage({ poolName: string(1), deviceName: string(2) })
+const deviceHealth = sparseMessage({
+  device: nested(1, identifier),
+  health: int(2),
+  lastUpdatedTime: int(3),
+  healthCheckTimeoutSeconds: int(4),
+  message: string(5),
 })
-
-interface Report {
-  readonly devices?: readonly {
-    readonly device?: { readonly poolName?: string; readonly deviceName?: string }
-    readonly health?: number
-    readonly healthCheckTimeoutSeconds?: number
-    readonly message?: string
-  }[]
-}
+const report = sparseMessage({ devices: repeated(1, deviceHealth) })
 
 interface Known {
   readonly health: string
@@ -63,7 +58,7 @@ export class DeviceHealth {
       try {
         for await (const bytes of caller.stream('/v1alpha1.DRAResourceHealth/NodeWatchResources', new Uint8Array())) {
           if (signal.aborted) break
-          this.#take(driver, decode('Report', bytes) as Report)
+          this.#take(driver, report.decode(bytes))
         }
       } catch (error) {
         if ((error as { readonly code?: unknown }).code === unimplemented) return
@@ -73,7 +68,7 @@ export class DeviceHealth {
     }
   }
 
-  #take(driver: string, { devices = [] }: Report): void {
+  #take(driver: string, { devices = [] }: Decoded<typeof report>): void {
     const nowMs = this.#clock.monotonic()
     const known = new Map<string, Known>()
     for (const { device, health = 0, healthCheckTimeoutSeconds: seconds = 0, message = '' } of devices)

@@ -5,7 +5,7 @@
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
-import { protoMessages } from '../../base/proto-messages.js'
+import { messageMap, repeated, repeatedStrings, sparseMessage, string } from '../../base/proto-messages.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { GrpcCaller, Plugin, PluginHandler } from '../machine/plugin-watcher.js'
@@ -30,15 +30,19 @@ export interface PreparedDevice {
 export type Prepared = Readonly<Record<string, { readonly devices?: readonly PreparedDevice[]; readonly error?: string }>>
 
 /** The messages of k8s.io/kubelet/pkg/apis/dra; v1beta1 has the same. */
-const { encode, decode } = protoMessages({
-  Request: 'claims=1:Claim[]',
-  Claim: 'namespace=1 uid=2 name=3',
-  PrepareResponse: 'claims=1:PreparedClaim{}',
-  PreparedClaim: 'devices=1:Device[] error=2',
-  Device: 'requestNames=1[] poolName=2 deviceName=3 cdiDeviceIds=4[] shareId=5',
-  UnprepareResponse: 'claims=1:UnpreparedClaim{}',
-  UnpreparedClaim: 'error=1',
+const claim = sparseMessage({ namespace: string(1), uid: string(2), name: string(3) })
+const claimsRequest = sparseMessage({ claims: repeated(1, claim) })
+const device = sparseMessage({
+  requestNames: repeatedStrings(1),
+  poolName: string(2),
+  deviceName: string(3),
+  cdiDeviceIds: repeatedStrings(4),
+  shareId: string(5),
 })
+const preparedClaim = sparseMessage({ devices: repeated(1, device), error: string(2) })
+const prepareResponse = sparseMessage({ claims: messageMap(1, preparedClaim) })
+const unpreparedClaim = sparseMessage({ error: string(1) })
+const unprepareResponse = sparseMessage({ claims: messageMap(1, unpreparedClaim) })
 
 const services = ['v1.DRAPlugin', 'v1beta1.DRAPlugin']
 const callMs = 45_000
@@ -75,13 +79,11 @@ export class DraDriver {
   }
 
   async prepare(claims: readonly ClaimReference[]): Promise<Prepared> {
-    const { claims: done = {} } = decode('PrepareResponse', await this.#call('NodePrepareResources', claims)) as { claims?: Prepared }
-    return done
+    return prepareResponse.decode(await this.#call('NodePrepareResources', claims)).claims ?? {}
   }
 
   async unprepare(claims: readonly ClaimReference[]): Promise<Prepared> {
-    const { claims: done = {} } = decode('UnprepareResponse', await this.#call('NodeUnprepareResources', claims)) as { claims?: Prepared }
-    return done
+    return unprepareResponse.decode(await this.#call('NodeUnprepareResources', claims)).claims ?? {}
   }
 
   close(): void {
@@ -89,7 +91,7 @@ export class DraDriver {
   }
 
   #call(method: string, claims: readonly ClaimReference[]): Promise<Uint8Array> {
-    return this.#caller.call(`/k8s.io.kubelet.pkg.apis.dra.${this.#service}/${method}`, encode('Request', { claims }), callMs)
+    return this.#caller.call(`/k8s.io.kubelet.pkg.apis.dra.${this.#service}/${method}`, claimsRequest.encode({ claims }), callMs)
   }
 }
 

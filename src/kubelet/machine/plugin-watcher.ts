@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
-import { protoMessages } from '../../base/proto-messages.js'
+import { bool, repeatedStrings, sparseMessage, string } from '../../base/proto-messages.js'
 
 /**
  * Plugins of a node (drivers of volumes and of devices) announce themselves by a socket in the registration directory (KEP-595): each is
@@ -40,10 +40,8 @@ export interface PluginWatcherOptions {
 }
 
 /** pluginregistration.v1 */
-const { encode, decode } = protoMessages({
-  PluginInfo: 'type=1 name=2 endpoint=3 supportedVersions=4[]',
-  RegistrationStatus: 'pluginRegistered=1:bool error=2',
-})
+const pluginInfo = sparseMessage({ type: string(1), name: string(2), endpoint: string(3), supportedVersions: repeatedStrings(4) })
+const registrationStatus = sparseMessage({ pluginRegistered: bool(1), error: string(2) })
 
 const callMs = 5_000
 /** Sockets are looked for anew, whatever was heard. */
@@ -128,17 +126,9 @@ export class PluginWatcher {
     const { connect, resolve, logger, handlers } = this.#options
     const registrar = connect(path)
     const ask = (method: string, request: Uint8Array) => registrar.call(`/pluginregistration.Registration/${method}`, request, callMs)
-    const tell = (error = '') => ask('NotifyRegistrationStatus', encode('RegistrationStatus', { pluginRegistered: error === '', error }))
+    const tell = (error = '') => ask('NotifyRegistrationStatus', registrationStatus.encode({ pluginRegistered: error === '', error }))
     try {
-      const info = decode('PluginInfo', await ask('GetInfo', new Uint8Array()))
-      const {
-        type = '',
-        name = '',
-        endpoint = path,
-        supportedVersions = [],
-      } = info as Partial<Record<string, string>> & {
-        readonly supportedVersions?: readonly string[]
-      }
+      const { type = '', name = '', endpoint = path, supportedVersions = [] } = pluginInfo.decode(await ask('GetInfo', new Uint8Array()))
       try {
         const handler = handlers[type]
         if (!handler) throw new Error(`handler not found corresponding to type "${type}"`)

@@ -1,20 +1,18 @@
-import { protoMessages } from '../../base/proto-messages.js'
+import { bool, int, messageMap, nested, repeated, repeatedStrings, sparseMessage, string } from '../../base/proto-messages.js'
 import { type GrpcServer, serveGrpc } from '../../storage/etcd-server/grpc-server.js'
 
-const { encode, decode } = protoMessages({
-  PluginInfo: 'type=1 name=2 endpoint=3 supportedVersions=4[]',
-  Status: 'registered=1:bool error=2',
-  Request: 'claims=1:Claim[]',
-  Claim: 'namespace=1 uid=2 name=3',
-  PrepareResponse: 'claims=1:Prepared{}',
-  Prepared: 'devices=1:Device[] error=2',
-  UnprepareResponse: 'claims=1:Unprepared{}',
-  Unprepared: 'error=1',
-  Health: 'devices=1:DeviceHealth[]',
-  DeviceHealth: 'device=1:Identifier health=2:int message=5',
-  Identifier: 'poolName=1 deviceName=2',
-  Device: 'requestNames=1[] poolName=2 deviceName=3 cdiDeviceIds=4[]',
-})
+const pluginInfo = sparseMessage({ type: string(1), name: string(2), endpoint: string(3), supportedVersions: repeatedStrings(4) })
+const status = sparseMessage({ registered: bool(1), error: string(2) })
+const claim = sparseMessage({ namespace: string(1), uid: string(2), name: string(3) })
+const claimsRequest = sparseMessage({ claims: repeated(1, claim) })
+const preparedDevice = sparseMessage({ requestNames: repeatedStrings(1), poolName: string(2), deviceName: string(3), cdiDeviceIds: repeatedStrings(4) })
+const prepared = sparseMessage({ devices: repeated(1, preparedDevice), error: string(2) })
+const prepareResponse = sparseMessage({ claims: messageMap(1, prepared) })
+const unprepared = sparseMessage({ error: string(1) })
+const unprepareResponse = sparseMessage({ claims: messageMap(1, unprepared) })
+const identifier = sparseMessage({ poolName: string(1), deviceName: string(2) })
+const deviceHealth = sparseMessage({ device: nested(1, identifier), health: int(2), message: string(5) })
+const healthReport = sparseMessage({ devices: repeated(1, deviceHealth) })
 
 /** A driver of dynamic resources, as a kubelet finds it: one device a claim, named after the claim. */
 export class FakeDraDriver {
@@ -37,13 +35,13 @@ export class FakeDraDriver {
 
   async start(): Promise<void> {
     const answer = (method: string) => async (request: Uint8Array) => {
-      const { claims = [] } = decode('Request', request) as { claims?: readonly { uid: string; name: string }[] }
+      const { claims = [] } = claimsRequest.decode(request) as { claims?: readonly { uid: string; name: string }[] }
       this.calls.push(`${method} ${claims.map(({ name }) => name).join(' ')}`)
       const one = ({ name }: { name: string }) => {
         if (this.failure) return { error: this.failure }
         return { devices: [{ requestNames: ['gpu'], poolName: 'pool', deviceName: name, cdiDeviceIds: [`example.com/gpu=${name}`] }] }
       }
-      return encode(method.includes('Unprepare') ? 'UnprepareResponse' : 'PrepareResponse', { claims: Object.fromEntries(claims.map((claim) => [claim.uid, one(claim)])) })
+      return (method.includes('Unprepare') ? unprepareResponse : prepareResponse).encode({ claims: Object.fromEntries(claims.map((claim) => [claim.uid, one(claim)])) })
     }
     const info = { type: 'DRAPlugin', name: this.#name, endpoint: this.#socket, supportedVersions: this.#versions }
     const services = ['v1', 'v1beta1'].flatMap((version) =>
@@ -52,14 +50,14 @@ export class FakeDraDriver {
       ),
     )
     const registered = async (request: Uint8Array) => {
-      this.registration = (decode('Status', request) as { error?: string }).error ?? ''
+      this.registration = status.decode(request).error ?? ''
       return new Uint8Array()
     }
     this.#server = await serveGrpc(
       new Map<string, Parameters<typeof serveGrpc>[0] extends ReadonlyMap<string, infer M> ? M : never>([
         ...services,
         ['/v1alpha1.DRAResourceHealth/NodeWatchResources', { serverStream: () => this.#reports() }],
-        ['/pluginregistration.Registration/GetInfo', { unary: async () => encode('PluginInfo', info) }],
+        ['/pluginregistration.Registration/GetInfo', { unary: async () => pluginInfo.encode(info) }],
         ['/pluginregistration.Registration/NotifyRegistrationStatus', { unary: registered }],
       ]),
       { path: this.#socket },
@@ -74,7 +72,7 @@ export class FakeDraDriver {
   async *#reports(): AsyncIterable<Uint8Array> {
     for (;;) {
       const { device, ...health } = await new Promise<{ device: string; health: number }>((resolve) => (this.#report = resolve))
-      yield encode('Health', { devices: [{ device: { poolName: 'pool', deviceName: device }, ...health }] })
+      yield healthReport.encode({ devices: [{ device: { poolName: 'pool', deviceName: device }, ...health }] })
     }
   }
 

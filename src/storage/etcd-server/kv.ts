@@ -1,7 +1,7 @@
 /** etcd's KV service: Range, Put, DeleteRange, Txn, Compact. */
 import type { Engine, Transaction } from '../engine/engine.js'
 import { byteString, inRange, type KeyRange } from '../engine/key-bytes.js'
-import type { Decoded, Encodable } from '../etcd/message.js'
+import type { Decoded, Encodable } from '../../base/proto-messages.js'
 import * as rpc from '../etcd/rpc.js'
 import type { Entry, LeaseId } from '../store.js'
 import { faultOf, faults } from './faults.js'

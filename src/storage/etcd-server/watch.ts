@@ -2,7 +2,7 @@
 import type { Cancel, Clock } from '../../base/clock.js'
 import { singleKey } from '../engine/key-bytes.js'
 import type { Subscription } from '../engine/watch-hub.js'
-import type { Decoded, Encodable } from '../etcd/message.js'
+import type { Decoded, Encodable } from '../../base/proto-messages.js'
 import * as rpc from '../etcd/rpc.js'
 import { type Batch, CompactedError, type StoreEvent } from '../store.js'
 import type { Call, CallHandlers } from './grpc-server.js'

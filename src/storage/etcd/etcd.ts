@@ -25,7 +25,7 @@ import {
 import { type ChannelTls, RpcError } from './channel.js'
 import { type CallOptions, Endpoints } from './endpoints.js'
 import { afterKey, keyBytes, rangeEnd } from './keys.js'
-import type { Message } from './message.js'
+import type { Message } from '../../base/proto-messages.js'
 import * as rpc from './rpc.js'
 import { UnansweredWrites } from './unanswered-writes.js'
 import { WatchLanes } from './watch-lanes.js'
@@ -220,7 +220,7 @@ class EtcdStore implements Store {
     await this.#call(rpc.methods.put, rpc.putRequest.encode({ key, value: keyBytes('quorate') }), rpc.putResponse, { repeatable: true })
   }
 
-  async #call<F>(path: string, request: Uint8Array, response: Message<F>, options: CallOptions, at = 0) {
+  async #call<Out>(path: string, request: Uint8Array, response: Message<Out>, options: CallOptions, at = 0) {
     if (this.#closed) throw new StoreUnavailableError('the store was closed')
     let bytes: Buffer
     try {

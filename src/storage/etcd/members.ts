@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
 import type { ChannelTls } from './channel.js'
 import { Endpoints } from './endpoints.js'
-import type { Decoded } from './message.js'
+import type { Decoded } from '../../base/proto-messages.js'
 import { type member, memberAddRequest, memberAddResponse, memberIdRequest, memberListResponse, methods, statusRequest } from './rpc.js'
 
 export interface EtcdMember {

@@ -13,7 +13,7 @@ import {
   repeated,
   repeatedBytes,
   string,
-} from './message.js'
+} from '../../base/proto-messages.js'
 
 export const header = message({ clusterId: id64(1, 'uint64'), memberId: id64(2, 'uint64'), revision: int(3), raftTerm: int(4) })
 

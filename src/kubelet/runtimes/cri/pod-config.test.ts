@@ -1,7 +1,7 @@
 /** What the runtime is asked for: upstream's rules of names, resolvers, numbers and rights, as values. */
 import { describe, expect, it } from 'vitest'
 import type { Pod } from '../../../api/types/core-v1.js'
-import { decode, encode } from './api/messages.js'
+import * as cri from './api/messages.js'
 import { namespaceMode } from './api/types.js'
 import { credentialsFor, credentialsOf } from './credentials.js'
 import { dnsConfigOf, parseResolvConf } from './dns-config.js'
@@ -111,5 +111,5 @@ it('messages survive the wire', () => {
     command: ['x', ''],
     linux: { resources: { oomScoreAdj: -997 } },
   }
-  expect(decode('ContainerConfig', encode('ContainerConfig', config))).toEqual(config)
+  expect(cri.containerConfig.decode(cri.containerConfig.encode(config))).toEqual(config)
 })

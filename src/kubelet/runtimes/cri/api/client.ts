@@ -1,7 +1,8 @@
 /** A container runtime, by its CRI v1 socket. Every call has upstream's deadline: two minutes, and what the work itself may take. */
 import type { Clock } from '../../../../base/clock.js'
 import { GrpcClient } from '../../../../base/node/grpc-client.js'
-import { decode, encode, type MessageName } from './messages.js'
+import type { Message } from '../../../../base/proto-messages.js'
+import * as cri from './messages.js'
 import type {
   AuthConfig,
   ContainerConfig,
@@ -27,6 +28,9 @@ export interface CriClientOptions {
   /** Times a call; gives what it gives. */
   readonly called?: <T>(method: string, answer: Promise<T>) => Promise<T>
 }
+
+/** The request and response messages of a method. */
+type Messages<In, Out> = readonly [Message<unknown, In>, Message<Out>]
 
 interface ExecResult {
   readonly stdout: Uint8Array
@@ -57,159 +61,169 @@ export class CriClient {
     this.#images.close()
   }
 
-  async #call(method: string, [asks, gives]: readonly [MessageName, MessageName], request: object, timeoutMs = this.#timeoutMs) {
-    const answer = this.#runtime.call(`/runtime.v1.RuntimeService/${method}`, encode(asks, request), timeoutMs)
-    return decode(gives, await this.#called(method, answer))
+  async #call<In, Out>(
+    method: string,
+    [input, output]: Messages<In, Out>,
+    request: NoInfer<In>,
+    timeoutMs = this.#timeoutMs,
+  ): Promise<Out> {
+    const answer = this.#runtime.call(`/runtime.v1.RuntimeService/${method}`, input.encode(request), timeoutMs)
+    return output.decode(await this.#called(method, answer))
   }
 
-  async #imageCall(method: string, [asks, gives]: readonly [MessageName, MessageName], request: object, timeoutMs = this.#timeoutMs) {
-    const answer = this.#images.call(`/runtime.v1.ImageService/${method}`, encode(asks, request), timeoutMs)
-    return decode(gives, await this.#called(method, answer))
+  async #imageCall<In, Out>(
+    method: string,
+    [input, output]: Messages<In, Out>,
+    request: NoInfer<In>,
+    timeoutMs = this.#timeoutMs,
+  ): Promise<Out> {
+    const answer = this.#images.call(`/runtime.v1.ImageService/${method}`, input.encode(request), timeoutMs)
+    return output.decode(await this.#called(method, answer))
   }
 
   async version(): Promise<{ readonly runtimeName: string; readonly runtimeVersion: string }> {
-    const answer = await this.#call('Version', ['VersionRequest', 'VersionResponse'], { version: '0.1.0' }, listTimeoutMs)
-    return { runtimeName: String(answer.runtimeName ?? ''), runtimeVersion: String(answer.runtimeVersion ?? '') }
+    const answer = await this.#call('Version', [cri.versionRequest, cri.versionResponse], { version: '0.1.0' }, listTimeoutMs)
+    return { runtimeName: answer.runtimeName ?? '', runtimeVersion: answer.runtimeVersion ?? '' }
   }
 
   async status(): Promise<RuntimeStatus> {
-    const response = await this.#call('Status', ['StatusRequest', 'StatusResponse'], {}, listTimeoutMs)
+    const response = await this.#call('Status', [cri.statusRequest, cri.statusResponse], {}, listTimeoutMs)
     const { status, runtimeHandlers = [], features } = response as Partial<RuntimeStatus> & { status?: Partial<RuntimeStatus> }
     return { conditions: status?.conditions ?? [], runtimeHandlers, features }
   }
 
   /** The image that sandboxes are made of, where the runtime tells (containerd's verbose info). */
   async sandboxImage(): Promise<string | undefined> {
-    const { info } = await this.#call('Status', ['StatusRequest', 'StatusResponse'], { verbose: true }, listTimeoutMs)
-    const text = (info as Readonly<Record<string, string>> | undefined)?.config
+    const { info } = await this.#call('Status', [cri.statusRequest, cri.statusResponse], { verbose: true }, listTimeoutMs)
+    const text = info?.config
     return text ? (JSON.parse(text) as { sandboxImage?: string }).sandboxImage : undefined
   }
 
   async updateRuntimeConfig(podCidr: string): Promise<void> {
-    await this.#call('UpdateRuntimeConfig', ['UpdateRuntimeConfigRequest', 'Empty'], { runtimeConfig: { networkConfig: { podCidr } } })
+    await this.#call('UpdateRuntimeConfig', [cri.updateRuntimeConfigRequest, cri.empty], { runtimeConfig: { networkConfig: { podCidr } } })
   }
 
   async runPodSandbox(config: PodSandboxConfig, runtimeHandler: string): Promise<string> {
     // Network plugins and the sandbox image may take their time: upstream doubles the deadline.
     const request = { config, runtimeHandler }
-    return String((await this.#call('RunPodSandbox', ['RunPodSandboxRequest', 'SandboxId'], request, this.#timeoutMs * 2)).podSandboxId)
+    return String((await this.#call('RunPodSandbox', [cri.runPodSandboxRequest, cri.sandboxId], request, this.#timeoutMs * 2)).podSandboxId)
   }
 
   async stopPodSandbox(podSandboxId: string): Promise<void> {
-    await this.#call('StopPodSandbox', ['SandboxId', 'Empty'], { podSandboxId })
+    await this.#call('StopPodSandbox', [cri.sandboxId, cri.empty], { podSandboxId })
   }
 
   async removePodSandbox(podSandboxId: string): Promise<void> {
-    await this.#call('RemovePodSandbox', ['SandboxId', 'Empty'], { podSandboxId })
+    await this.#call('RemovePodSandbox', [cri.sandboxId, cri.empty], { podSandboxId })
   }
 
   async podSandboxStatus(podSandboxId: string): Promise<PodSandboxStatus> {
-    const answer = await this.#call('PodSandboxStatus', ['PodSandboxStatusRequest', 'PodSandboxStatusResponse'], { podSandboxId })
+    const answer = await this.#call('PodSandboxStatus', [cri.podSandboxStatusRequest, cri.podSandboxStatusResponse], { podSandboxId })
     return answer.status as PodSandboxStatus
   }
 
   /** The process that holds the namespaces of a sandbox, where the runtime tells (containerd's verbose info). */
   async sandboxPid(podSandboxId: string): Promise<number | undefined> {
     const request = { podSandboxId, verbose: true }
-    const answer = await this.#call('PodSandboxStatus', ['PodSandboxStatusRequest', 'PodSandboxStatusResponse'], request)
-    const text = (answer.info as Readonly<Record<string, string>> | undefined)?.info
+    const answer = await this.#call('PodSandboxStatus', [cri.podSandboxStatusRequest, cri.podSandboxStatusResponse], request)
+    const text = answer.info?.info
     const pid = text ? (JSON.parse(text) as { pid?: number }).pid : undefined
     return pid !== undefined && pid > 0 ? pid : undefined
   }
 
   async listPodSandboxes(): Promise<readonly PodSandbox[]> {
-    const answer = await this.#call('ListPodSandbox', ['Empty', 'ListPodSandboxResponse'], {}, listTimeoutMs)
+    const answer = await this.#call('ListPodSandbox', [cri.empty, cri.listPodSandboxResponse], {}, listTimeoutMs)
     return (answer.items as PodSandbox[] | undefined) ?? []
   }
 
   async createContainer(podSandboxId: string, config: ContainerConfig, sandboxConfig: PodSandboxConfig): Promise<string> {
     const request = { podSandboxId, config, sandboxConfig }
-    return String((await this.#call('CreateContainer', ['CreateContainerRequest', 'ContainerId'], request)).containerId)
+    return String((await this.#call('CreateContainer', [cri.createContainerRequest, cri.containerId], request)).containerId)
   }
 
   async startContainer(containerId: string): Promise<void> {
-    await this.#call('StartContainer', ['ContainerId', 'Empty'], { containerId })
+    await this.#call('StartContainer', [cri.containerId, cri.empty], { containerId })
   }
 
   async stopContainer(containerId: string, timeoutSeconds: number): Promise<void> {
     const request = { containerId, timeout: timeoutSeconds }
-    await this.#call('StopContainer', ['StopContainerRequest', 'Empty'], request, this.#timeoutMs + timeoutSeconds * 1000)
+    await this.#call('StopContainer', [cri.stopContainerRequest, cri.empty], request, this.#timeoutMs + timeoutSeconds * 1000)
   }
 
   async removeContainer(containerId: string): Promise<void> {
-    await this.#call('RemoveContainer', ['ContainerId', 'Empty'], { containerId })
+    await this.#call('RemoveContainer', [cri.containerId, cri.empty], { containerId })
   }
 
   async listContainers(): Promise<readonly CriContainer[]> {
-    const answer = await this.#call('ListContainers', ['Empty', 'ListContainersResponse'], {}, listTimeoutMs)
+    const answer = await this.#call('ListContainers', [cri.empty, cri.listContainersResponse], {}, listTimeoutMs)
     return (answer.containers as CriContainer[] | undefined) ?? []
   }
 
   async containerStatus(containerId: string): Promise<CriContainerStatus> {
-    const answer = await this.#call('ContainerStatus', ['ContainerStatusRequest', 'ContainerStatusResponse'], { containerId })
+    const answer = await this.#call('ContainerStatus', [cri.containerStatusRequest, cri.containerStatusResponse], { containerId })
     return answer.status as CriContainerStatus
   }
 
   async updateContainerResources(containerId: string, linux: Resources): Promise<void> {
-    await this.#call('UpdateContainerResources', ['UpdateContainerResourcesRequest', 'Empty'], { containerId, linux })
+    await this.#call('UpdateContainerResources', [cri.updateContainerResourcesRequest, cri.empty], { containerId, linux })
   }
 
   async reopenContainerLog(containerId: string): Promise<void> {
-    await this.#call('ReopenContainerLog', ['ContainerId', 'Empty'], { containerId })
+    await this.#call('ReopenContainerLog', [cri.containerId, cri.empty], { containerId })
   }
 
   async execSync(containerId: string, cmd: readonly string[], timeoutMs: number): Promise<ExecResult> {
     const timeout = Math.max(1, Math.ceil(timeoutMs / 1000))
     const request = { containerId, cmd, timeout }
-    const answer = await this.#call('ExecSync', ['ExecSyncRequest', 'ExecSyncResponse'], request, timeoutMs + this.#timeoutMs)
+    const answer = await this.#call('ExecSync', [cri.execSyncRequest, cri.execSyncResponse], request, timeoutMs + this.#timeoutMs)
     const none = new Uint8Array()
     return {
-      stdout: (answer.stdout as Uint8Array | undefined) ?? none,
-      stderr: (answer.stderr as Uint8Array | undefined) ?? none,
-      exitCode: (answer.exitCode as number | undefined) ?? 0,
+      stdout: answer.stdout ?? none,
+      stderr: answer.stderr ?? none,
+      exitCode: answer.exitCode ?? 0,
     }
   }
 
   /** The address where the streams of a command are served. */
   async exec(request: { containerId: string; cmd: readonly string[]; tty: boolean; stdin: boolean; stdout: boolean; stderr: boolean }) {
-    return String((await this.#call('Exec', ['ExecRequest', 'UrlResponse'], request)).url)
+    return String((await this.#call('Exec', [cri.execRequest, cri.urlResponse], request)).url)
   }
 
   async attach(request: { containerId: string; tty: boolean; stdin: boolean; stdout: boolean; stderr: boolean }) {
-    return String((await this.#call('Attach', ['AttachRequest', 'UrlResponse'], request)).url)
+    return String((await this.#call('Attach', [cri.attachRequest, cri.urlResponse], request)).url)
   }
 
   async portForward(podSandboxId: string, port: readonly number[]) {
-    return String((await this.#call('PortForward', ['PortForwardRequest', 'UrlResponse'], { podSandboxId, port })).url)
+    return String((await this.#call('PortForward', [cri.portForwardRequest, cri.urlResponse], { podSandboxId, port })).url)
   }
 
   async listContainerStats(): Promise<readonly CriContainerStats[]> {
-    const answer = await this.#call('ListContainerStats', ['Empty', 'ListContainerStatsResponse'], {}, listTimeoutMs)
+    const answer = await this.#call('ListContainerStats', [cri.empty, cri.listContainerStatsResponse], {}, listTimeoutMs)
     return (answer.stats as CriContainerStats[] | undefined) ?? []
   }
 
   async listImages(): Promise<readonly CriImage[]> {
-    const answer = await this.#imageCall('ListImages', ['Empty', 'ListImagesResponse'], {}, listTimeoutMs)
+    const answer = await this.#imageCall('ListImages', [cri.empty, cri.listImagesResponse], {}, listTimeoutMs)
     return (answer.images as CriImage[] | undefined) ?? []
   }
 
   /** Undefined: it is not here. */
   async imageStatus(image: string): Promise<CriImage | undefined> {
-    const answer = await this.#imageCall('ImageStatus', ['ImageStatusRequest', 'ImageStatusResponse'], { image: { image } })
+    const answer = await this.#imageCall('ImageStatus', [cri.imageStatusRequest, cri.imageStatusResponse], { image: { image } })
     return answer.image as CriImage | undefined
   }
 
   async pullImage(image: string, auth?: AuthConfig, sandboxConfig?: PodSandboxConfig): Promise<string> {
     const request = { image: { image }, ...(auth ? { auth } : {}), ...(sandboxConfig ? { sandboxConfig } : {}) }
-    return String((await this.#imageCall('PullImage', ['PullImageRequest', 'PullImageResponse'], request, pullTimeoutMs)).imageRef ?? '')
+    return (await this.#imageCall('PullImage', [cri.pullImageRequest, cri.pullImageResponse], request, pullTimeoutMs)).imageRef ?? ''
   }
 
   async removeImage(image: string): Promise<void> {
-    await this.#imageCall('RemoveImage', ['RemoveImageRequest', 'Empty'], { image: { image } })
+    await this.#imageCall('RemoveImage', [cri.removeImageRequest, cri.empty], { image: { image } })
   }
 
   async imageFsInfo(): Promise<readonly FilesystemUsage[]> {
-    const answer = await this.#imageCall('ImageFsInfo', ['Empty', 'ImageFsInfoResponse'], {}, listTimeoutMs)
-    return (answer.imageFilesystems as FilesystemUsage[] | undefined) ?? []
+    const answer = await this.#imageCall('ImageFsInfo', [cri.empty, cri.imageFsInfoResponse], {}, listTimeoutMs)
+    return answer.imageFilesystems ?? []
   }
 }

@@ -1,102 +1,286 @@
-import { protoMessages } from '../../../../base/proto-messages.js'
+/** The messages of the CRI v1 API (k8s.io/cri-api). Fields that this kubelet neither sets nor reads are left out. */
+import {
+  bool,
+  bytes,
+  int,
+  nested,
+  packedInts,
+  repeated,
+  repeatedStrings,
+  sparseMessage,
+  string,
+  stringMap,
+} from '../../../../base/proto-messages.js'
 
-/**
- * Messages of the CRI v1 API (k8s.io/cri-api) as tables. Fields that this kubelet neither sets nor reads are left out; the wire format
- * skips them.
- */
-const tables = {
-  Empty: '',
-  VersionRequest: 'version=1',
-  VersionResponse: 'version=1 runtimeName=2 runtimeVersion=3 runtimeApiVersion=4',
-  StatusRequest: 'verbose=1:bool',
-  StatusResponse: 'status=1:RuntimeStatus info=2:map runtimeHandlers=3:RuntimeHandler[] features=4:RuntimeFeatures',
-  RuntimeHandler: 'name=1 features=2:RuntimeHandlerFeatures',
-  RuntimeHandlerFeatures: 'recursiveReadOnlyMounts=1:bool userNamespaces=2:bool',
-  RuntimeFeatures: 'supplementalGroupsPolicy=1:bool',
-  RuntimeStatus: 'conditions=1:RuntimeCondition[]',
-  RuntimeCondition: 'type=1 status=2:bool reason=3 message=4',
-  UpdateRuntimeConfigRequest: 'runtimeConfig=1:RuntimeConfig',
-  RuntimeConfig: 'networkConfig=1:NetworkConfig',
-  NetworkConfig: 'podCidr=1',
+export const empty = sparseMessage({})
+export const versionRequest = sparseMessage({ version: string(1) })
+export const versionResponse = sparseMessage({
+  version: string(1),
+  runtimeName: string(2),
+  runtimeVersion: string(3),
+  runtimeApiVersion: string(4),
+})
+export const statusRequest = sparseMessage({ verbose: bool(1) })
+const runtimeCondition = sparseMessage({ type: string(1), status: bool(2), reason: string(3), message: string(4) })
+const runtimeStatus = sparseMessage({ conditions: repeated(1, runtimeCondition) })
+const runtimeHandlerFeatures = sparseMessage({ recursiveReadOnlyMounts: bool(1), userNamespaces: bool(2) })
+const runtimeHandler = sparseMessage({ name: string(1), features: nested(2, runtimeHandlerFeatures) })
+const runtimeFeatures = sparseMessage({ supplementalGroupsPolicy: bool(1) })
+export const statusResponse = sparseMessage({
+  status: nested(1, runtimeStatus),
+  info: stringMap(2),
+  runtimeHandlers: repeated(3, runtimeHandler),
+  features: nested(4, runtimeFeatures),
+})
+const networkConfig = sparseMessage({ podCidr: string(1) })
+const runtimeConfig = sparseMessage({ networkConfig: nested(1, networkConfig) })
+export const updateRuntimeConfigRequest = sparseMessage({ runtimeConfig: nested(1, runtimeConfig) })
 
-  PodSandboxConfig:
-    'metadata=1:PodSandboxMetadata hostname=2 logDirectory=3 dnsConfig=4:DnsConfig portMappings=5:PortMapping[] labels=6:map annotations=7:map linux=8:LinuxPodSandboxConfig',
-  PodSandboxMetadata: 'name=1 uid=2 namespace=3 attempt=4:int',
-  DnsConfig: 'servers=1[] searches=2[] options=3[]',
-  PortMapping: 'protocol=1:int containerPort=2:int hostPort=3:int hostIp=4',
-  LinuxPodSandboxConfig: 'cgroupParent=1 securityContext=2:SandboxSecurityContext sysctls=3:map overhead=4:Resources resources=5:Resources',
-  SandboxSecurityContext:
-    'namespaceOptions=1:NamespaceOption selinuxOptions=2:SelinuxOption runAsUser=3:Int64Value readonlyRootfs=4:bool supplementalGroups=5:int[] privileged=6:bool seccompProfilePath=7 runAsGroup=8:Int64Value seccomp=9:SecurityProfile apparmor=10:SecurityProfile supplementalGroupsPolicy=11:int',
-  NamespaceOption: 'network=1:int pid=2:int ipc=3:int targetId=4 usernsOptions=5:UserNamespace',
-  UserNamespace: 'mode=1:int uids=2:IdMapping[] gids=3:IdMapping[]',
-  IdMapping: 'hostId=1:int containerId=2:int length=3:int',
-  SelinuxOption: 'user=1 role=2 type=3 level=4',
-  Int64Value: 'value=1:int',
-  SecurityProfile: 'profileType=1:int localhostRef=2',
-  RunPodSandboxRequest: 'config=1:PodSandboxConfig runtimeHandler=2',
-  SandboxId: 'podSandboxId=1',
-  PodSandboxStatusResponse: 'status=1:PodSandboxStatus info=2:map',
-  PodSandboxStatus: 'id=1 metadata=2:PodSandboxMetadata state=3:int createdAt=4:int network=5:PodSandboxNetworkStatus labels=7:map',
-  PodSandboxNetworkStatus: 'ip=1 additionalIps=2:PodIp[]',
-  PodIp: 'ip=1',
-  PodSandboxStatusRequest: 'podSandboxId=1 verbose=2:bool',
-  ListPodSandboxResponse: 'items=1:PodSandbox[]',
-  PodSandbox: 'id=1 metadata=2:PodSandboxMetadata state=3:int createdAt=4:int labels=5:map annotations=6:map',
+const podSandboxMetadata = sparseMessage({ name: string(1), uid: string(2), namespace: string(3), attempt: int(4) })
+const dnsConfig = sparseMessage({ servers: repeatedStrings(1), searches: repeatedStrings(2), options: repeatedStrings(3) })
+const portMapping = sparseMessage({ protocol: int(1), containerPort: int(2), hostPort: int(3), hostIp: string(4) })
+const idMapping = sparseMessage({ hostId: int(1), containerId: int(2), length: int(3) })
+const userNamespace = sparseMessage({ mode: int(1), uids: repeated(2, idMapping), gids: repeated(3, idMapping) })
+const namespaceOption = sparseMessage({
+  network: int(1),
+  pid: int(2),
+  ipc: int(3),
+  targetId: string(4),
+  usernsOptions: nested(5, userNamespace),
+})
+const selinuxOption = sparseMessage({ user: string(1), role: string(2), type: string(3), level: string(4) })
+const int64Value = sparseMessage({ value: int(1) })
+const securityProfile = sparseMessage({ profileType: int(1), localhostRef: string(2) })
+const sandboxSecurityContext = sparseMessage({
+  namespaceOptions: nested(1, namespaceOption),
+  selinuxOptions: nested(2, selinuxOption),
+  runAsUser: nested(3, int64Value),
+  readonlyRootfs: bool(4),
+  supplementalGroups: packedInts(5),
+  privileged: bool(6),
+  seccompProfilePath: string(7),
+  runAsGroup: nested(8, int64Value),
+  seccomp: nested(9, securityProfile),
+  apparmor: nested(10, securityProfile),
+  supplementalGroupsPolicy: int(11),
+})
+const hugepageLimit = sparseMessage({ pageSize: string(1), limit: int(2) })
+const resources = sparseMessage({
+  cpuPeriod: int(1),
+  cpuQuota: int(2),
+  cpuShares: int(3),
+  memoryLimitInBytes: int(4),
+  oomScoreAdj: int(5),
+  cpusetCpus: string(6),
+  cpusetMems: string(7),
+  hugepageLimits: repeated(8, hugepageLimit),
+  unified: stringMap(9),
+  memorySwapLimitInBytes: int(10),
+})
+const linuxPodSandboxConfig = sparseMessage({
+  cgroupParent: string(1),
+  securityContext: nested(2, sandboxSecurityContext),
+  sysctls: stringMap(3),
+  overhead: nested(4, resources),
+  resources: nested(5, resources),
+})
+const podSandboxConfig = sparseMessage({
+  metadata: nested(1, podSandboxMetadata),
+  hostname: string(2),
+  logDirectory: string(3),
+  dnsConfig: nested(4, dnsConfig),
+  portMappings: repeated(5, portMapping),
+  labels: stringMap(6),
+  annotations: stringMap(7),
+  linux: nested(8, linuxPodSandboxConfig),
+})
+export const runPodSandboxRequest = sparseMessage({ config: nested(1, podSandboxConfig), runtimeHandler: string(2) })
+export const sandboxId = sparseMessage({ podSandboxId: string(1) })
+const podIp = sparseMessage({ ip: string(1) })
+const podSandboxNetworkStatus = sparseMessage({ ip: string(1), additionalIps: repeated(2, podIp) })
+const podSandboxStatus = sparseMessage({
+  id: string(1),
+  metadata: nested(2, podSandboxMetadata),
+  state: int(3),
+  createdAt: int(4),
+  network: nested(5, podSandboxNetworkStatus),
+  labels: stringMap(7),
+})
+export const podSandboxStatusResponse = sparseMessage({ status: nested(1, podSandboxStatus), info: stringMap(2) })
+export const podSandboxStatusRequest = sparseMessage({ podSandboxId: string(1), verbose: bool(2) })
+const podSandbox = sparseMessage({
+  id: string(1),
+  metadata: nested(2, podSandboxMetadata),
+  state: int(3),
+  createdAt: int(4),
+  labels: stringMap(5),
+  annotations: stringMap(6),
+})
+export const listPodSandboxResponse = sparseMessage({ items: repeated(1, podSandbox) })
 
-  ContainerConfig:
-    'metadata=1:ContainerMetadata image=2:ImageSpec command=3[] args=4[] workingDir=5 envs=6:KeyValue[] mounts=7:Mount[] devices=8:Device[] labels=9:map annotations=10:map logPath=11 stdin=12:bool stdinOnce=13:bool tty=14:bool linux=15:LinuxContainerConfig cdiDevices=17:CdiDevice[]',
-  CdiDevice: 'name=1',
-  ContainerMetadata: 'name=1 attempt=2:int',
-  ImageSpec: 'image=1 annotations=2:map userSpecifiedImage=18 runtimeHandler=19',
-  KeyValue: 'key=1 value=2',
-  Mount:
-    'containerPath=1 hostPath=2 readonly=3:bool selinuxRelabel=4:bool propagation=5:int uidMappings=6:IdMapping[] gidMappings=7:IdMapping[] recursiveReadOnly=8:bool',
-  Device: 'containerPath=1 hostPath=2 permissions=3',
-  LinuxContainerConfig: 'resources=1:Resources securityContext=2:ContainerSecurityContext',
-  Resources:
-    'cpuPeriod=1:int cpuQuota=2:int cpuShares=3:int memoryLimitInBytes=4:int oomScoreAdj=5:int cpusetCpus=6 cpusetMems=7 hugepageLimits=8:HugepageLimit[] unified=9:map memorySwapLimitInBytes=10:int',
-  HugepageLimit: 'pageSize=1 limit=2:int',
-  ContainerSecurityContext:
-    'capabilities=1:Capability privileged=2:bool namespaceOptions=3:NamespaceOption selinuxOptions=4:SelinuxOption runAsUser=5:Int64Value runAsUsername=6 readonlyRootfs=7:bool supplementalGroups=8:int[] apparmorProfile=9 seccompProfilePath=10 noNewPrivs=11:bool runAsGroup=12:Int64Value maskedPaths=13[] readonlyPaths=14[] seccomp=15:SecurityProfile apparmor=16:SecurityProfile supplementalGroupsPolicy=17:int',
-  Capability: 'addCapabilities=1[] dropCapabilities=2[]',
-  CreateContainerRequest: 'podSandboxId=1 config=2:ContainerConfig sandboxConfig=3:PodSandboxConfig',
-  ContainerId: 'containerId=1',
-  StopContainerRequest: 'containerId=1 timeout=2:int',
-  ListContainersResponse: 'containers=1:Container[]',
-  Container:
-    'id=1 podSandboxId=2 metadata=3:ContainerMetadata image=4:ImageSpec imageRef=5 state=6:int createdAt=7:int labels=8:map annotations=9:map imageId=10',
-  ContainerStatusRequest: 'containerId=1 verbose=2:bool',
-  ContainerStatusResponse: 'status=1:ContainerStatus info=2:map',
-  ContainerStatus:
-    'id=1 metadata=2:ContainerMetadata state=3:int createdAt=4:int startedAt=5:int finishedAt=6:int exitCode=7:int image=8:ImageSpec imageRef=9 reason=10 message=11 labels=12:map annotations=13:map mounts=14:Mount[] logPath=15 imageId=17 user=18:ContainerUser',
-  ContainerUser: 'linux=1:LinuxContainerUser',
-  LinuxContainerUser: 'uid=1:int gid=2:int supplementalGroups=3:int[]',
-  UpdateContainerResourcesRequest: 'containerId=1 linux=2:Resources',
-  ExecSyncRequest: 'containerId=1 cmd=2[] timeout=3:int',
-  ExecSyncResponse: 'stdout=1:bytes stderr=2:bytes exitCode=3:int',
-  ExecRequest: 'containerId=1 cmd=2[] tty=3:bool stdin=4:bool stdout=5:bool stderr=6:bool',
-  AttachRequest: 'containerId=1 stdin=2:bool tty=3:bool stdout=4:bool stderr=5:bool',
-  PortForwardRequest: 'podSandboxId=1 port=2:int[]',
-  UrlResponse: 'url=1',
+const containerMetadata = sparseMessage({ name: string(1), attempt: int(2) })
+const imageSpec = sparseMessage({ image: string(1), annotations: stringMap(2), userSpecifiedImage: string(18), runtimeHandler: string(19) })
+const keyValue = sparseMessage({ key: string(1), value: string(2) })
+const mount = sparseMessage({
+  containerPath: string(1),
+  hostPath: string(2),
+  readonly: bool(3),
+  selinuxRelabel: bool(4),
+  propagation: int(5),
+  uidMappings: repeated(6, idMapping),
+  gidMappings: repeated(7, idMapping),
+  recursiveReadOnly: bool(8),
+})
+const device = sparseMessage({ containerPath: string(1), hostPath: string(2), permissions: string(3) })
+const capability = sparseMessage({ addCapabilities: repeatedStrings(1), dropCapabilities: repeatedStrings(2) })
+const containerSecurityContext = sparseMessage({
+  capabilities: nested(1, capability),
+  privileged: bool(2),
+  namespaceOptions: nested(3, namespaceOption),
+  selinuxOptions: nested(4, selinuxOption),
+  runAsUser: nested(5, int64Value),
+  runAsUsername: string(6),
+  readonlyRootfs: bool(7),
+  supplementalGroups: packedInts(8),
+  apparmorProfile: string(9),
+  seccompProfilePath: string(10),
+  noNewPrivs: bool(11),
+  runAsGroup: nested(12, int64Value),
+  maskedPaths: repeatedStrings(13),
+  readonlyPaths: repeatedStrings(14),
+  seccomp: nested(15, securityProfile),
+  apparmor: nested(16, securityProfile),
+  supplementalGroupsPolicy: int(17),
+})
+const linuxContainerConfig = sparseMessage({ resources: nested(1, resources), securityContext: nested(2, containerSecurityContext) })
+const cdiDevice = sparseMessage({ name: string(1) })
+export const containerConfig = sparseMessage({
+  metadata: nested(1, containerMetadata),
+  image: nested(2, imageSpec),
+  command: repeatedStrings(3),
+  args: repeatedStrings(4),
+  workingDir: string(5),
+  envs: repeated(6, keyValue),
+  mounts: repeated(7, mount),
+  devices: repeated(8, device),
+  labels: stringMap(9),
+  annotations: stringMap(10),
+  logPath: string(11),
+  stdin: bool(12),
+  stdinOnce: bool(13),
+  tty: bool(14),
+  linux: nested(15, linuxContainerConfig),
+  cdiDevices: repeated(17, cdiDevice),
+})
+export const createContainerRequest = sparseMessage({
+  podSandboxId: string(1),
+  config: nested(2, containerConfig),
+  sandboxConfig: nested(3, podSandboxConfig),
+})
+export const containerId = sparseMessage({ containerId: string(1) })
+export const stopContainerRequest = sparseMessage({ containerId: string(1), timeout: int(2) })
+const container = sparseMessage({
+  id: string(1),
+  podSandboxId: string(2),
+  metadata: nested(3, containerMetadata),
+  image: nested(4, imageSpec),
+  imageRef: string(5),
+  state: int(6),
+  createdAt: int(7),
+  labels: stringMap(8),
+  annotations: stringMap(9),
+  imageId: string(10),
+})
+export const listContainersResponse = sparseMessage({ containers: repeated(1, container) })
+export const containerStatusRequest = sparseMessage({ containerId: string(1), verbose: bool(2) })
+const linuxContainerUser = sparseMessage({ uid: int(1), gid: int(2), supplementalGroups: packedInts(3) })
+const containerUser = sparseMessage({ linux: nested(1, linuxContainerUser) })
+const containerStatus = sparseMessage({
+  id: string(1),
+  metadata: nested(2, containerMetadata),
+  state: int(3),
+  createdAt: int(4),
+  startedAt: int(5),
+  finishedAt: int(6),
+  exitCode: int(7),
+  image: nested(8, imageSpec),
+  imageRef: string(9),
+  reason: string(10),
+  message: string(11),
+  labels: stringMap(12),
+  annotations: stringMap(13),
+  mounts: repeated(14, mount),
+  logPath: string(15),
+  imageId: string(17),
+  user: nested(18, containerUser),
+})
+export const containerStatusResponse = sparseMessage({ status: nested(1, containerStatus), info: stringMap(2) })
+export const updateContainerResourcesRequest = sparseMessage({ containerId: string(1), linux: nested(2, resources) })
+export const execSyncRequest = sparseMessage({ containerId: string(1), cmd: repeatedStrings(2), timeout: int(3) })
+export const execSyncResponse = sparseMessage({ stdout: bytes(1), stderr: bytes(2), exitCode: int(3) })
+export const execRequest = sparseMessage({
+  containerId: string(1),
+  cmd: repeatedStrings(2),
+  tty: bool(3),
+  stdin: bool(4),
+  stdout: bool(5),
+  stderr: bool(6),
+})
+export const attachRequest = sparseMessage({ containerId: string(1), stdin: bool(2), tty: bool(3), stdout: bool(4), stderr: bool(5) })
+export const portForwardRequest = sparseMessage({ podSandboxId: string(1), port: packedInts(2) })
+export const urlResponse = sparseMessage({ url: string(1) })
 
-  ListImagesResponse: 'images=1:Image[]',
-  Image: 'id=1 repoTags=2[] repoDigests=3[] size=4:int uid=5:Int64Value username=6 pinned=8:bool',
-  ImageStatusRequest: 'image=1:ImageSpec verbose=2:bool',
-  ImageStatusResponse: 'image=1:Image info=2:map',
-  PullImageRequest: 'image=1:ImageSpec auth=2:AuthConfig sandboxConfig=3:PodSandboxConfig',
-  AuthConfig: 'username=1 password=2 auth=3 serverAddress=4 identityToken=5 registryToken=6',
-  PullImageResponse: 'imageRef=1',
-  RemoveImageRequest: 'image=1:ImageSpec',
-  ImageFsInfoResponse: 'imageFilesystems=1:FilesystemUsage[] containerFilesystems=2:FilesystemUsage[]',
-  FilesystemUsage: 'timestamp=1:int fsId=2:FilesystemIdentifier usedBytes=3:Int64Value inodesUsed=4:Int64Value',
-  FilesystemIdentifier: 'mountpoint=1',
+const image = sparseMessage({
+  id: string(1),
+  repoTags: repeatedStrings(2),
+  repoDigests: repeatedStrings(3),
+  size: int(4),
+  uid: nested(5, int64Value),
+  username: string(6),
+  pinned: bool(8),
+})
+export const listImagesResponse = sparseMessage({ images: repeated(1, image) })
+export const imageStatusRequest = sparseMessage({ image: nested(1, imageSpec), verbose: bool(2) })
+export const imageStatusResponse = sparseMessage({ image: nested(1, image), info: stringMap(2) })
+const authConfig = sparseMessage({
+  username: string(1),
+  password: string(2),
+  auth: string(3),
+  serverAddress: string(4),
+  identityToken: string(5),
+  registryToken: string(6),
+})
+export const pullImageRequest = sparseMessage({
+  image: nested(1, imageSpec),
+  auth: nested(2, authConfig),
+  sandboxConfig: nested(3, podSandboxConfig),
+})
+export const pullImageResponse = sparseMessage({ imageRef: string(1) })
+export const removeImageRequest = sparseMessage({ image: nested(1, imageSpec) })
+const filesystemIdentifier = sparseMessage({ mountpoint: string(1) })
+const filesystemUsage = sparseMessage({
+  timestamp: int(1),
+  fsId: nested(2, filesystemIdentifier),
+  usedBytes: nested(3, int64Value),
+  inodesUsed: nested(4, int64Value),
+})
+export const imageFsInfoResponse = sparseMessage({
+  imageFilesystems: repeated(1, filesystemUsage),
+  containerFilesystems: repeated(2, filesystemUsage),
+})
 
-  ListContainerStatsResponse: 'stats=1:ContainerStats[]',
-  ContainerStats: 'attributes=1:ContainerAttributes cpu=2:CpuUsage memory=3:MemoryUsage writableLayer=4:FilesystemUsage',
-  ContainerAttributes: 'id=1 metadata=2:ContainerMetadata labels=3:map',
-  CpuUsage: 'timestamp=1:int usageCoreNanoSeconds=2:Int64Value usageNanoCores=3:Int64Value',
-  MemoryUsage: 'timestamp=1:int workingSetBytes=2:Int64Value usageBytes=4:Int64Value rssBytes=5:Int64Value',
-} as const
-
-export type MessageName = keyof typeof tables
-export const { encode, decode } = protoMessages(tables)
+const containerAttributes = sparseMessage({ id: string(1), metadata: nested(2, containerMetadata), labels: stringMap(3) })
+const cpuUsage = sparseMessage({ timestamp: int(1), usageCoreNanoSeconds: nested(2, int64Value), usageNanoCores: nested(3, int64Value) })
+const memoryUsage = sparseMessage({
+  timestamp: int(1),
+  workingSetBytes: nested(2, int64Value),
+  usageBytes: nested(4, int64Value),
+  rssBytes: nested(5, int64Value),
+})
+const containerStats = sparseMessage({
+  attributes: nested(1, containerAttributes),
+  cpu: nested(2, cpuUsage),
+  memory: nested(3, memoryUsage),
+  writableLayer: nested(4, filesystemUsage),
+})
+export const listContainerStatsResponse = sparseMessage({ stats: repeated(1, containerStats) })
