@@ -1,8 +1,7 @@
 /** The two sides of grpc.bench.ts, each as a client and as a server: Quorate's own gRPC code, and @grpc/grpc-js tuned for speed. */
 import type { ServerDuplexStream, ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js'
-import { serveGrpc } from '../src/storage/etcd-server/grpc-server.js'
-import type { Method, Methods } from '../src/storage/etcd-server/grpc-server.js'
-import { Channel } from '../src/storage/etcd/channel.js'
+import { type Method, type Methods, serveGrpc } from '../src/base/node/grpc/server.js'
+import { Channel } from '../src/base/node/grpc/channel.js'
 import { methods } from '../src/storage/etcd/rpc.js'
 import { KvService } from '../src/storage/etcd-server/kv.js'
 import { watchService } from '../src/storage/etcd-server/watch.js'

@@ -2,7 +2,7 @@
 import { format } from 'node:util'
 import { StatusError } from '../api/status.js'
 import { messageOf } from '../base/errors.js'
-import { GrpcError } from '../base/node/grpc-client.js'
+import { GrpcError } from '../base/node/grpc/status.js'
 import { escapeLine, escapeText } from '../base/terminal-text.js'
 
 /**

@@ -3,7 +3,7 @@
  * server of this machine uses (kubeadm's manifest: stacked and external etcd alike), else by the member that runs here.
  */
 import { QuorateError } from '../../base/errors.js'
-import type { ChannelTls } from '../../storage/etcd/channel.js'
+import type { ChannelTls } from '../../base/node/grpc/channel.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 import { flagIn, ownMember } from './own-member.js'

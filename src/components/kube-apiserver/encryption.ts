@@ -9,7 +9,7 @@ import {
 import type { Health } from '../../apiserver/health.js'
 import { resourceOfKeys } from '../../apiserver/registry/store-keys.js'
 import type { Counter, Metrics } from '../../base/metrics.js'
-import { GrpcClient } from '../../base/node/grpc-client.js'
+import { GrpcClient } from '../../base/node/grpc/client.js'
 import { aesCbc, aesGcm, keyed, secretbox } from '../../storage/encryption/ciphers.js'
 import { encryptedStore } from '../../storage/encryption/encrypted-store.js'
 import { KmsProvider } from '../../storage/encryption/kms.js'

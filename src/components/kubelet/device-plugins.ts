@@ -6,11 +6,12 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { messageOf } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
-import { GrpcClient } from '../../base/node/grpc-client.js'
+import { GrpcClient } from '../../base/node/grpc/client.js'
 import { DeviceManager } from '../../kubelet/devices/device-manager.js'
 import { DevicePlugin } from '../../kubelet/devices/plugin.js'
 import { podDevicesMethods, type PodDevicesOptions } from '../../kubelet/devices/pod-devices.js'
-import { type GrpcServer, serveGrpc } from '../../storage/etcd-server/grpc-server.js'
+import type { GrpcServer } from '../../base/node/grpc/listen.js'
+import { serveUnary } from '../../base/node/grpc/unary-server.js'
 import type { HostedDeps } from '../../client/hosted.js'
 
 const checkpoint = 'kubelet_internal_checkpoint'
@@ -41,7 +42,7 @@ export function openDevicePlugins(rootDir: string, { clock, logger }: HostedDeps
       mkdirSync(directory, { recursive: true, mode: 0o750 })
       // Sockets of before: a plugin whose own has gone knows that there is a new kubelet.
       for (const name of readdirSync(directory)) if (name !== checkpoint) rmSync(join(directory, name), { recursive: true, force: true })
-      const register = async (request: Uint8Array) => {
+      const register = (request: Uint8Array) => {
         try {
           manager.register(request)
         } catch (error) {
@@ -50,15 +51,14 @@ export function openDevicePlugins(rootDir: string, { clock, logger }: HostedDeps
         }
         return nothing
       }
-      const registration = new Map([['/v1beta1.Registration/Register', { unary: register }]])
-      servers.push(await serveGrpc(registration, { path: join(directory, 'kubelet.sock') }))
+      const registration = new Map([['/v1beta1.Registration/Register', register]])
+      servers.push(await serveUnary(registration, join(directory, 'kubelet.sock')))
       const answers = podDevicesMethods({
         ...pods,
         devicesOf: (uid, container) => manager.devicesOf(uid, container),
         allocatable: () => manager.allocatable(),
       })
-      const methods = new Map([...answers].map(([path, answer]) => [path, { unary: async (request: Uint8Array) => answer(request) }]))
-      servers.push(await serveGrpc(methods, { path: join(rootDir, 'pod-resources/kubelet.sock') }))
+      servers.push(await serveUnary(answers, join(rootDir, 'pod-resources/kubelet.sock')))
     },
     async stop() {
       manager.stop()

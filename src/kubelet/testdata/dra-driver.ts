@@ -1,5 +1,6 @@
 import { bool, int, messageMap, nested, repeated, repeatedStrings, sparseMessage, string } from '../../base/proto-messages.js'
-import { type GrpcServer, serveGrpc } from '../../storage/etcd-server/grpc-server.js'
+import type { GrpcServer } from '../../base/node/grpc/listen.js'
+import { serveGrpc } from '../../base/node/grpc/server.js'
 
 const pluginInfo = sparseMessage({ type: string(1), name: string(2), endpoint: string(3), supportedVersions: repeatedStrings(4) })
 const status = sparseMessage({ registered: bool(1), error: string(2) })

@@ -4,9 +4,10 @@
  */
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import * as rpc from '../etcd/rpc.js'
-import { faultOf, faults, RpcFault } from './faults.js'
-import { requestBytesMax } from './grpc-server.js'
+import { grpcCode, RpcFault } from '../../base/node/grpc/status.js'
+import { faultOf, faults } from './faults.js'
 import type { KvService } from './kv.js'
+import { requestBytesMax } from './member.js'
 
 type Members = Record<string, unknown>
 /** What routes have in common: messages whose members are told from each other by their defaults alone. */
@@ -38,7 +39,7 @@ export function jsonGateway(kv: KvService, next: RequestListener): RequestListen
     const route = path.startsWith(root) ? routes.get(path.slice(root.length)) : undefined
     if (!route) return next(request, response)
     const answered =
-      request.method === 'POST' ? answerOf(route, request) : Promise.reject(new RpcFault(rpc.code.unimplemented, 'Method Not Allowed'))
+      request.method === 'POST' ? answerOf(route, request) : Promise.reject(new RpcFault(grpcCode.unimplemented, 'Method Not Allowed'))
     answered.then(
       (value) => send(response, 200, value),
       (error: unknown) => {
@@ -52,13 +53,13 @@ export function jsonGateway(kv: KvService, next: RequestListener): RequestListen
 
 /** HTTP's status for that of gRPC, where it is not 500. */
 const statuses: Readonly<Record<number, number>> = {
-  [rpc.code.invalidArgument]: 400,
-  [rpc.code.outOfRange]: 400,
-  [rpc.code.failedPrecondition]: 400,
-  [rpc.code.notFound]: 404,
-  [rpc.code.resourceExhausted]: 429,
-  [rpc.code.unimplemented]: 501,
-  [rpc.code.unavailable]: 503,
+  [grpcCode.invalidArgument]: 400,
+  [grpcCode.outOfRange]: 400,
+  [grpcCode.failedPrecondition]: 400,
+  [grpcCode.notFound]: 404,
+  [grpcCode.resourceExhausted]: 429,
+  [grpcCode.unimplemented]: 501,
+  [grpcCode.unavailable]: 503,
 }
 
 function send(response: ServerResponse, status: number, value: unknown): void {
@@ -88,10 +89,10 @@ function parse(text: string): object {
   try {
     value = JSON.parse(text)
   } catch (error) {
-    throw new RpcFault(rpc.code.invalidArgument, (error as Error).message)
+    throw new RpcFault(grpcCode.invalidArgument, (error as Error).message)
   }
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value
-  throw new RpcFault(rpc.code.invalidArgument, 'proto: syntax error: unexpected token')
+  throw new RpcFault(grpcCode.invalidArgument, 'proto: syntax error: unexpected token')
 }
 
 /** Members of a request by their names in JSON (rangeEnd or range_end); what is not known is passed over. */
@@ -112,7 +113,7 @@ function read(name: string, value: unknown, standard: unknown): unknown {
   if (chosen !== undefined) return chosen
   const isNumber = !(standard instanceof Uint8Array) && typeof standard !== 'boolean' && /^-?\d{1,19}$/.test(String(value))
   if (isNumber) return typeof standard === 'number' ? Number(value) : String(value)
-  throw new RpcFault(rpc.code.invalidArgument, `proto: invalid value for field ${name}: ${JSON.stringify(value)}`)
+  throw new RpcFault(grpcCode.invalidArgument, `proto: invalid value for field ${name}: ${JSON.stringify(value)}`)
 }
 
 /** A member of an answer; undefined where it is at its default. */

@@ -5,8 +5,7 @@ import type { Decoded, Encodable } from '../../base/proto-messages.js'
 import * as rpc from '../etcd/rpc.js'
 import type { Entry, LeaseId } from '../store.js'
 import { faultOf, faults } from './faults.js'
-import { requestBytesMax } from './grpc-server.js'
-import { headerOf, type Member } from './member.js'
+import { headerOf, type Member, requestBytesMax } from './member.js'
 import { keyValueOf, rangeOf } from './ranges.js'
 
 type RangeRequest = Decoded<typeof rpc.rangeRequest>

@@ -1,7 +1,7 @@
 /** etcd's Lease service. */
 import * as rpc from '../etcd/rpc.js'
 import { faults } from './faults.js'
-import type { Call, CallHandlers } from './grpc-server.js'
+import type { Call, CallHandlers } from '../../base/node/grpc/server.js'
 import { headerOf, type Member } from './member.js'
 import { keyOf } from './ranges.js'
 

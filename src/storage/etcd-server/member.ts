@@ -14,6 +14,8 @@ export interface Member {
 export const apiVersion = '3.5.21'
 /** There are no elections here: one term for ever. */
 export const raftTerm = 2
+/** The default of etcd's --max-request-bytes. */
+export const requestBytesMax = 1.5 * 2 ** 20
 
 export function headerOf({ engine, clusterId, memberId }: Member, revision = engine.durableRevision) {
   return { clusterId, memberId, revision, raftTerm }

@@ -5,9 +5,8 @@ import type { Subscription } from '../engine/watch-hub.js'
 import type { Decoded, Encodable } from '../../base/proto-messages.js'
 import * as rpc from '../etcd/rpc.js'
 import { type Batch, CompactedError, type StoreEvent } from '../store.js'
-import type { Call, CallHandlers } from './grpc-server.js'
-import { requestBytesMax } from './grpc-server.js'
-import { headerOf, type Member } from './member.js'
+import type { Call, CallHandlers } from '../../base/node/grpc/server.js'
+import { headerOf, type Member, requestBytesMax } from './member.js'
 import { keyOf, keyValueOf, rangeOf } from './ranges.js'
 
 type Create = Decoded<typeof rpc.watchCreateRequest>

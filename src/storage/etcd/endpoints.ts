@@ -6,8 +6,9 @@ import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { answersTcp } from '../../base/node/tcp-answer.js'
 import type { Logger } from '../../base/logger.js'
-import { Channel, type ChannelTls, RpcError, type Stream, type StreamHandlers } from './channel.js'
-import { code, methods, rangeRequest } from './rpc.js'
+import { Channel, type ChannelTls, RpcError, type Stream, type StreamHandlers } from '../../base/node/grpc/channel.js'
+import { grpcCode } from '../../base/node/grpc/status.js'
+import { methods, rangeRequest } from './rpc.js'
 
 export interface EndpointsOptions {
   readonly endpoints: readonly string[]
@@ -157,7 +158,7 @@ export class Endpoints {
     const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || (protocol === 'https:' ? 443 : 80) }
     const isThere = await answersTcp(address, silenceMs, this.#clock)
     this.#doubted.delete(channel)
-    if (!isThere) this.#leave(channel, new RpcError(code.unavailable, 'its machine does not answer', true))
+    if (!isThere) this.#leave(channel, new RpcError(grpcCode.unavailable, 'its machine does not answer', true))
   }
 
   #channel(): Channel {
@@ -183,7 +184,7 @@ export class Endpoints {
 
 /** Of the member, not of the request: another member may do better. */
 function isMemberTrouble({ code: status, message }: RpcError): boolean {
-  if (status === code.unavailable || status === code.deadlineExceeded || status === code.internal) return true
-  if (status === code.unknown) return /server (is )?stopp|shutting down|raft: stopped|proposal dropped/.test(message)
-  return status === code.cancelled && /server|closed|connection/.test(message)
+  if (status === grpcCode.unavailable || status === grpcCode.deadlineExceeded || status === grpcCode.internal) return true
+  if (status === grpcCode.unknown) return /server (is )?stopp|shutting down|raft: stopped|proposal dropped/.test(message)
+  return status === grpcCode.cancelled && /server|closed|connection/.test(message)
 }

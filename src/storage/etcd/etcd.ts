@@ -22,7 +22,8 @@ import {
   type Store,
   StoreUnavailableError,
 } from '../store.js'
-import { type ChannelTls, RpcError } from './channel.js'
+import { type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
+import { grpcCode } from '../../base/node/grpc/status.js'
 import { type CallOptions, Endpoints } from './endpoints.js'
 import { afterKey, keyBytes, rangeEnd } from './keys.js'
 import type { Message } from '../../base/proto-messages.js'
@@ -277,16 +278,16 @@ class EtcdStore implements Store {
 
   #errorOf(error: RpcError, { repeatable }: CallOptions, at: number): Error {
     const { message } = error
-    if (error.code === rpc.code.outOfRange && message.includes('compacted')) return new CompactedError(at)
-    if (error.code === rpc.code.outOfRange && message.includes('future revision')) return new FutureRevisionError(this.#seen)
-    if (error.code === rpc.code.invalidArgument && message.includes('too large')) {
+    if (error.code === grpcCode.outOfRange && message.includes('compacted')) return new CompactedError(at)
+    if (error.code === grpcCode.outOfRange && message.includes('future revision')) return new FutureRevisionError(this.#seen)
+    if (error.code === grpcCode.invalidArgument && message.includes('too large')) {
       return new QuorateError('RequestTooLarge', `the store refuses the object: ${message}`, {
         remedy: "Store less in one object, or raise etcd's --max-request-bytes.",
         cause: error,
       })
     }
     const refused = /no leader|proposal dropped|too many requests|database space exceeded/.test(message)
-    const isStores = [rpc.code.unavailable, rpc.code.deadlineExceeded, rpc.code.resourceExhausted, rpc.code.internal, rpc.code.cancelled]
+    const isStores = [grpcCode.unavailable, grpcCode.deadlineExceeded, grpcCode.resourceExhausted, grpcCode.internal, grpcCode.cancelled]
     if (isStores.some((each) => each === error.code))
       return new StoreUnavailableError(`etcd does not answer: ${message}`, {
         unknownOutcome: !repeatable && error.sent && !refused,

@@ -1,6 +1,7 @@
 /** One member of a real etcd cluster, asked for itself: nobody else answers in its place, and nothing is tried again. */
 import type { Clock } from '../../base/clock.js'
-import { Channel, type ChannelTls, RpcError } from './channel.js'
+import { Channel, type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
+import { grpcCode } from '../../base/node/grpc/status.js'
 import { type EtcdMember, shownMember } from './members.js'
 import * as rpc from './rpc.js'
 
@@ -98,7 +99,7 @@ export class MemberClient {
     try {
       await this.#channel.unary(rpc.methods.compact, request, wholeDatabaseTimeoutMs)
     } catch (error) {
-      const isForgotten = error instanceof RpcError && error.code === rpc.code.outOfRange && error.message.includes('compacted')
+      const isForgotten = error instanceof RpcError && error.code === grpcCode.outOfRange && error.message.includes('compacted')
       if (!isForgotten) throw error
     }
   }

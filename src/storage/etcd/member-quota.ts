@@ -1,7 +1,7 @@
 /** The bound of a member's database, by the metrics of its client port: before 3.6 its status does not say. */
 import { request as requestHttp } from 'node:http'
 import { request as requestHttps } from 'node:https'
-import type { ChannelTls } from './channel.js'
+import type { ChannelTls } from '../../base/node/grpc/channel.js'
 
 const answerBytesMax = 4 * 2 ** 20
 

@@ -1,7 +1,7 @@
 /** The members of a real etcd cluster: who they are, one more, one less. A change needs the quorum of those that are there. */
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
-import type { ChannelTls } from './channel.js'
+import type { ChannelTls } from '../../base/node/grpc/channel.js'
 import { Endpoints } from './endpoints.js'
 import type { Decoded } from '../../base/proto-messages.js'
 import { type member, memberAddRequest, memberAddResponse, memberIdRequest, memberListResponse, methods, statusRequest } from './rpc.js'

@@ -202,19 +202,3 @@ export const methods = {
   memberPromote: '/etcdserverpb.Cluster/MemberPromote',
   memberRemove: '/etcdserverpb.Cluster/MemberRemove',
 } as const
-
-/** gRPC's status codes that etcd uses. */
-export const code = {
-  ok: 0,
-  cancelled: 1,
-  unknown: 2,
-  invalidArgument: 3,
-  deadlineExceeded: 4,
-  notFound: 5,
-  failedPrecondition: 9,
-  resourceExhausted: 8,
-  outOfRange: 11,
-  unimplemented: 12,
-  internal: 13,
-  unavailable: 14,
-} as const

@@ -1,7 +1,7 @@
 /** gRPC's length-prefixed messages: chunk boundaries do not matter, and the messages are exactly the bytes that came in. */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { frameMessage, MessageError, MessageReader } from '../../../src/base/node/grpc-framing.js'
+import { frameMessage, MessageError, MessageReader } from '../../../src/base/node/grpc/framing.js'
 import { concatenated } from '../arbitraries.js'
 import { attempt, chunksOf, rejected, type Target } from '../target.js'
 

@@ -1,8 +1,9 @@
 import { join } from 'node:path'
-import { GrpcClient } from '../../../base/node/grpc-client.js'
+import { GrpcClient } from '../../../base/node/grpc/client.js'
 import { ProtoReader, ProtoWriter, wire } from '../../../base/protowire.js'
 import { realClock } from '../../../base/real-clock.js'
-import { type GrpcServer, serveGrpc } from '../../../storage/etcd-server/grpc-server.js'
+import type { GrpcServer } from '../../../base/node/grpc/listen.js'
+import { serveGrpc } from '../../../base/node/grpc/server.js'
 
 /** A device plugin of tests: devices that are only names, each shown to its container by a variable and a device file. */
 export class FakeDevicePlugin {

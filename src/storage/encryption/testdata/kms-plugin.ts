@@ -1,5 +1,6 @@
 /** A KMS v2 plugin of tests, on a Unix socket: what it encrypts it turns round, and it says under which key. */
-import { type GrpcServer, serveGrpc } from '../../etcd-server/grpc-server.js'
+import type { GrpcServer } from '../../../base/node/grpc/listen.js'
+import { serveGrpc } from '../../../base/node/grpc/server.js'
 import { readFields, writeFields } from '../kms-messages.js'
 
 export class KmsPlugin {

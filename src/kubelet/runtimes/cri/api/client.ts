@@ -1,6 +1,6 @@
 /** A container runtime, by its CRI v1 socket. Every call has upstream's deadline: two minutes, and what the work itself may take. */
 import type { Clock } from '../../../../base/clock.js'
-import { GrpcClient } from '../../../../base/node/grpc-client.js'
+import { GrpcClient } from '../../../../base/node/grpc/client.js'
 import type { Message } from '../../../../base/proto-messages.js'
 import * as cri from './messages.js'
 import type {

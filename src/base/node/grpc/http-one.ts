@@ -1,4 +1,4 @@
-/** One port for gRPC, which is HTTP/2, and for what comes over HTTP/1.1: the member's pages and changes of protocol. */
+/** Shares one port between gRPC, which uses HTTP/2, and HTTP/1.1 requests and upgrades. */
 import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http'
 import type { Http2Server } from 'node:http2'
 import { createServer as createPlainServer, type Server, type Socket } from 'node:net'
@@ -8,11 +8,11 @@ export interface HttpOne {
   readonly upgrade: (message: IncomingMessage, socket: Socket) => void
 }
 
-/** What every HTTP/2 connection begins with (RFC 9113, 3.4); no method of HTTP/1.1 does. */
+/** Every HTTP/2 connection starts with these bytes (RFC 9113, 3.4), and no HTTP/1.1 request does. */
 const preface = Buffer.from('PRI ')
 
-/** Without TLS nothing says beforehand what a connection will speak: its first bytes do. */
-export function doorOf(http2: Http2Server, { request, upgrade }: HttpOne): Server {
+/** Without TLS, the first bytes of a connection identify its protocol. */
+export function sharedPlaintextServer(http2: Http2Server, { request, upgrade }: HttpOne): Server {
   const http = createServer(request)
   http.on('upgrade', (message, socket) => upgrade(message, socket as Socket))
   return createPlainServer((socket) => {
@@ -27,12 +27,12 @@ export function doorOf(http2: Http2Server, { request, upgrade }: HttpOne): Serve
   })
 }
 
-/** With TLS the two are told apart by ALPN. */
+/** With TLS, ALPN selects the protocol. */
 export function serveHttpOne(server: Http2Server, { request, upgrade }: HttpOne): Http2Server {
   server.on('request', (message, response) =>
     request(message as unknown as IncomingMessage, response as unknown as ServerResponse & { req: IncomingMessage }),
   )
-  // Whoever listens for requests is also told of every HTTP/2 stream as one: those are gRPC's.
+  // Adding a request listener makes Node report every HTTP/2 stream as a request too, but those streams belong to gRPC.
   server.removeAllListeners('stream')
   server.on('upgrade', (message: IncomingMessage, socket: Socket) => upgrade(message, socket))
   return server

@@ -1,15 +1,16 @@
 /**
- * gRPC to one endpoint over an HTTP/2 session of node: unary calls and streams of raw message bytes. It connects on first use and
- * again after a loss; it retries nothing. Every failure is an RpcError that says whether the request can have been carried out.
+ * Quorate's own gRPC client, for etcd. It sends raw message bytes to one endpoint, connects on first use and again after a failure, and
+ * never retries a call. Every failure is an RpcError that reports whether the request may have been applied.
+ * bench/grpc.bench.ts compares it with @grpc/grpc-js, which all other callers use (`client.ts`).
  */
 import { constants, type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2'
-import type { Cancel, Clock } from '../../base/clock.js'
-import { messageOf } from '../../base/errors.js'
-import { connectHttp2 } from '../../base/node/http2-connect.js'
-import { keepAlive } from '../../base/node/http2-keep-alive.js'
-import { trustingEach } from '../../base/node/trust.js'
-import { frameMessage, MessageReader } from '../../base/node/grpc-framing.js'
-import { code } from './rpc.js'
+import type { Cancel, Clock } from '../../clock.js'
+import { messageOf } from '../../errors.js'
+import { connectHttp2 } from '../http2-connect.js'
+import { keepAlive } from '../http2-keep-alive.js'
+import { trustingEach } from '../trust.js'
+import { frameMessage, MessageReader } from './framing.js'
+import { grpcCode } from './status.js'
 
 export interface ChannelTls {
   readonly ca?: string
@@ -22,11 +23,11 @@ export interface ChannelOptions {
   readonly url: string
   readonly tls?: ChannelTls
   readonly clock: Clock
-  /** Default 2 s: for who has other members to go to. */
+  /** Defaults to 2 seconds, which suits a caller that can try other members. */
   readonly connectTimeoutMs?: number
 }
 
-/** The answer of the peer, or the channel's own verdict, in gRPC's terms. */
+/** The status that the server returned, or a failure of the channel with a matching gRPC code. */
 export class RpcError extends Error {
   override readonly name = 'RpcError'
   constructor(
@@ -41,19 +42,19 @@ export class RpcError extends Error {
 
 export interface UnaryOptions {
   readonly metadata?: Readonly<Record<string, string>>
-  /** Ends the call as `cancelled`; what has become of the request is then not known. */
+  /** Cancels the call. The outcome of the request is then unknown. */
   readonly signal?: AbortSignal | undefined
 }
 
 export interface StreamHandlers {
   message(bytes: Buffer): void
-  /** Called once; undefined: the peer ended the stream with status OK. */
+  /** Called once. The error is undefined if the server ended the stream with the status OK. */
   end(error: RpcError | undefined): void
 }
 
 export interface Stream {
   send(bytes: Uint8Array): void
-  /** Nothing more is sent; answers go on. */
+  /** Stops sending. Responses continue to arrive. */
   end(): void
   close(): void
 }
@@ -85,7 +86,7 @@ export class Channel {
         cancel()
         signal?.removeEventListener('abort', onAbort)
         if (error) reject(error)
-        else if (answer === undefined) reject(new RpcError(code.internal, 'the answer has no message', true))
+        else if (answer === undefined) reject(new RpcError(grpcCode.internal, 'the response has no message', true))
         else resolve(answer)
       }
       const stream = openStream(session, path, metadata, { message: (bytes) => (answer = bytes), end: finish })
@@ -94,11 +95,11 @@ export class Channel {
         finish(error)
         stream.close(constants.NGHTTP2_CANCEL)
       }
-      const onAbort = () => giveUp(new RpcError(code.cancelled, 'the call was given up', true))
+      const onAbort = () => giveUp(new RpcError(grpcCode.cancelled, 'the call was canceled', true))
       signal?.addEventListener('abort', onAbort)
       const cancel = this.#options.clock.timer(timeoutMs, () =>
-        // When it was this process that was busy for so long, the answer is there already: let it be read first.
-        setImmediate(() => giveUp(new RpcError(code.deadlineExceeded, `no answer within ${Math.round(timeoutMs)} ms`, true))),
+        // If this process was busy for that long, the response may have arrived already. Read it first.
+        setImmediate(() => giveUp(new RpcError(grpcCode.deadlineExceeded, `no response within ${Math.round(timeoutMs)} ms`, true))),
       )
       stream.end(frameMessage(request))
     })
@@ -114,12 +115,12 @@ export class Channel {
     }
   }
 
-  /** Drops the connection and everything under way on it; the next call connects anew. */
+  /** Drops the connection and its calls. The next call reconnects. */
   reset(): void {
     const session = this.#session
     this.#session = undefined
     session?.then(
-      // Not from within its own callbacks: node's HTTP/2 does not survive that.
+      // Node's HTTP/2 crashes if a session is destroyed inside one of its own callbacks.
       (each) => setImmediate(() => each.destroy()),
       () => undefined,
     )
@@ -131,7 +132,7 @@ export class Channel {
   }
 
   #connected(): Promise<ClientHttp2Session> {
-    if (this.#closed) return Promise.reject(new RpcError(code.cancelled, 'the channel was closed', false))
+    if (this.#closed) return Promise.reject(new RpcError(grpcCode.cancelled, 'the channel was closed', false))
     if (this.#session) return this.#session
     const session = openSession(this.#options, () => {
       if (this.#session === session) this.#session = undefined
@@ -174,7 +175,7 @@ function openSession(
       cancelConnect()
       cancelPing()
       onClose()
-      reject(new RpcError(code.unavailable, `${url}: ${cause}`, false))
+      reject(new RpcError(grpcCode.unavailable, `${url}: ${cause}`, false))
     })
   })
 }
@@ -197,13 +198,13 @@ function openStream(
     })
   } catch (error) {
     // The session has ended, or was told to end, since it was handed out.
-    throw new RpcError(code.unavailable, messageOf(error), false)
+    throw new RpcError(grpcCode.unavailable, messageOf(error), false)
   }
   const reader = new MessageReader()
   let status: IncomingHttpHeaders = {}
   let failure: Error | undefined
   stream.on('response', (headers) => {
-    // An answer without messages may have its status here.
+    // A response without messages may have its status here.
     if (headers['grpc-status'] !== undefined || headers[':status'] !== 200) status = headers
   })
   stream.on('trailers', (headers) => {
@@ -227,9 +228,10 @@ function verdict(status: IncomingHttpHeaders, failure: Error | undefined, stream
   const grpc = status['grpc-status']
   if (grpc === '0') return undefined
   if (typeof grpc === 'string') return new RpcError(Number(grpc), messageText(status['grpc-message']), true)
-  if (status[':status'] !== undefined) return new RpcError(code.unavailable, `the peer answers HTTP ${status[':status']}: no gRPC`, true)
+  if (status[':status'] !== undefined)
+    return new RpcError(grpcCode.unavailable, `expected a gRPC response, but received HTTP ${status[':status']}`, true)
   const refused = stream.rstCode === constants.NGHTTP2_REFUSED_STREAM
-  return new RpcError(code.unavailable, failure?.message ?? 'the connection was lost', !refused)
+  return new RpcError(grpcCode.unavailable, failure?.message ?? 'the connection was lost', !refused)
 }
 
 /** grpc-message is percent-encoded. */
