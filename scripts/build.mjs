@@ -25,7 +25,8 @@ export const bundling = {
   platform: 'node',
   target: 'node20',
   // lmdb loads a prebuilt binary beside its own files, so it stays a dependency.
-  external: ['lmdb'],
+  // @grpc/grpc-js requires @grpc/proto-loader only for services that Quorate does not use (channelz and ORCA).
+  external: ['lmdb', '@grpc/proto-loader'],
   define: { 'process.env.QUORATE_VERSION': JSON.stringify(version) },
   plugins: [jsonAsText],
   sourcemap: 'linked',
