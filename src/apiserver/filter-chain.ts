@@ -1,4 +1,7 @@
-/** What every request goes through before it is served: who asks, may there be one more, may they do that. */
+/**
+ * Runs the checks that come before a request is served: authentication, impersonation, API Priority and Fairness, and authorization. The
+ * chain also applies the request timeout and records audit events and request metrics.
+ */
 import type { Cancel, Clock } from '../base/clock.js'
 import { Deadlines } from '../base/deadlines.js'
 import { parseDurationMs } from '../base/duration.js'
@@ -78,7 +81,7 @@ export class FilterChain {
     const { metrics, flowControl } = deps
     this.#measures = new RequestMetrics(metrics, deps.clock)
     this.#deadlines = new Deadlines(deps.clock, deps.requestTimeoutMs)
-    metrics.gaugeOf('apiserver_current_inflight_requests', 'Requests that are being served now.', ['request_kind'], () => [
+    metrics.gaugeOf('apiserver_current_inflight_requests', 'Number of requests in progress, by request kind.', ['request_kind'], () => [
       [['mutating'], flowControl.counts.mutating],
       [['readOnly'], flowControl.counts.readOnly],
     ])

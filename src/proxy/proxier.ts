@@ -1,7 +1,7 @@
 /**
- * Keeps a node's rules equal to the cluster's Services and EndpointSlices. The first sync replaces the table as a whole, in one
- * transaction, so that packets go on while a proxy restarts; every later one writes the difference. After a failure, or when the
- * table is found gone, the whole is written anew.
+ * Keeps a node's nftables rules in sync with the cluster's Services and EndpointSlices. The first sync replaces the whole table in one
+ * transaction, so traffic keeps flowing while kube-proxy restarts. Later syncs write only the changes. The whole table is written again
+ * after a failed sync, or if the table has been deleted.
  */
 import type { IpFamily } from '../api/ip.js'
 import type { KubeObject } from '../api/object.js'
@@ -238,7 +238,7 @@ export class Proxier {
       metrics.conntrackDeleted.inc([rules.family], await deleteStaleFlows(this.#run, rules.family, live, nodeIps))
       metrics.conntrackSyncs.observe([rules.family], (clock.monotonic() - startedMs) / 1000)
     } catch (error) {
-      logger.error('Stale connections could not be deleted', { family: rules.family, error: messageOf(error) })
+      logger.error('Failed to delete stale conntrack entries', { family: rules.family, error: messageOf(error) })
     }
   }
 
@@ -250,7 +250,7 @@ export class Proxier {
       try {
         await this.#run('nft', ['list', 'chain', dialectOf(family).ip, tableName, 'services'])
       } catch (error) {
-        logger.warn('The table is gone, writing it anew', { family, error: messageOf(error) })
+        logger.warn('Cannot find the nftables table, recreating it', { family, error: messageOf(error) })
         this.#replace = true
         this.#changed()
         return
