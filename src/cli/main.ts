@@ -4,7 +4,7 @@
  */
 import { setMaxListeners } from 'node:events'
 import { CommanderError } from 'commander'
-import { QuorateError } from '../base/errors.js'
+import { messageOf, QuorateError } from '../base/errors.js'
 import { plainBooleans } from './boolean-flags.js'
 import { verbosityOf } from './component-command.js'
 import { createProgram } from './program.js'
@@ -28,6 +28,10 @@ const stackVerbosity = 5
 const usageCodes = new Set(['BadConfig', 'BadFlag', 'BadUsage', 'TargetAmbiguous', 'TargetUnknown'])
 
 const program = createProgram()
+let wantsJson = false
+program.hook('preAction', (_, command) => {
+  wantsJson = command.opts().output === 'json'
+})
 program.parseAsync(plainBooleans(program, process.argv.slice(2)), { from: 'user' }).catch((error: unknown) => {
   if (error instanceof CommanderError) {
     // Commander has already printed the usage error or the requested help.
@@ -37,5 +41,12 @@ program.parseAsync(plainBooleans(program, process.argv.slice(2)), { from: 'user'
   console.error(`quorate: ${errorText(error)}`)
   if (error instanceof QuorateError && error.remedy) console.error(error.remedy)
   if (error instanceof Error && verbosityOf(process.argv) >= stackVerbosity) console.error(error.stack)
+  if (wantsJson) console.error(errorJson(error))
   process.exitCode ||= error instanceof QuorateError && usageCodes.has(error.code) ? 2 : 1
 })
+
+/** Returns the line from which a script reads the error code. It goes to stderr, so stdout holds only results. */
+function errorJson(error: unknown): string {
+  const { code, remedy } = error instanceof QuorateError ? error : { code: 'Failed', remedy: undefined }
+  return JSON.stringify({ error: { code, message: messageOf(error), remedy } })
+}

@@ -156,14 +156,16 @@ export async function nodesReady(
   if (!done()) throw notReady(state, waiting.size > 0 ? waiting : unmarked)
 }
 
-function notReady({ name }: ClusterState, waiting: ReadonlySet<string>): QuorateError {
+function notReady({ name, workers }: ClusterState, waiting: ReadonlySet<string>): QuorateError {
+  const [first = 'cp-1'] = waiting
+  const kubelet = workers.some((worker) => worker.name === first) ? 'fleet' : `kubelet/${first}`
   const nodes = waiting.size === 1 ? '1 node' : `${waiting.size} nodes`
   const some = [...waiting].slice(0, 5).join(', ')
   return new QuorateError(
     'NotReady',
     `timed out waiting for ${nodes} of cluster "${name}" to be Ready: ${some}${waiting.size > 5 ? ', ...' : ''}`,
     {
-      remedy: `The cluster is still running. To find the cause, run \`quorate status ${name}\` and \`${commandOn(name, `logs kubelet/${[...waiting][0] ?? 'cp-1'}`)}\`.`,
+      remedy: `The cluster is still running. To find the cause, run \`quorate status ${name}\` and \`${commandOn(name, `logs ${kubelet}`)}\`.`,
     },
   )
 }

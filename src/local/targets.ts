@@ -38,9 +38,9 @@ export function parseTarget(state: ClusterState, text: string): Target {
 
 function unknown(state: ClusterState, text: string): QuorateError {
   const nodes = state.controlPlanes.map(({ name }) => name)
-  const { length } = state.workers
-  const workers = length > 3 ? [`worker-1 to worker-${length}`] : state.workers.map(({ name }) => name)
-  const own = [...processNames(state).filter((name) => !nodes.includes(name))]
+  const names = state.workers.map(({ name }) => name)
+  const workers = names.length > 3 ? [`${names[0]} to ${names.at(-1)}`] : names
+  const own = processNames(state).filter((name) => !nodes.includes(name))
   return new QuorateError('TargetUnknown', `cluster "${state.name}" has no node, component or process named ${JSON.stringify(text)}`, {
     remedy:
       `Specify one of these targets:\n  Nodes: ${[...nodes, ...workers].join(', ')}\n` +

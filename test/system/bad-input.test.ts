@@ -37,6 +37,16 @@ describe('the command', () => {
     expect(code).toBe(1)
     expect(stderr).toContain('nowhere')
   })
+
+  it('ends its error output with the error code if it was asked for JSON', async () => {
+    const env = { QUORATE_HOME: '/tmp/quorate-no-such-home' }
+    const { code, stdout, stderr } = await quorate(['status', 'nowhere', '-o', 'json'], env)
+    expect({ code, stdout }).toEqual({ code: 1, stdout: '' })
+    expect(JSON.parse(stderr.trimEnd().split('\n').at(-1) ?? '')).toEqual({
+      error: { code: 'ClusterUnknown', message: 'cluster "nowhere" does not exist', remedy: expect.stringContaining('quorate up nowhere') },
+    })
+    expect((await quorate(['status', 'nowhere'], env)).stderr).not.toContain('ClusterUnknown')
+  })
 })
 
 describe.skipIf(!isOnPath('kubectl'))('a cluster (skipped without kubectl)', () => {
