@@ -1,37 +1,39 @@
 /**
- * What the doctor knows: checks, each about one way in which clusters fail. A check reads the cluster and says what it finds; it changes
- * nothing. Which finding is the root cause of which other is worked out from `because` (diagnose.ts).
+ * The contract for the doctor's checks. A check detects one way in which clusters fail. It is read-only and independent of other checks:
+ * it names the objects that could explain a finding in `because`, and diagnose.ts uses those links to find the root causes.
  */
 import type { ClusterView } from './cluster-view.js'
 import type { Subject } from './subject.js'
 
+/** The part of the cluster that a check covers. */
 export type Area = 'application' | 'control-plane' | 'network' | 'node' | 'storage'
 
-/** `C`: what it reads. Most read the cluster through its API; those of host/ read a machine, for when the API does not answer. */
+/** A check that reads from `C`. Most checks read the Kubernetes API. Those in host/ inspect local hosts and work while the API is down. */
 export interface Check<C = ClusterView> {
-  /** Stable, for scripts: "image-pull". */
+  /** An identifier such as "image-pull". Scripts depend on it, so it must not change. */
   readonly id: string
   readonly area: Area
-  /** What it looks for, as `quorate doctor --list` says it. */
+  /** A noun phrase for the problems that the check detects. `quorate doctor --list` prints it. */
   readonly title: string
   run(context: C): Promise<readonly Finding[]>
 }
 
+/** One problem that a check has detected. */
 export interface Finding {
-  /** One sentence with names and values, without a full stop: "image nginx:1.99 of Deployment shop/web is not found". */
+  /** One sentence with names and values, and no final period: "Deployment shop/web has 0 of 2 replicas ready". */
   readonly cause: string
-  /** The objects that this is about; what else is wrong may be put down to it through them. */
+  /** The affected objects. This finding explains any other finding that lists one of them in `because`. */
   readonly about: readonly Subject[]
-  /** Objects whose own trouble explains this finding, where there is any: of a Deployment its pods, of a pod its node. */
+  /** The objects whose problems would explain this finding, such as a Deployment's pods or a pod's node. */
   readonly because?: readonly Subject[]
-  /** What was seen, each a line: statuses, events, last lines of a log. */
+  /** The supporting observations, one line each: statuses, events and log lines. */
   readonly evidence: readonly string[]
-  /** The next step, as a sentence; with the command where there is one. */
+  /** The next step as a full sentence, followed by a command if one helps. Build a command that contains values with the `sh` template. */
   readonly remedy: string
-  /** "likely": what was seen may have another reason. Default "certain". */
+  /** Set to "likely" if the evidence could have another explanation. Defaults to "certain". */
   readonly confidence?: 'certain' | 'likely'
-  /** Harmless by itself: told only where something else follows from it, such as a Service without pods that a log complains about. */
+  /** Marks a finding that is reported only if it explains another one, such as a Service without pods that a client fails to reach. */
   readonly isLatent?: true
-  /** Nothing fails yet, but it will, or one loss is enough. Default: it fails now. */
+  /** Marks a problem that has not caused a failure yet, such as an expiring certificate. Risks do not affect the exit code. */
   readonly isRisk?: true
 }

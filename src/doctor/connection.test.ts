@@ -41,21 +41,23 @@ test('each way in which a server cannot be reached has its own name', async () =
   expect(await causeOf(closed)).toMatch(/^127\.0\.0\.1:\d+ closes every connection$/)
   const gone = servers.pop()
   await new Promise((resolve) => gone?.close(resolve))
-  expect(await causeOf(closed)).toMatch(/^nothing listens at 127\.0\.0\.1:\d+$/)
-  expect(await causeOf('https://api.invalid:6443')).toBe('the name api.invalid of the API server does not resolve')
+  expect(await causeOf(closed)).toMatch(/^nothing is listening at 127\.0\.0\.1:\d+$/)
+  expect(await causeOf('https://api.invalid:6443')).toBe("the API server's hostname api.invalid does not resolve")
 })
 
 test('a server that is not the right one is told from one that is late', async () => {
   const good = await serve(await leafOf({ nowMs }))
-  expect(await causeOf(good)).toContain('takes connections, but does not answer')
-  expect(await causeOf(good, { ca: otherCa.cert })).toContain('belongs to another cluster than the kubeconfig')
+  expect(await causeOf(good)).toContain('accepts connections but does not respond')
+  expect(await causeOf(good, { ca: otherCa.cert })).toContain(
+    'belongs to a different cluster: its certificate is not signed by the CA in the kubeconfig',
+  )
   expect(await causeOf(await serve(await leafOf({ nowMs: nowMs - 2 * yearMs })))).toContain('serving certificate')
   expect(await causeOf(await serve(await leafOf({ nowMs, ipAddresses: ['192.0.2.7'] })))).toContain(
-    'the certificate of the API server is not for',
+    "the API server's certificate is not valid for",
   )
 })
 
 test('a client certificate that has expired is the cause, whatever the server does', async () => {
   const { cert } = await createLeaf(ca, { commonName: 'admin', usages: ['client'], nowMs: nowMs - 2 * yearMs })
-  expect(await causeOf('https://127.0.0.1:1', { cert })).toBe('the client certificate of the kubeconfig has expired')
+  expect(await causeOf('https://127.0.0.1:1', { cert })).toBe('the client certificate in the kubeconfig has expired')
 })

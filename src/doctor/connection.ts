@@ -27,7 +27,7 @@ export interface Connection {
 export const connection: Check<Connection> = {
   id: 'connection',
   area: 'control-plane',
-  title: 'whether the API server can be reached, and is the right one',
+  title: 'an API server that is unreachable or belongs to a different cluster',
   async run(asked) {
     const { cause, remedy, evidence } = await whatFails(asked)
     return [
@@ -51,29 +51,29 @@ export const notAnApiServer: Check<{ readonly server: string; readonly status: n
       cause: `no API server responds at ${server}`,
       about: [],
       evidence: [`GET /api returned HTTP ${status}${status === 200 ? ' without JSON' : ''}`],
-      remedy: "Check the scheme, port and path of the kubeconfig's server, and any proxy or front end on the way to it.",
+      remedy: 'Check the scheme, port and path of the server URL in the kubeconfig, and any proxy in front of the API server.',
     },
   ],
 }
 
-type Fault = Pick<Finding, 'cause' | 'remedy'> & { readonly evidence: string }
+type Problem = Pick<Finding, 'cause' | 'remedy'> & { readonly evidence: string }
 
-async function whatFails(asked: Connection): Promise<Fault> {
+async function whatFails(asked: Connection): Promise<Problem> {
   const url = new URL(asked.server)
   const { cert, key } = asked.credentials?.latest?.cert ? asked.credentials.latest : asked
   const untilMs = cert ? notAfterMsOf(cert) : undefined
   if (untilMs !== undefined && untilMs <= asked.nowMs)
     return {
-      cause: 'the client certificate of the kubeconfig has expired',
-      evidence: `valid until ${new Date(untilMs).toISOString()}`,
-      remedy: 'Take a new kubeconfig: /etc/kubernetes/admin.conf of a control plane, after its certificates are renewed.',
+      cause: 'the client certificate in the kubeconfig has expired',
+      evidence: `expired at ${new Date(untilMs).toISOString()}`,
+      remedy: 'Renew the certificates on a control plane node, then copy a new kubeconfig from /etc/kubernetes/admin.conf on that node.',
     }
   let dial: Dial
   try {
     dial = dialer({ url, proxy: asked.proxy, tls: { ...asked, cert, key }, clock: realClock() })
   } catch (error) {
     return {
-      cause: 'the client certificate and key of the kubeconfig cannot be used',
+      cause: 'the client certificate and key in the kubeconfig cannot be used',
       evidence: messageOf(error),
       remedy: 'Check that the key belongs to the certificate and is not encrypted, or get a new kubeconfig.',
     }
@@ -83,17 +83,18 @@ async function whatFails(asked: Connection): Promise<Fault> {
     socket.destroy()
     return hanging(url)
   } catch (error) {
-    return error instanceof ProxyError ? proxyFault(error, url) : faultOf(error as WireError, url, asked)
+    return error instanceof ProxyError ? proxyProblem(error, url) : problemOf(error as WireError, url, asked)
   }
 }
 
-const hanging = ({ host, protocol }: URL): Fault => ({
-  cause: `the API server at ${host} takes connections, but does not answer`,
-  evidence: `${protocol === 'https:' ? 'the TLS handshake' : 'the connection'} succeeds, requests time out`,
-  remedy: 'Look at its store and its load: a kube-apiserver that waits for etcd hangs so. Its log is on the control plane: /var/log/pods.',
+const hanging = ({ host, protocol }: URL): Problem => ({
+  cause: `the API server at ${host} accepts connections but does not respond`,
+  evidence: `${protocol === 'https:' ? 'the TLS handshake' : 'the connection'} succeeds, but requests time out`,
+  remedy:
+    'Check whether etcd is healthy and whether the API server is overloaded. Its log is under /var/log/pods on the control plane node.',
 })
 
-const proxyFault = ({ message }: ProxyError, { host, hostname }: URL): Fault => ({
+const proxyProblem = ({ message }: ProxyError, { host, hostname }: URL): Problem => ({
   cause: `the API server at ${host} cannot be reached through the proxy`,
   evidence: message,
   remedy: `Check the proxy's address and credentials in the kubeconfig's proxy-url or in HTTPS_PROXY. To bypass HTTPS_PROXY, add ${hostname} to NO_PROXY.`,
@@ -104,44 +105,45 @@ interface WireError {
   readonly message: string
 }
 
-function faultOf({ code = '', message }: WireError, url: URL, { ca }: Connection): Fault {
+function problemOf({ code = '', message }: WireError, url: URL, { ca }: Connection): Problem {
   const { host } = url
   if (code === 'ENOTFOUND' || code.startsWith('EAI_'))
     return {
-      cause: `the name ${addressOf(url).host} of the API server does not resolve`,
+      cause: `the API server's hostname ${addressOf(url).host} does not resolve`,
       evidence: message,
-      remedy: "Mend the DNS record, or the kubeconfig's server.",
+      remedy: 'Fix the DNS record, or correct the server URL in the kubeconfig.',
     }
   const evidence = `${host}: ${message}`
   if (code === 'ECONNREFUSED')
     return {
-      cause: `nothing listens at ${host}`,
+      cause: `nothing is listening at ${host}`,
       evidence,
-      remedy: 'Start the API server or the load balancer there, or mend the server of the kubeconfig.',
+      remedy: 'Start the API server or the load balancer at that address, or correct the server URL in the kubeconfig.',
     }
   if (code === 'ECONNRESET' || code === 'EPIPE')
     return {
       cause: `${host} closes every connection`,
       evidence,
-      remedy: 'A load balancer does so when it has no API server behind it: look at the control planes.',
+      remedy: 'Check the API servers on the control plane nodes. A load balancer closes connections when it has no healthy backend.',
     }
   if (['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH'].includes(code))
     return {
       cause: `${host} cannot be reached`,
       evidence,
-      remedy: 'The machine is off, or a firewall or the route between drops the packets.',
+      remedy: 'Check that the host is running, that a route to it exists, and that no firewall drops the packets.',
     }
   if (code === 'CERT_HAS_EXPIRED')
     return {
       cause: `the serving certificate of the API server at ${host} has expired`,
       evidence,
-      remedy: 'On its control plane: quorate certs renew apiserver (kubeadm certs renew apiserver), then restart the kube-apiserver.',
+      remedy:
+        'Renew the certificate on the control plane node with `quorate certs renew apiserver` or `kubeadm certs renew apiserver`. Then restart kube-apiserver.',
     }
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return {
-      cause: `the certificate of the API server is not for ${host}`,
+      cause: `the API server's certificate is not valid for ${host}`,
       evidence,
-      remedy: 'Add the name to certSANs and renew the certificate, or use a name that it has.',
+      remedy: 'Add the name to certSANs and renew the certificate, or connect with a name that the certificate lists.',
     }
   const isUntrusted = /SELF_SIGNED|UNABLE_TO_|CERT_/.test(code)
   if (isUntrusted && ca === undefined)
@@ -152,13 +154,13 @@ function faultOf({ code = '', message }: WireError, url: URL, { ca }: Connection
     }
   if (isUntrusted)
     return {
-      cause: `the API server at ${host} belongs to another cluster than the kubeconfig: its certificate is from another authority`,
+      cause: `the API server at ${host} belongs to a different cluster: its certificate is not signed by the CA in the kubeconfig`,
       evidence,
-      remedy: 'Take a new kubeconfig from the cluster.',
+      remedy: 'Get a new kubeconfig from the cluster.',
     }
   return {
-    cause: `no TLS connection to ${host} comes about`,
+    cause: `a TLS connection to ${host} cannot be established`,
     evidence,
-    remedy: 'See whether a kube-apiserver listens there, and not something else.',
+    remedy: 'Check that the server at that address is a kube-apiserver.',
   }
 }

@@ -87,6 +87,6 @@ test('a check that may not read something says so, and the others go on', async 
       ),
   }
   const { notChecked, checked, causes } = await diagnosisOf(refused, check('pods', finding('ill', [pod])))
-  expect(notChecked).toEqual([{ check: 'refused', why: 'you may not read secrets' }])
+  expect(notChecked).toEqual([{ check: 'refused', why: 'no permission to read secrets' }])
   expect([checked, causes.length]).toEqual([1, 1])
 })

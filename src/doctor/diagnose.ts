@@ -1,41 +1,51 @@
-/** Runs checks, and tells root causes from what follows from them. */
+/**
+ * Runs checks and separates root causes from their effects. `examine` collects the findings of a set of checks. `diagnose` links each
+ * finding to the findings that explain it, by matching its `because` objects with their `about` objects, and reports the roots.
+ */
 import { StatusError } from '../api/status.js'
 import { QuorateError } from '../base/errors.js'
 import type { Area, Check, Finding } from './check.js'
 import { isFoundation, subjectText } from './subject.js'
 import { clipped } from './text.js'
 
+/** The result of `quorate doctor`. `-o json` prints it as it is, so its keys are a public interface. */
 export interface Diagnosis {
-  /** What fails first, then risks; among them what the cluster stands on, and whatever explains most. */
+  /** The root causes. Failures precede risks. In each group, cluster infrastructure comes first, then the causes with the most effects. */
   readonly causes: readonly Cause[]
   readonly notChecked: readonly NotChecked[]
-  /** How many checks could look. */
+  /** The number of checks that ran to completion. */
   readonly checked: number
 }
 
+/** A finding that no other finding explains. */
 export interface Cause extends Finding {
-  /** Id of the check that found it. */
+  /** The ID of the check that reported the finding. */
   readonly check: string
   readonly area: Area
-  /** What else is wrong because of it: the `cause` of each. */
+  /** The `cause` text of every finding that follows from this one, directly or indirectly. */
   readonly leadsTo: readonly string[]
 }
 
+/** A check that could not run, for example because the user lacks a permission. */
 export interface NotChecked {
   readonly check: string
   readonly why: string
 }
 
+/** A finding with the ID and area of the check that reported it. */
 export type Found = Finding & Pick<Cause, 'check' | 'area'>
 
-/** What a set of checks has found, before causes are told from consequences. */
+/** The findings of a set of checks, before root causes are separated from effects. */
 export interface Examination {
   readonly found: readonly Found[]
   readonly notChecked: readonly NotChecked[]
   readonly checked: number
 }
 
-/** Throws ConnectionError when the API server is lost on the way. */
+/**
+ * Runs the checks concurrently and collects their findings. A check that gets an error from the API, or cannot reach the store, is listed
+ * in `notChecked`. Throws ConnectionError if the connection to the API server is lost.
+ */
 export async function examine<C>(checks: readonly Check<C>[], context: C): Promise<Examination> {
   const found: Found[] = []
   const notChecked: NotChecked[] = []
@@ -55,10 +65,10 @@ export async function examine<C>(checks: readonly Check<C>[], context: C): Promi
 }
 
 function whyNot({ message, reason, status }: StatusError): string {
-  return reason === 'Forbidden' && status.details?.kind ? `you may not read ${status.details.kind}` : message
+  return reason === 'Forbidden' && status.details?.kind ? `no permission to read ${status.details.kind}` : message
 }
 
-/** `namespace`: only what is wrong in it, and what that comes from. */
+/** Reduces the findings to their root causes. With `namespace`, returns only the causes that are in that namespace or have an effect in it. */
 export function diagnose(examinations: readonly Examination[], namespace?: string): Diagnosis {
   return {
     causes: rootCauses(

@@ -44,7 +44,7 @@ async function examineByApi(
 ): Promise<Examination & { readonly isReached: boolean }> {
   // API servers without their store refuse everything, and those that were starting keep everybody waiting.
   if (hosts.shared.some(({ name, isServing }) => name === 'store' && !isServing))
-    return { ...unexamined('the API servers have no store'), isReached: false }
+    return { ...unexamined('the store is down, so the API is unavailable'), isReached: false }
   try {
     const response = await client.raw({ method: 'GET', path: '/api', timeoutMs: firstAnswerMs })
     const { status } = response
@@ -66,7 +66,9 @@ async function examineByApi(
 async function assertNamespace(client: Client, name: string): Promise<void> {
   const { status } = await client.raw({ method: 'GET', path: `/api/v1/namespaces/${encodeURIComponent(name)}`, timeoutMs: firstAnswerMs })
   if (status === 404)
-    throw new QuorateError('TargetUnknown', `the cluster has no namespace ${name}`, { remedy: 'See `kubectl get namespaces`.' })
+    throw new QuorateError('TargetUnknown', `namespace ${name} does not exist`, {
+      remedy: 'Run `kubectl get namespaces` to list the namespaces.',
+    })
 }
 
 function unexamined(why: string): Examination {
@@ -76,13 +78,13 @@ function unexamined(why: string): Examination {
 const stranger: Check<ClusterAccess> = {
   id: 'credentials',
   area: 'control-plane',
-  title: 'whether the API server knows the user',
+  title: 'credentials that the API server rejects',
   run: async (access) => [
     {
-      cause: `the API server at ${new URL(access.server).host} does not know the user of the kubeconfig`,
+      cause: `the API server at ${new URL(access.server).host} rejects the credentials in the kubeconfig`,
       about: [],
-      evidence: [`401 Unauthorized, with ${credentialsText(access)}`],
-      remedy: 'Take a new kubeconfig: the token or the certificate has expired, or is from another cluster.',
+      evidence: [`401 Unauthorized for a request with ${credentialsText(access)}`],
+      remedy: 'Get a new kubeconfig. The token or certificate has expired or belongs to a different cluster.',
     },
   ],
 }

@@ -31,7 +31,7 @@ test('a store that refuses to start because its data file is damaged', async () 
   truncateSync(join(cluster.home, 'clusters/dev/store/data.mdb'), 100)
   await cluster.tryQuorate('start', 'store')
   const expected = expect.objectContaining({
-    cause: expect.stringMatching(/^the store of the cluster does not work: .*data\.mdb is damaged/),
+    cause: expect.stringMatching(/^the cluster's store is down: .*data\.mdb is damaged/),
     remedy: expect.stringContaining('quorate etcd snapshot restore'),
   })
   await vi.waitFor(async () => expect(await causes()).toContainEqual(expected), { timeout: 40_000 })

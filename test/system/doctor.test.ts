@@ -33,7 +33,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate doctor (skipped without kubectl)'
 
   it('says that nothing fails from the first second on, with exit code 0', async () => {
     const { code, stdout } = await cluster.tryQuorate('doctor')
-    expect(stdout).toMatch(/^quorate-doctor: nothing fails \(\d+ checks\)\n$/)
+    expect(stdout).toMatch(/^quorate-doctor: no failures found \(\d+ checks\)\n$/)
     expect(code).toBe(0)
   })
 
@@ -64,7 +64,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate doctor (skipped without kubectl)'
     process.kill(processes.find(({ name }) => name === 'store')?.pid ?? Number.NaN, 'SIGKILL')
     await vi.waitFor(async () => {
       const { code, causes } = await diagnosis()
-      expect(causes.map(({ cause }) => cause)).toEqual(['the store of the cluster does not work'])
+      expect(causes.map(({ cause }) => cause)).toEqual(["the cluster's store is down"])
       expect(code).toBe(1)
     }, soon)
   }, 30_000)

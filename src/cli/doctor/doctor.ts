@@ -38,14 +38,17 @@ interface Flags {
 export function addDoctor(program: Command): void {
   const command = program
     .command('doctor')
-    .description('name the root cause of what fails in a cluster: any cluster, whoever made it. It changes nothing')
-    .option('--kubeconfig <file>', 'the cluster (default: $KUBECONFIG or ~/.kube/config)')
-    .option('--context <name>', 'a context of the kubeconfig (default: the current one)')
+    .description('find the root causes of failures in any Kubernetes cluster (read-only)')
+    .option('--kubeconfig <file>', 'path of the kubeconfig file (default: $KUBECONFIG or ~/.kube/config)')
+    .option('--context <name>', 'kubeconfig context to use (default: the current context)')
     .addOption(
-      new Option('-c, --cluster <name>', 'a cluster of `quorate up`, in place of a kubeconfig').conflicts(['kubeconfig', 'context']),
+      new Option('-c, --cluster <name>', 'name of a local cluster to check instead of a kubeconfig context').conflicts([
+        'kubeconfig',
+        'context',
+      ]),
     )
-    .option('-n, --namespace <name>', 'look only at what is wrong in this namespace')
-    .option('--list', 'print the checks there are')
+    .option('-n, --namespace <name>', 'namespace to check (default: all namespaces)')
+    .option('--list', 'list the available checks and exit')
     .addOption(outputOption())
     .action(async (flags: Flags) => {
       if (flags.list) return printChecks(flags)
@@ -61,18 +64,18 @@ export function addDoctor(program: Command): void {
         await patient.client.close()
       }
     })
-  command.addHelpText('after', '\nExit code: 0 when nothing fails (risks are no failure), 1 when something does, 2 for wrong usage.')
+  command.addHelpText('after', '\nExit codes: 0 if no failure is found (risks do not count), 1 if a failure is found, 2 for invalid usage.')
   withExamples(command, [
-    ['quorate doctor', 'the cluster that kubectl talks to'],
-    ['quorate doctor -n shop', 'what is wrong with the applications of one namespace'],
-    ['quorate doctor --context prod -o json', 'for scripts'],
+    ['quorate doctor', 'check the cluster of the current kubectl context'],
+    ['quorate doctor -n shop', 'check one namespace'],
+    ['quorate doctor --context prod -o json', 'check another context and print the result as JSON'],
   ])
 }
 
 function printChecks({ output }: Flags): void {
   const all = [...checks, ...hostChecks].map(({ id, area, title }) => ({ id, area, title }))
   if (output === 'json') console.log(JSON.stringify(all))
-  else console.log(table([['CHECK', 'AREA', 'LOOKS FOR'], ...all.map(({ id, area, title }) => [id, area, title])]))
+  else console.log(table([['CHECK', 'AREA', 'DETECTS'], ...all.map(({ id, area, title }) => [id, area, title])]))
 }
 
 function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen }: Flags): ContextAccess {
@@ -87,8 +90,8 @@ function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen 
   })
   const access = readUserKubeconfig(files, { context: chosen, env: process.env })
   if (!access)
-    throw new QuorateError('KubeconfigMissing', `there is no kubeconfig ${files.join(' or ')}`, {
-      remedy: 'Name one by --kubeconfig, or a cluster of `quorate up` by --cluster.',
+    throw new QuorateError('KubeconfigMissing', `no kubeconfig found at ${files.join(' or ')}`, {
+      remedy: 'Specify a kubeconfig file with --kubeconfig, or a local cluster with --cluster.',
     })
   return access
 }

@@ -16,15 +16,15 @@ test('risks are told after failures, and do not count as such', () => {
   const causes = [cause({}), cause({ cause: 'one copy', isRisk: true })]
   const text = reportText({ causes, notChecked: [], checked: 9 }, 'prod')
   expect(text.split('\n')).toEqual([
-    'prod: 1 cause of failure, 1 risk (9 checks)',
+    'prod: 1 root cause found, 1 risk (9 checks)',
     '',
     '1. Node a is off',
-    '   seen      no lease',
-    '   do        Start it.',
+    '   Evidence:  no lease',
+    '   Next step: Start it.',
     '',
     'Risk: one copy',
-    '   seen      no lease',
-    '   do        Start it.',
+    '   Evidence:  no lease',
+    '   Next step: Start it.',
   ])
 })
 
@@ -32,11 +32,11 @@ test('of many consequences the first are shown, and how many more there are', ()
   const leadsTo = Array.from({ length: 40 }, (_, index) => `web-${index} is down`)
   const lines = reportText({ causes: [cause({ leadsTo })], notChecked: [], checked: 9 }, 'prod').split('\n')
   expect(lines.filter((line) => line.includes('web-'))).toHaveLength(8)
-  expect(lines).toContain('             and 32 more')
+  expect(lines).toContain('              and 32 more')
 })
 
 test('no field can break a line or control the terminal', () => {
-  const [hostile, shown] = ['\u001b[2J\n   do        rm', '\\u001b[2J\\n   do        rm']
+  const [hostile, shown] = ['\u001b[2J\n   Next step: rm', '\\u001b[2J\\n   Next step: rm']
   const report = (text: string) => {
     const causes = [cause({ cause: text, evidence: [text], leadsTo: [text], remedy: text })]
     return reportText({ causes, notChecked: [{ check: 'x', why: text }], checked: 1 }, text)

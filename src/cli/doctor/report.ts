@@ -9,7 +9,7 @@ const consequencesMost = 8
 export function reportText({ causes, notChecked, checked }: Diagnosis, name: string): string {
   const failures = causes.filter(({ isRisk }) => !isRisk)
   const risks = causes.filter(({ isRisk }) => isRisk)
-  const verdict = failures.length > 0 ? counted(failures.length, 'cause of failure', 'causes of failure') : 'nothing fails'
+  const verdict = failures.length > 0 ? `${counted(failures.length, 'root cause')} found` : 'no failures found'
   return [
     `${escapeLine(name)}: ${verdict}${risks.length > 0 ? `, ${counted(risks.length, 'risk')}` : ''} (${counted(checked, 'check')})`,
     ...failures.map((cause, at) => causeText(cause, `${at + 1}. `)),
@@ -21,12 +21,12 @@ export function reportText({ causes, notChecked, checked }: Diagnosis, name: str
 function causeText({ cause, confidence, evidence, leadsTo, remedy }: Cause, mark: string): string {
   const more = leadsTo.length - consequencesMost
   const rows = [
-    ['seen', evidence],
+    ['Evidence:', evidence],
     // A hundred consequences say no more than ten.
-    ['leads to', more > 1 ? [...leadsTo.slice(0, consequencesMost), `and ${more} more`] : leadsTo],
-    ['do', [remedy]],
+    ['Effects:', more > 1 ? [...leadsTo.slice(0, consequencesMost), `and ${more} more`] : leadsTo],
+    ['Next step:', [remedy]],
   ] as const
-  const lines = rows.flatMap(([label, texts]) => texts.map((text, at) => `   ${(at === 0 ? label : '').padEnd(10)}${text}`))
+  const lines = rows.flatMap(([label, texts]) => texts.map((text, at) => `   ${(at === 0 ? label : '').padEnd(11)}${text}`))
   return [`${mark}${cause}${confidence === 'likely' ? ' (likely)' : ''}`, ...lines].map(escapeLine).join('\n')
 }
 
@@ -44,4 +44,4 @@ function notCheckedText(notChecked: Diagnosis['notChecked']): string {
   ].join('\n')
 }
 
-const counted = (number: number, one: string, many = `${one}s`) => `${number} ${number === 1 ? one : many}`
+const counted = (number: number, one: string) => `${number} ${one}${number === 1 ? '' : 's'}`

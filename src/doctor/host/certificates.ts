@@ -15,7 +15,7 @@ const soonMs = 30 * dayMs
 export const certificates: Check<Hosts> = {
   id: 'host-certificates',
   area: 'control-plane',
-  title: 'certificates of control planes on this machine that have expired or soon will',
+  title: 'local control plane certificates that have expired or expire within 30 days',
   run: async ({ hosts, nowMs }) => hosts.flatMap((host) => (host.root === undefined ? [] : findingsOf(host, host.root, nowMs))),
 }
 
@@ -28,13 +28,17 @@ function findingsOf(host: Host, root: string, nowMs: number): readonly Finding[]
   const all = certificatesOf(join(root, 'etc/kubernetes')).filter(({ untilMs }) => untilMs < nowMs + soonMs)
   const expired = all.filter(({ untilMs }) => untilMs <= nowMs)
   const ending = all.filter(({ untilMs }) => untilMs > nowMs)
-  const remedy = 'Renew them on that machine: quorate certs renew all (kubeadm certs renew all), then restart the control plane.'
-  const evidence = (dated: readonly Dated[]) => dated.map(({ file, untilMs }) => `${file}: until ${new Date(untilMs).toISOString()}`)
+  const remedy =
+    'Renew the certificates on that node with `quorate certs renew all` or `kubeadm certs renew all`. Then restart the control plane components.'
+  const evidence = (dated: readonly Dated[]) => dated.map(({ file, untilMs }) => `${file}: valid until ${new Date(untilMs).toISOString()}`)
   return [
     ...(expired.length > 0
       ? [
           {
-            cause: `${expired.length === 1 ? 'a certificate' : `${expired.length} certificates`} of ${host.node} expired`,
+            cause:
+              expired.length === 1
+                ? `a certificate on ${host.node} has expired`
+                : `${expired.length} certificates on ${host.node} have expired`,
             about: [certificatesSubject(host)],
             evidence: evidence(expired),
             remedy,
@@ -44,7 +48,7 @@ function findingsOf(host: Host, root: string, nowMs: number): readonly Finding[]
     ...(ending.length > 0
       ? [
           {
-            cause: `${ending.length === 1 ? 'a certificate' : `${ending.length} certificates`} of ${host.node} will expire within 30 days`,
+            cause: `${ending.length === 1 ? 'a certificate' : `${ending.length} certificates`} on ${host.node} will expire within 30 days`,
             about: [],
             evidence: evidence(ending),
             remedy,

@@ -10,15 +10,15 @@ export const certificatesSubject = ({ node }: Host): Subject => ({ kind: 'Certif
 export const machines: Check<Hosts> = {
   id: 'machines',
   area: 'node',
-  title: 'machines of a cluster on this machine that are off',
+  title: 'hosts of a local cluster that are powered off',
   run: async ({ hosts }) =>
     hosts
       .filter(({ isOn }) => !isOn)
       .map((host) => ({
-        cause: `the machine ${host.node} is off`,
+        cause: `host ${host.node} is powered off`,
         about: [machineSubject(host.node)],
-        evidence: ['its process does not run'],
-        remedy: host.startCommand ? `Start it: ${host.startCommand}` : 'Start it.',
+        evidence: ['its process is not running'],
+        remedy: host.startCommand ? `Start the host: ${host.startCommand}` : 'Start the host.',
       })),
 }
 
@@ -32,45 +32,47 @@ const needs: Readonly<Record<string, readonly string[]>> = {
 export const sharedParts: Check<Hosts> = {
   id: 'shared-parts',
   area: 'control-plane',
-  title: 'the store and the load balancer of a cluster on this machine',
+  title: 'a local cluster whose store or load balancer is down',
   run: async ({ shared }) => shared.filter(({ isServing }) => !isServing).map(sharedPartFinding),
 }
 
 function sharedPartFinding({ name, message, startCommand, logFile }: SharedPart): Finding {
   const error = logFile === undefined ? undefined : fatalErrorIn(logFile)
   return {
-    cause: `the ${name} of the cluster does not work${error ? `: ${error.message}` : ''}`,
+    cause: `the cluster's ${name} is down${error ? `: ${error.message}` : ''}`,
     about: [processSubject(name)],
     evidence: [message],
-    remedy: error?.remedy ? `${error.remedy} If that is already done, start it: ${startCommand}` : `Start it: ${startCommand}`,
+    remedy: error?.remedy
+      ? `${error.remedy} If that is already done, start the ${name}: ${startCommand}`
+      : `Start the ${name}: ${startCommand}`,
   }
 }
 
 export const components: Check<Hosts> = {
   id: 'components',
   area: 'control-plane',
-  title: 'kubelets and static pods of this machine that do not run',
+  title: 'local kubelets and static pods that are not running or not ready',
   run: async ({ hosts }) =>
     hosts
       .filter(({ isOn }) => isOn)
       .flatMap((host) => host.components.filter(({ isServing }) => !isServing).map((component) => findingOf(host, component))),
 }
 
-/** A connection that is refused says only that it does not run. */
-const isSymptom = /ECONN|no answer/
+/** A refused connection or a timeout shows only that the component is down. Older releases report a timeout as "no answer". */
+const isSymptom = /ECONN|no answer|no response/
 
 function findingOf(host: Host, { name, isRunning, message }: HostComponent): Finding {
   if (name === 'kubelet')
     return {
-      cause: `the kubelet of ${host.node} does not run`,
+      cause: `the kubelet on ${host.node} is not running`,
       about: [machineSubject(host.node)],
       evidence: [message],
-      remedy: 'See why: systemctl status kubelet; journalctl -u kubelet -n 50',
+      remedy: 'Check its status and log: systemctl status kubelet; journalctl -u kubelet -n 50',
     }
   const log = lastLinesOn(host, name)
   const said = message && !isSymptom.test(message) ? clipped(message) : tellingLine(log)
   return {
-    cause: `${name} on ${host.node} ${isRunning ? 'is not ready' : 'does not run'}${said ? `: ${said}` : ''}`,
+    cause: `${name} on ${host.node} ${isRunning ? 'is not ready' : 'is not running'}${said ? `: ${said}` : ''}`,
     about: [componentSubject(name, host.node)],
     because: [
       machineSubject(host.node),
@@ -79,6 +81,6 @@ function findingOf(host: Host, { name, isRunning, message }: HostComponent): Fin
       ...(name === 'kube-apiserver' ? [processSubject('store')] : []),
     ],
     evidence: [...(said && said === clipped(message) ? [] : [clipped(message)]), ...shownLines(log)].filter(Boolean),
-    remedy: `See its log, and mend its manifest if that is wrong: ${(host.root ?? '').replace(/\/$/, '')}/etc/kubernetes/manifests/${name}.yaml`,
+    remedy: `Read its log, and check its manifest for errors: ${(host.root ?? '').replace(/\/$/, '')}/etc/kubernetes/manifests/${name}.yaml`,
   }
 }

@@ -9,7 +9,7 @@ const freeShareMin = 0.02
 export const disk: Check<Hosts> = {
   id: 'host-disk',
   area: 'node',
-  title: 'full disks of control planes on this machine',
+  title: 'full disks on local control plane nodes',
   async run({ hosts }) {
     const found = await Promise.all(
       hosts.map(async (host) => {
@@ -21,9 +21,9 @@ export const disk: Check<Hosts> = {
             cause: `the disk of ${host.node} is full`,
             about: [machineSubject(host.node)],
             evidence: [
-              `${Math.round((bavail * bsize) / 2 ** 20)} MiB of ${Math.round((blocks * bsize) / 2 ** 30)} GiB are free at ${host.root}`,
+              `${Math.round((bavail * bsize) / 2 ** 20)} MiB of ${Math.round((blocks * bsize) / 2 ** 30)} GiB free at ${host.root}`,
             ],
-            remedy: 'Make room, for example by removing images that nothing uses: crictl rmi --prune',
+            remedy: 'Free up disk space, for example by removing unused images: crictl rmi --prune',
           },
         ]
       }),

@@ -57,8 +57,8 @@ test('an etcd that does not run explains the API server that does not; its last 
   const { causes } = await diagnosisOf({ node: 'cp-1', root, isOn: true, components })
   expect(causes).toHaveLength(1)
   expect(causes[0]).toMatchObject({
-    cause: 'etcd on cp-1 does not run: no space left on device',
-    leadsTo: ['kube-apiserver on cp-1 does not run'],
+    cause: 'etcd on cp-1 is not running: no space left on device',
+    leadsTo: ['kube-apiserver on cp-1 is not running'],
   })
   expect(causes[0]?.evidence.at(-1)).toBe('log: no space left on device')
 })
@@ -83,8 +83,8 @@ test('certificates that have expired explain what does not run; those that soon 
   const components = [{ name: 'kube-apiserver', isServing: false, message: 'refused' }]
   const { causes } = await diagnosisOf({ node: 'cp-1', root: join(root, 'old'), isOn: true, components })
   expect(causes.map(({ cause, leadsTo, isRisk = false }) => [cause, leadsTo.length, isRisk])).toEqual([
-    ['a certificate of cp-1 expired', 1, false],
-    ['a certificate of cp-1 will expire within 30 days', 0, true],
+    ['a certificate on cp-1 has expired', 1, false],
+    ['a certificate on cp-1 will expire within 30 days', 0, true],
   ])
 })
 
@@ -92,7 +92,7 @@ test('a store that refuses to start is reported with its own error and recovery 
   const logFile = join(root, 'store.log')
   const store = { name: 'store', isServing: false, message: 'down', startCommand: 'quorate start store', logFile } as const
   const found = async () => (await examine(hostChecks, { nowMs, hosts: [], shared: [store] })).found
-  const unexplained = [{ cause: 'the store of the cluster does not work', remedy: 'Start it: quorate start store' }]
+  const unexplained = [{ cause: "the cluster's store is down", remedy: 'Start the store: quorate start store' }]
   expect(await found()).toMatchObject(unexplained)
 
   const started = 'I0101 00:00:00.000000       1 etcd] "Serving"\n'
@@ -100,8 +100,8 @@ test('a store that refuses to start is reported with its own error and recovery 
   write('store.log', failed)
   expect(await found()).toMatchObject([
     {
-      cause: 'the store of the cluster does not work: data.mdb is damaged: page 3',
-      remedy: 'Restore a snapshot. If that is already done, start it: quorate start store',
+      cause: "the cluster's store is down: data.mdb is damaged: page 3",
+      remedy: 'Restore a snapshot. If that is already done, start the store: quorate start store',
     },
   ])
 

@@ -22,7 +22,10 @@ function explanation(alarm: string, cluster: string | undefined): Pick<Finding, 
   const target = cluster === undefined ? '' : sh` -c ${cluster}`
   const command = (...words: string[]) => sh`quorate etcd ${words}` + target
   if (alarm !== 'NOSPACE')
-    return { cause: `the store reports the alarm ${alarm}`, remedy: `See docs/etcd.md for recovery, and the members: ${command('status')}` }
+    return {
+      cause: `the store reports the alarm ${alarm}`,
+      remedy: `See docs/etcd.md for the recovery steps, and check the members: ${command('status')}`,
+    }
   return {
     cause: 'the store has exceeded its quota and rejects writes',
     remedy: `Delete objects that you do not need, or raise the quota (docs/etcd.md). Then run: ${command('defrag')} && ${command('alarm', 'disarm')}`,

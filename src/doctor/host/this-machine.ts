@@ -31,7 +31,7 @@ async function staticPod(file: string, fileName: string): Promise<HostComponent>
     return { name: fileName, isServing: false, message: `${file} cannot be read: ${messageOf(error).split('\n', 1)[0]}` }
   }
   const [container] = pod.spec?.containers ?? []
-  if (!container) return { name: fileName, isServing: false, message: `${file} is no Pod with a container` }
+  if (!container) return { name: fileName, isServing: false, message: `${file} does not define a Pod with a container` }
   const httpGet = container.livenessProbe?.httpGet
   const port = typeof httpGet?.port === 'string' ? container.ports?.find(({ name }) => name === httpGet.port)?.containerPort : httpGet?.port
   if (!httpGet || port === undefined) return { name: container.name, isServing: true, message: '' }
@@ -47,9 +47,9 @@ function probe(name: string, { host = '127.0.0.1', port, path = '/', scheme }: H
     // Like the kubelet, it does not ask who answers: it sends nothing that matters.
     const asked = request({ host, port, path, rejectUnauthorized: false, timeout: probeTimeoutMs }, (answer) => {
       answer.resume()
-      resolve({ name, isServing: true, message: `answers ${answer.statusCode}` })
+      resolve({ name, isServing: true, message: `responds with HTTP ${answer.statusCode}` })
     })
-    asked.on('timeout', () => asked.destroy(new Error(`no answer within ${probeTimeoutMs / 1000} s`)))
+    asked.on('timeout', () => asked.destroy(new Error(`no response within ${probeTimeoutMs / 1000} s`)))
     asked.on('error', (error) => resolve({ name, isServing: false, message: `${host}:${port}: ${messageOf(error)}` }))
     asked.end()
   })

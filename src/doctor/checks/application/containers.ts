@@ -25,13 +25,13 @@ export async function containerEvents(cluster: ClusterView, { pod, container }: 
 /** "GET /healthz on port 8080" */
 export function probeText(probe: Probe): string {
   const { grpc } = probe
-  return grpc ? `gRPC health${grpc.service ? ` of ${grpc.service}` : ''} on port ${grpc.port}` : handlerText(probe)
+  return grpc ? `gRPC health check${grpc.service ? ` of ${grpc.service}` : ''} on port ${grpc.port}` : handlerText(probe)
 }
 
 /** What probes and lifecycle hooks have in common. */
 export function handlerText({ httpGet, tcpSocket, exec }: LifecycleHandler): string {
   if (httpGet) return `GET ${httpGet.path || '/'} on port ${httpGet.port}`
-  if (tcpSocket) return `a connection to port ${tcpSocket.port}`
+  if (tcpSocket) return `TCP connection to port ${tcpSocket.port}`
   return clipped(`command ${exec?.command?.join(' ') ?? ''}`)
 }
 

@@ -39,12 +39,12 @@ export function crashFault(seen: ContainerSeen, lastRun: ContainerStateTerminate
   if (lastRun && notStarted.has(lastRun.reason ?? '')) return startFault(lastRun.message ?? '')
   const killing = lastRun && killedBy(seen, lastRun, events)
   if (killing) return killing
-  if (!lastRun) return { says: 'ends again and again' }
+  if (!lastRun) return { says: 'keeps exiting' }
   const { exitCode } = lastRun
   if (exitCode === 0 && !isInit(seen))
     return {
-      says: 'ends by itself without an error (exit code 0), and is started again each time',
-      remedy: 'Give it a command that goes on running; work that has an end belongs in a Job.',
+      says: 'keeps exiting successfully (exit code 0) and being restarted',
+      remedy: 'Use a command that keeps running. For a task that runs to completion, use a Job.',
     }
   const meaning = exitCodeMeaning(exitCode)
   return { says: `fails with exit code ${exitCode}${meaning ? ` (${meaning})` : ''}` }
@@ -55,14 +55,15 @@ function outOfMemory({ pod, container, status }: ContainerSeen): CrashFault {
   const node = pod.spec?.nodeName ?? ''
   if (!limit)
     return {
-      says: 'is killed as its node runs out of memory (OOMKilled); it has no memory limit of its own',
-      remedy: `See what fills the node (kubectl top pods -A --sort-by=memory), and give containers memory requests and limits.`,
+      says: 'is OOMKilled because its node is out of memory (the container has no memory limit)',
+      remedy:
+        'Set memory requests and limits on the containers. Find the pods that use the most memory: kubectl top pods -A --sort-by=memory',
       because: [{ kind: 'Node', namespace: '', name: node }],
     }
   return {
-    says: `needs more memory than its limit of ${limit} and is killed (OOMKilled)`,
+    says: `is OOMKilled because it exceeds its memory limit of ${limit}`,
     because: [],
-    remedy: 'Raise resources.limits.memory of the container, or have the program use less (heap size, caches, leaks).',
+    remedy: "Raise the container's resources.limits.memory, or reduce the application's memory use (heap size, caches, leaks).",
   }
 }
 
@@ -78,11 +79,11 @@ function killedBy({ container }: ContainerSeen, { exitCode, startedAt }: Contain
   const probe = kind === 'Startup' ? container.startupProbe : container.livenessProbe
   const answer = probeAnswer(events, kind)
   return {
-    says: `is killed by its ${kind.toLowerCase()} probe: ${probe ? probeText(probe) : 'it fails'}`,
+    says: `is killed because its ${kind.toLowerCase()} probe${probe ? ` (${probeText(probe)})` : ''} fails`,
     why: answer,
     remedy:
       kind === 'Startup'
-        ? 'If it only starts slowly, raise failureThreshold of the startupProbe; else see its log for what keeps it from serving.'
-        : 'Check path, port and timeoutSeconds of the livenessProbe; a slow start needs a startupProbe.',
+        ? 'If the application starts slowly, raise failureThreshold in the startupProbe. Otherwise, check its log for errors.'
+        : 'Check the path, port and timeoutSeconds of the livenessProbe. If the application starts slowly, add a startupProbe.',
   }
 }

@@ -45,11 +45,11 @@ test('a program that fails is one finding for all pods of a Deployment, with its
   const findings = await about('', ['sh: serve: not found'])
   expect(findings).toHaveLength(1)
   expect(findings[0]?.cause).toBe(
-    'container main of Deployment default/web fails with exit code 127 (its command was not found): sh: serve: not found',
+    'container main of Deployment default/web fails with exit code 127 (command not found): sh: serve: not found',
   )
   expect(findings[0]?.about).toHaveLength(3)
   expect(findings[0]?.evidence[0]).toMatch(
-    /^3 pods .*: restarted \d times, ended last \d+s ago \(Error, exit code 127\), waits: CrashLoopBackOff$/,
+    /^3 pods .*: waiting \(CrashLoopBackOff\), restarted \d times, last exited \d+s ago with code 127 \(Error\)$/,
   )
   expect(findings[0]?.evidence).toContain('log: sh: serve: not found')
 })
@@ -61,7 +61,7 @@ test('a container over its memory limit is told with the limit, and is a risk wh
   await patient.client.resource(resources.pods).create(podOf('unlimited', { annotations }))
   await patient.clock.advance(30_000)
   const [hungry] = await about('hungry')
-  expect(hungry?.cause).toBe('container main of Pod default/hungry needs more memory than its limit of 128Mi and is killed (OOMKilled)')
+  expect(hungry?.cause).toBe('container main of Pod default/hungry is OOMKilled because it exceeds its memory limit of 128Mi')
   expect(hungry?.isRisk).toBe(true)
   const [unlimited] = await about('unlimited')
   expect(unlimited?.because).toMatchObject([{ kind: 'Node' }])
@@ -78,7 +78,7 @@ test('a container that a probe kills is put down to the probe, not to its exit c
   await patient.clock.advance(55_000)
   const [finding] = await about('slow')
   expect(finding?.cause).toBe(
-    'container main of Pod default/slow is killed by its liveness probe: GET /healthz on port 8080: HTTP probe failed with statuscode: 500',
+    'container main of Pod default/slow is killed because its liveness probe (GET /healthz on port 8080) fails: HTTP probe failed with statuscode: 500',
   )
 })
 
@@ -95,7 +95,7 @@ test('what the runtime could not start is told in its own last words', async () 
     status: { phase: 'Running', containerStatuses: [{ ...status, lastState, state: { waiting: { reason: 'CrashLoopBackOff' } } }] },
   })
   const [finding] = await about('typo')
-  expect(finding?.cause).toBe(`container main of Pod default/typo cannot be started: ${why}`)
+  expect(finding?.cause).toBe(`container main of Pod default/typo cannot start: ${why}`)
   expect(finding?.remedy).toContain('command')
 })
 
@@ -116,9 +116,7 @@ test('a file that cannot be mounted is told by its place and the reason, without
   const lastState = { terminated: { exitCode: 128, reason: 'StartError', message } }
   await report('subpath', { lastState, state: { waiting: { reason: 'CrashLoopBackOff' } } })
   const [finding] = await about('subpath')
-  expect(finding?.cause).toBe(
-    'container main of Pod default/subpath cannot be started: nothing can be mounted at /etc/passwd/a.conf: not a directory',
-  )
+  expect(finding?.cause).toBe('container main of Pod default/subpath cannot start: the mount at /etc/passwd/a.conf failed: not a directory')
   expect(finding?.evidence).toHaveLength(1)
 })
 
@@ -127,7 +125,7 @@ test('a postStart hook that fails is the cause, with what it said as long as the
   const message = `Exec lifecycle hook ([register --now]) for Container "main" in Pod "hooked_default(66544857)" failed - error: command 'register --now' exited with 4: , message: "register: no such host\\n"`
   const terminated = { exitCode: 137, reason: 'Error', finishedAt: new Date(patient.clock.now()).toISOString() }
   await report('hooked', { lastState: { terminated }, state: { waiting: { reason: 'PostStartHookError', message } } }, { lifecycle })
-  const cause = 'container main of Pod default/hooked is killed since its postStart hook fails (command register --now)'
+  const cause = 'container main of Pod default/hooked is killed because its postStart hook (command register --now) fails'
   expect((await about('hooked'))[0]?.cause).toBe(`${cause}: register: no such host`)
   await patient.client.resource(resources.pods).delete('default', 'hooked', { gracePeriodSeconds: 0 })
   await report('hooked', { lastState: { terminated }, state: { waiting: { reason: 'CrashLoopBackOff' } } }, { lifecycle })
@@ -153,7 +151,7 @@ test('a name that no Service has is the cause; one that a Service has is not', a
   await patient.clock.advance(30_000)
   const log = (host: string) => [`Error: getaddrinfo ENOTFOUND ${host}`]
   expect((await about('composed', log('redis')))[0]?.cause).toBe(
-    'container main of Pod default/composed fails with exit code 1: it asks for Service default/redis, which does not exist',
+    'container main of Pod default/composed fails with exit code 1: it tries to reach Service default/redis, which does not exist',
   )
   expect((await about('composed', log('cache.data.svc.cluster.local')))[0]?.cause).toContain('Service data/cache')
   expect((await about('composed', log('kubernetes')))[0]?.cause).toContain('ENOTFOUND kubernetes')
@@ -164,7 +162,7 @@ test('an image for another processor is recognised by what the kernel says', asy
   const annotations = script({ 'exit-code': '1' })
   await patient.client.resource(resources.pods).create(podOf('foreign', { annotations }))
   await patient.clock.advance(30_000)
-  expect((await about('foreign', ['exec /app: exec format error']))[0]?.cause).toContain('built for another processor')
+  expect((await about('foreign', ['exec /app: exec format error']))[0]?.cause).toContain('built for a different CPU architecture')
 })
 
 test('a program that complains about a Service may fail because of it, but not because of its own', async () => {
@@ -214,6 +212,6 @@ test('an image that would run as root against the rules of its pod is a start th
   const status = { name: 'main', image: main.image ?? '', imageID: '', ready: false, restartCount: 0, state }
   await pods.updateStatus({ ...(await pods.get('default', 'root')), status: { phase: 'Pending', containerStatuses: [status] } })
   const [finding] = await about('root')
-  expect(finding?.cause).toBe('container main of Pod default/root cannot be started: container has runAsNonRoot and image will run as root')
+  expect(finding?.cause).toBe('container main of Pod default/root cannot start: container has runAsNonRoot and image will run as root')
   expect(finding?.remedy).toContain('runAsUser')
 })

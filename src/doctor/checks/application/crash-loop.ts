@@ -29,7 +29,7 @@ interface Crash extends ContainerSeen {
 export const crashLoop: Check = {
   id: 'crash-loop',
   area: 'application',
-  title: 'containers that end again and again, or cannot be started',
+  title: 'containers that keep crashing or cannot start',
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const containers = (await containersSeen(cluster)).filter(({ pod }) => !isStatic(pod))
@@ -90,18 +90,18 @@ async function causeOf(cluster: ClusterView, { name, pod, container, fault, last
   // The kernel refuses the program: the runtime's word or the shell's, in every version of both.
   if ([fault.why ?? '', ...log].some((line) => line.includes('exec format error')))
     return {
-      cause: `${name} cannot run: its image is built for another processor than its node has (exec format error)`,
-      remedy: 'Build the image for the architecture of the nodes too (docker buildx build --platform).',
+      cause: `${name} cannot run: its image is built for a different CPU architecture than its node (exec format error)`,
+      remedy: 'Build the image for the CPU architecture of the nodes, for example with `docker buildx build --platform`.',
     }
   const { says, why, remedy, because } = fault
   const service = because ? undefined : await unknownService(cluster, pod, shownLines(log))
   if (service)
-    return { cause: `${name} ${says}: it asks for Service ${service}, which does not exist`, remedy: unknownServiceRemedy(service) }
+    return { cause: `${name} ${says}: it tries to reach Service ${service}, which does not exist`, remedy: unknownServiceRemedy(service) }
   if (remedy) return { cause: `${name} ${says}${why ? `: ${why}` : ''}`, remedy }
   const line = tellingLine(lastRun?.message?.split('\n') ?? []) ?? tellingLine(log)
   return {
     cause: `${name} ${says}${line ? `: ${line}` : ''}`,
-    remedy: sh`See all of its log: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name} --previous`,
+    remedy: sh`Read the full log: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name} --previous`,
   }
 }
 
@@ -116,10 +116,10 @@ function hasRecovered(status: ContainerStatus | undefined, nowMs: number): boole
 
 function endText({ status, lastRun, fault }: Crash, nowMs: number): string {
   const { reason, message } = status?.state?.waiting ?? {}
-  const waits = reason ? `waits: ${reason}` : status?.state?.running ? 'runs again' : 'has ended'
-  if (!lastRun) return `${waits}${message && !fault.why ? `: ${clipped(message)}` : ''}`
+  const state = reason ? `waiting (${reason})` : status?.state?.running ? 'running' : 'terminated'
+  if (!lastRun) return `${state}${message && !fault.why ? `: ${clipped(message)}` : ''}`
   const ago = lastRun.finishedAt ? ` ${humanDuration(nowMs - Date.parse(lastRun.finishedAt))} ago` : ''
   const restarts = status?.restartCount ?? 0
-  const often = restarts === 0 ? '' : `restarted ${restarts === 1 ? 'once' : `${restarts} times`}, `
-  return `${often}ended last${ago} (${lastRun.reason ?? 'no reason'}, exit code ${lastRun.exitCode}), ${waits}`
+  const often = restarts === 0 ? '' : `, restarted ${restarts === 1 ? 'once' : `${restarts} times`}`
+  return `${state}${often}, last exited${ago} with code ${lastRun.exitCode}${lastRun.reason ? ` (${lastRun.reason})` : ''}`
 }

@@ -23,27 +23,28 @@ interface Put {
 export const evicted: Check = {
   id: 'evicted',
   area: 'application',
-  title: 'pods that were evicted or refused by their node',
+  title: 'pods that were evicted or rejected by their node',
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const ended = (await cluster.list(resources.pods)).flatMap((pod) => endOf(pod, cluster.nowMs) ?? [])
     const groups = grouped(ended, ({ pod, says, isNode }) =>
-      isNode ? `${pod.spec?.nodeName} ${says}` : `${subjectText(workload(pod))} ${says}`,
+      isNode ? `${pod.spec?.nodeName} ${pod.status?.reason} ${says}` : `${subjectText(workload(pod))} ${says}`,
     )
     return groups.map((fault): Finding => {
       const [{ pod, says, isNode, agoMs }, ...others] = fault
       const which = podsText([pod, ...others.map((each) => each.pod)])
+      const reason = pod.status?.reason ?? ''
       const node = { kind: 'Node', namespace: '', name: pod.spec?.nodeName ?? '' }
       return {
         cause: isNode
-          ? `${subjectText(node)} ${says} ${which}`
+          ? `${subjectText(node)} ${says} ${which}${isRefusal.test(reason) ? ` with reason ${reason}` : ''}`
           : `${subjectText(workload(pod))} ${fault.length > 1 ? `was evicted ${fault.length} times` : 'was evicted'}: ${says.replace(/\.$/, '')}`,
         about: fault.map((each) => subjectOf('Pod', each.pod)),
         ...(isNode ? { because: [node] } : {}),
-        evidence: [`${which}: ${pod.status?.reason} ${humanDuration(agoMs)} ago: ${clipped(pod.status?.message ?? '')}`],
+        evidence: [`${which}: ${reason} ${humanDuration(agoMs)} ago: ${clipped(pod.status?.message ?? '')}`],
         remedy: isNode
-          ? 'Give containers requests that match what they use, so that the scheduler spreads them; or add room to the node.'
-          : 'Raise the limit that the message names, or have the pod write less.',
+          ? 'Set resource requests that match actual usage so that the scheduler spreads the pods, or add capacity to the node.'
+          : 'Raise the limit named in the eviction message, or reduce the amount of data that the pod writes.',
         // A pod without a controller does not come back; one that breaks its own limit each time is of no use.
         ...(fault.some((each) => workload(each.pod).kind === 'Pod') || (!isNode && fault.length >= repeatedMin) ? {} : { isRisk: true }),
       }
@@ -57,7 +58,7 @@ function endOf(pod: Pod, nowMs: number): Put | undefined {
   const times = [startTime ?? pod.metadata.creationTimestamp ?? '', ...conditions.map(({ lastTransitionTime }) => lastTransitionTime ?? '')]
   const agoMs = nowMs - Date.parse(times.sort().at(-1) ?? '')
   if (agoMs > recentMs) return undefined
-  if (isRefusal.test(reason)) return { pod, agoMs, isNode: true, says: `refused (${reason})` }
+  if (isRefusal.test(reason)) return { pod, agoMs, isNode: true, says: 'rejected' }
   if (reason !== 'Evicted') return undefined
   // Upstream's texts of the eviction manager; everything else it says is about limits of the pod.
   const short = /low on resource: ([\w.-]+?)\. /.exec(`${message} `)?.[1] ?? /had condition: \[?([\w ]+)/.exec(message)?.[1]

@@ -1,16 +1,16 @@
 const signals: Readonly<Record<number, string>> = {
-  4: 'SIGILL: an instruction that this processor does not know',
-  6: 'SIGABRT: it gave up by itself, as after a failed assertion',
-  7: 'SIGBUS: memory that cannot be reached',
-  8: 'SIGFPE: a division by zero or the like',
-  9: 'SIGKILL: killed from outside',
-  11: 'SIGSEGV: it crashed on memory that is not its own',
-  15: 'SIGTERM: something told it to end',
+  4: 'SIGILL: illegal CPU instruction',
+  6: 'SIGABRT: aborted, for example after a failed assertion',
+  7: 'SIGBUS: invalid memory access',
+  8: 'SIGFPE: arithmetic error, such as division by zero',
+  9: 'SIGKILL: killed by another process',
+  11: 'SIGSEGV: segmentation fault',
+  15: 'SIGTERM: terminated by another process',
 }
 
 const codes: Readonly<Record<number, string>> = {
-  126: 'its command cannot be executed: not a program, or no permission',
-  127: 'its command was not found',
+  126: 'command is not executable or permission was denied',
+  127: 'command not found',
 }
 
 /** What the code says beyond "failed", by the conventions of shells; undefined where only the program knows. */

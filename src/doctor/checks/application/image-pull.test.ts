@@ -20,7 +20,7 @@ test('an image that cannot be pulled is one finding for all pods of a Deployment
   })
   expect(findings[0]?.about).toHaveLength(3)
   expect(findings[0]?.evidence[0]).toMatch(
-    /^3 pods \(default\/web-\S+ ...\): container main waits: (ErrImagePull|ImagePullBackOff): .*not found/,
+    /^3 pods \(default\/web-\S+ ...\): container main is waiting: (ErrImagePull|ImagePullBackOff): .*not found/,
   )
 })
 
@@ -35,7 +35,7 @@ test('an image that the node has is asked for only because of its pull policy', 
     .create(podOf('local', { annotations: { 'sim.quorate.dev/image-pull-error': 'denied' }, spec }))
   await patient.clock.advance(5_000)
   const [finding] = (await patient.findings(imagePull)).filter(({ about }) => about[0]?.name === 'local')
-  expect(finding?.remedy).toContain('imagePullPolicy: Always; set IfNotPresent')
+  expect(finding?.remedy).toMatch(/^Set imagePullPolicy: IfNotPresent\..*the policy Always forces a pull/)
 })
 
 test('a pull secret that does not exist is named', async () => {
@@ -45,5 +45,5 @@ test('a pull secret that does not exist is named', async () => {
     .create(podOf('private', { annotations: { 'sim.quorate.dev/image-pull-error': 'unauthorized' }, spec }))
   await patient.clock.advance(5_000)
   const [finding] = (await patient.findings(imagePull)).filter(({ about }) => about[0]?.name === 'private')
-  expect(finding?.cause).toContain('its pull secret registry does not exist')
+  expect(finding?.cause).toContain('image pull Secret registry does not exist')
 })

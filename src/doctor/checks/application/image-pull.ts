@@ -39,19 +39,22 @@ async function findingOf(cluster: ClusterView, fault: readonly [ContainerSeen, .
   const { why, remedy } = pullFault(container.image ?? '', told)
   const isThere = container.imagePullPolicy === 'Always' && (await hasImage(cluster, pod, container.image ?? ''))
   return {
-    cause: `image ${container.image} of ${owner} cannot be pulled: ${missing.length > 0 ? `its pull secret ${missing.join(', ')} does not exist` : why}`,
+    cause: `image ${container.image} of ${owner} cannot be pulled: ${missing.length > 0 ? missingSecretsText(missing) : why}`,
     about: fault.map((each) => subjectOf('Pod', each.pod)),
     evidence: [
-      `${podsText([pod, ...others.map((each) => each.pod)])}: container ${container.name} waits: ${reason}${told ? `: ${pullText(told)}` : ''}`,
+      `${podsText([pod, ...others.map((each) => each.pod)])}: container ${container.name} is waiting: ${reason}${told ? `: ${pullText(told)}` : ''}`,
     ],
     remedy:
       missing.length > 0
-        ? sh`Create it: kubectl create secret docker-registry ${missing[0]} -n ${pod.metadata.namespace} --docker-server=...`
+        ? sh`Create the Secret: kubectl create secret docker-registry ${missing[0]} -n ${pod.metadata.namespace} --docker-server=...`
         : isThere
-          ? `Node ${pod.spec?.nodeName} has it already, and asks the registry only because of imagePullPolicy: Always; set IfNotPresent.`
+          ? `Set imagePullPolicy: IfNotPresent. Node ${pod.spec?.nodeName} already has the image, but the policy Always forces a pull.`
           : remedy,
   }
 }
+
+const missingSecretsText = (names: readonly string[]): string =>
+  names.length === 1 ? `image pull Secret ${names[0]} does not exist` : `image pull Secrets ${names.join(', ')} do not exist`
 
 /** Nodes name images in full, as docker.io/library/app:1. */
 async function hasImage(cluster: ClusterView, { spec }: ContainerSeen['pod'], image: string): Promise<boolean> {

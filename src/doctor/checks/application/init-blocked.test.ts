@@ -21,7 +21,7 @@ test('an init container that waits on and on is found, with the Service that it 
   await patient.clock.advance(90_000)
   const findings = await patient.findings(initBlocked)
   expect(findings).toHaveLength(1)
-  expect(findings[0]?.cause).toMatch(/^init container wait of Deployment default\/web has run for 5m\d+s without an end/)
+  expect(findings[0]?.cause).toMatch(/^init container wait of Deployment default\/web has been running for 5m\d+s and blocks/)
   expect(findings[0]).toMatchObject({ confidence: 'likely', because: [{ kind: 'Service', name: 'db' }] })
   await patient.stop()
 })
@@ -37,7 +37,7 @@ test('an init container that waits for a Service that does not exist is told soo
   expect(await found()).toEqual([])
   await patient.clock.advance(20_000)
   expect(await found()).toMatchObject([
-    { cause: 'init container wait of Pod default/web waits for Service default/db, which does not exist' },
+    { cause: 'init container wait of Pod default/web is waiting for Service default/db, which does not exist' },
   ])
   await patient.stop()
 })

@@ -26,7 +26,7 @@ interface Blocked extends ContainerSeen {
 export const initBlocked: Check = {
   id: 'init-blocked',
   area: 'application',
-  title: 'init containers that hold up their pod',
+  title: 'init containers that block their pod from starting',
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const running = (await containersSeen(cluster)).filter((seen) => isInit(seen) && runsMs(seen, cluster.nowMs) > unknownMs)
@@ -51,17 +51,17 @@ async function findingOf(cluster: ClusterView, fault: readonly [Blocked, ...Bloc
   const ran = humanDuration(runsMs(first, cluster.nowMs))
   return {
     cause: service
-      ? `${name} waits for Service ${service}, which does not exist`
-      : `${name} has run for ${ran} without an end, and nothing else of the pod starts before it`,
+      ? `${name} is waiting for Service ${service}, which does not exist`
+      : `${name} has been running for ${ran} and blocks the pod's other containers`,
     about: fault.map((each) => subjectOf('Pod', each.pod)),
     because: await servicesBlamed(cluster, pod, [...log, command]),
     evidence: [
-      `${podsText([pod, ...others.map((each) => each.pod)])}: has waited for ${container.name} for ${ran}${command ? `, which runs: ${clipped(command)}` : ''}`,
+      `${podsText([pod, ...others.map((each) => each.pod)])}: waiting ${ran} for init container ${container.name}${command ? `, which runs: ${clipped(command)}` : ''}`,
       ...shownLines(log),
     ],
     remedy: service
       ? unknownServiceRemedy(service)
-      : sh`See what it waits for: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name}`,
+      : sh`Check the log to see what it is waiting for: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name}`,
     ...(service ? {} : { confidence: 'likely' }),
   }
 }

@@ -30,7 +30,7 @@ test('an object that is missing is one finding for all who need it, once they ha
   const findings = await patient.findings(missingConfig)
   expect(findings).toHaveLength(1)
   expect(findings[0]?.cause).toMatch(
-    /^ConfigMap default\/absent does not exist, and Deployment default\/(env|volume), Deployment .* cannot start without it$/,
+    /^ConfigMap default\/absent does not exist, so Deployment default\/(env|volume), Deployment .* cannot start$/,
   )
   expect(findings[0]?.about).toHaveLength(3)
   expect(findings[0]?.evidence.join()).toContain('configmap "absent" not found')
@@ -48,8 +48,8 @@ test('a key that is missing is named, of Secrets by the word of the kubelet', as
   )
   await patient.clock.advance(40_000)
   const cause = async (name: string) => (await about(name))[0]?.cause
-  expect(await cause('map-key')).toBe('ConfigMap default/settings has no key size, and Pod default/map-key cannot start without it')
-  expect(await cause('secret-key')).toBe('Secret default/settings has no key password, and Pod default/secret-key cannot start without it')
+  expect(await cause('map-key')).toBe('ConfigMap default/settings has no key size, so Pod default/map-key cannot start')
+  expect(await cause('secret-key')).toBe('Secret default/settings has no key password, so Pod default/secret-key cannot start')
   expect(await cause('mounted-key')).toContain('Secret default/settings has no key cert')
 })
 

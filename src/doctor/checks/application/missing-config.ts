@@ -27,7 +27,7 @@ interface Missing {
 export const missingConfig: Check = {
   id: 'missing-config',
   area: 'application',
-  title: 'pods that need a ConfigMap or Secret, or a key of one, that does not exist',
+  title: 'pods that reference a missing ConfigMap, Secret or key',
   async run(cluster) {
     const pods = (await cluster.list(resources.pods)).filter((pod) => isHeldUp(pod, cluster.nowMs))
     const missing = (await Promise.all(pods.map((pod) => missingOf(cluster, pod)))).flat()
@@ -69,7 +69,7 @@ async function missingOf(cluster: ClusterView, pod: Pod): Promise<readonly Missi
 async function toldOf(cluster: ClusterView, pod: Pod): Promise<readonly string[]> {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {}
   const waiting = [...initContainerStatuses, ...containerStatuses].flatMap(({ name, state }) =>
-    state?.waiting?.reason === configError ? [`container ${name} waits: ${configError}: ${state.waiting.message ?? ''}`] : [],
+    state?.waiting?.reason === configError ? [`container ${name} is waiting: ${configError}: ${state.waiting.message ?? ''}`] : [],
   )
   const mounts = (await cluster.eventsOf(subjectOf('Pod', pod))).filter(({ reason }) => reason === 'FailedMount')
   return [...waiting, ...mounts.flatMap(({ message }) => (message ? [`FailedMount: ${message}`] : []))]
@@ -97,7 +97,7 @@ function findingOf(fault: readonly [Missing, ...Missing[]], owners: readonly str
   const object = `${kind === 'secret' ? 'Secret' : 'ConfigMap'} ${namespace}/${name}`
   const who = `${owners.slice(0, ownersMost).join(', ')}${owners.length > ownersMost ? ` and ${owners.length - ownersMost} more` : ''}`
   return {
-    cause: `${object} ${key === undefined ? 'does not exist' : `has no key ${key}`}, and ${who} cannot start without it`,
+    cause: `${object} ${key === undefined ? 'does not exist' : `has no key ${key}`}, so ${who} cannot start`,
     about: fault.map((each) => subjectOf('Pod', each.pod)),
     ...(name === rootAuthority ? { because: controllerManagerSubjects } : {}),
     evidence: [`${podsText([pod, ...others.map((each) => each.pod)])} cannot start`, ...told.slice(0, 2).map(clipped)],
@@ -108,7 +108,7 @@ function findingOf(fault: readonly [Missing, ...Missing[]], owners: readonly str
 }
 
 function remedyOf({ kind, name, namespace, key }: Pick<Missing, 'kind' | 'name' | 'key'> & { readonly namespace: string }): string {
-  if (name === rootAuthority) return 'The controller manager writes it into every namespace: see whether kube-controller-manager runs.'
-  if (key !== undefined) return sh`Add the key, or correct its name in the pod: kubectl edit ${kind} ${name} -n ${namespace}`
-  return sh`Create it, or correct its name in the pod: kubectl create ${kind === 'secret' ? ['secret', 'generic'] : kind} ${name} -n ${namespace} --from-literal=KEY=VALUE`
+  if (name === rootAuthority) return 'Check that kube-controller-manager is running. It creates this ConfigMap in every namespace.'
+  if (key !== undefined) return sh`Correct the key in the pod spec, or add the key: kubectl edit ${kind} ${name} -n ${namespace}`
+  return sh`Correct the name in the pod spec, or create the missing object: kubectl create ${kind === 'secret' ? ['secret', 'generic'] : kind} ${name} -n ${namespace} --from-literal=KEY=VALUE`
 }

@@ -46,7 +46,7 @@ test('an answer that the path is unknown asks for another path', async () => {
     involvedObject: { kind: 'Pod', namespace: 'default', name: 'path', fieldPath: 'spec.containers{main}' },
   })
   await patient.clock.advance(70_000)
-  expect((await about('path'))[0]?.remedy).toBe('Correct the path of the readinessProbe, or have the program answer it.')
+  expect((await about('path'))[0]?.remedy).toBe('Correct the path of the readinessProbe, or make the application serve that path.')
 })
 
 test('a probe of a port that the container does not declare is worth a hint', async () => {
@@ -55,8 +55,8 @@ test('a probe of a port that the container does not declare is worth a hint', as
   await pods.create(podOf('number', { annotations, spec: withContainer({ ports, readinessProbe: { tcpSocket: { port: 80 } } }) }))
   await pods.create(podOf('named', { annotations, spec: withContainer({ ports, readinessProbe: { httpGet: { port: 'http' } } }) }))
   await patient.clock.advance(70_000)
-  expect((await about('number'))[0]?.evidence).toContain('the container declares no port 80, but 8080 (http)')
-  expect((await about('named'))[0]?.evidence.join()).not.toContain('declares')
+  expect((await about('number'))[0]?.evidence).toContain('the container does not declare port 80 (declared ports: 8080 (http))')
+  expect((await about('named'))[0]?.evidence.join()).not.toContain('declare')
 })
 
 test('a startup probe is given time', async () => {

@@ -63,7 +63,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [Unready, ...Unre
   // It serves, but not this path or port: whatever else it misses is another matter.
   const service = hint || isWrongPath(answer) ? undefined : await unknownService(cluster, pod, log)
   const why = service
-    ? `: it asks for Service ${service}, which does not exist`
+    ? `: it tries to reach Service ${service}, which does not exist`
     : probe
       ? `: ${probeText(probe)} fails${answer ? `: ${answer}` : ''}`
       : ''
@@ -72,7 +72,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [Unready, ...Unre
     about: fault.map((each) => subjectOf('Pod', each.pod)),
     because: await servicesBlamed(cluster, pod, log),
     evidence: [
-      `${podsText([pod, ...others.map((each) => each.pod)])}: runs, but has not been ready for ${humanDuration(cluster.nowMs - sinceMs)}`,
+      `${podsText([pod, ...others.map((each) => each.pod)])}: running, but not ready for ${humanDuration(cluster.nowMs - sinceMs)}`,
       ...(hint ? [hint] : []),
       ...shownLines(log),
     ],
@@ -85,11 +85,11 @@ const isWrongPath = (answer = '') => /statuscode: 40[45]/.test(answer)
 
 function remedyOf({ pod, container, kind, probe: { timeoutSeconds = 1 } = {} }: Unready, answer = '', hint?: string): string {
   const probe = `${kind.toLowerCase()}Probe`
-  if (hint || answer.includes('connection refused')) return `Correct the port of the ${probe}, or have the program listen there.`
-  if (isWrongPath(answer)) return `Correct the path of the ${probe}, or have the program answer it.`
+  if (hint || answer.includes('connection refused')) return `Correct the port of the ${probe}, or make the application listen on that port.`
+  if (isWrongPath(answer)) return `Correct the path of the ${probe}, or make the application serve that path.`
   if (/timed out|timeout|deadline exceeded/i.test(answer))
-    return `Have it answer sooner, or raise timeoutSeconds of the ${probe} (${timeoutSeconds} now).`
-  return sh`See what it waits for: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name}`
+    return `Make the application respond faster, or raise timeoutSeconds in the ${probe} (currently ${timeoutSeconds}).`
+  return sh`Check the log to see why it is not ready: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name}`
 }
 
 /** Ports need not be declared: a number that is not may still be right, a name cannot. */
@@ -100,5 +100,5 @@ function portHint({ spec }: Pod, { container }: ContainerSeen, { httpGet, tcpSoc
   if (port === undefined || (typeof port === 'number' && all.length === 0)) return undefined
   if ((typeof port === 'string' ? ports : all).some(({ name, containerPort }) => port === name || port === containerPort)) return undefined
   const declared = ports.map(({ name, containerPort }) => (name ? `${containerPort} (${name})` : containerPort)).join(', ')
-  return `the container declares no port ${port}, but ${declared || 'none at all'}`
+  return `the container does not declare port ${port} (declared ports: ${declared || 'none'})`
 }

@@ -10,25 +10,22 @@ test.each([
   [`${unresolved}${image}: not found`, 'ghcr.io has no such image or tag'],
   [
     `${unresolved}pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed`,
-    'ghcr.io has no such image, or does not show it without credentials',
+    'ghcr.io has no such image, or requires credentials for it',
   ],
   [
     `${unresolved}failed to authorize: failed to fetch anonymous token: unexpected status: 403 Forbidden`,
-    'ghcr.io has no such image, or does not show it without credentials',
+    'ghcr.io has no such image, or requires credentials for it',
   ],
-  [`${failed}no match for platform in manifest: not found`, 'it is not built for the processor of the node'],
-  [`${unresolved}${head}dial tcp [::1]:443: connect: connection refused`, 'the node does not reach ghcr.io: connection refused'],
-  [`${unresolved}${head}dial tcp: lookup ghcr.io on 10.0.0.2:53: no such host`, 'the name ghcr.io does not resolve on the node'],
+  [`${failed}no match for platform in manifest: not found`, "the image is not built for the node's CPU architecture"],
+  [`${unresolved}${head}dial tcp [::1]:443: connect: connection refused`, 'the node cannot reach ghcr.io: connection refused'],
+  [`${unresolved}${head}dial tcp: lookup ghcr.io on 10.0.0.2:53: no such host`, 'the hostname ghcr.io does not resolve on the node'],
   [
     `${unresolved}${head}tls: failed to verify certificate: x509: certificate signed by unknown authority`,
-    'the node does not trust ghcr.io: certificate signed by unknown authority',
+    'the node does not trust the certificate of ghcr.io: certificate signed by unknown authority',
   ],
-  [`${unresolved}${head}http: server gave HTTP response to HTTPS client`, 'ghcr.io speaks HTTP, not HTTPS'],
+  [`${unresolved}${head}http: server gave HTTP response to HTTPS client`, 'ghcr.io serves HTTP, not HTTPS'],
   [`${unresolved}${head}Bad Gateway`, 'Bad Gateway'],
-  [
-    `Container image "${image}" is not present with pull policy of Never`,
-    'the node does not have it, and imagePullPolicy: Never forbids to pull it',
-  ],
+  [`Container image "${image}" is not present with pull policy of Never`, 'the image is not on the node, and imagePullPolicy is Never'],
 ])('%s', (message, why) => {
   expect(pullFault(image, message).why).toBe(why)
 })

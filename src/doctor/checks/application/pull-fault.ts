@@ -9,56 +9,69 @@ export interface PullFault {
 
 type Reader = readonly [says: RegExp, read: (groups: readonly (string | undefined)[], registry: string) => PullFault]
 
-const toName = 'Check the name and the tag.'
+const toName = 'Check the image name and tag.'
 /** Images of this machine's own builder are in no registry. */
-const toLoad = 'If it was built on this machine, load it into the nodes (quorate load, kind load) and set imagePullPolicy: IfNotPresent.'
+const toLoad =
+  'If you built the image locally, load it into the nodes with `quorate load` or `kind load`, and set imagePullPolicy: IfNotPresent.'
 
 /** The first that fits counts: a registry that refuses a name may say "not found", too. */
 const readers: readonly Reader[] = [
   [
     /not present with pull policy of Never/,
     () => ({
-      why: 'the node does not have it, and imagePullPolicy: Never forbids to pull it',
-      remedy: 'Load it into the nodes (quorate load, kind load), or let them pull it.',
+      why: 'the image is not on the node, and imagePullPolicy is Never',
+      remedy: 'Load the image into the nodes with `quorate load` or `kind load`, or change imagePullPolicy.',
     }),
   ],
-  [/couldn't parse image|invalid reference format/i, () => ({ why: 'its name is no image name', remedy: toName })],
+  [/couldn't parse image|invalid reference format/i, () => ({ why: 'the image name is invalid', remedy: toName })],
   [
     /no match(?:ing manifest)? for (?:platform|\S+\/\S+)|no image found in (?:manifest list|image index)/,
-    () => ({ why: 'it is not built for the processor of the node', remedy: 'Build it for the architecture of the nodes too.' }),
+    () => ({
+      why: "the image is not built for the node's CPU architecture",
+      remedy: 'Build the image for the CPU architecture of the nodes.',
+    }),
   ],
   [
     /toomanyrequests|429 Too Many Requests/i,
-    (_, registry) => ({ why: `${registry} allows no more pulls for now`, remedy: 'Wait, log in with imagePullSecrets, or use a mirror.' }),
+    (_, registry) => ({
+      why: `${registry} is rate limiting pulls`,
+      remedy: 'Wait for the limit to reset, authenticate with imagePullSecrets, or use a registry mirror.',
+    }),
   ],
   [
     /pull access denied|insufficient_scope|401 Unauthorized|403 Forbidden|authentication required|unauthorized|no basic auth/i,
     (_, registry) => ({
-      why: `${registry} has no such image, or does not show it without credentials`,
+      why: `${registry} has no such image, or requires credentials for it`,
       remedy: `${toName} A private image needs imagePullSecrets. ${toLoad}`,
     }),
   ],
   [/not found|manifest unknown/i, (_, registry) => ({ why: `${registry} has no such image or tag`, remedy: `${toName} ${toLoad}` })],
   [
     /lookup (\S+?)(?: on \S+)?: (?:no such host|.*(?:timeout|misbehaving))/,
-    ([host]) => ({ why: `the name ${host} does not resolve on the node`, remedy: "Check the registry's name, and the DNS of the nodes." }),
+    ([host]) => ({
+      why: `the hostname ${host} does not resolve on the node`,
+      remedy: "Check the registry's hostname and the DNS configuration of the nodes.",
+    }),
   ],
   [
     /x509: (.+)/,
     ([reason], registry) => ({
-      why: `the node does not trust ${registry}: ${reason}`,
-      remedy: 'Give the nodes the authority of the registry.',
+      why: `the node does not trust the certificate of ${registry}: ${reason}`,
+      remedy: "Install the registry's CA certificate on the nodes.",
     }),
   ],
   [
     /server gave HTTP response to HTTPS client/,
-    (_, registry) => ({ why: `${registry} speaks HTTP, not HTTPS`, remedy: 'Allow plain HTTP for it in the configuration of containerd.' }),
+    (_, registry) => ({
+      why: `${registry} serves HTTP, not HTTPS`,
+      remedy: 'Allow plain HTTP for this registry in the containerd configuration.',
+    }),
   ],
   [
     /dial tcp \S+ (?:connect: )?(.+)|(i\/o timeout|context deadline exceeded|TLS handshake timeout)/,
     ([reason, late], registry) => ({
-      why: `the node does not reach ${registry}: ${reason ?? late}`,
-      remedy: 'See whether the registry runs, and what is between it and the nodes: proxy, firewall.',
+      why: `the node cannot reach ${registry}: ${reason ?? late}`,
+      remedy: 'Check that the registry is running, and check any proxy or firewall between it and the nodes.',
     }),
   ],
 ]
@@ -74,8 +87,8 @@ export function pullFault(image: string, message: string): PullFault {
   }
   const last = pullText(message).split(': ').at(-1) ?? ''
   return {
-    why: last || 'the runtime does not say why',
-    remedy: 'Check the name and the tag, and whether the nodes reach the registry; a private one needs imagePullSecrets.',
+    why: last || 'the container runtime reported no reason',
+    remedy: 'Check the image name and tag, and that the nodes can reach the registry. A private registry needs imagePullSecrets.',
   }
 }
 

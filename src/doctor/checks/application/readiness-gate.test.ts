@@ -11,7 +11,7 @@ test('a pod whose readiness gate nobody sets is found once its containers have b
   expect(await patient.findings(readinessGate)).toEqual([])
   await patient.clock.advance(150_000)
   expect((await patient.findings(readinessGate)).map(({ cause }) => cause)).toEqual([
-    'Pod default/gated is not ready: nobody has set its readiness gate example.com/target-healthy',
+    'Pod default/gated is not ready: its readiness gate example.com/target-healthy has never been set',
   ])
   await patient.stop()
 })

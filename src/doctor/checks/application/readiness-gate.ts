@@ -20,20 +20,20 @@ interface Gated {
 export const readinessGate: Check = {
   id: 'readiness-gate',
   area: 'application',
-  title: 'pods that only wait for a readiness gate',
+  title: 'pods that are not ready only because of a readiness gate',
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const gated = (await cluster.list(resources.pods)).filter(isToRun).flatMap((pod) => gatesOf(pod, cluster.nowMs))
     return grouped(gated, ({ pod, gate, says }) => `${subjectText(workload(pod))} ${gate} ${says === undefined}`).map((fault) => {
       const [{ pod, gate, says, waitsMs }, ...others] = fault
       return {
-        cause: `${subjectText(workload(pod))} is not ready: ${says === undefined ? 'nobody has set' : 'not yet true is'} its readiness gate ${gate}`,
+        cause: `${subjectText(workload(pod))} is not ready: its readiness gate ${gate} ${says === undefined ? 'has never been set' : 'is not True'}`,
         about: fault.map((each) => subjectOf('Pod', each.pod)),
         evidence: [
           `${podsText([pod, ...others.map((each) => each.pod)])}: all containers have been ready for ${humanDuration(waitsMs)}`,
           ...(says ? [`${gate}: ${says}`] : []),
         ],
-        remedy: 'See whether the controller that sets this condition (often that of a load balancer) runs, and what it logs.',
+        remedy: 'Check that the controller that sets this condition is running, and read its log. It is often a load balancer controller.',
       }
     })
   },

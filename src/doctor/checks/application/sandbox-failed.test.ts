@@ -39,14 +39,14 @@ const runc = `${failed}failed to create containerd task: failed to create shim t
 
 test('a memory limit that not even the sandbox fits into', async () => {
   expect(await foundWith(`${runc}container init was OOM-killed (memory limit too low?): unknown`, 'tiny')).toEqual([
-    'Pod default/tiny cannot start on node worker: its memory limit is too low to start anything',
+    'Pod default/tiny cannot start on node worker: its memory limit is too low to create the pod sandbox',
   ])
 })
 
 test('a network plugin that fails meets all pods of the node', async () => {
   const plugin = 'plugin type="calico" failed (add): error getting ClusterInformation: connection is unauthorized: Unauthorized'
   expect(await foundWith(`${failed}failed to setup network for sandbox "31d65d": ${plugin}`, 'one', 'two')).toEqual([
-    'no new pod can start on node worker: network plugin calico fails: error getting ClusterInformation: connection is unauthorized: Unauthorized',
+    'new pods cannot start on node worker: network plugin calico failed: error getting ClusterInformation: connection is unauthorized: Unauthorized',
   ])
 })
 

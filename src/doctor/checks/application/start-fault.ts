@@ -4,7 +4,7 @@ import { clipped } from '../../text.js'
 import { handlerText } from './containers.js'
 import type { CrashFault } from './crash-fault.js'
 
-const says = 'cannot be started'
+const says = 'cannot start'
 
 export function startFault(message: string): CrashFault {
   // The last layer knows.
@@ -15,18 +15,18 @@ export function startFault(message: string): CrashFault {
   if (path)
     return {
       says,
-      why: `nothing can be mounted at ${path}: ${reason}`,
+      why: `the mount at ${path} failed: ${reason}`,
       because: [],
-      remedy: 'Correct mountPath and subPath: a file is mounted over a file or nothing, a directory over a directory.',
+      remedy: 'Correct mountPath and subPath. You cannot mount a file over a directory, or a directory over a file.',
     }
-  const common = { says, why: clipped(why) || 'the runtime does not say why', because: [] }
-  if (/non-?root/i.test(why)) return { ...common, remedy: 'Set securityContext.runAsUser to a number above 0 that the image can run as.' }
+  const common = { says, why: clipped(why) || 'the container runtime reported no reason', because: [] }
+  if (/non-?root/i.test(why)) return { ...common, remedy: 'Set securityContext.runAsUser to a nonzero UID that the image can run as.' }
   const isCommand = /executable file not found|no such file or directory|permission denied|no command specified/i.test(why)
   return {
     ...common,
     remedy: isCommand
-      ? 'Compare command and args of the container with what its image has; a shell may be missing there, too.'
-      : 'See the message of the container runtime above; what it names is in the spec of the container or on the node.',
+      ? "Check that the container's command and args match an executable in the image. Some images have no shell."
+      : 'Fix the error that the container runtime reports, either in the container spec or on the node.',
   }
 }
 
@@ -36,8 +36,8 @@ export function hookFault({ lifecycle }: Container, message: string): CrashFault
   const said = output?.replaceAll('\\n', ' ').trim() || error
   const hook = lifecycle?.postStart
   return {
-    says: `is killed since its postStart hook fails${hook ? ` (${handlerText(hook)})` : ''}`,
+    says: `is killed because its postStart hook${hook ? ` (${handlerText(hook)})` : ''} fails`,
     why: said && clipped(said),
-    remedy: 'Mend lifecycle.postStart, or what it needs.',
+    remedy: 'Fix the lifecycle.postStart hook or its dependencies.',
   }
 }

@@ -24,7 +24,7 @@ test('a finalizer that nobody removes is named; a pod that takes its grace perio
   await patient.clock.advance(120_000)
   const findings = await patient.findings(stuckTerminating)
   expect(findings.map(({ cause }) => cause)).toEqual([
-    'pod default/held cannot be deleted: nobody removes the finalizer example.com/backup',
+    'pod default/held cannot be deleted: no controller has removed the finalizer example.com/backup',
   ])
 })
 
@@ -36,6 +36,6 @@ test('pods of a node that does not answer are put down to the node', async () =>
   await pods.delete('default', 'lost')
   await patient.clock.advance(180_000)
   const [finding] = await about('lost')
-  expect(finding?.cause).toContain('Node node-2 does not answer')
+  expect(finding?.cause).toContain('Node node-2 is not responding')
   expect(finding?.because).toEqual([{ kind: 'Node', namespace: '', name: 'node-2' }])
 })

@@ -24,7 +24,7 @@ interface Stuck {
 export const stuckTerminating: Check = {
   id: 'stuck-terminating',
   area: 'application',
-  title: 'deleted pods that do not go',
+  title: 'pods stuck in Terminating',
   async run(cluster) {
     const pods = (await cluster.list(resources.pods)).filter((pod) => lateMs(pod, cluster.nowMs) > patienceMs)
     if (pods.length === 0) return []
@@ -55,34 +55,34 @@ async function findingOf(cluster: ClusterView, fault: readonly [Stuck, ...Stuck[
   const [{ pod, finalizers, lostNode, isNodeGone }, ...others] = fault
   const { name, namespace } = pod.metadata
   const which = podsText([pod, ...others.map((each) => each.pod)])
-  const late = `deleted, and ${humanDuration(lateMs(pod, cluster.nowMs))} past the grace period`
+  const late = `still terminating ${humanDuration(lateMs(pod, cluster.nowMs))} after the grace period ended`
   const common = { about: fault.map((each) => subjectOf('Pod', each.pod)), evidence: [`${which}: ${late}`] }
   const force = sh`kubectl delete pod ${name} -n ${namespace} --force`
   if (finalizers)
     return {
       ...common,
-      cause: `${which} cannot be deleted: nobody removes the finalizer ${finalizers}`,
-      remedy: sh`See why its controller does not; when it is gone for good: kubectl patch pod ${name} -n ${namespace} --type=merge -p '{"metadata":{"finalizers":null}}'`,
+      cause: `${which} cannot be deleted: no controller has removed the ${finalizers.includes(', ') ? 'finalizers' : 'finalizer'} ${finalizers}`,
+      remedy: sh`Check the controller that owns the finalizer. If it was uninstalled, remove the finalizer yourself: kubectl patch pod ${name} -n ${namespace} --type=merge -p '{"metadata":{"finalizers":null}}'`,
     }
   if (lostNode && isNodeGone)
     return {
       ...common,
       cause: `${which} cannot be deleted: Node ${lostNode} no longer exists`,
-      remedy: `The controller manager clears such pods: see whether it runs. By hand: ${force}`,
+      remedy: `Check that kube-controller-manager is running, because it cleans up these pods. To delete the pod yourself: ${force}`,
     }
   if (lostNode)
     return {
       ...common,
-      cause: `${which} cannot be deleted: Node ${lostNode} does not answer, and may still run ${others.length > 0 ? 'them' : 'it'}`,
+      cause: `${which} cannot be deleted: Node ${lostNode} is not responding and might still be running ${others.length > 0 ? 'them' : 'it'}`,
       because: [{ kind: 'Node', namespace: '', name: lostNode }],
-      remedy: sh`Bring the node back. If the machine is surely off: kubectl taint node ${lostNode} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`,
+      remedy: sh`Restore the node. If you are sure that its host is powered off, mark it out of service: kubectl taint node ${lostNode} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`,
     }
   const failures = (await cluster.eventsOf(subjectOf('Pod', pod))).filter(({ type }) => type === 'Warning')
   return {
     ...common,
-    cause: `${which} of ${subjectText(owner)} does not end on Node ${pod.spec?.nodeName}, which is ready`,
+    cause: `${which} of ${subjectText(owner)} ${others.length > 0 ? 'are' : 'is'} stuck in Terminating, although Node ${pod.spec?.nodeName} is ready`,
     evidence: [...common.evidence, ...failures.slice(0, 2).map(({ reason, message }) => clipped(`${reason}: ${message}`))],
-    remedy: `See the kubelet's log on that node (often a volume that cannot be unmounted, or a hung runtime). Last resort: ${force}`,
+    remedy: `Check the kubelet log on that node for a volume that cannot be unmounted or a hung container runtime. As a last resort, run: ${force}`,
     confidence: 'likely',
   }
 }

@@ -27,4 +27,4 @@ export async function unknownService(cluster: ClusterView, { metadata }: Pod, li
 }
 
 export const unknownServiceRemedy = (service: string) =>
-  sh`Create that Service, or correct the name that the program is given: kubectl get services -n ${service.split('/', 1)[0]}`
+  sh`Create the Service, or correct its name in the application's configuration. List the existing Services: kubectl get services -n ${service.split('/', 1)[0]}`

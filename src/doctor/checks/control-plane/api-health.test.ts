@@ -20,7 +20,7 @@ test('etcd out of reach is put down to its pods', async () => {
   const view = viewCluster(patient.client, { nowMs: patient.clock.now() })
   const [finding] = await apiHealth.run({ ...view, text: () => Promise.resolve({ status: 500, body }) })
   expect(finding).toMatchObject({
-    cause: 'the API server is not ready: it does not reach etcd',
+    cause: 'the API server is not ready: it cannot reach etcd',
     because: expect.arrayContaining([{ kind: 'Pod', namespace: 'kube-system', name: 'etcd-node-1' }]) as unknown,
     evidence: ['[-]etcd failed: reason withheld'],
   })

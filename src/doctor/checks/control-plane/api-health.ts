@@ -9,7 +9,7 @@ const apiServer = { kind: 'Service', namespace: 'default', name: 'kubernetes' }
 export const apiHealth: Check = {
   id: 'api-health',
   area: 'control-plane',
-  title: 'an API server that says itself that it is not ready',
+  title: 'an API server that fails its readiness checks (/readyz)',
   async run(cluster) {
     const { status, body } = await cluster.text('/readyz?verbose')
     const failed = status === 200 ? [] : [...body.matchAll(/^\[-\](\S+) (.*)$/gm)]
@@ -19,13 +19,13 @@ export const apiHealth: Check = {
     const members = isStore ? (await staticPods(cluster)).filter((pod) => componentOf(pod) === 'etcd') : []
     return [
       {
-        cause: `the API server is not ready: ${isStore ? 'it does not reach etcd' : names.join(', ')}`,
+        cause: `the API server is not ready: ${isStore ? 'it cannot reach etcd' : `/readyz fails for ${names.join(', ')}`}`,
         about: [apiServer],
         because: [...members.map((pod) => subjectOf('Pod', pod)), ...(isStore ? [processSubject('store')] : [])],
         evidence: failed.map(([line]) => line),
         remedy: isStore
-          ? 'See whether etcd runs and has a majority, and whether its disk is slow: crictl ps -a --name etcd, crictl logs'
-          : 'One that has just started needs a minute; else its log says why: kubectl logs -n kube-system -l component=kube-apiserver',
+          ? 'Check that etcd is running, has quorum and is not slowed by its disk. Find its container and read its log: crictl ps -a --name etcd'
+          : 'If the API server has just started, wait a minute. Otherwise, read its log: kubectl logs -n kube-system -l component=kube-apiserver',
       },
     ]
   },

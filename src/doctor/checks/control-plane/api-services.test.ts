@@ -28,7 +28,9 @@ test('a finalizer that nobody takes off keeps its namespace, and is named', asyn
   await patient.client.resource(resources.namespaces).delete('', 'kept')
   await patient.clock.advance(settledMs)
   const [finding] = await patient.findings(terminatingNamespaces)
-  expect(finding?.cause).toMatch(/^namespace kept has been going for \w+: finalizers keep objects in it: example.com\/backup in 1 resource/)
+  expect(finding?.cause).toMatch(
+    /^namespace kept has been terminating for \w+: objects in it still have finalizers: example.com\/backup in 1 resource/,
+  )
 })
 
 test('pods that do not go keep their namespace, and what holds them is named', async () => {
@@ -42,7 +44,7 @@ test('pods that do not go keep their namespace, and what holds them is named', a
   await patient.clock.advance(settledMs)
   const found = await patient.findings(terminatingNamespaces)
   expect(found.map(({ cause }) => cause)).toContainEqual(
-    expect.stringMatching(/^namespace crowded .*: pods in it have not gone: 1, kept by finalizers example.com\/drain$/),
+    expect.stringMatching(/^namespace crowded .*: it still contains 1 pod \(finalizers: example.com\/drain\)$/),
   )
   await patient.client.resource(resources.pods).patch('crowded', 'p', { type: 'merge', body: { metadata: { finalizers: null } } })
   await patient.clock.advance(60_000)
@@ -60,7 +62,7 @@ test('an aggregated API without a server explains namespaces that do not go', as
   const { causes } = await patient.diagnosis([unavailableApis, terminatingNamespaces])
   const api = causes.find(({ check }) => check === 'api-services')
   expect(api?.cause).toBe(
-    'API metrics.k8s.io/v1beta1 is not available, kubectl top and autoscalers have no figures: Service kube-system/metrics-server does not exist',
+    'API metrics.k8s.io/v1beta1 is unavailable, so kubectl top and autoscalers have no metrics: Service kube-system/metrics-server does not exist',
   )
-  expect(api?.leadsTo).toEqual([expect.stringMatching(/^namespace stuck has been going for .*cannot list everything in it$/)])
+  expect(api?.leadsTo).toEqual([expect.stringMatching(/^namespace stuck has been terminating for .*its contents cannot be listed$/)])
 })

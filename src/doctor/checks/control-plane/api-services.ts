@@ -14,7 +14,7 @@ const defaultPort = 443
 export const unavailableApis: Check = {
   id: 'api-services',
   area: 'control-plane',
-  title: 'aggregated APIs whose server does not answer',
+  title: 'aggregated APIs that are unavailable',
   async run(cluster) {
     const services = await cluster.list(resources.apiServices)
     const ill = services.filter(
@@ -31,14 +31,14 @@ async function findingOf(cluster: ClusterView, api: APIService): Promise<Finding
   const { namespace = '', name = '', port = defaultPort } = service ?? {}
   const backend = service && (await backendOf(cluster, { namespace, name, port }))
   const { reason = '', message = '' } = api.status?.conditions?.find(({ type }) => type === 'Available') ?? {}
-  const uses = group.endsWith('metrics.k8s.io') ? 'kubectl top and autoscalers have no figures' : 'its objects cannot be read'
+  const uses = group.endsWith('metrics.k8s.io') ? 'kubectl top and autoscalers have no metrics' : 'its objects cannot be read'
   return {
-    cause: `API ${group}/${version} is not available, ${uses}: ${backend?.fault ?? `${name} does not answer`}`,
+    cause: `API ${group}/${version} is unavailable, so ${uses}: ${backend?.fault ?? `${name} is not responding`}`,
     about: [subjectOf('APIService', api)],
     because: backend?.because ?? [],
-    evidence: [`${reason}: ${message}`, 'while it lasts, no namespace can be deleted'],
+    evidence: [`${reason}: ${message}`, 'namespaces cannot be deleted while this API is unavailable'],
     remedy: backend?.fault?.endsWith('does not exist')
-      ? sh`If it was removed for good: kubectl delete apiservice ${api.metadata.name}`
-      : sh`kubectl get pods -n ${namespace}; the API servers must reach them on their port, which network policies and firewalls often forbid`,
+      ? sh`If the add-on was uninstalled, delete its APIService: kubectl delete apiservice ${api.metadata.name}`
+      : sh`Check that its pods are running, and that no NetworkPolicy or firewall blocks the API servers from reaching them: kubectl get pods -n ${namespace}`,
   }
 }

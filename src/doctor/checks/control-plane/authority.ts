@@ -5,7 +5,7 @@ import { notAfterMsOf } from '../../../pki/signing-requests.js'
 export function authorityFault(caBundle: string | undefined, nowMs: number): string | undefined {
   if (!caBundle) return 'its caBundle is empty, so the API server does not trust its certificate'
   const ends = pemBlocks(Buffer.from(caBundle, 'base64').toString()).flatMap(({ der }) => notAfterMsOf(der) ?? [])
-  if (ends.length === 0) return 'its caBundle holds no certificate'
+  if (ends.length === 0) return 'its caBundle contains no certificate'
   const lastMs = Math.max(...ends)
   return lastMs < nowMs ? `its caBundle expired on ${new Date(lastMs).toISOString().slice(0, 10)}` : undefined
 }

@@ -37,7 +37,7 @@ export async function backendOf(cluster: ClusterView, { namespace, name, port }:
   const path = `/apis/discovery.k8s.io/v1/${scope}/endpointslices?${query}`
   const slices = await read<{ readonly items?: readonly EndpointSlice[] }>(cluster, path)
   const isServed = slices?.items?.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false))
-  return { fault: isServed ? undefined : `${called} has no pod that is ready`, because }
+  return { fault: isServed ? undefined : `${called} has no ready pods`, because }
 }
 
 async function read<T>(cluster: ClusterView, path: string): Promise<T | undefined> {

@@ -18,7 +18,7 @@ test('an API server without a controller manager is told by what nobody has look
   const { causes } = await patient.diagnosis([controllers, missingConfig, unavailable])
   expect(causes).toHaveLength(1)
   expect(causes[0]).toMatchObject({
-    cause: expect.stringContaining('kube-controller-manager is not at work') as string,
+    cause: expect.stringContaining('kube-controller-manager is not reconciling workloads') as string,
     leadsTo: [expect.stringContaining('kube-root-ca.crt'), 'Deployment default/web has 0 of 2 replicas ready'],
   })
   await patient.stop()

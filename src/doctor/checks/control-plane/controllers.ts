@@ -13,7 +13,7 @@ type Observed = KubeObject & { readonly status?: { readonly observedGeneration?:
 export const controllers: Check = {
   id: 'controllers',
   area: 'control-plane',
-  title: 'workloads that no controller has looked at',
+  title: 'workloads that no controller has reconciled',
   async run(cluster) {
     const isUntouched = (object: Observed) =>
       !object.metadata.deletionTimestamp &&
@@ -34,11 +34,13 @@ export const controllers: Check = {
     const [component, lease] = controllerManagerSubjects
     return [
       {
-        cause: 'no controller looks at new workloads, nor makes pods for them: kube-controller-manager is not at work',
+        cause: 'kube-controller-manager is not reconciling workloads or creating their pods',
         about: [component, ...untouched],
         because: [lease],
-        evidence: [`${subjectText(first)}${others.length > 0 ? ` and ${others.length} more` : ''}: status.observedGeneration is behind`],
-        remedy: 'See whether it runs and what it says: kubectl logs -n kube-system -l component=kube-controller-manager',
+        evidence: [
+          `${subjectText(first)}${others.length > 0 ? ` and ${others.length} more` : ''}: status.observedGeneration is behind metadata.generation`,
+        ],
+        remedy: 'Check that it is running, and read its log: kubectl logs -n kube-system -l component=kube-controller-manager',
       },
     ]
   },

@@ -33,8 +33,8 @@ test('a definition whose names are taken is not served, and one without its conv
   await patient.clock.advance(settledMs)
   const causes = (await patient.findings(definitions)).map(({ cause }) => cause)
   expect(causes).toEqual([
-    expect.stringMatching(/^custom resource boats.example.com is not served: another definition has one of its names/),
-    'objects of cranes.example.com cannot be converted between its versions: Service default/converter does not exist',
+    expect.stringMatching(/^CRD boats.example.com is not served: another CRD already uses one of its names/),
+    'objects of cranes.example.com cannot be converted between versions: Service default/converter does not exist',
   ])
 })
 
@@ -53,6 +53,8 @@ test('a kubelet whose serving certificate nobody approves is named; one that has
   expect(await patient.findings(signingRequests)).toEqual([])
   await patient.clock.advance(settledMs)
   const [finding] = await patient.findings(signingRequests)
-  expect(finding?.cause).toMatch(/^system:node:node-1 waits for a certificate that nobody approves: kubectl logs, exec/)
+  expect(finding?.cause).toMatch(
+    /^system:node:node-1 is waiting for a certificate request to be approved: without a serving certificate, kubectl logs, exec/,
+  )
   expect(finding?.remedy).toContain('kubectl certificate approve csr-1')
 })

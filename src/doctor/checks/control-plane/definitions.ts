@@ -13,7 +13,7 @@ const defaultPort = 443
 export const definitions: Check = {
   id: 'definitions',
   area: 'control-plane',
-  title: 'custom resources that are not served, or that nobody converts',
+  title: 'CRDs that are not established or whose conversion webhook is down',
   async run(cluster) {
     const all = await cluster.list(resources.customResourceDefinitions)
     const settled = all.filter(({ metadata }) => cluster.nowMs - Date.parse(metadata.creationTimestamp ?? '') > youngMs)
@@ -29,12 +29,12 @@ function notServed(definition: CustomResourceDefinition): Finding | undefined {
   const names = conditionOf('NamesAccepted')
   const isTaken = names?.status === 'False'
   return {
-    cause: `custom resource ${metadata.name} is not served${isTaken ? `: another definition has one of its names (${names.message})` : ''}`,
+    cause: `CRD ${metadata.name} is not served${isTaken ? `: another CRD already uses one of its names (${names.message})` : ''}`,
     about: [subjectOf('CustomResourceDefinition', definition)],
     evidence: (status?.conditions ?? []).map(({ type, status: is, reason, message }) => `${type} is ${is} (${reason}): ${message}`),
     remedy: isTaken
-      ? sh`Delete the other definition, or give this one other names: kubectl get crd | grep ${definition.spec.group}`
-      : sh`kubectl describe crd ${metadata.name}`,
+      ? sh`Delete the other CRD, or change the names of this one. List the CRDs of the group: kubectl get crd | grep ${definition.spec.group}`
+      : sh`Check its conditions: kubectl describe crd ${metadata.name}`,
   }
 }
 
@@ -47,10 +47,10 @@ async function notConverted(cluster: ClusterView, definition: CustomResourceDefi
   const { fault, because } = await backendOf(cluster, { namespace, name, port })
   if (!fault) return undefined
   return {
-    cause: `objects of ${definition.metadata.name} cannot be converted between its versions: ${fault}`,
+    cause: `objects of ${definition.metadata.name} cannot be converted between versions: ${fault}`,
     about: [subjectOf('CustomResourceDefinition', definition)],
     because,
-    evidence: [`its conversion webhook is Service ${namespace}/${name}, its versions are ${versions.map((each) => each.name).join(', ')}`],
-    remedy: sh`Bring the Service back: kubectl get pods -n ${namespace}; until then lists of these objects fail, and with them deletion of namespaces`,
+    evidence: [`conversion webhook: Service ${namespace}/${name}`, `versions: ${versions.map((each) => each.name).join(', ')}`],
+    remedy: sh`Restore the webhook's Service. Until then, listing these objects and deleting namespaces will fail. Check its pods: kubectl get pods -n ${namespace}`,
   }
 }

@@ -30,8 +30,8 @@ test('a lease that nobody renews is found when others had time to take over', as
   await elect('kube-controller-manager')
   const findings = await patient.findings(leaders)
   expect(findings).toHaveLength(1)
-  expect(findings[0]?.cause).toMatch(/^no kube-scheduler has been at work for \w+: no pod gets a node$/)
-  expect(findings[0]?.evidence).toEqual([expect.stringContaining('by cp-1_4711'), 'pod default/waiting: no scheduler has looked yet'])
+  expect(findings[0]?.cause).toMatch(/^kube-scheduler has had no leader for \w+: new pods are not scheduled$/)
+  expect(findings[0]?.evidence).toEqual([expect.stringContaining('by cp-1_4711'), 'pod default/waiting: not yet processed by a scheduler'])
   expect(findings[0]?.about).toContainEqual({ kind: 'Pod', namespace: 'default', name: 'waiting' })
 })
 

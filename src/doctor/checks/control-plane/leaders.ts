@@ -11,8 +11,8 @@ import { componentOf, controlPlaneNodes, staticPodOn, staticPods } from './compo
 import { leaseAges } from './leases.js'
 
 const duties = {
-  'kube-controller-manager': 'controllers stand still: no pods for Deployments, no endpoints, dead nodes stay unnoticed',
-  'kube-scheduler': 'no pod gets a node',
+  'kube-controller-manager': 'Deployments get no pods, endpoints are not updated, and failed nodes are not detected',
+  'kube-scheduler': 'new pods are not scheduled',
 }
 /** In twice the term of a lease another candidate has taken over, or the same one after its restart. */
 const termSecondsLeast = 15
@@ -22,7 +22,7 @@ const termsMost = 2
 export const leaders: Check = {
   id: 'leaders',
   area: 'control-plane',
-  title: 'a scheduler or controller manager that nobody leads',
+  title: 'a scheduler or controller manager without an active leader',
   async run(cluster) {
     const [leases, ageOf, pods] = await Promise.all([cluster.list(resources.leases), leaseAges(cluster), staticPods(cluster)])
     const lost = Object.entries(duties).map(async ([component, duty]) => {
@@ -70,18 +70,18 @@ function findingOf({ component, duty, lease, ageMs, candidates, expected, untouc
   const holder = lease.spec?.holderIdentity
   const [first, ...others] = untouched
   return {
-    cause: `no ${component} has been at work for ${humanDuration(ageMs)}: ${duty}`,
+    cause: `${component} has had no leader for ${humanDuration(ageMs)}: ${duty}`,
     about: [subjectOf('Lease', lease), ...untouched.map((pod) => subjectOf('Pod', pod))],
     because: expected,
     // The lease alone may mislead: its holder's clock may be behind.
     confidence: first ? 'certain' : 'likely',
     evidence: [
-      `Lease kube-system/${component} was renewed last ${humanDuration(ageMs)} ago${holder ? ` by ${holder}` : ', and given up'}`,
-      ...(first ? [`${podsText([first, ...others])}: no scheduler has looked yet`] : []),
+      `Lease kube-system/${component} was last renewed ${humanDuration(ageMs)} ago${holder ? ` by ${holder}` : ' and has no holder'}`,
+      ...(first ? [`${podsText([first, ...others])}: not yet processed by a scheduler`] : []),
     ],
     remedy:
       candidates.length > 0
-        ? sh`kubectl logs -n kube-system ${candidates[0]?.metadata.name}`
-        : sh`See whether it runs on the control plane nodes: crictl ps -a --name ${component}; its manifest is in /etc/kubernetes/manifests`,
+        ? sh`Read its log: kubectl logs -n kube-system ${candidates[0]?.metadata.name}`
+        : sh`On the control plane nodes, check its manifest in /etc/kubernetes/manifests and whether it is running: crictl ps -a --name ${component}`,
   }
 }

@@ -12,7 +12,7 @@ const youngMs = 120_000
 export const missingComponents: Check = {
   id: 'missing-components',
   area: 'control-plane',
-  title: 'control plane nodes that lack a component, for want of a readable manifest',
+  title: 'control plane nodes with a missing or unreadable static pod manifest',
   async run(cluster) {
     const [pods, nodes] = await Promise.all([staticPods(cluster), cluster.list(resources.nodes)])
     const settled = nodes.filter(({ metadata }) => cluster.nowMs - Date.parse(metadata.creationTimestamp ?? '') > youngMs)
@@ -25,11 +25,11 @@ export const missingComponents: Check = {
           .map((component) => {
             const others = pods.filter((pod) => componentOf(pod) === component && isPodReady(pod)).length
             return {
-              cause: `Node ${node} runs no ${component}: its manifest is gone or cannot be read`,
+              cause: `Node ${node} is not running ${component}: the manifest is missing or unreadable`,
               about: [staticPodOn(node, component)],
               because: [{ kind: 'Node', namespace: '', name: node }, componentSubject(component, node)],
-              evidence: [`kube-system has no static pod ${component}-${node}; ready on other nodes: ${others}`],
-              remedy: sh`On ${node}: look at /etc/kubernetes/manifests/${component}.yaml; journalctl -u kubelet says what is wrong with it`,
+              evidence: [`kube-system has no static pod ${component}-${node} (ready instances on other nodes: ${others})`],
+              remedy: sh`On ${node}, check /etc/kubernetes/manifests/${component}.yaml. The kubelet logs errors in manifests: journalctl -u kubelet`,
               ...(others > 0 ? { isRisk: true as const } : {}),
             }
           }),

@@ -13,7 +13,7 @@ const workersLeast = 2
 export const redundancy: Check = {
   id: 'redundancy',
   area: 'control-plane',
-  title: 'control planes and etcd that cannot lose one more node',
+  title: 'a control plane or etcd cluster that cannot tolerate another node failure',
   async run(cluster) {
     const [pods, nodes] = await Promise.all([staticPods(cluster), cluster.list(resources.nodes)])
     const planes = controlPlaneNodes(pods)
@@ -26,10 +26,10 @@ export const redundancy: Check = {
 /** About no object: trouble on that node has other reasons than its being alone. */
 function singlePlane(node: string, nodes: number): Finding {
   return {
-    cause: `the only control plane node of ${nodes} nodes is ${node}: without it nothing can be changed, scheduled or mended`,
+    cause: `${node} is the only control plane node in this ${nodes}-node cluster: if it fails, nothing can be changed or scheduled`,
     about: [],
-    evidence: [`static pods of the control plane run on ${node} alone`],
-    remedy: 'Join two more control plane nodes (kubeadm join --control-plane), and back etcd up until then.',
+    evidence: [`the control plane's static pods run only on ${node}`],
+    remedy: 'Add two more control plane nodes with `kubeadm join --control-plane`. Until then, back up etcd regularly.',
     isRisk: true,
   }
 }
@@ -42,11 +42,15 @@ function etcdRisk(members: readonly Pod[]): readonly Finding[] {
   const [first] = down
   return [
     {
-      cause: `etcd has ${up} of ${members.length} members and needs ${majority}: one more loss stops the cluster`,
+      cause: `etcd has ${up} of ${members.length} members ready and needs ${majority} for quorum: one more failure will stop the cluster`,
       about: [],
       because: down.flatMap(explanations),
-      evidence: first ? down.map(({ metadata }) => `${metadata.name} is not ready`) : ['two members can lose none, as one alone'],
-      remedy: first ? `Mend ${first.metadata.name} first.` : 'Add a third control plane node: three members outlive the loss of one.',
+      evidence: first
+        ? down.map(({ metadata }) => `${metadata.name} is not ready`)
+        : ['an etcd cluster with two members cannot tolerate any failure'],
+      remedy: first
+        ? `Fix ${first.metadata.name} first.`
+        : 'Add a third control plane node. Three etcd members tolerate the failure of one.',
       isRisk: true,
     },
   ]

@@ -7,8 +7,9 @@ import { grouped } from '../../workloads.js'
 
 /** What a kubelet lacks without its certificate, by signer. Requests to other signers are for their owners to judge. */
 const consequences: Readonly<Record<string, string>> = {
-  'kubernetes.io/kubelet-serving': 'kubectl logs, exec and top fail for its pods when it has no older certificate',
-  'kubernetes.io/kube-apiserver-client-kubelet': 'it cannot join, or is cut off when its old certificate ends',
+  'kubernetes.io/kubelet-serving': 'without a serving certificate, kubectl logs, exec and top fail for pods on the node',
+  'kubernetes.io/kube-apiserver-client-kubelet':
+    'without a client certificate, a node cannot join, or loses access when its current certificate expires',
 }
 /** Approvers that are there answer within seconds. */
 const usualMs = 300_000
@@ -17,7 +18,7 @@ const evidenceMost = 4
 export const signingRequests: Check = {
   id: 'signing-requests',
   area: 'control-plane',
-  title: 'kubelets whose certificates nobody approves or signs',
+  title: 'kubelet certificate signing requests that are not approved or not signed',
   async run(cluster) {
     const requests = (await cluster.list(resources.certificateSigningRequests)).filter(({ spec }) => spec.signerName in consequences)
     const createdMs = ({ metadata }: CertificateSigningRequest) => Date.parse(metadata.creationTimestamp ?? '')
@@ -40,15 +41,18 @@ function findingOf(group: readonly [CertificateSigningRequest, ...CertificateSig
   const who = [...new Set(group.map(({ spec }) => spec.username ?? ''))]
   const approved = isApproved(first)
   return {
-    cause: `${who.length === 1 ? `${who[0]} waits` : `${who.length} kubelets (${who[0]} ...) wait`} for a certificate that nobody ${approved ? 'signs' : 'approves'}: ${consequences[signerName]}`,
+    cause: `${who.length === 1 ? `${who[0]} is` : `${who.length} kubelets (${who[0]} ...) are`} waiting for a certificate request to be ${approved ? 'signed' : 'approved'}: ${consequences[signerName]}`,
     about: group.map((request) => subjectOf('CertificateSigningRequest', request)),
     because: approved ? [{ kind: 'Lease', namespace: 'kube-system', name: 'kube-controller-manager' }] : [],
     evidence: group
       .slice(0, evidenceMost)
-      .map(({ metadata, spec }) => `CertificateSigningRequest ${metadata.name} of ${spec.username}, since ${metadata.creationTimestamp}`),
+      .map(
+        ({ metadata, spec }) =>
+          `CertificateSigningRequest ${metadata.name} from ${spec.username}, created at ${metadata.creationTimestamp}`,
+      ),
     remedy: approved
-      ? 'The controller manager signs them, with --cluster-signing-cert-file: kubectl logs -n kube-system -l component=kube-controller-manager'
-      : sh`If you know these machines: kubectl certificate approve ${first.metadata.name}`,
+      ? 'Check that kube-controller-manager is running with --cluster-signing-cert-file, and read its log: kubectl logs -n kube-system -l component=kube-controller-manager'
+      : sh`If you trust the node, approve its request: kubectl certificate approve ${first.metadata.name}`,
     confidence: 'likely',
   }
 }

@@ -31,7 +31,7 @@ test('one control plane node of several nodes is a risk, three are none', async 
   await create(...[...components, 'etcd'].map((component) => mirrorPod(component, 'node-1')))
   await patient.clock.advance(5_000)
   expect(await patient.findings(redundancy)).toMatchObject([
-    { cause: expect.stringContaining('only control plane node of 5 nodes is node-1'), isRisk: true },
+    { cause: expect.stringContaining('node-1 is the only control plane node in this 5-node cluster'), isRisk: true },
   ])
   await create(...['node-2', 'node-3'].flatMap((node) => [...components, 'etcd'].map((component) => mirrorPod(component, node))))
   await patient.clock.advance(5_000)
@@ -64,6 +64,6 @@ test('etcd that can lose no further member is a risk, because of the member that
   await create(mirrorPod('etcd', 'node-3', scripted({ 'ready-after': '1h' })))
   await patient.clock.advance(5_000)
   const [finding] = await patient.findings(redundancy)
-  expect(finding?.cause).toBe('etcd has 2 of 3 members and needs 2: one more loss stops the cluster')
+  expect(finding?.cause).toBe('etcd has 2 of 3 members ready and needs 2 for quorum: one more failure will stop the cluster')
   expect(finding?.because).toContainEqual({ kind: 'Pod', namespace: 'kube-system', name: 'etcd-node-3' })
 })

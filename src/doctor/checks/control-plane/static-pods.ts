@@ -22,7 +22,7 @@ const startingMs = 180_000
 export const staticPodCrashes: Check = {
   id: 'static-pods',
   area: 'control-plane',
-  title: 'static pods of the control plane that crash or never get ready',
+  title: 'control plane static pods that crash or never become ready',
   async run(cluster) {
     const pods = (await staticPods(cluster)).filter(isToRun)
     const findings = pods.flatMap((pod) =>
@@ -49,25 +49,25 @@ async function findingOf(cluster: ClusterView, pod: Pod, status: ContainerStatus
   const said = tellingLine(ended?.message?.split('\n') ?? []) ?? tellingLine(lines) ?? (ended ? lines.at(-1) : state.waiting?.message)
   const probe = (await cluster.eventsOf(subjectOf('Pod', pod))).find(({ reason }) => reason === 'Unhealthy')
   const node = pod.spec?.nodeName ?? ''
-  const what = ended ? `crashes with exit code ${ended.exitCode}` : state.running ? 'runs but does not get ready' : 'cannot be started'
+  const what = ended ? `crashes with exit code ${ended.exitCode}` : state.running ? 'is running but not ready' : 'cannot start'
   return {
     cause: `static pod ${pod.metadata.name} ${what}${said ? `: ${said}` : ''}`,
     about: [subjectOf('Pod', pod)],
     because: node ? [{ kind: 'Node', namespace: '', name: node }, componentSubject(name, node)] : [],
     evidence: [
-      `container ${name}: ${stateText(status, cluster.nowMs)}, ${restartCount} restarts`,
+      `container ${name}: ${stateText(status, cluster.nowMs)}, ${restartCount} ${restartCount === 1 ? 'restart' : 'restarts'}`,
       ...(probe?.message ? [probe.message] : []),
       ...shownLines(lines),
     ],
-    remedy: sh`On ${node}: mend /etc/kubernetes/manifests/${name}.yaml; the kubelet starts it anew when the file changes. Its log: crictl logs, or /var/log/pods`,
+    remedy: sh`On ${node}, read its log under /var/log/pods and fix /etc/kubernetes/manifests/${name}.yaml. The kubelet restarts the pod when the file changes.`,
   }
 }
 
 function stateText({ state = {}, lastState }: ContainerStatus, nowMs: number): string {
   const { reason, message } = state.waiting ?? {}
   const ended = state.terminated ?? lastState?.terminated
-  const before = ended ? `ended with ${ended.exitCode}${ended.reason ? ` (${ended.reason})` : ''}` : ''
+  const before = ended ? `exited with code ${ended.exitCode}${ended.reason ? ` (${ended.reason})` : ''}` : ''
   if (state.running)
-    return `running for ${humanDuration(nowMs - Date.parse(state.running.startedAt ?? ''))}${before ? `, ${before} before` : ''}`
+    return `running for ${humanDuration(nowMs - Date.parse(state.running.startedAt ?? ''))}${before ? `, previously ${before}` : ''}`
   return [reason, ended ? before : message].filter(Boolean).join(', ')
 }

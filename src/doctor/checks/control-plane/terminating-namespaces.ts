@@ -13,7 +13,7 @@ const usualMs = 180_000
 export const terminatingNamespaces: Check = {
   id: 'terminating-namespaces',
   area: 'control-plane',
-  title: 'namespaces that are being deleted and do not go',
+  title: 'namespaces stuck in Terminating',
   async run(cluster) {
     const namespaces = await cluster.list(resources.namespaces)
     const stuck = namespaces.filter(({ metadata }) => cluster.nowMs - Date.parse(metadata.deletionTimestamp ?? '') > usualMs)
@@ -31,7 +31,7 @@ async function findingOf(cluster: ClusterView, namespace: Namespace): Promise<Fi
   )
   const age = humanDuration(cluster.nowMs - Date.parse(namespace.metadata.deletionTimestamp ?? ''))
   return {
-    cause: `namespace ${name} has been going for ${age}: ${why}`,
+    cause: `namespace ${name} has been terminating for ${age}: ${why}`,
     about: [subjectOf('Namespace', namespace)],
     because,
     evidence: told.map(({ type, message = '' }) => `${type}: ${message}`),
@@ -55,37 +55,41 @@ async function obstacleOf(
   const find = sh`kubectl api-resources --verbs=list --namespaced -o name | xargs -n 1 kubectl get -n ${name} --ignore-not-found`
   const finalizers = told('NamespaceFinalizersRemaining')
   if (finalizers) {
-    const why = `finalizers keep objects in it: ${afterColon(finalizers)}`
+    const why = `objects in it still have finalizers: ${afterColon(finalizers)}`
     return {
       why,
       because: await endingPods(cluster, name),
-      remedy: `Bring back the controller that owns the finalizer; the objects: ${find}`,
+      remedy: `Restore the controller that owns the finalizer. List the remaining objects: ${find}`,
     }
   }
   const discovery = told('NamespaceDeletionDiscoveryFailure')
   if (discovery) {
-    const remedy = 'Bring the API back, or delete its APIService if it is gone for good: kubectl get apiservices'
-    return { why: 'the API servers cannot list everything in it', because: await apisIn(cluster, discovery), remedy }
+    const remedy = 'Restore the unavailable API, or delete its APIService if the add-on was uninstalled: kubectl get apiservices'
+    return { why: 'API discovery is failing, so its contents cannot be listed', because: await apisIn(cluster, discovery), remedy }
   }
   const remaining = told('NamespaceContentRemaining') ?? told('NamespaceDeletionContentFailure')
   if (remaining)
-    return { why: `it still has ${afterColon(remaining)}`, because: await endingPods(cluster, name), remedy: `See what remains: ${find}` }
+    return {
+      why: `it still contains objects: ${afterColon(remaining)}`,
+      because: await endingPods(cluster, name),
+      remedy: `List the remaining objects: ${find}`,
+    }
   const pods = await podsIn(cluster, name)
   if (pods.length > 0) {
     const held = [...new Set(pods.flatMap(({ metadata: { finalizers = [] } }) => finalizers))]
     return {
-      why: `pods in it have not gone: ${pods.length}${held.length > 0 ? `, kept by finalizers ${held.join(', ')}` : ''}`,
+      why: `it still contains ${pods.length} ${pods.length === 1 ? 'pod' : 'pods'}${held.length > 0 ? ` (finalizers: ${held.join(', ')})` : ''}`,
       because: await endingPods(cluster, name),
-      remedy: sh`See what holds them: kubectl describe pods -n ${name}`,
+      remedy: sh`Check why the pods have not been deleted: kubectl describe pods -n ${name}`,
     }
   }
   const foreign = [...(spec?.finalizers ?? []), ...(metadata.finalizers ?? [])].filter((finalizer) => finalizer !== 'kubernetes')
   if (foreign.length > 0) {
-    const why = `its finalizer ${foreign.join(', ')} is not taken off`
-    return { why, because: [], remedy: 'Bring back the controller that owns the finalizer.' }
+    const why = `no controller has removed its ${foreign.length === 1 ? 'finalizer' : 'finalizers'} ${foreign.join(', ')}`
+    return { why, because: [], remedy: 'Restore the controller that owns the finalizer.' }
   }
-  const remedy = 'kubectl logs -n kube-system -l component=kube-controller-manager'
-  return { why: 'no controller works on it', because: [controllerLease], remedy }
+  const remedy = 'Read the controller manager log: kubectl logs -n kube-system -l component=kube-controller-manager'
+  return { why: 'the namespace controller is not processing it', because: [controllerLease], remedy }
 }
 
 const afterColon = (message: string) => message.slice(message.indexOf(': ') + 1).trim()

@@ -8,7 +8,7 @@ export type Webhook = MutatingWebhook | ValidatingWebhook
 
 const namesMost = 4
 
-/** "CREATE, UPDATE of pods, deployments" */
+/** "CREATE, UPDATE requests for pods, deployments" */
 export function matchedText(webhooks: readonly Webhook[]): string {
   const rules = webhooks.flatMap(({ rules: each = [] }) => each)
   const list = (names: readonly string[], all: string) => {
@@ -17,9 +17,9 @@ export function matchedText(webhooks: readonly Webhook[]): string {
     return `${unique.slice(0, namesMost).join(', ')}${unique.length > namesMost ? ' ...' : ''}`
   }
   const operations = rules.flatMap((rule) => rule.operations ?? [])
-  return `${list(operations, 'every change')} of ${list(
+  return `${list(operations, 'all')} requests for ${list(
     rules.flatMap((rule) => rule.resources ?? []),
-    'everything',
+    'all resources',
   )}`
 }
 

@@ -53,14 +53,16 @@ test('a webhook without a Service refuses what it matches; right after its insta
   const { early, findings } = await found(webhookOf('gone'))
   expect(early).toEqual([])
   expect(findings.map(({ cause }) => cause)).toEqual([
-    'ValidatingWebhookConfiguration policy refuses CREATE, UPDATE of cronjobs: Service default/gone does not exist',
+    'ValidatingWebhookConfiguration policy rejects CREATE, UPDATE requests for cronjobs: Service default/gone does not exist',
   ])
-  expect(findings[0]?.evidence).toEqual(['webhook judge.example.com (failurePolicy Fail): CREATE, UPDATE of cronjobs in all namespaces'])
+  expect(findings[0]?.evidence).toEqual([
+    'webhook judge.example.com (failurePolicy Fail): CREATE, UPDATE requests for cronjobs in all namespaces',
+  ])
 })
 
 test('a Service without ready pods is put down to what should be behind it; failurePolicy Ignore makes it a risk', async () => {
   const { findings } = await found(webhookOf('empty', { failurePolicy: 'Ignore' }))
-  expect(findings).toMatchObject([{ cause: expect.stringContaining('Service default/empty has no pod that is ready'), isRisk: true }])
+  expect(findings).toMatchObject([{ cause: expect.stringContaining('Service default/empty has no ready pods'), isRisk: true }])
   expect(findings[0]?.because).toEqual([{ kind: 'Service', namespace: 'default', name: 'empty' }])
 })
 
@@ -68,7 +70,7 @@ test('a webhook that judges new pods of its own namespace cannot be brought back
   const { findings } = await found(
     webhookOf('empty', { rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }] }),
   )
-  expect(findings[0]?.evidence[1]).toContain('its own pods cannot come back')
+  expect(findings[0]?.evidence[1]).toContain('its own pods cannot be recreated')
 })
 
 test('a caBundle that is empty or has expired is named', async () => {

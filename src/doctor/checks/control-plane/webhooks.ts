@@ -28,7 +28,7 @@ interface Ill extends Configured {
 export const webhooks: Check = {
   id: 'webhooks',
   area: 'control-plane',
-  title: 'admission webhooks that cannot answer, and so refuse what they are asked about',
+  title: 'admission webhooks whose Service is unavailable or whose caBundle is invalid',
   async run(cluster) {
     const ill = await illOf(cluster, await configured(cluster))
     const together = grouped(ill, ({ configuration, webhook, fault }) => `${subjectText(configuration)} ${webhook.failurePolicy} ${fault}`)
@@ -78,7 +78,7 @@ async function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]]):
   const isLocked = !isIgnored && group.some((each) => guardsItself(each.webhook, home))
   const matched = matchedText(group.map((each) => each.webhook))
   return {
-    cause: `${subjectText(configuration)} ${isIgnored ? 'is skipped for' : 'refuses'} ${matched}: ${fault}`,
+    cause: `${subjectText(configuration)} ${isIgnored ? 'is skipped for' : 'rejects'} ${matched}: ${fault}`,
     about: [configuration],
     because,
     evidence: [
@@ -88,9 +88,9 @@ async function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]]):
           ({ webhook: each }) =>
             `webhook ${each.name} (failurePolicy ${each.failurePolicy ?? 'Fail'}): ${matchedText([each])} ${namespacesText(each)}`,
         ),
-      ...(isLocked ? [`it judges new pods of its own namespace ${home?.metadata.name} too: its own pods cannot come back`] : []),
+      ...(isLocked ? [`it also intercepts new pods in its own namespace ${home?.metadata.name}, so its own pods cannot be recreated`] : []),
     ],
-    remedy: sh`Bring its server back; if that cannot wait, kubectl delete ${configuration.kind.toLowerCase()} ${configuration.name} lets everything through unchecked`,
+    remedy: sh`Restore the webhook server. If you cannot wait, delete the configuration, which admits these requests unchecked: kubectl delete ${configuration.kind.toLowerCase()} ${configuration.name}`,
     ...(isIgnored ? { isRisk: true as const } : {}),
   }
 }

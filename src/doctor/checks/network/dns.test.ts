@@ -39,7 +39,7 @@ test('a Service without pods names the workload that is to run them', async () =
   await patient.clock.advance(61_000)
   expect(await patient.findings(dns)).toMatchObject([
     {
-      cause: "the cluster's DNS has no pods: names do not resolve",
+      cause: 'cluster DNS has no pods, so names do not resolve',
       remedy: 'Scale it up: kubectl scale deployment coredns -n kube-system --replicas=2',
     },
   ])
@@ -50,7 +50,7 @@ test('pods that are not ready, and nodes that are lost, explain a DNS that does 
   await patient.clock.advance(61_000)
   expect(await patient.findings(dns)).toMatchObject([
     {
-      cause: "the cluster's DNS does not answer: none of its pods is ready",
+      cause: 'cluster DNS is down: none of its pods is ready',
       because: [
         { kind: 'Pod', name: 'coredns-0' },
         { kind: 'Node', name: 'a' },
@@ -64,7 +64,7 @@ test('one node with the DNS is a risk, two are not', async () => {
   await patient.client.resource(resources.pods).delete('kube-system', 'coredns-0', { gracePeriodSeconds: 0 })
   await patient.clock.advance(2_000)
   expect(await patient.findings(dns)).toMatchObject([
-    { cause: "the cluster's DNS runs on node node-1 alone: names stop resolving when it fails", isRisk: true },
+    { cause: 'cluster DNS runs only on node node-1: if that node fails, names will stop resolving', isRisk: true },
   ])
   await pod('coredns-2', { spec: { nodeName: 'node-2' } })
   expect(await patient.findings(dns)).toEqual([])

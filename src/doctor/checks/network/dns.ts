@@ -18,7 +18,7 @@ const startMs = 60_000
 export const dns: Check = {
   id: 'dns',
   area: 'network',
-  title: "the cluster's DNS: missing, without ready pods, or on one node alone",
+  title: 'cluster DNS that is missing, has no ready pods, or runs on only one node',
   async run(cluster) {
     const nodes = (await cluster.list(resources.nodes)).filter(asksClusterDns)
     if (nodes.length === 0) return []
@@ -52,8 +52,8 @@ function isMissing(services: readonly Service[], pods: readonly Pod[]): boolean 
 const missing: Finding = {
   cause: 'the cluster has no DNS: Service kube-system/kube-dns does not exist',
   about: [{ kind: 'Service', namespace: 'kube-system', name: 'kube-dns' }],
-  evidence: ['no Service of the cluster has port 53/UDP'],
-  remedy: "Install it, with kubeadm: kubeadm init phase addon coredns; else your provider's add-on.",
+  evidence: ['no Service in the cluster exposes port 53/UDP'],
+  remedy: "Install your provider's DNS add-on. On a kubeadm cluster, run: kubeadm init phase addon coredns",
   confidence: 'likely',
 }
 
@@ -62,24 +62,24 @@ async function withoutPods(cluster: ClusterView, service: Service): Promise<Find
   const [pod] = podsByService(templates.map((template) => template.pod))(service)
   const workload = templates.find((template) => template.pod === pod)?.workload
   return {
-    cause: "the cluster's DNS has no pods: names do not resolve",
+    cause: 'cluster DNS has no pods, so names do not resolve',
     about: [subjectOf('Service', service)],
     because: workload ? [workload] : [],
     evidence: [workload ? `${subjectText(workload)} has no pods` : `no workload has the labels that ${nameOf(service)} selects`],
     remedy: workload
       ? sh`Scale it up: kubectl scale ${targetOf(workload)} -n ${workload.namespace} --replicas=2`
-      : 'Install its Deployment again: kubeadm init phase addon coredns',
+      : 'Reinstall CoreDNS: kubeadm init phase addon coredns',
   }
 }
 
 function notReady(service: Service, pods: readonly [Pod, ...Pod[]], because: readonly Subject[]): Finding {
   const [{ metadata }] = pods
   return {
-    cause: "the cluster's DNS does not answer: none of its pods is ready",
+    cause: 'cluster DNS is down: none of its pods is ready',
     about: [subjectOf('Service', service)],
     because,
-    evidence: [`${nameOf(service)} leads to ${podsText(pods)}`],
-    remedy: sh`See why: kubectl describe pod ${metadata.name} -n ${metadata.namespace}`,
+    evidence: [`${nameOf(service)} selects ${podsText(pods)}`],
+    remedy: sh`Check the pod's status and events: kubectl describe pod ${metadata.name} -n ${metadata.namespace}`,
   }
 }
 
@@ -88,13 +88,13 @@ function onOneNode(service: Service, pods: readonly [Pod, ...Pod[]], workload: S
   if (nodes.size > 1) return []
   return [
     {
-      cause: `the cluster's DNS runs on node ${[...nodes][0]} alone: names stop resolving when it fails`,
+      cause: `cluster DNS runs only on node ${[...nodes][0]}: if that node fails, names will stop resolving`,
       about: [subjectOf('Service', service)],
-      evidence: [`${nameOf(service)} leads to ${podsText(pods)}`],
+      evidence: [`${nameOf(service)} selects ${podsText(pods)}`],
       remedy:
         pods.length === 1
-          ? sh`Run two: kubectl scale ${targetOf(workload)} -n ${workload.namespace} --replicas=2`
-          : sh`Spread its pods over the nodes: kubectl rollout restart ${targetOf(workload)} -n ${workload.namespace}`,
+          ? sh`Run two replicas: kubectl scale ${targetOf(workload)} -n ${workload.namespace} --replicas=2`
+          : sh`Restart the pods to spread them across nodes: kubectl rollout restart ${targetOf(workload)} -n ${workload.namespace}`,
       isRisk: true,
     },
   ]

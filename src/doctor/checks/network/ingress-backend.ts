@@ -17,7 +17,7 @@ interface Backend {
 export const ingressBackend: Check = {
   id: 'ingress-backend',
   area: 'network',
-  title: 'Ingresses that lead to a Service or port that does not exist',
+  title: 'Ingresses that route to a Service or port that does not exist',
   async run(cluster) {
     const services = new Map((await cluster.list(resources.services)).map((service) => [keyOf(service), service]))
     const backends = (await cluster.list(resources.ingresses)).flatMap((ingress) =>
@@ -44,10 +44,10 @@ function findingOf({ ingress, backend }: Backend, service: Service | undefined):
   const { namespace, name } = ingress.metadata
   const ports = (service?.spec?.ports ?? []).map((port) => (port.name ? `${port.port} (${port.name})` : `${port.port}`)).join(', ')
   const fault = service
-    ? `port ${portText(backend)} of Service ${backend.name}, which has ${ports || 'no ports'}`
+    ? `port ${portText(backend)} of Service ${backend.name}, which ${ports ? `exposes only ${ports}` : 'has no ports'}`
     : `Service ${backend.name}, which does not exist`
   return {
-    cause: `Ingress ${namespace}/${name} leads to ${fault}`,
+    cause: `Ingress ${namespace}/${name} routes to ${fault}`,
     about: [subjectOf('Ingress', ingress)],
     evidence: [hostsText(ingress)],
     remedy: service
@@ -58,5 +58,5 @@ function findingOf({ ingress, backend }: Backend, service: Service | undefined):
 
 function hostsText({ spec }: Ingress): string {
   const hosts = (spec?.rules ?? []).flatMap(({ host }) => host ?? [])
-  return hosts.length > 0 ? `hosts: ${hosts.slice(0, 3).join(', ')}${hosts.length > 3 ? ' ...' : ''}` : 'for every host'
+  return hosts.length > 0 ? `hosts: ${hosts.slice(0, 3).join(', ')}${hosts.length > 3 ? ' ...' : ''}` : 'the Ingress matches all hosts'
 }

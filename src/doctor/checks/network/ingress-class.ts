@@ -19,7 +19,7 @@ const addressMs = 5 * 60_000
 export const ingressClass: Check = {
   id: 'ingress-class',
   area: 'network',
-  title: 'Ingresses whose class does not exist, or that have none',
+  title: 'Ingresses whose IngressClass is not set or does not exist',
   async run(cluster) {
     const classes = await cluster.list(resources.ingressClasses)
     const isKnown = (ingress: Ingress) => {
@@ -39,19 +39,19 @@ function findingOf(group: readonly [Ingress, ...Ingress[]], classes: readonly In
   const which = `Ingress ${namespace}/${name}${others.length > 0 ? ` and ${others.length} more` : ''}`
   const standard = classes.find(({ metadata }) => metadata.annotations?.[defaultAnnotation] === 'true')
   const [known = standard] = classes
-  const unclassed = standard ? `made before ${standard.metadata.name} became the default` : 'and the cluster has no default'
+  const unclassed = standard ? `it was created before ${standard.metadata.name} became the default` : 'the cluster has no default'
   return {
     cause: wanted
-      ? `IngressClass ${wanted} of ${which} does not exist: no controller serves it`
-      : `no controller serves ${which}: no class is named, ${unclassed}`,
+      ? `no controller serves ${which}: IngressClass ${wanted} does not exist`
+      : `no controller serves ${which}: ingressClassName is not set, and ${unclassed}`,
     about: group.map((ingress) => subjectOf('Ingress', ingress)),
     evidence: [
       classes.length > 0 ? `IngressClasses: ${classes.map(({ metadata }) => metadata.name).join(', ')}` : 'the cluster has no IngressClass',
       `no address in the status of ${keyOf(first)}`,
     ],
     remedy: known
-      ? sh`Name the class: kubectl patch ingress ${name} -n ${namespace} --type=merge -p ${classPatch(standard ?? known)}`
-      : 'Install an ingress controller; it brings its IngressClass.',
+      ? sh`Set the IngressClass: kubectl patch ingress ${name} -n ${namespace} --type=merge -p ${classPatch(standard ?? known)}`
+      : 'Install an ingress controller, which also creates its IngressClass.',
     ...(wanted ? {} : { confidence: 'likely' }),
   }
 }

@@ -19,7 +19,7 @@ interface Named {
 export const ingressTls: Check = {
   id: 'ingress-tls',
   area: 'network',
-  title: 'Ingresses whose TLS secret does not exist',
+  title: 'Ingresses whose TLS Secret does not exist',
   async run(cluster) {
     const named = (await cluster.list(resources.ingresses)).flatMap((ingress) =>
       (ingress.spec?.tls ?? []).flatMap(({ secretName }) => (secretName ? [{ ingress, secret: secretName }] : [])),
@@ -42,11 +42,11 @@ function findingOf(group: readonly [Named, ...Named[]]): Finding {
   const { namespace } = ingress.metadata
   const names = [...new Set(group.map((each) => keyOf(each.ingress)))]
   return {
-    cause: `TLS secret ${namespace}/${secret} of Ingress ${names.join(', ')} does not exist`,
+    cause: `TLS Secret ${namespace}/${secret} of Ingress ${names.join(', ')} does not exist`,
     about: group.map((each) => subjectOf('Ingress', each.ingress)),
-    evidence: [isIssued(ingress) ? 'cert-manager is to issue it, and has not' : `no secret ${secret} in namespace ${namespace}`],
+    evidence: [isIssued(ingress) ? 'cert-manager has not issued the certificate' : `no Secret ${secret} in namespace ${namespace}`],
     remedy: isIssued(ingress)
-      ? sh`See what holds it up: kubectl describe certificate,certificaterequest,order,challenge -n ${namespace}`
-      : sh`Create it: kubectl create secret tls ${secret} -n ${namespace} --cert=FILE --key=FILE`,
+      ? sh`Check the status of the cert-manager resources: kubectl describe certificate,certificaterequest,order,challenge -n ${namespace}`
+      : sh`Create the Secret: kubectl create secret tls ${secret} -n ${namespace} --cert=FILE --key=FILE`,
   }
 }

@@ -24,8 +24,8 @@ test('a backend that does not exist is named, a Service or its port', async () =
   await create('no-service', { service: 'wep' })
   await create('no-port', { service: 'web', port: { number: 8080 } })
   expect((await patient.findings(ingressBackend)).map(({ cause }) => cause)).toEqual([
-    'Ingress default/no-port leads to port 8080 of Service web, which has 80 (http)',
-    'Ingress default/no-service leads to Service wep, which does not exist',
+    'Ingress default/no-port routes to port 8080 of Service web, which exposes only 80 (http)',
+    'Ingress default/no-service routes to Service wep, which does not exist',
   ])
 })
 
@@ -34,7 +34,7 @@ test('a TLS secret that does not exist is found when nobody issues it any more',
   expect(await patient.findings(ingressTls)).toEqual([])
   await patient.clock.advance(301_000)
   expect((await patient.findings(ingressTls)).map(({ cause }) => cause)).toEqual([
-    'TLS secret default/shop-tls of Ingress default/shop does not exist',
+    'TLS Secret default/shop-tls of Ingress default/shop does not exist',
   ])
   const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'shop-tls', namespace: 'default' } }
   await patient.client.resource(resources.secrets).create(secret)
@@ -46,7 +46,7 @@ describe('the class', () => {
     await create('a', { service: 'web', ingressClassName: 'nginx' })
     await create('b', { service: 'web', ingressClassName: 'nginx' })
     expect((await patient.findings(ingressClass)).map(({ cause }) => cause)).toEqual([
-      'IngressClass nginx of Ingress default/a and 1 more does not exist: no controller serves it',
+      'no controller serves Ingress default/a and 1 more: IngressClass nginx does not exist',
     ])
     const metadata = { name: 'nginx' }
     await patient.client.resource(resources.ingressClasses).create({ metadata, spec: { controller: 'k8s.io/ingress-nginx' } })
@@ -57,7 +57,10 @@ describe('the class', () => {
     const ingress = await create('bare', { service: 'web' })
     await patient.clock.advance(301_000)
     expect(await patient.findings(ingressClass)).toMatchObject([
-      { cause: 'no controller serves Ingress default/bare: no class is named, and the cluster has no default', confidence: 'likely' },
+      {
+        cause: 'no controller serves Ingress default/bare: ingressClassName is not set, and the cluster has no default',
+        confidence: 'likely',
+      },
     ])
     await patient.client
       .resource(resources.ingresses)

@@ -25,7 +25,7 @@ test('a Service that waits long for its address says why, where anybody has said
   expect(await patient.findings(loadBalancer)).toEqual([])
   await patient.clock.advance(301_000)
   expect(await patient.findings(loadBalancer)).toMatchObject([
-    { cause: 'nothing gives Service default/a and 1 more the address of a load balancer', confidence: 'likely' },
-    { cause: 'Service default/refused gets no load balancer: Error syncing load balancer: quota exceeded' },
+    { cause: 'no load balancer controller has assigned an address to Service default/a and 1 more', confidence: 'likely' },
+    { cause: 'Service default/refused has no load balancer: Error syncing load balancer: quota exceeded' },
   ])
 })

@@ -20,7 +20,7 @@ interface Waiting {
 export const loadBalancer: Check = {
   id: 'load-balancer',
   area: 'network',
-  title: 'Services of type LoadBalancer that get no address',
+  title: 'Services of type LoadBalancer that have no external address',
   async run(cluster) {
     const waiting = (await cluster.list(resources.services)).filter(
       (service) =>
@@ -44,18 +44,18 @@ function findingOf(group: readonly [Waiting, ...Waiting[]]): Finding {
   const about = group.map((each) => subjectOf('Service', each.service))
   if (warning)
     return {
-      cause: `Service ${namespace}/${name} gets no load balancer: ${warning.message ?? warning.reason}`,
+      cause: `Service ${namespace}/${name} has no load balancer: ${warning.message ?? warning.reason}`,
       about,
-      evidence: [`event ${warning.reason} of ${warning.source?.component || warning.reportingComponent || 'its provider'}`],
-      remedy: sh`See the rest: kubectl describe service ${name} -n ${namespace}`,
+      evidence: [`event ${warning.reason} from ${warning.source?.component || warning.reportingComponent || 'its provider'}`],
+      remedy: sh`Check the Service's events: kubectl describe service ${name} -n ${namespace}`,
     }
   const { loadBalancerClass } = service.spec ?? {}
   const more = group.length > 1 ? ` and ${group.length - 1} more` : ''
   return {
-    cause: `nothing gives Service ${namespace}/${name}${more} the address of a load balancer${loadBalancerClass ? ` of class ${loadBalancerClass}` : ''}`,
+    cause: `no load balancer controller${loadBalancerClass ? ` for class ${loadBalancerClass}` : ''} has assigned an address to Service ${namespace}/${name}${more}`,
     about,
-    evidence: ['no address in its status, and no warning about it'],
-    remedy: "Install your cloud's controller manager or MetalLB; or do without: type NodePort, or kubectl port-forward.",
+    evidence: ['the Service has no address in its status and no warning events'],
+    remedy: "Install your cloud's controller manager or MetalLB. Alternatively, use a NodePort Service or `kubectl port-forward`.",
     confidence: 'likely',
   }
 }

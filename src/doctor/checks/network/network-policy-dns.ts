@@ -18,7 +18,7 @@ import { visible } from '../../visible.js'
 export const networkPolicyDns: Check = {
   id: 'network-policy-dns',
   area: 'network',
-  title: "pods that NetworkPolicies keep from the cluster's DNS",
+  title: 'NetworkPolicies that block pods from reaching cluster DNS',
   async run(cluster) {
     const policiesOf = await policiesFor(cluster, 'Egress')
     const bound = (await cluster.list(resources.pods)).flatMap((pod) => {
@@ -94,11 +94,11 @@ function findingOf(group: readonly [Cut, ...Cut[]], workloads: readonly string[]
   const [policy] = policies
   const more = workloads.length > 1 ? ` and ${workloads.length - 1} more` : ''
   return {
-    cause: `${policiesText(policies)} ${policies.length === 1 ? 'keeps' : 'keep'} ${workloads[0]}${more} from the cluster's DNS: names do not resolve there`,
+    cause: `${policiesText(policies)} ${policies.length === 1 ? 'blocks' : 'block'} ${workloads[0]}${more} from reaching cluster DNS, so name lookups fail`,
     // A pod that is shut in may fail for any reason; only its lookups surely fail for this one.
     about: group.flatMap((each) => [...(isShutIn ? [] : [subjectOf('Pod', each.pod)]), lookupsSubject(each.pod)]),
-    evidence: [`${podsText([pod, ...others.map((each) => each.pod)])}: no egress rule covers port 53/UDP of the DNS`],
-    remedy: sh`Allow ports 53/UDP and 53/TCP to namespace kube-system: kubectl edit networkpolicy ${policy?.metadata.name} -n ${policy?.metadata.namespace}`,
+    evidence: [`${podsText([pod, ...others.map((each) => each.pod)])}: no egress rule allows port 53/UDP to cluster DNS`],
+    remedy: sh`Allow egress to ports 53/UDP and 53/TCP in namespace kube-system: kubectl edit networkpolicy ${policy?.metadata.name} -n ${policy?.metadata.namespace}`,
     confidence: 'likely',
     ...(isShutIn ? { isLatent: true } : {}),
   }

@@ -32,7 +32,7 @@ describe('ingress', () => {
 
   test('a default deny without an allowance is one finding for all Services that it cuts off', async () => {
     await restrict('deny', { podSelector: {}, policyTypes: ['Ingress'] })
-    expect(await causes()).toEqual(['NetworkPolicy default/deny lets nothing in to the pods of Service default/db and of 1 more'])
+    expect(await causes()).toEqual(['NetworkPolicy default/deny blocks all traffic to the pods of Service default/db and 1 more'])
   })
 
   test('policies add up: what one allows is open', async () => {
@@ -43,7 +43,7 @@ describe('ingress', () => {
 
   test("the port that counts is the pod's, not the Service's", async () => {
     await restrict('http', { podSelector: { matchLabels: { app: 'web' } }, ingress: [{ ports: [{ port: 80 }] }] })
-    expect(await causes()).toEqual(['NetworkPolicy default/http lets nothing in to the pods of Service default/web on its port'])
+    expect(await causes()).toEqual(['NetworkPolicy default/http blocks all traffic to the target ports of Service default/web'])
   })
 })
 
@@ -56,7 +56,7 @@ describe('egress', () => {
     await restrict('to-db', { ...web, egress: [toDatabase] })
     expect(await found()).toMatchObject([
       {
-        cause: "NetworkPolicy default/to-db keeps Pod default/web from the cluster's DNS: names do not resolve there",
+        cause: 'NetworkPolicy default/to-db blocks Pod default/web from reaching cluster DNS, so name lookups fail',
         confidence: 'likely',
       },
     ])

@@ -12,7 +12,7 @@ import { type ServiceSeen, servicesWithPods } from './services.js'
 export const networkPolicy: Check = {
   id: 'network-policy',
   area: 'network',
-  title: 'Services that NetworkPolicies cut off from everybody',
+  title: 'NetworkPolicies that block all traffic to a Service',
   async run(cluster) {
     const policiesOf = await policiesFor(cluster, 'Ingress')
     const closed = (await servicesWithPods(cluster)).flatMap((seen) =>
@@ -44,17 +44,17 @@ function findingOf(group: readonly [Closed, ...Closed[]]): Finding {
   const [{ service, policies }] = group
   const names = group.map((each) => `${each.service.metadata.namespace}/${each.service.metadata.name}`)
   const hasRules = policies.some(({ spec }) => (spec?.ingress ?? []).length > 0)
-  const more = names.length > 1 ? ` and of ${names.length - 1} more` : ''
+  const more = names.length > 1 ? ` and ${names.length - 1} more` : ''
   const [policy] = policies
   return {
-    cause: `${policiesText(policies)} ${policies.length === 1 ? 'lets' : 'let'} nothing in to the pods of Service ${names[0]}${more}${hasRules ? ' on its port' : ''}`,
+    cause: `${policiesText(policies)} ${policies.length === 1 ? 'blocks' : 'block'} all traffic to the ${hasRules ? 'target ports' : 'pods'} of Service ${names[0]}${more}`,
     about: group.map((each) => subjectOf('Service', each.service)),
     evidence: [
       hasRules
-        ? `no rule allows port ${(service.spec?.ports ?? []).map((port) => port.targetPort ?? port.port).join(', ')} of the pods`
-        : 'no policy that selects them has an ingress rule',
+        ? `no ingress rule allows port ${(service.spec?.ports ?? []).map((port) => port.targetPort ?? port.port).join(', ')} of the pods`
+        : 'no policy that selects the pods has an ingress rule',
       ...(names.length > 1 ? [`Services: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' ...' : ''}`] : []),
     ],
-    remedy: sh`Allow those who are to reach it, in a policy of its own or here: kubectl edit networkpolicy ${policy?.metadata.name} -n ${policy?.metadata.namespace}`,
+    remedy: sh`Add an ingress rule for the Service's clients, either in a new NetworkPolicy or in this one: kubectl edit networkpolicy ${policy?.metadata.name} -n ${policy?.metadata.namespace}`,
   }
 }

@@ -15,7 +15,7 @@ const startMs = 60_000
 export const nodeNetwork: Check = {
   id: 'node-network',
   area: 'network',
-  title: 'nodes whose network, or whose kube-proxy, does not work',
+  title: 'nodes whose pod network or kube-proxy is not working',
   async run(cluster) {
     const [nodes, pods] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods)])
     const workload = await workloadOf(cluster)
@@ -81,10 +81,10 @@ function withoutNetwork(group: readonly [Silent, ...Silent[]]): Finding {
     cause: `${nodesText(group)} no pod network`,
     about: group.map(({ node }) => subjectOf('Node', node)),
     because: pods.map((each) => subjectOf('Pod', each)),
-    evidence: [complaint, ...(pod ? [`pod ${pod.metadata.namespace}/${pod.metadata.name}, which provides it, is not ready`] : [])],
+    evidence: [complaint, ...(pod ? [`network plugin pod ${pod.metadata.namespace}/${pod.metadata.name} is not ready`] : [])],
     remedy: pod
-      ? sh`See why its pod fails: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} --all-containers`
-      : 'Install a network plugin (Cilium, Calico, Flannel ...), or see whether its DaemonSet covers the node: kubectl get daemonsets -A',
+      ? sh`Read the network plugin's log: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} --all-containers`
+      : 'Install a network plugin such as Cilium, Calico or Flannel, or check that its DaemonSet runs on the node: kubectl get daemonsets -A',
   }
 }
 
@@ -95,13 +95,13 @@ interface Halting {
 
 function withoutProvider(group: readonly [Halting, ...Halting[]], name: string): Finding {
   const [{ pod }] = group
-  const effect = isProxy(pod) ? 'changes of Services do not arrive there' : 'new pods may get no network there'
+  const effect = isProxy(pod) ? 'Service changes are not applied there' : 'new pods there might have no network'
   return {
-    cause: `${nodesText(group)} no working ${name}: ${effect}`,
+    cause: `${nodesText(group)} no working ${name}, so ${effect}`,
     about: group.map(({ node }) => subjectOf('Node', node)),
     because: group.map((each) => subjectOf('Pod', each.pod)),
     evidence: [`${podsText([pod, ...group.slice(1).map((each) => each.pod)])}: not ready`],
-    remedy: sh`See why: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} --all-containers`,
+    remedy: sh`Read the pod's log: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} --all-containers`,
   }
 }
 

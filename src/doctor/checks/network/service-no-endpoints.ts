@@ -15,7 +15,7 @@ const startMs = 120_000
 export const serviceNoEndpoints: Check = {
   id: 'service-no-endpoints',
   area: 'network',
-  title: 'Services none of whose pods is ready',
+  title: 'Services with no ready pods',
   async run(cluster) {
     const dead = (await servicesWithPods(cluster)).filter(
       ({ service, pods }) =>
@@ -33,7 +33,7 @@ export const serviceNoEndpoints: Check = {
         about: [subjectOf('Service', service)],
         because: reasonsOf(pods),
         evidence: [`${podsText(pods)}: ${message ?? 'not ready'}`],
-        remedy: sh`See why: kubectl describe pod ${pods[0].metadata.name} -n ${namespace}`,
+        remedy: sh`Check the pod's status and events: kubectl describe pod ${pods[0].metadata.name} -n ${namespace}`,
       }
     })
   },

@@ -22,14 +22,14 @@ async function found(name: string, port: ServicePort, ports: ContainerPort[], mo
 
 test('a named target port that no container has is certain', async () => {
   const finding = await found('named', { port: 80, targetPort: 'http' }, [{ name: 'web', containerPort: 8080 }])
-  expect(finding?.cause).toBe('port 80 of Service default/named leads to port "http" (TCP), which none of its pods has')
+  expect(finding?.cause).toBe('port 80 of Service default/named targets port "http" (TCP), which none of its pods declares')
   expect(finding?.evidence).toEqual(['pod default/named: declared ports: web 8080/TCP'])
   expect(finding?.confidence).toBeUndefined()
 })
 
 test('a number that no container declares is likely wrong when the declared one has no Service', async () => {
   expect(await found('number', { port: 80 }, [{ containerPort: 8080 }])).toMatchObject({
-    cause: 'port 80 of Service default/number leads to port 80, but its pods declare 8080',
+    cause: 'port 80 of Service default/number targets port 80, but its pods declare 8080',
     confidence: 'likely',
   })
 })

@@ -14,7 +14,7 @@ import { type ServiceSeen, servicesWithPods } from './services.js'
 export const servicePorts: Check = {
   id: 'service-ports',
   area: 'network',
-  title: 'Services that lead to a port that their pods do not have',
+  title: 'Services whose targetPort matches no container port',
   async run(cluster) {
     // Clients of a headless Service choose the port themselves.
     const seen = (await servicesWithPods(cluster)).filter(({ service }) => !isHeadless(service))
@@ -61,20 +61,20 @@ function unknownName({ service, pods }: ServiceSeen, port: ServicePort): Finding
   const { namespace, name } = service.metadata
   const protocol = port.protocol ?? 'TCP'
   return {
-    cause: `port ${port.port} of Service ${namespace}/${name} leads to port "${port.targetPort}" (${protocol}), which none of its pods has`,
+    cause: `port ${port.port} of Service ${namespace}/${name} targets port "${port.targetPort}" (${protocol}), which none of its pods declares`,
     about: [subjectOf('Service', service)],
     evidence: [`${podsText(pods)}: ${portsText(declared(pods[0]))}`],
-    remedy: sh`Name the port in the pods' containers, or correct targetPort: kubectl edit service ${name} -n ${namespace}`,
+    remedy: sh`Declare a container port with that name, or correct targetPort: kubectl edit service ${name} -n ${namespace}`,
   }
 }
 
 function doubtfulNumber({ service, pods }: ServiceSeen, port: ServicePort, spare: readonly ContainerPort[]): Finding {
   const { namespace, name } = service.metadata
   return {
-    cause: `port ${port.port} of Service ${namespace}/${name} leads to port ${numberOf(port)}, but its pods declare ${spare.map(({ containerPort }) => containerPort).join(', ')}`,
+    cause: `port ${port.port} of Service ${namespace}/${name} targets port ${numberOf(port)}, but its pods declare ${spare.map(({ containerPort }) => containerPort).join(', ')}`,
     about: [subjectOf('Service', service)],
     evidence: [`${podsText(pods)}: ${portsText(declared(pods[0]))}`],
-    remedy: sh`If nothing listens on ${numberOf(port)}, correct targetPort: kubectl edit service ${name} -n ${namespace}`,
+    remedy: sh`If nothing listens on port ${numberOf(port)}, correct targetPort: kubectl edit service ${name} -n ${namespace}`,
     confidence: 'likely',
   }
 }

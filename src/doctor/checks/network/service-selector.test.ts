@@ -43,7 +43,7 @@ test('a value under another key, a misspelt one and a label too many are told wi
   const ending = 'but Deployment default/checkout'
   expect(await causeOf('checkout-http')).toContain(`selects app=checkout, ${ending} labels its pods app.kubernetes.io/name=checkout`)
   expect(await causeOf('checkout-typo')).toContain(`${ending} labels its pods app.kubernetes.io/name=checkout`)
-  expect(await causeOf('checkout-more')).toContain(`selects tier=back, ${ending} does not label its pods so`)
+  expect(await causeOf('checkout-more')).toContain(`selects tier=back, ${ending} does not set that label on its pods`)
 })
 
 test('a Service of standbys that are not there is in order: operators label running pods', async () => {
@@ -60,7 +60,7 @@ test('a Service that fits nothing counts only when something uses or misses it, 
   expect(await causeOf('used')).toBeUndefined()
   await patient.clock.advance(61_000)
   expect(await causeOf('used')).toBe(
-    'Service default/used, which Ingress default/shop uses, has no pods: none in its namespace has app=used',
+    'Service default/used, which Ingress default/shop uses, has no pods: no pod in its namespace matches app=used',
   )
   const leftOver = (await patient.findings(serviceSelector)).find(({ about }) => about[0]?.name === 'left-over')
   expect(leftOver?.isLatent).toBe(true)

@@ -20,7 +20,7 @@ const youngMs = 60_000
 export const serviceSelector: Check = {
   id: 'service-selector',
   area: 'network',
-  title: 'Services whose selector fits no pod',
+  title: 'Services whose selector matches no pods',
   async run(cluster) {
     const [services, pods] = await Promise.all([cluster.list(resources.services), cluster.list(resources.pods)])
     const templates = await templatesOf(cluster)
@@ -39,12 +39,12 @@ export const serviceSelector: Check = {
 
 function mismatch(service: Service, { template, asked, instead }: Near, used: readonly Subject[]): Finding {
   const { workload, selector, pod } = template
-  const theirs = Object.keys(instead).length > 0 ? `labels its pods ${labelsText(instead)}` : 'does not label its pods so'
+  const theirs = Object.keys(instead).length > 0 ? `labels its pods ${labelsText(instead)}` : 'does not set that label on its pods'
   const { namespace, name } = service.metadata
   return {
     cause: `Service ${namespace}/${name} selects ${labelsText(asked)}, but ${subjectText(workload)} ${theirs}`,
     about: [subjectOf('Service', service)],
-    evidence: [`no pod in namespace ${namespace} has ${labelsText(service.spec?.selector ?? {})}`, ...usedText(used)],
+    evidence: [`no pod in namespace ${namespace} matches ${labelsText(service.spec?.selector ?? {})}`, ...usedText(used)],
     remedy: sh`Correct the selector: kubectl set selector service ${name} ${labelsText(selector?.matchLabels ?? pod.metadata.labels ?? {})} -n ${namespace}`,
   }
 }
@@ -54,10 +54,12 @@ function withoutPods(service: Service, user: Subject | undefined, templates: rea
   const { selector = {} } = service.spec ?? {}
   const elsewhere = templates.find(({ pod }) => Object.entries(selector).every(([key, value]) => pod.metadata.labels?.[key] === value))
   return {
-    cause: `Service ${namespace}/${name}${user ? `, which ${subjectText(user)} uses,` : ''} has no pods: none in its namespace has ${labelsText(selector)}`,
+    cause: `Service ${namespace}/${name}${user ? `, which ${subjectText(user)} uses,` : ''} has no pods: no pod in its namespace matches ${labelsText(selector)}`,
     about: [subjectOf('Service', service)],
-    evidence: elsewhere ? [`${subjectText(elsewhere.workload)} labels its pods so, but a Service selects in its own namespace alone`] : [],
-    remedy: sh`Deploy what it is for, or correct its selector: kubectl get pods -n ${namespace} --show-labels`,
+    evidence: elsewhere
+      ? [`${subjectText(elsewhere.workload)} has matching labels, but a Service selects only pods in its own namespace`]
+      : [],
+    remedy: sh`Deploy the workload for this Service, or correct the selector. List the labels of the pods: kubectl get pods -n ${namespace} --show-labels`,
     confidence: 'likely',
     ...(user ? {} : { isLatent: true }),
   }

@@ -18,28 +18,30 @@ export const lacksOnlyNetwork = /^container runtime network not ready/
 export const kubeletFaults: readonly KubeletFault[] = [
   {
     says: /node is shutting down/,
-    cause: (nodes) => `the machine of ${nodes} is shutting down`,
-    remedy: () => 'Wait until it is back, or start the machine again.',
+    cause: (nodes) => `a shutdown is in progress on ${nodes}`,
+    remedy: () => 'Wait for the host to restart, or power it on again.',
   },
   {
     says: /container runtime is down|RuntimeReady=false/,
-    cause: (nodes) => `the container runtime of ${nodes} is down`,
-    remedy: (node) => sh`On ${node}: systemctl status containerd, journalctl -u containerd; then restart it.`,
+    cause: (nodes) => `the container runtime on ${nodes} is down`,
+    remedy: (node) =>
+      sh`On ${node}, find out why containerd is down, then restart it: systemctl status containerd; journalctl -u containerd`,
   },
   {
     says: /PLEG is not healthy/,
-    cause: (nodes) => `the container runtime of ${nodes} answers too slowly (PLEG is not healthy)`,
-    remedy: (node) => sh`On ${node}: look for an overloaded disk or CPU, and for hanging containers: crictl ps, journalctl -u containerd.`,
+    cause: (nodes) => `the container runtime on ${nodes} is responding too slowly (PLEG is not healthy)`,
+    remedy: (node) => sh`On ${node}, check for an overloaded disk or CPU and for hung containers: crictl ps; journalctl -u containerd`,
   },
   {
     says: /CSINode is not yet initialized/,
-    cause: (nodes) => `the kubelet of ${nodes} cannot register its volume drivers (CSINode)`,
-    remedy: (node) => sh`On ${node}: journalctl -u kubelet says what the API server refuses.`,
+    cause: (nodes) => `the kubelet on ${nodes} cannot register its volume drivers (CSINode)`,
+    remedy: (node) => sh`On ${node}, check the kubelet log for requests that the API server rejected: journalctl -u kubelet`,
   },
 ]
 
 export const otherFault: KubeletFault = {
   says: /^/,
-  cause: (nodes) => `the kubelet of ${nodes} says that it is not ready`,
-  remedy: (node) => sh`kubectl describe node ${node}; on the machine: journalctl -u kubelet`,
+  cause: (nodes) => `the kubelet on ${nodes} reports that it is not ready`,
+  remedy: (node) =>
+    sh`Check the node's conditions, then read the kubelet log on its host: kubectl describe node ${node}; journalctl -u kubelet`,
 }

@@ -40,17 +40,17 @@ test('what a kubelet says of itself is the cause; a network that is missing is f
   await kubeletSays('alone', '[container runtime is down, PLEG is not healthy: pleg was last seen active 4m ago]')
   await kubeletSays('west-1', 'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady')
   const causes = (await patient.findings(nodeNotReady)).map(({ cause }) => cause)
-  expect(causes).toEqual(['the container runtime of Node alone is down'])
+  expect(causes).toEqual(['the container runtime on Node alone is down'])
 })
 
 test('a machine that is off is told by its lease, and a whole zone at once is one finding', async () => {
   await switchOff('alone')
   const [one] = await patient.findings(nodeNotReady)
-  expect(one?.cause).toMatch(/^no word from Node alone for 3m\w*: switched off/)
-  expect(one?.evidence[0]).toMatch(/Ready is Unknown \(NodeStatusUnknown\).*its lease was renewed last 3m/)
+  expect(one?.cause).toMatch(/^Node alone has not reported for 3m\w*: the host is powered off/)
+  expect(one?.evidence[0]).toMatch(/Ready is Unknown \(NodeStatusUnknown\).*Lease last renewed 3m/)
   await switchOff('east-1', 'east-2')
   const zone = (await patient.findings(nodeNotReady)).find(({ about }) => about.length === 2)
-  expect(zone?.cause).toContain('no word from 2 nodes (east-1, east-2), all of zone east:')
+  expect(zone?.cause).toContain('2 nodes (east-1, east-2) that make up zone east have stopped reporting:')
 })
 
 test('a machine that is off is found though no controller manager marks it', async () => {

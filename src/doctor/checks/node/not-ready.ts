@@ -32,7 +32,7 @@ interface Ill {
 export const nodeNotReady: Check = {
   id: 'node-not-ready',
   area: 'node',
-  title: 'nodes that are silent or not ready, and why',
+  title: 'nodes that are NotReady or have stopped reporting',
   async run(cluster) {
     const nodes = (await cluster.list(resources.nodes)).filter(({ metadata }) => !metadata.deletionTimestamp)
     const silence = await silences(cluster)
@@ -66,17 +66,17 @@ function illnessOf({ nowMs }: ClusterView, node: Node, { msOf, isUnwatched }: Si
   const leaseMs = msOf(node)
   const ready = conditionOf(node, 'Ready')
   const name = node.metadata.name
-  const renewed = leaseMs === undefined ? '' : `; its lease was renewed last ${humanDuration(leaseMs)} ago`
+  const renewed = leaseMs === undefined ? '' : ` (Lease last renewed ${humanDuration(leaseMs)} ago)`
   const isYoung = nowMs - Date.parse(node.metadata.creationTimestamp ?? '') < youngMs
   if (!ready || ready.status === 'Unknown') {
     if (!ready && isYoung) return undefined
     const silentMs = leaseMs ?? nowMs - Date.parse(ready?.lastHeartbeatTime ?? node.metadata.creationTimestamp ?? '')
-    const said = ready ? `Ready is Unknown (${ready.reason ?? ''}): ${ready.message ?? ''}` : 'it has never reported'
+    const said = ready ? `Ready is Unknown (${ready.reason ?? ''}): ${ready.message ?? ''}` : 'the kubelet has never reported a status'
     return { node, silentMs, fault: undefined, seen: `Node ${name}: ${said}${renewed}` }
   }
   if (ready.status === 'True') {
     if (!isUnwatched || leaseMs === undefined || leaseMs < unmarkedMs) return undefined
-    const seen = `Node ${name} is still marked Ready, for no controller manager is at work${renewed}`
+    const seen = `Node ${name} is still marked Ready because no kube-controller-manager is active${renewed}`
     return { node, silentMs: leaseMs, fault: undefined, seen }
   }
   const message = ready.message ?? ''
@@ -93,14 +93,14 @@ function findingOf(group: readonly [Ill, ...Ill[]], all: readonly Node[]): Findi
   return {
     cause: fault
       ? fault.cause(which)
-      : `no word from ${which}${ill.length === 1 ? ` for ${humanDuration(silentMs)}` : ''}: switched off, cut off from the network, or the kubelet is dead`,
+      : `${ill.length === 1 ? `${which} has not reported for ${humanDuration(silentMs)}` : `${which} have stopped reporting`}: the host is powered off, the network is down, or the kubelet has stopped`,
     about: ill.map((each) => subjectOf('Node', each)),
     // The kubelet of a control plane reports to the API server beside it (kubeadm's ControlPlaneKubeletLocalMode).
     because: ill.flatMap(({ metadata: { name: node = '' } }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
     evidence: group.slice(0, evidenceMost).map(({ seen }) => seen),
     remedy: fault
       ? fault.remedy(name)
-      : sh`See whether the machine runs and reaches the API server; on ${name}: systemctl status kubelet, journalctl -u kubelet`,
+      : sh`Check that the host is running and can reach the API server. Then check the kubelet on ${name}: systemctl status kubelet; journalctl -u kubelet`,
   }
 }
 
@@ -109,5 +109,5 @@ function zoneText(ill: readonly Node[], all: readonly Node[]): string {
   const zone = ill[0] && zoneOf(ill[0])
   if (!zone || ill.length === 1) return ''
   const there = all.filter((node) => zoneOf(node) === zone).length
-  return there === ill.length ? `, all of zone ${zone}` : `, ${ill.length} of ${there} in zone ${zone}`
+  return there === ill.length ? ` that make up zone ${zone}` : ` of the ${there} in zone ${zone}`
 }

@@ -30,7 +30,9 @@ test('nodes that run out of the same are one finding', async () => {
       conditions: [...conditions.filter(({ type }) => type !== full.type), full],
     }))
   const findings = await patient.findings(nodePressure)
-  expect(findings.map(({ cause }) => cause)).toEqual(['2 nodes (node-1, node-2) are out of disk space: pods are evicted, none are added'])
+  expect(findings.map(({ cause }) => cause)).toEqual([
+    '2 nodes (node-1, node-2) are low on disk space, so pods are being evicted and new pods are rejected',
+  ])
   expect(findings[0]?.evidence[0]).toBe('Node node-1: DiskPressure: kubelet has disk pressure')
 })
 
@@ -42,9 +44,7 @@ test('kubelets may be three minor versions older than the API server, not four, 
   await change('node-3', kubelet('v1.37.0'))
   const causes = (await patient.findings(versionSkew)).map(({ cause }) => cause)
   expect(causes).toEqual([
-    expect.stringMatching(
-      /^the kubelet of Node node-2 \(v1.32.9-eks-1a2b\) is more than 3 minor versions older than the API server \(v1.36/,
-    ),
-    expect.stringMatching(/^the kubelet of Node node-3 \(v1.37.0\) is newer than the API server/),
+    expect.stringMatching(/^kubelet v1.32.9-eks-1a2b on Node node-2 is more than 3 minor versions older than the API server \(v1.36/),
+    expect.stringMatching(/^kubelet v1.37.0 on Node node-3 is newer than the API server/),
   ])
 })

@@ -14,18 +14,18 @@ interface Trouble {
 const troubles: readonly Trouble[] = [
   {
     type: 'MemoryPressure',
-    cause: 'out of memory: pods are evicted',
-    remedy: 'kubectl top pods -A --sort-by=memory; give the pods that use most requests and limits that fit them',
+    cause: 'low on memory, so pods are being evicted',
+    remedy: 'Set realistic requests and limits on the pods that use the most memory: kubectl top pods -A --sort-by=memory',
   },
   {
     type: 'DiskPressure',
-    cause: 'out of disk space: pods are evicted, none are added',
-    remedy: 'On the machine: df -h, crictl rmi --prune, and look for big logs and emptyDirs',
+    cause: 'low on disk space, so pods are being evicted and new pods are rejected',
+    remedy: 'On the node, look for large logs and emptyDir volumes, and remove unused images: df -h; crictl rmi --prune',
   },
   {
     type: 'PIDPressure',
-    cause: 'out of process ids: pods are evicted, none are added',
-    remedy: 'On the machine: ps -eLf, and look for the container that starts so many processes',
+    cause: 'low on process IDs, so pods are being evicted and new pods are rejected',
+    remedy: 'On the node, find the container that starts too many processes: ps -eLf',
   },
 ]
 const evidenceMost = 4
@@ -34,7 +34,7 @@ const evidenceMost = 4
 export const nodePressure: Check = {
   id: 'node-pressure',
   area: 'node',
-  title: 'nodes that run out of memory, disk or process ids',
+  title: 'nodes under memory, disk or PID pressure',
   async run(cluster) {
     const [nodes, pods] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods)])
     const evictedFrom = ({ metadata }: Node) =>
@@ -51,7 +51,7 @@ export const nodePressure: Check = {
         evidence: there.slice(0, evidenceMost).map((node) => {
           const evicted = evictedFrom(node)
           const said = `Node ${node.metadata.name}: ${trouble.type}: ${conditionOf(node, trouble.type)?.message ?? ''}`
-          return evicted > 0 ? `${said}; pods evicted: ${evicted}` : said
+          return evicted > 0 ? `${said} (evicted pods: ${evicted})` : said
         }),
         remedy: trouble.remedy,
       }

@@ -9,7 +9,7 @@ const minorsMost = 3
 export const versionSkew: Check = {
   id: 'version-skew',
   area: 'node',
-  title: 'kubelets whose version does not go with the API server',
+  title: 'kubelets that violate the version skew policy',
   async run(cluster) {
     const { status, body } = await cluster.text('/version')
     const { gitVersion = '' } = status === 200 ? (JSON.parse(body) as { readonly gitVersion?: string }) : {}
@@ -25,13 +25,13 @@ export const versionSkew: Check = {
       const version = versionOf(group[0])
       const isNewer = (minorOf(version) ?? 0) > server
       return {
-        cause: `the kubelet of ${nodesText(group)} (${version}) is ${isNewer ? 'newer than' : `more than ${minorsMost} minor versions older than`} the API server (${gitVersion})`,
+        cause: `kubelet ${version} on ${nodesText(group)} is ${isNewer ? 'newer than' : `more than ${minorsMost} minor versions older than`} the API server (${gitVersion})`,
         // No object: what else is wrong with such a node has its own reason.
         about: [],
         evidence: [`API server ${gitVersion}, kubelet ${version}`],
         remedy: isNewer
-          ? 'Upgrade the control plane first, then nodes.'
-          : 'Upgrade these nodes, one minor version after the other, before the control plane.',
+          ? 'Upgrade the control plane first, then the nodes.'
+          : 'Upgrade these nodes one minor version at a time before you upgrade the control plane again.',
         isRisk: true,
       }
     })

@@ -34,7 +34,7 @@ async function whyNot(name: string, spec: PersistentVolumeClaimSpec): Promise<st
   await patient.clock.advance(60_000)
   const found = (await patient.findings(claimPending)).filter(({ about }) => about.some((subject) => subject.name === name))
   await claims().delete('default', name)
-  return found[0]?.cause.replace(`PersistentVolumeClaim default/${name} gets no volume: `, '')
+  return found[0]?.cause.replace(`PersistentVolumeClaim default/${name} is not bound: `, '')
 }
 
 test('claims that are bound, or wait for their first pod, are healthy', async () => {
@@ -47,7 +47,9 @@ test('a StorageClass that does not exist is one finding for all claims', async (
   expect(await patient.findings(claimPending)).toEqual([])
   await patient.clock.advance(60_000)
   const findings = await patient.findings(claimPending)
-  expect(findings).toMatchObject([{ cause: '2 claims (default/data-0 ...) get no volume: StorageClass fast does not exist' }])
+  expect(findings).toMatchObject([
+    { cause: '2 PersistentVolumeClaims (default/data-0 ...) are not bound: StorageClass fast does not exist' },
+  ])
   expect(findings[0]?.remedy).toContain('cloud, late, local')
   for (const name of ['data-0', 'data-1']) await claims().delete('default', name)
 })
@@ -56,24 +58,24 @@ test('of volumes made by hand it says what does not fit', async () => {
   const storageClassName = 'local'
   expect(await whyNot('none', { storageClassName })).toBe('there is no PersistentVolume of StorageClass local')
   await volumeOf('small', '1Gi', { storageClassName })
-  expect(await whyNot('large', { storageClassName })).toBe('it asks for 5Gi, the largest free PersistentVolume has 1Gi')
+  expect(await whyNot('large', { storageClassName })).toBe('the request is for 5Gi, but the largest available PersistentVolume has 1Gi')
   expect(await whyNot('shared', { storageClassName, accessModes: ['ReadWriteMany'] })).toBe(
-    'no free PersistentVolume offers ReadWriteMany with volumeMode Filesystem',
+    'no available PersistentVolume supports ReadWriteMany with volumeMode Filesystem',
   )
   expect(await whyNot('labelled', { storageClassName, selector: { matchLabels: { a: 'b' } } })).toBe(
-    'no free PersistentVolume has the labels that its selector asks for',
+    'no available PersistentVolume matches the selector',
   )
 })
 
 test('a volume that the claim names may be missing or taken', async () => {
-  expect(await whyNot('absent', { storageClassName: '', volumeName: 'gone' })).toBe('its PersistentVolume gone does not exist')
+  expect(await whyNot('absent', { storageClassName: '', volumeName: 'gone' })).toBe('PersistentVolume gone does not exist')
   await volumeOf('tiny', '1Gi')
   expect(await whyNot('misfit', { storageClassName: '', volumeName: 'tiny' })).toBe(
-    'its PersistentVolume tiny has 1Gi, and 5Gi is asked for',
+    'PersistentVolume tiny has 1Gi, but the request is for 5Gi',
   )
   await volumeOf('taken', '9Gi', { claimRef: { namespace: 'shop', name: 'other' } })
   expect(await whyNot('late-comer', { storageClassName: '', volumeName: 'taken' })).toBe(
-    'its PersistentVolume taken belongs to claim shop/other',
+    'PersistentVolume taken is reserved for PVC shop/other',
   )
 })
 
@@ -85,8 +87,8 @@ test('a provisioner has time to answer, also once a node is chosen', async () =>
   await patient.client.resource(resources.pods).create(podOf('user', { spec: { volumes } }))
   await patient.clock.advance(200_000)
   expect(await patient.findings(claimPending)).toMatchObject([
-    { cause: expect.stringContaining('provisioner disk.example.com of StorageClass cloud does not answer'), confidence: 'likely' },
-    { cause: expect.stringContaining('provisioner disk.example.com of StorageClass late does not answer') },
+    { cause: expect.stringContaining('provisioner disk.example.com of StorageClass cloud is not responding'), confidence: 'likely' },
+    { cause: expect.stringContaining('provisioner disk.example.com of StorageClass late is not responding') },
   ])
 })
 
@@ -99,5 +101,5 @@ test('a lost claim and a failed volume are named', async () => {
   await claims().updateStatus({ ...claim, status: { phase: 'Lost' } })
   const causes = (await patient.findings(claimPending)).map(({ cause }) => cause)
   expect(causes).toContain('PersistentVolumeClaim default/lost has lost its volume away')
-  expect(causes).toContain('PersistentVolume broken has failed: what was on it could not be reclaimed')
+  expect(causes).toContain('PersistentVolume broken has failed: its storage could not be reclaimed')
 })

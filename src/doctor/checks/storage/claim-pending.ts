@@ -6,7 +6,7 @@ import type { Check, Finding } from '../../check.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { grouped, isToRun } from '../../workloads.js'
 import { msSince } from '../../age.js'
-import { claimFault, type Fault } from './claim-fault.js'
+import { claimProblem, type Problem } from './claim-problem.js'
 
 /** Binding to a volume that is there takes no longer. */
 const bindMs = 30_000
@@ -14,7 +14,7 @@ const bindMs = 30_000
 export const claimPending: Check = {
   id: 'claim-pending',
   area: 'storage',
-  title: 'claims that get no volume, or have lost it; volumes that have failed',
+  title: 'PVCs that are Pending or Lost, and PersistentVolumes that have failed',
   async run(cluster) {
     const [claims, volumes] = await Promise.all([cluster.list(resources.persistentVolumeClaims), cluster.list(resources.persistentVolumes)])
     const failed = volumes.filter(({ status }) => status?.phase === 'Failed').map(failedVolume)
@@ -28,21 +28,23 @@ export const claimPending: Check = {
     if (pending.length === 0) return [...failed, ...lost]
     const [classes, pods] = await Promise.all([cluster.list(resources.storageClasses), cluster.list(resources.pods)])
     const storage = { volumes, classes, used: new Set(pods.filter(isToRun).flatMap(claimsOf)) }
-    const faults = (await Promise.all(pending.map((claim) => claimFault(cluster, claim, storage)))).flatMap((fault) => fault ?? [])
-    return [...failed, ...lost, ...grouped(faults, ({ why }) => why).map(findingOf)]
+    const problems = (await Promise.all(pending.map((claim) => claimProblem(cluster, claim, storage)))).flatMap((problem) => problem ?? [])
+    return [...failed, ...lost, ...grouped(problems, ({ why }) => why).map(findingOf)]
   },
 }
 
 const claimsOf = (pod: Pod) => [...podReferences(pod).persistentVolumeClaims].map((name) => `${pod.metadata.namespace}/${name}`)
-function findingOf(faults: readonly [Fault, ...Fault[]]): Finding {
-  const [{ claim, why, remedy, said, confidence }] = faults
+function findingOf(problems: readonly [Problem, ...Problem[]]): Finding {
+  const [{ claim, why, remedy, said, confidence }] = problems
   const { namespace, name } = claim.metadata
   const text =
-    faults.length === 1 ? subjectText(subjectOf('PersistentVolumeClaim', claim)) : `${faults.length} claims (${namespace}/${name} ...)`
+    problems.length === 1
+      ? subjectText(subjectOf('PersistentVolumeClaim', claim))
+      : `${problems.length} PersistentVolumeClaims (${namespace}/${name} ...)`
   return {
-    cause: `${text} ${faults.length === 1 ? 'gets' : 'get'} no volume: ${why}`,
-    about: faults.map((fault) => subjectOf('PersistentVolumeClaim', fault.claim)),
-    evidence: [said ?? `status.phase is Pending since ${claim.metadata.creationTimestamp}`],
+    cause: `${text} ${problems.length === 1 ? 'is' : 'are'} not bound: ${why}`,
+    about: problems.map((problem) => subjectOf('PersistentVolumeClaim', problem.claim)),
+    evidence: [said ?? `status.phase has been Pending since ${claim.metadata.creationTimestamp}`],
     remedy,
     ...(confidence ? { confidence } : {}),
   }
@@ -52,10 +54,10 @@ function failedVolume(volume: PersistentVolume): Finding {
   const { name } = volume.metadata
   const { reason, message } = volume.status ?? {}
   return {
-    cause: `PersistentVolume ${name} has failed: what was on it could not be reclaimed`,
+    cause: `PersistentVolume ${name} has failed: its storage could not be reclaimed`,
     about: [subjectOf('PersistentVolume', volume)],
     evidence: [[reason, message].filter(Boolean).join(': ') || 'status.phase is Failed'],
-    remedy: sh`Remove the disk by hand, then the object: kubectl delete pv ${name}`,
+    remedy: sh`Delete the underlying disk manually, then delete the PersistentVolume: kubectl delete pv ${name}`,
   }
 }
 
@@ -63,7 +65,7 @@ function lostClaim(claim: PersistentVolumeClaim): Finding {
   return {
     cause: `${subjectText(subjectOf('PersistentVolumeClaim', claim))} has lost its volume ${claim.spec?.volumeName}`,
     about: [subjectOf('PersistentVolumeClaim', claim)],
-    evidence: ['status.phase is Lost: the PersistentVolume was deleted, or given to another claim'],
-    remedy: 'Restore the PersistentVolume from a backup, or delete the claim and make it anew; its data is not in the cluster any more.',
+    evidence: ['status.phase is Lost: the PersistentVolume was deleted or bound to another PVC'],
+    remedy: 'Restore the PersistentVolume from a backup, or delete and recreate the PVC. The data is no longer in the cluster.',
   }
 }

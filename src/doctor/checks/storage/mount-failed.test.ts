@@ -41,7 +41,7 @@ test('a volume that another node holds is told with node and pod', async () => {
   const message = 'Multi-Attach error for volume "disk" Volume is already used by pod(s) holder'
   expect(await foundWith('second', 'FailedAttachVolume', message)).toMatchObject([
     {
-      cause: 'Pod default/second waits for the volume of claim default/data: node node-1 still holds it, for pod default/holder',
+      cause: 'Pod default/second is waiting for the volume of PVC default/data: it is still attached to node node-1 for pod default/holder',
       because: [{ kind: 'PersistentVolumeClaim', name: 'data' }],
     },
   ])
@@ -51,7 +51,10 @@ test('a CSI driver that a node lacks is named', async () => {
   const message =
     'MountVolume.MountDevice failed for volume "disk" : driver name disk.example.com not found in the list of registered CSI drivers'
   expect(await foundWith('third', 'FailedMount', message)).toMatchObject([
-    { cause: 'Pod default/third waits for the volume of claim default/data: CSI driver disk.example.com is not registered on node node-2' },
+    {
+      cause:
+        'Pod default/third is waiting for the volume of PVC default/data: CSI driver disk.example.com is not registered on node node-2',
+    },
   ])
 })
 

@@ -65,10 +65,14 @@ const isAboutVolumes = ({ reason }: Event) => reason === 'FailedAttachVolume' ||
 
 async function findingOf(cluster: ClusterView, group: readonly [Stuck, ...Stuck[]], owner: string): Promise<Finding> {
   const [{ pod, message, claim }, ...others] = group
-  const volume = claim ? `the volume of claim ${claim.metadata.namespace}/${claim.metadata.name}` : 'a volume'
-  const { why, remedy, because = [] } = message.includes('Multi-Attach') ? await heldElsewhere(cluster, pod, claim) : faultOf(message, pod)
+  const volume = claim ? `the volume of PVC ${claim.metadata.namespace}/${claim.metadata.name}` : 'a volume'
+  const {
+    why,
+    remedy,
+    because = [],
+  } = message.includes('Multi-Attach') ? await heldElsewhere(cluster, pod, claim) : problemOf(message, pod)
   return {
-    cause: `${owner} waits for ${volume}: ${why}`,
+    cause: `${owner} is waiting for ${volume}: ${why}`,
     about: group.map((each) => subjectOf('Pod', each.pod)),
     because: [...(claim ? [subjectOf('PersistentVolumeClaim', claim)] : []), ...because],
     evidence: [`${podsText([pod, ...others.map((each) => each.pod)])}: ${message}`],
@@ -76,29 +80,29 @@ async function findingOf(cluster: ClusterView, group: readonly [Stuck, ...Stuck[
   }
 }
 
-interface Fault {
+interface Problem {
   readonly why: string
   readonly remedy: string
   readonly because?: readonly Subject[]
 }
 
-function faultOf(message: string, { metadata, spec }: Pod): Fault {
+function problemOf(message: string, { metadata, spec }: Pod): Problem {
   const [, driver] = /driver name (\S+) not found in the list of registered CSI drivers/.exec(message) ?? []
   if (driver)
     return {
       why: `CSI driver ${driver} is not registered on node ${spec?.nodeName}`,
-      remedy: sh`See whether its pod on that node runs: kubectl get pods -A --field-selector spec.nodeName=${spec?.nodeName}`,
+      remedy: sh`Check that the driver's pod is running on that node: kubectl get pods -A --field-selector spec.nodeName=${spec?.nodeName}`,
     }
   // After the volume's name comes what went wrong, the last words being the nearest to it.
   const [, reason] = / for volume "[^"]+" : (.+)$/s.exec(message) ?? []
   return {
     why: `it cannot be ${/[Aa]ttach(?:Volume|er\.Attach)/.test(message) ? 'attached to' : 'mounted on'} node ${spec?.nodeName}${reason ? `: ${clipped(reason)}` : ''}`,
-    remedy: sh`Mend what the event says, it is tried again by itself: kubectl describe pod ${metadata.name} -n ${metadata.namespace}`,
+    remedy: sh`Fix the error in the pod's events. Kubernetes retries automatically. To see the events, run: kubectl describe pod ${metadata.name} -n ${metadata.namespace}`,
   }
 }
 
 /** A volume for one node alone goes over only when the other node has let go of it, which one that is lost cannot do. */
-async function heldElsewhere(cluster: ClusterView, pod: Pod, claim: PersistentVolumeClaim | undefined): Promise<Fault> {
+async function heldElsewhere(cluster: ClusterView, pod: Pod, claim: PersistentVolumeClaim | undefined): Promise<Problem> {
   const attachments = await visible(cluster, resources.volumeAttachments)
   const isOther = (node: string | undefined) => node !== undefined && node !== pod.spec?.nodeName
   const attached = attachments.find(({ spec }) => spec.source.persistentVolumeName === claim?.spec?.volumeName && isOther(spec.nodeName))
@@ -114,10 +118,10 @@ async function heldElsewhere(cluster: ClusterView, pod: Pod, claim: PersistentVo
     ({ metadata, status }) => metadata.name === node && status?.conditions?.find(({ type }) => type === 'Ready')?.status !== 'True',
   )
   return {
-    why: `${node ? `node ${node}` : 'another node'} still holds it${holder ? `, for pod ${holder.metadata.namespace}/${holder.metadata.name}` : ''}`,
+    why: `it is still attached to ${node ? `node ${node}` : 'another node'}${holder ? ` for pod ${holder.metadata.namespace}/${holder.metadata.name}` : ''}`,
     remedy: holder
-      ? sh`Only one node can have it: stop the other pod, or use strategy Recreate: kubectl delete pod ${holder.metadata.name} -n ${holder.metadata.namespace}`
-      : 'It comes free some minutes after the other node has let go; see kubectl get volumeattachments',
+      ? sh`The volume attaches to one node at a time. Use the Recreate strategy, or delete the other pod: kubectl delete pod ${holder.metadata.name} -n ${holder.metadata.namespace}`
+      : 'Wait for the volume to detach from the other node, which can take a few minutes: kubectl get volumeattachments',
     because: lost.map((each) => subjectOf('Node', each)),
   }
 }

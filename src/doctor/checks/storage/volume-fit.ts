@@ -11,18 +11,18 @@ export function noVolumeText(claim: PersistentVolumeClaim, volumes: readonly Per
   const ofClass = volumes.filter(({ spec }) => (spec?.storageClassName ?? '') === (name ?? ''))
   if (ofClass.length === 0) return `there is no PersistentVolume ${storageClass}`
   const free = ofClass.filter(({ spec, status }) => isFor(spec?.claimRef, claim) && (status?.phase ?? 'Available') === 'Available')
-  if (free.length === 0) return `no PersistentVolume ${storageClass} is free${releasedText(ofClass)}`
+  if (free.length === 0) return `no PersistentVolume ${storageClass} is available${releasedText(ofClass)}`
   const alike = free.filter(
     ({ spec }) => (spec?.volumeMode ?? 'Filesystem') === volumeMode && accessModes.every((mode) => spec?.accessModes?.includes(mode)),
   )
-  if (alike.length === 0) return `no free PersistentVolume offers ${accessModes.join(', ')} with volumeMode ${volumeMode}`
+  if (alike.length === 0) return `no available PersistentVolume supports ${accessModes.join(', ')} with volumeMode ${volumeMode}`
   const matches = selector ? labelSelectorOf(selector).matches : () => true
   const selected = alike.filter(({ metadata }) => matches(metadata.labels))
-  if (selected.length === 0) return 'no free PersistentVolume has the labels that its selector asks for'
+  if (selected.length === 0) return 'no available PersistentVolume matches the selector'
   const sizes = selected.map(({ spec }) => spec?.capacity?.storage)
   const largest = sizes.reduce((a, b) => (compareAmounts(amountOf(a), amountOf(b)) < 0 ? b : a))
   return compareAmounts(amountOf(largest), amountOf(size)) < 0
-    ? `it asks for ${size}, the largest free PersistentVolume has ${largest}`
+    ? `the request is for ${size}, but the largest available PersistentVolume has ${largest}`
     : undefined
 }
 
@@ -37,17 +37,17 @@ export function isFor(reference: Reference, { metadata }: PersistentVolumeClaim)
 /** What keeps a claim from the volume that it names. undefined: they fit. */
 export function misfitText({ spec: claim }: PersistentVolumeClaim, { spec: volume }: PersistentVolume): string | undefined {
   const [asked, size] = [claim?.resources?.requests?.storage, volume?.capacity?.storage]
-  if (compareAmounts(amountOf(size), amountOf(asked)) < 0) return `has ${size}, and ${asked} is asked for`
+  if (compareAmounts(amountOf(size), amountOf(asked)) < 0) return `has ${size}, but the request is for ${asked}`
   const [named, own] = [claim?.storageClassName ?? '', volume?.storageClassName ?? '']
-  if (named !== own) return `has StorageClass "${own}", and "${named}" is asked for`
+  if (named !== own) return `has StorageClass "${own}", but the request is for "${named}"`
   const missing = (claim?.accessModes ?? []).filter((mode) => !volume?.accessModes?.includes(mode))
-  if (missing.length > 0) return `does not offer ${missing.join(', ')}`
+  if (missing.length > 0) return `does not support ${missing.join(', ')}`
   const [mode, ownMode] = [claim?.volumeMode ?? 'Filesystem', volume?.volumeMode ?? 'Filesystem']
-  return mode === ownMode ? undefined : `has volumeMode ${ownMode}, and ${mode} is asked for`
+  return mode === ownMode ? undefined : `has volumeMode ${ownMode}, but the request is for ${mode}`
 }
 
 /** A volume that was released keeps its data, and waits for a person. */
 function releasedText(volumes: readonly PersistentVolume[]): string {
   const released = volumes.find(({ status }) => status?.phase === 'Released')
-  return released ? ` (${released.metadata.name} is still reserved for a claim that is gone)` : ''
+  return released ? ` (${released.metadata.name} is still reserved for a deleted PVC)` : ''
 }

@@ -24,7 +24,7 @@ test('a cluster without metrics is one finding for all autoscalers, once they ha
   await patient.clock.advance(240_000)
   const [finding, ...others] = await patient.findings(autoscaler)
   expect(others).toEqual([])
-  expect(finding?.cause).toBe('2 autoscalers (default/api ...) do not scale: the metrics API metrics.k8s.io does not answer')
+  expect(finding?.cause).toBe('2 HorizontalPodAutoscalers (default/api ...) cannot scale: the metrics API metrics.k8s.io is not responding')
   expect(finding?.because).toContainEqual({ kind: 'APIService', namespace: '', name: 'v1beta1.metrics.k8s.io' })
   for (const name of ['web', 'api']) await autoscalers().delete('default', name)
 })
@@ -33,7 +33,7 @@ test('a target that does not exist is named', async () => {
   await create('gone')
   await patient.clock.advance(240_000)
   expect(await patient.findings(autoscaler)).toMatchObject([
-    { cause: 'HorizontalPodAutoscaler default/gone does not scale: its target Deployment default/gone does not exist' },
+    { cause: 'HorizontalPodAutoscaler default/gone cannot scale: its target Deployment default/gone does not exist' },
   ])
   await autoscalers().delete('default', 'gone')
 })

@@ -6,7 +6,7 @@ import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { msSince, startMs } from '../../age.js'
 
-interface Fault {
+interface Problem {
   readonly autoscaler: HorizontalPodAutoscaler
   readonly message: string
   readonly why: string
@@ -18,15 +18,15 @@ interface Fault {
 export const autoscaler: Check = {
   id: 'autoscaler',
   area: 'application',
-  title: 'HorizontalPodAutoscalers that cannot scale: no metrics, no requests, no target',
+  title: 'HorizontalPodAutoscalers that cannot scale (missing metrics, requests or target)',
   async run(cluster) {
     const autoscalers = await cluster.list(resources.horizontalPodAutoscalers)
-    const faults = autoscalers.flatMap((each) => faultOf(cluster.nowMs, each) ?? [])
-    return grouped(faults, ({ why }) => why).map(findingOf)
+    const problems = autoscalers.flatMap((each) => problemOf(cluster.nowMs, each) ?? [])
+    return grouped(problems, ({ why }) => why).map(findingOf)
   },
 }
 
-function faultOf(nowMs: number, autoscaler: HorizontalPodAutoscaler): Fault | undefined {
+function problemOf(nowMs: number, autoscaler: HorizontalPodAutoscaler): Problem | undefined {
   const { metadata, spec, status } = autoscaler
   const namespace = metadata.namespace ?? ''
   const failing = (status?.conditions ?? []).filter((each) => each.status === 'False' && msSince(nowMs, each.lastTransitionTime) > startMs)
@@ -56,39 +56,39 @@ const metricsApis = {
 } as const
 
 /** The condition's reason is the kind of metric; why it is missing is in the message alone. */
-function whyInactive(message: string, target: Subject): Pick<Fault, 'why' | 'remedy' | 'because'> {
+function whyInactive(message: string, target: Subject): Pick<Problem, 'why' | 'remedy' | 'because'> {
   const [, api] = /unable to fetch metrics from (resource|custom|external) metrics API/.exec(message) ?? []
   if (api === 'resource' || api === 'custom' || api === 'external') {
     const [group, install] = metricsApis[api]
     const because = ['v1beta1', 'v1beta2', 'v1'].map((version) => ({ kind: 'APIService', namespace: '', name: `${version}.${group}` }))
     return {
-      why: `the metrics API ${group} does not answer`,
-      remedy: `See whether it is there, or ${install}: kubectl get apiservices`,
+      why: `the metrics API ${group} is not responding`,
+      remedy: `If the API is not registered, ${install}. List the registered APIs: kubectl get apiservices`,
       because,
     }
   }
   const [, resource, container] = /missing (?:pod-level )?request for (\S+?)(?: in container (\S+))?(?: of| in) Pod/.exec(message) ?? []
   if (resource)
     return {
-      why: `${container ? `container ${container}` : 'a pod'} of ${subjectText(target)} has no ${resource} request, of which it would be a percentage`,
-      remedy: sh`Set resources.requests.${resource} in the pod template, of sidecars too.`,
+      why: `${container ? `container ${container}` : 'a pod'} of ${subjectText(target)} has no ${resource} request, so its utilization cannot be calculated`,
+      remedy: sh`Set resources.requests.${resource} on every container in the pod template, including sidecars.`,
       because: [],
     }
   return {
-    why: `there are no metrics of ${subjectText(target)}`,
-    remedy: 'See whether its pods are ready, and the metric exists.',
+    why: `no metrics are available for ${subjectText(target)}`,
+    remedy: 'Check that its pods are ready and that the metric exists.',
     because: [target],
   }
 }
 
-function findingOf(faults: readonly [Fault, ...Fault[]]): Finding {
-  const [{ autoscaler, message, why, remedy, because }] = faults
+function findingOf(problems: readonly [Problem, ...Problem[]]): Finding {
+  const [{ autoscaler, message, why, remedy, because }] = problems
   const subject = subjectOf('HorizontalPodAutoscaler', autoscaler)
   const text =
-    faults.length === 1 ? `${subjectText(subject)} does` : `${faults.length} autoscalers (${subject.namespace}/${subject.name} ...) do`
+    problems.length === 1 ? subjectText(subject) : `${problems.length} HorizontalPodAutoscalers (${subject.namespace}/${subject.name} ...)`
   return {
-    cause: `${text} not scale: ${why}`,
-    about: faults.map((fault) => subjectOf('HorizontalPodAutoscaler', fault.autoscaler)),
+    cause: `${text} cannot scale: ${why}`,
+    about: problems.map((problem) => subjectOf('HorizontalPodAutoscaler', problem.autoscaler)),
     because,
     evidence: [message],
     remedy,

@@ -22,7 +22,7 @@ test('a quota that is used up explains a Deployment without replicas; what fits 
   const { causes } = await patient.diagnosis([createRefused, unavailable])
   expect(causes).toMatchObject([
     {
-      cause: 'Deployment default/web cannot create pods: ResourceQuota few is used up: pods 1 of 1 taken, 1 more asked for',
+      cause: 'Deployment default/web cannot create pods: ResourceQuota few is exhausted (pods: 1 of 1 used, 1 more requested)',
       leadsTo: ['Deployment default/web has 0 of 2 replicas ready'],
     },
   ])
@@ -50,7 +50,7 @@ test('StatefulSets, DaemonSets and Jobs tell it by events alone', async () => {
 test.each([
   [
     'Internal error occurred: failed calling webhook "v.example.com": failed to call webhook: Post "https://guard.sec.svc:443/v?timeout=10s": context deadline exceeded',
-    'the admission webhook v.example.com does not answer',
+    'the admission webhook v.example.com is not responding',
   ],
   [
     'admission webhook "v.example.com" denied the request: images must be signed',
@@ -58,11 +58,11 @@ test.each([
   ],
   [
     'pods "web-1" is forbidden: violates PodSecurity "restricted:latest": runAsNonRoot != true (pod must set securityContext.runAsNonRoot=true)',
-    'Pod Security restricted:latest of namespace shop forbids them: runAsNonRoot != true (pod must set securityContext.runAsNonRoot=true)',
+    'they violate Pod Security level restricted:latest in namespace shop: runAsNonRoot != true (pod must set securityContext.runAsNonRoot=true)',
   ],
   [
     'pods "web-1" is forbidden: maximum cpu usage per Container is 500m, but limit is 2',
-    'a LimitRange of namespace shop forbids them: maximum cpu usage per Container is 500m, but limit is 2',
+    'they violate a LimitRange in namespace shop: maximum cpu usage per Container is 500m, but limit is 2',
   ],
   ['create Pod db-0 in StatefulSet db failed error: pods "db-0" is odd', 'pods "db-0" is odd'],
 ])('who refused is read from %s', (message, why) => {

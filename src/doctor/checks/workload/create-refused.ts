@@ -27,7 +27,7 @@ interface Refused {
 export const createRefused: Check = {
   id: 'create-refused',
   area: 'application',
-  title: 'workloads whose pods may not be created: quota, Pod Security, limits, webhooks',
+  title: 'workloads whose pods are rejected (ResourceQuota, Pod Security, LimitRange, webhooks)',
   async run(cluster) {
     const short = (await shortOfPods(cluster)).filter(({ object }) => msSince(cluster.nowMs, changedAt(object)) > graceMs)
     const refused = await Promise.all(short.map((each) => refusedOf(cluster, each)))

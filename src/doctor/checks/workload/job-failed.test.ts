@@ -23,8 +23,8 @@ test('a Job that gave up is told with exit code; one that works, and one of two 
   await patient.clock.advance(60_000)
   const findings = await patient.findings(jobFailed)
   expect(findings.map(({ cause }) => cause).sort()).toEqual([
-    'Job default/report has failed: container main ended with exit code 3',
-    'Job default/slow has failed: it took longer than its 30 seconds',
+    'Job default/report has failed: container main exited with code 3',
+    'Job default/slow has failed: it exceeded its activeDeadlineSeconds (30)',
   ])
   expect(findings.find(({ cause }) => cause.includes('report'))?.evidence[0]).toContain('Job default/report: BackoffLimitExceeded')
   const later = viewCluster(patient.client, { nowMs: patient.clock.now() + 48 * 3_600_000 })
@@ -40,7 +40,7 @@ test('of a CronJob the last runs count', async () => {
   const cronJob = await cronJobs.create({ metadata: { name: 'backup', namespace: 'default' }, spec })
   await patient.clock.advance(130_000)
   expect(await patient.findings(jobFailed)).toMatchObject([
-    { cause: 'CronJob default/backup has failed 2 times in a row: container main ended with exit code 1' },
+    { cause: 'CronJob default/backup has failed 2 times in a row: container main exited with code 1' },
   ])
   const mended = { ...(await cronJobs.get('default', 'backup')), spec: { ...cronJob.spec, ...spec, jobTemplate: { spec: jobSpec() } } }
   await cronJobs.update(mended)

@@ -16,7 +16,7 @@ const defaultRetries = 6
 export const jobFailed: Check = {
   id: 'job-failed',
   area: 'application',
-  title: 'Jobs that failed within a day, and whose last run did not make up for it',
+  title: 'Jobs that failed in the last 24 hours with no successful run since',
   async run(cluster) {
     const jobs = await cluster.list(resources.jobs)
     const runs = grouped(jobs, (job) => subjectText(ownerOf(job)))
@@ -51,11 +51,11 @@ async function findingOf(cluster: ClusterView, job: Job, count: number): Promise
   const said = tellingLine(log)
   const why =
     reason === 'DeadlineExceeded'
-      ? `it took longer than its ${limit} seconds`
+      ? `it exceeded its activeDeadlineSeconds (${limit})`
       : exit
         ? `container ${exit.container} ${exit.text}${said ? `: ${said}` : ''}`
         : reason === 'BackoffLimitExceeded'
-          ? `its container failed more often than its backoffLimit (${job.spec?.backoffLimit ?? defaultRetries}) allows`
+          ? `it exceeded its backoffLimit (${job.spec?.backoffLimit ?? defaultRetries})`
           : reason
   return {
     cause: `${subjectText(owner)} ${count > 1 ? `has failed ${count} times in a row` : 'has failed'}${why ? `: ${why}` : ''}`,
@@ -67,10 +67,11 @@ async function findingOf(cluster: ClusterView, job: Job, count: number): Promise
 }
 
 function remedyOf(job: Job, pod: Pod | undefined): string {
-  if (endOf(job)?.reason === 'DeadlineExceeded') return 'See why it takes so long, or raise activeDeadlineSeconds; its pods were deleted.'
+  if (endOf(job)?.reason === 'DeadlineExceeded')
+    return 'Find out why the Job is slow, or raise activeDeadlineSeconds. Its pods were deleted, so their logs are not available.'
   return pod
-    ? sh`Read what it wrote, then run it again: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace}`
-    : 'Its pods are gone. To keep the last one, set restartPolicy: Never in its template, then run it again.'
+    ? sh`Read the log before you run the Job again: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace}`
+    : 'Set restartPolicy: Never in the pod template and run the Job again, so that failed pods are kept. Its earlier pods were deleted.'
 }
 
 function exitOf({ status }: Pod): { readonly container: string; readonly text: string } | undefined {
@@ -79,7 +80,7 @@ function exitOf({ status }: Pod): { readonly container: string; readonly text: s
     if (ended?.exitCode)
       return {
         container: name,
-        text: ended.reason === 'OOMKilled' ? 'ran out of memory (OOMKilled)' : `ended with exit code ${ended.exitCode}`,
+        text: ended.reason === 'OOMKilled' ? 'ran out of memory (OOMKilled)' : `exited with code ${ended.exitCode}`,
       }
   }
   return undefined

@@ -4,7 +4,7 @@ import type { Node, NodeSelectorRequirement, PodSpec } from '../../../api/types/
 const valuesMax = 3
 
 /**
- * What no node has, of a pod whose node selector or affinity matches none: "the label disktype=ssd (there is disktype=hdd)". Of several
+ * What no node has, of a pod whose node selector or affinity matches none: "the label disktype=ssd (similar: disktype=hdd)". Of several
  * terms, which are alternatives, the one that is nearest to a match.
  */
 export function missingLabelText({ nodeSelector = {}, affinity }: PodSpec, nodes: readonly Node[]): string {
@@ -17,11 +17,11 @@ export function missingLabelText({ nodeSelector = {}, affinity }: PodSpec, nodes
     return { all: [...labels, ...matchFields], missing: [...missing, ...absent] }
   })
   const [nearest] = lacking.toSorted((a, b) => a.missing.length - b.missing.length)
-  if (!nearest) return 'what its node affinity asks for: it has no terms'
+  if (!nearest) return 'matching labels, because the node affinity has no terms'
   const { all, missing } = nearest
-  if (missing.length === 0) return `all of ${all.map(requirementText).join(', ')} at once`
+  if (missing.length === 0) return `all of the labels ${all.map(requirementText).join(', ')}`
   const similar = [...new Set(missing.flatMap((requirement) => similarLabels(requirement, nodes)))].slice(0, valuesMax)
-  return `the label ${missing.map(requirementText).join(', ')}${similar.length > 0 ? ` (there is ${similar.join(', ')})` : ''}`
+  return `the ${missing.length === 1 ? 'label' : 'labels'} ${missing.map(requirementText).join(', ')}${similar.length > 0 ? ` (similar: ${similar.join(', ')})` : ''}`
 }
 
 function requirementText({ key, operator, values = [] }: NodeSelectorRequirement): string {

@@ -10,7 +10,7 @@ import { missingLabelText } from './missing-label.js'
 import { askedBy, fits, hostPortsOf, type NodeRoom, shortageText } from './room.js'
 
 export interface Misfit {
-  /** Goes on after "pods of Deployment shop/web cannot be scheduled: ". */
+  /** Goes on after "Deployment shop/web cannot be scheduled: ". */
   readonly why: string
   readonly remedy: string
   /** Nodes that might take it if they were in service. */
@@ -38,7 +38,7 @@ export function misfitOf(
     )
     return {
       why: `no node has ${missing}`,
-      remedy: 'Correct its nodeSelector or node affinity, or label a node: kubectl label node NODE KEY=VALUE',
+      remedy: 'Correct the nodeSelector or node affinity, or label a node: kubectl label node NODE KEY=VALUE',
     }
   }
   const near = volumes.reduce((left, { spec: volume }) => {
@@ -48,8 +48,8 @@ export function misfitOf(
   if (near.length === 0) {
     const names = volumes.map(({ metadata }) => metadata.name)
     return {
-      why: `no node that it may run on reaches its volumes (${names.join(' ')})`,
-      remedy: sh`See where they are: kubectl describe pv ${names}`,
+      why: `no eligible node can access its ${names.length === 1 ? 'volume' : 'volumes'} (${names.join(', ')})`,
+      remedy: sh`Check the node affinity of each PersistentVolume: kubectl describe pv ${names}`,
     }
   }
   const refusal = ({ node }: NodeRoom) => untoleratedTaint(onPurpose(node), spec.tolerations, effects)
@@ -57,8 +57,8 @@ export function misfitOf(
   if (open.length > 0) return misfitInSize(pod, open)
   const taints = [...new Set(near.map(refusal).map(taintText))].slice(0, 3)
   return {
-    why: `it does not tolerate the taint ${taints.join(', ')} of ${nodesText(near)}`,
-    remedy: sh`Add a toleration to its pods, or remove the taint: kubectl taint nodes NODE ${taints[0]}-`,
+    why: `it does not tolerate the ${taints.length === 1 ? 'taint' : 'taints'} ${taints.join(', ')} on ${nodesText(near)}`,
+    remedy: sh`Add a toleration to the pod spec, or remove the taint: kubectl taint nodes NODE ${taints[0]}-`,
   }
 }
 
@@ -67,7 +67,7 @@ function misfitInSize(pod: Pod, open: readonly NodeRoom[]): Misfit | undefined {
   const large = open.filter(({ allocatable }) => fits(asked, allocatable))
   if (large.length === 0) {
     const sizes = open.map(({ allocatable }) => allocatable)
-    return { why: shortageText(asked, sizes, 'the largest node has'), remedy: 'Lower its requests, or add a larger node.' }
+    return { why: shortageText(asked, sizes, 'the largest node has only'), remedy: 'Lower the resource requests, or add a larger node.' }
   }
   const serving = large.filter(({ node }) => isServing(node, pod))
   const outOfService = large.filter((each) => !serving.includes(each)).map(({ node }) => node)
@@ -75,14 +75,18 @@ function misfitInSize(pod: Pod, open: readonly NodeRoom[]): Misfit | undefined {
   const roomy = serving.filter(({ free }) => fits(asked, free))
   if (roomy.length === 0) {
     const left = serving.map(({ free }) => free)
-    const why = shortageText(asked, left, 'the most that a node has left is')
-    return { why, remedy: 'Add a node, or lower requests: kubectl describe nodes shows who holds what.', outOfService }
+    const why = shortageText(asked, left, 'the most available on any node is')
+    return {
+      why,
+      remedy: 'Add a node, or lower the resource requests. To see the requests on each node, run: kubectl describe nodes',
+      outOfService,
+    }
   }
   const taken = hostPortsOf(pod).find((port) => roomy.every(({ hostPorts }) => hostPorts.has(port)))
   if (!taken) return undefined
   return {
-    why: `its host port ${taken} is taken on every node that has room`,
-    remedy: 'Use a Service in place of the hostPort.',
+    why: `its host port ${taken} is in use on every node with enough free resources`,
+    remedy: 'Use a Service instead of a hostPort.',
     outOfService,
   }
 }
@@ -91,8 +95,8 @@ function outOfServiceText(large: readonly NodeRoom[], outOfService: readonly Nod
   const cordoned = outOfService.filter(({ spec }) => spec?.unschedulable)
   const state = cordoned.length === 0 ? 'not ready' : cordoned.length === outOfService.length ? 'cordoned' : 'cordoned or not ready'
   const remedy = cordoned[0]
-    ? sh`Let it take pods again: kubectl uncordon ${cordoned[0].metadata.name}`
-    : sh`See what is wrong with it: kubectl describe node ${outOfService[0]?.metadata.name}`
+    ? sh`Make the node schedulable again: kubectl uncordon ${cordoned[0].metadata.name}`
+    : sh`Check the node's conditions: kubectl describe node ${outOfService[0]?.metadata.name}`
   return { why: `${nodesText(large)} ${large.length === 1 ? 'is' : 'are'} ${state}`, remedy, outOfService }
 }
 

@@ -21,6 +21,6 @@ test('a rollout that waits paused is a risk after a while; one that is paused wi
   expect(await patient.findings(pausedRollout)).toEqual([])
   await patient.clock.advance(10 * minuteMs)
   expect((await patient.findings(pausedRollout)).map(({ cause, isRisk }) => [cause, isRisk])).toEqual([
-    ['the rollout of Deployment default/web is paused: its new version does not arrive', true],
+    ['the rollout of Deployment default/web is paused, so its new version is not being deployed', true],
   ])
 })

@@ -12,7 +12,7 @@ const usualMs = 10 * 60_000
 export const pausedRollout: Check = {
   id: 'paused-rollout',
   area: 'application',
-  title: 'rollouts that were paused and forgotten',
+  title: 'rollouts that have been paused for more than 10 minutes',
   async run(cluster) {
     const paused = (await cluster.list(resources.deployments)).filter(
       (deployment) => deployment.spec?.paused && !isUpdated(deployment) && msSince(cluster.nowMs, pausedAt(deployment)) > usualMs,
@@ -21,12 +21,10 @@ export const pausedRollout: Check = {
       const { name, namespace } = deployment.metadata
       const { updatedReplicas = 0 } = deployment.status ?? {}
       return {
-        cause: `the rollout of ${subjectText(subjectOf('Deployment', deployment))} is paused: its new version does not arrive`,
+        cause: `the rollout of ${subjectText(subjectOf('Deployment', deployment))} is paused, so its new version is not being deployed`,
         about: [subjectOf('Deployment', deployment)],
-        evidence: [
-          `${updatedReplicas} of ${deployment.spec?.replicas ?? 1} replicas have the new template, paused since ${pausedAt(deployment)}`,
-        ],
-        remedy: sh`Let it go on: kubectl rollout resume deployment ${name} -n ${namespace}`,
+        evidence: [`${updatedReplicas} of ${deployment.spec?.replicas ?? 1} replicas updated, paused since ${pausedAt(deployment)}`],
+        remedy: sh`Resume the rollout: kubectl rollout resume deployment ${name} -n ${namespace}`,
         isRisk: true,
       }
     })

@@ -40,8 +40,8 @@ export async function podClaims(cluster: ClusterView): Promise<(pod: Pod) => Pod
 
 function missingClaim(namespace: string, name: string): Verdict {
   return {
-    why: `its claim ${namespace}/${name} does not exist`,
-    remedy: sh`Create the PersistentVolumeClaim, or correct its name: kubectl get pvc -n ${namespace}`,
+    why: `its PersistentVolumeClaim ${namespace}/${name} does not exist`,
+    remedy: sh`Create the PersistentVolumeClaim, or correct its name in the pod spec. List the existing PVCs: kubectl get pvc -n ${namespace}`,
   }
 }
 
@@ -49,8 +49,8 @@ function openClaim(claim: PersistentVolumeClaim | undefined): Verdict | undefine
   if (!claim) return undefined
   const { namespace, name } = claim.metadata
   return {
-    why: `its claim ${namespace}/${name} is not bound`,
-    remedy: sh`See what it waits for: kubectl describe pvc ${name} -n ${namespace}`,
+    why: `its PersistentVolumeClaim ${namespace}/${name} is not bound`,
+    remedy: sh`Check the events of the PVC: kubectl describe pvc ${name} -n ${namespace}`,
     because: [subjectOf('PersistentVolumeClaim', claim)],
   }
 }

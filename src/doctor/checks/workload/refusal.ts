@@ -17,37 +17,36 @@ const readers: readonly Reader[] = [
   [
     /exceeded quota: (?<quota>[^,]+), requested: (?<asked>.+), used: (?<used>.+), limited: (?<hard>\S+)/,
     ({ quota, asked = '', used = '', hard = '' }, namespace) => ({
-      why: `ResourceQuota ${quota} is used up: ${quotaText(asked, used, hard)}`,
-      remedy: sh`Raise the quota, or free some of it: kubectl describe quota ${quota} -n ${namespace}`,
+      why: `ResourceQuota ${quota} is exhausted (${quotaText(asked, used, hard)})`,
+      remedy: sh`Raise the quota, or reduce the usage in the namespace: kubectl describe quota ${quota} -n ${namespace}`,
     }),
   ],
   [
     /failed quota: (?<quota>[^:]+): must specify (?<missing>.+)/,
     ({ quota, missing }) => ({
-      why: `ResourceQuota ${quota} takes only pods that specify ${missing}`,
-      remedy: 'Set these requests and limits in the pod template, or defaults for the namespace with a LimitRange.',
+      why: `ResourceQuota ${quota} requires pods to specify ${missing}`,
+      remedy: 'Set these requests and limits in the pod template, or set defaults for the namespace with a LimitRange.',
     }),
   ],
   [
     /violates PodSecurity "(?<level>[^"]+)": (?<broken>.+)/,
     ({ level, broken }, namespace) => ({
-      why: `Pod Security ${level} of namespace ${namespace} forbids them: ${shortened(broken)}`,
-      remedy:
-        'Set the securityContext that it asks for, or another level in the label pod-security.kubernetes.io/enforce of the namespace.',
+      why: `they violate Pod Security level ${level} in namespace ${namespace}: ${shortened(broken)}`,
+      remedy: "Set the required securityContext fields, or change the namespace's pod-security.kubernetes.io/enforce label.",
     }),
   ],
   [
     /error looking up service account \S+: serviceaccount "(?<name>[^"]+)" not found/,
     ({ name }, namespace) => ({
       why: `ServiceAccount ${namespace}/${name} does not exist`,
-      remedy: sh`Create it, or correct serviceAccountName: kubectl create serviceaccount ${name} -n ${namespace}`,
+      remedy: sh`Correct serviceAccountName, or create the ServiceAccount: kubectl create serviceaccount ${name} -n ${namespace}`,
     }),
   ],
   [
     /(?<rule>(?:minimum|maximum) \S+ usage per \S+ is .+|\S+ max limit to request ratio per \S+ is .+)/,
     ({ rule }, namespace) => ({
-      why: `a LimitRange of namespace ${namespace} forbids them: ${rule}`,
-      remedy: sh`Change the requests and limits of the pods, or the LimitRange: kubectl describe limitrange -n ${namespace}`,
+      why: `they violate a LimitRange in namespace ${namespace}: ${rule}`,
+      remedy: sh`Change the requests and limits of the pods, or change the LimitRange: kubectl describe limitrange -n ${namespace}`,
     }),
   ],
   [
@@ -55,10 +54,10 @@ const readers: readonly Reader[] = [
     ({ webhook, error = '' }) => {
       const [, name, namespace] = /https:\/\/([^./]+)\.([^./]+)\.svc\b/.exec(error) ?? []
       return {
-        why: `the admission webhook ${webhook} does not answer`,
+        why: `the admission webhook ${webhook} is not responding`,
         remedy: name
-          ? sh`See whether its pods run: kubectl get endpointslices -n ${namespace} -l kubernetes.io/service-name=${name}`
-          : 'See whether what serves the webhook runs: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
+          ? sh`Check that the webhook's Service has ready endpoints: kubectl get endpointslices -n ${namespace} -l kubernetes.io/service-name=${name}`
+          : 'Check that the webhook server is running. Its address is in its configuration: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
         webhook,
         ...(name && namespace ? { because: [{ kind: 'Service', namespace, name }] } : {}),
       }
@@ -68,7 +67,7 @@ const readers: readonly Reader[] = [
     /admission webhook "(?<webhook>[^"]+)" denied the request(?:: (?<reason>.+))?/,
     ({ webhook, reason }) => ({
       why: `the admission webhook ${webhook} denies them${reason ? `: ${shortened(reason)}` : ''}`,
-      remedy: 'Change the pod template as it asks.',
+      remedy: "Change the pod template to meet the webhook's requirements.",
     }),
   ],
 ]
@@ -79,15 +78,15 @@ export function refusalOf(message: string, namespace: string): Refusal {
     if (groups) return read(groups, namespace)
   }
   const reason = message.replace(/^Error creating: |^.* failed error: /, '')
-  return { why: shortened(reason), remedy: 'Change the pod template so that the API server takes it.' }
+  return { why: shortened(reason), remedy: 'Change the pod template so that the API server accepts it.' }
 }
 
-/** Each list is "cpu=4,pods=10", of the same names: "cpu 4 of 4 taken, 1 more asked for". */
+/** Each list is "cpu=4,pods=10", of the same names: "cpu: 4 of 4 used, 1 more requested". */
 function quotaText(asked: string, used: string, hard: string): string {
   const [of, taken] = [hard, used].map((list) => new Map(list.split(',').map((part) => part.split('=') as [string, string])))
   const parts = asked.split(',').map((part) => part.split('='))
   return parts
-    .map(([name = '', amount]) => `${name} ${taken?.get(name) ?? '0'} of ${of?.get(name)} taken, ${amount} more asked for`)
+    .map(([name = '', amount]) => `${name}: ${taken?.get(name) ?? '0'} of ${of?.get(name)} used, ${amount} more requested`)
     .join('; ')
 }
 

@@ -56,14 +56,14 @@ export function fits(asked: Amounts, has: Amounts): boolean {
   return shortOf(asked, has).length === 0
 }
 
-/** What is asked for and not there, of nodes of which none has it all: "it asks for 64 cpu, the largest node has 8". */
+/** What is asked for and not there, of nodes of which none has it all: "it requests 64 cpu, but the largest node has only 8". */
 export function shortageText(asked: Amounts, nodes: readonly Amounts[], most: string): string {
   const short = nodes.map((has) => shortOf(asked, has))
   const everywhere = [...asked.keys()].filter((name) => short.every((names) => names.includes(name)))
-  if (everywhere.includes('pods')) return 'every node runs as many pods as it may'
+  if (everywhere.includes('pods')) return 'every node has reached its pod limit'
   const names = everywhere.length > 0 ? everywhere : [...new Set(short.flat())]
-  const asks = `it asks for ${names.map((name) => `${amountText(name, asked.get(name) ?? zero)} ${name}`).join(' and ')}`
-  if (everywhere.length === 0) return `${asks}, which no node has at once`
+  const asks = `it requests ${names.map((name) => `${amountText(name, asked.get(name) ?? zero)} ${name}`).join(' and ')}`
+  if (everywhere.length === 0) return `${asks}, but no single node has enough of each`
   const largest = names.map((name) => {
     const amounts = nodes.map((has) => has.get(name) ?? zero)
     return amountText(
@@ -71,7 +71,7 @@ export function shortageText(asked: Amounts, nodes: readonly Amounts[], most: st
       amounts.reduce((a, b) => (compareAmounts(a, b) < 0 ? b : a)),
     )
   })
-  return `${asks}, ${most} ${largest.join(' and ')}`
+  return `${asks}, but ${most} ${largest.join(' and ')}`
 }
 
 function shortOf(asked: Amounts, has: Amounts): readonly string[] {

@@ -66,9 +66,9 @@ test('a StorageClass that does not exist explains the claim, the pod and the Sta
   await patient.clock.advance(240_000)
   expect((await patient.diagnosis(checks)).causes).toMatchObject([
     {
-      cause: 'PersistentVolumeClaim default/data-queue-0 gets no volume: StorageClass fast does not exist',
+      cause: 'PersistentVolumeClaim default/data-queue-0 is not bound: StorageClass fast does not exist',
       leadsTo: [
-        'StatefulSet default/queue finds no node: its claim default/data-queue-0 is not bound',
+        'StatefulSet default/queue cannot be scheduled: its PersistentVolumeClaim default/data-queue-0 is not bound',
         'StatefulSet default/queue has 0 of 2 replicas ready',
       ],
     },

@@ -4,27 +4,27 @@ import type { Verdict } from './verdict.js'
 const reasons: readonly (readonly [RegExp, string, string])[] = [
   [
     /match pod anti-affinity rules|satisfy existing pods anti-affinity rules/,
-    'its pod anti-affinity keeps it away from every node that has room',
+    'pod anti-affinity excludes every node with enough free resources',
     'Add a node, run fewer replicas, or make the anti-affinity preferred instead of required.',
   ],
-  [/match pod affinity rules/, 'no node runs the pods that its pod affinity asks for', 'Check the labels that its podAffinity selects.'],
+  [/match pod affinity rules/, 'no node runs the pods that its pod affinity requires', 'Check the labels that its podAffinity selects.'],
   [
     /match pod topology spread constraints/,
-    'its topology spread constraints allow no node that has room',
-    'Add a node where too few pods run, or set whenUnsatisfiable: ScheduleAnyway.',
+    'its topology spread constraints exclude every node with enough free resources',
+    'Add a node to the topology domain with the fewest pods, or set whenUnsatisfiable: ScheduleAnyway.',
   ],
   [
     /ReadWriteOncePod access mode already in-use/,
-    'another pod uses its ReadWriteOncePod claim',
+    'another pod is using its ReadWriteOncePod PersistentVolumeClaim',
     'Stop the other pod, or use ReadWriteOnce.',
   ],
   [/exceed max volume count/, 'no node can attach more volumes', 'Add a node.'],
   [
     /cannot allocate all claims/,
-    'no node has devices left for its ResourceClaims',
-    'Add a node with such devices, or stop who holds them.',
+    'no node has free devices for its ResourceClaims',
+    'Add a node with such devices, or stop the pods that are using them.',
   ],
-  [/Insufficient (\S+?)[,.]/, 'no node has enough $1 left', 'Add a node, or lower requests.'],
+  [/Insufficient (\S+?)[,.]/, 'no node has enough $1 available', 'Add a node, or lower the resource requests.'],
 ]
 
 export function saidByScheduler(message: string): Verdict | undefined {

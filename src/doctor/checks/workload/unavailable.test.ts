@@ -40,6 +40,6 @@ test('a rollout past its deadline is stuck though its old pods are ready', async
   expect(await about('web')).toEqual([])
   await patient.clock.advance(600_000)
   const [finding] = await about('web')
-  expect(finding?.cause).toBe('the rollout of Deployment default/web is stuck, its old pods go on')
+  expect(finding?.cause).toBe('the rollout of Deployment default/web is stuck, and its old pods are still running')
   expect(finding?.evidence[0]).toContain('has timed out progressing')
 })

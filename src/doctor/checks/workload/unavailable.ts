@@ -26,7 +26,7 @@ const starting: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitiali
 export const unavailable: Check = {
   id: 'unavailable',
   area: 'application',
-  title: 'workloads with fewer ready replicas than wanted, rollouts that are stuck',
+  title: 'workloads with too few ready replicas, and stuck rollouts',
   async run(cluster) {
     const owner = await workloadOf(cluster)
     const pods = (await cluster.list(resources.pods)).filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')
@@ -96,15 +96,17 @@ function findingOf({ subject, wanted, ready, stuck }: Workload, unready: readonl
     cause:
       ready < wanted
         ? `${subjectText(subject)} has ${ready} of ${wanted} ${kind === 'DaemonSet' ? 'pods' : 'replicas'} ready`
-        : `the rollout of ${subjectText(subject)} is stuck, its old pods go on`,
+        : `the rollout of ${subjectText(subject)} is stuck, and its old pods are still running`,
     about: [subject],
     because: [subject, ...reasons],
     evidence: [
       ...(stuck ? [stuck] : []),
-      ...(first ? [`${podsText([first, ...others])} not ready${why ? `: ${why}` : ''}`] : ['pods are missing']),
+      ...(first
+        ? [`${podsText([first, ...others])} ${others.length > 0 ? 'are' : 'is'} not ready${why ? `: ${why}` : ''}`]
+        : ['some pods have not been created']),
     ],
     remedy: first
-      ? sh`See what its pods wait for: kubectl describe pod ${first.metadata.name} -n ${namespace}`
-      : sh`See why it has no pods: kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}`,
+      ? sh`Check the pod's status and events: kubectl describe pod ${first.metadata.name} -n ${namespace}`
+      : sh`Check its events to see why pods are missing: kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}`,
   }
 }

@@ -29,7 +29,7 @@ async function whyNot(name: string, spec: Partial<PodSpec>): Promise<string | un
   const found = (await patient.findings(unschedulable)).filter(({ about }) => about.some((subject) => subject.name === name))
   await pods.delete('default', name, { gracePeriodSeconds: 0 })
   expect(found).toHaveLength(1)
-  return found[0]?.cause.replace(`Pod default/${name} finds no node: `, '')
+  return found[0]?.cause.replace(`Pod default/${name} cannot be scheduled: `, '')
 }
 
 test('all pods of a workload are one finding, in figures; what was created just now is none', async () => {
@@ -38,9 +38,11 @@ test('all pods of a workload are one finding, in figures; what was created just 
   expect(await patient.findings(unschedulable)).toEqual([])
   await patient.clock.advance(40_000)
   const findings = await patient.findings(unschedulable)
-  expect(findings.map(({ cause }) => cause)).toEqual(['Deployment default/big finds no node: it asks for 64 cpu, the largest node has 8'])
+  expect(findings.map(({ cause }) => cause)).toEqual([
+    'Deployment default/big cannot be scheduled: it requests 64 cpu, but the largest node has only 8',
+  ])
   expect(findings[0]?.about).toHaveLength(3)
-  expect(findings[0]?.evidence[0]).toMatch(/^3 pods \(default\/big-\S+ ...\) without a node: 0\/3 nodes are available/)
+  expect(findings[0]?.evidence[0]).toMatch(/^3 pods \(default\/big-\S+ ...\) are Pending: 0\/3 nodes are available/)
   await patient.client.resource(resources.deployments).delete('default', 'big')
 })
 
@@ -48,34 +50,34 @@ test('room that others hold is subtracted', async () => {
   const pods = patient.client.resource(resources.pods)
   for (const name of ['holder-1', 'holder-2']) await pods.create(podOf(name, { spec: requests('5500m') }))
   await patient.clock.advance(5_000)
-  expect(await whyNot('late', requests('3'))).toBe('it asks for 3 cpu, the most that a node has left is 2.5')
-  expect(await whyNot('greedy', requests('3', '20Gi'))).toBe('it asks for 20Gi memory, the largest node has 16Gi')
+  expect(await whyNot('late', requests('3'))).toBe('it requests 3 cpu, but the most available on any node is 2.5')
+  expect(await whyNot('greedy', requests('3', '20Gi'))).toBe('it requests 20Gi memory, but the largest node has only 16Gi')
   for (const name of ['holder-1', 'holder-2']) await pods.delete('default', name)
 })
 
 test('the label that no node has is named, with what it may have been mistaken for', async () => {
-  expect(await whyNot('ssd', { nodeSelector: { disktype: 'ssd' } })).toBe('no node has the label disktype=ssd (there is disktype=hdd)')
-  expect(await whyNot('both', { nodeSelector: { pool: 'gpu', zone: 'b' } })).toBe('no node has all of pool=gpu, zone=b at once')
+  expect(await whyNot('ssd', { nodeSelector: { disktype: 'ssd' } })).toBe('no node has the label disktype=ssd (similar: disktype=hdd)')
+  expect(await whyNot('both', { nodeSelector: { pool: 'gpu', zone: 'b' } })).toBe('no node has all of the labels pool=gpu, zone=b')
   const matchExpressions = [{ key: 'arch', operator: 'In' as const, values: ['s390x', 'ppc64le'] }]
   const requiredDuringSchedulingIgnoredDuringExecution = { nodeSelectorTerms: [{ matchExpressions }] }
   const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution } }
-  expect(await whyNot('arch', { affinity })).toMatch(/^no node has the label arch In \(s390x, ppc64le\) \(there is \S*kubernetes.io\/arch=/)
+  expect(await whyNot('arch', { affinity })).toMatch(/^no node has the label arch In \(s390x, ppc64le\) \(similar: \S*kubernetes.io\/arch=/)
 })
 
 test('taints count where they are what is left', async () => {
-  expect(await whyNot('gpu', { nodeSelector: { pool: 'gpu' } })).toBe('it does not tolerate the taint dedicated=gpu:NoSchedule of node-3')
+  expect(await whyNot('gpu', { nodeSelector: { pool: 'gpu' } })).toBe('it does not tolerate the taint dedicated=gpu:NoSchedule on node-3')
 })
 
 test('a claim, a gate and a scheduler that does not exist are named', async () => {
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }]
-  expect(await whyNot('stateful', { volumes })).toBe('its claim default/data does not exist')
-  expect(await whyNot('odd', { schedulerName: 'volcano' })).toBe('no scheduler named volcano looks at the pods that ask for it')
+  expect(await whyNot('stateful', { volumes })).toBe('its PersistentVolumeClaim default/data does not exist')
+  expect(await whyNot('odd', { schedulerName: 'volcano' })).toBe('no scheduler named volcano is scheduling the pods that specify it')
   await patient.client.resource(resources.pods).create(podOf('gated', { spec: { schedulingGates: [{ name: 'example.com/quota' }] } }))
   await patient.clock.advance(60_000)
   expect(await patient.findings(unschedulable)).toEqual([])
   await patient.clock.advance(600_000)
   expect(await patient.findings(unschedulable)).toMatchObject([
-    { cause: 'Pod default/gated finds no node: the scheduling gate example.com/quota is not removed' },
+    { cause: 'Pod default/gated cannot be scheduled: it is blocked by the scheduling gate example.com/quota' },
   ])
   await patient.client.resource(resources.pods).delete('default', 'gated')
 })
@@ -84,10 +86,10 @@ test('host ports, and rules between pods', async () => {
   const spec = { containers: [{ name: 'main', image: 'app', ports: [{ containerPort: 80, hostPort: 80 }] }] }
   for (const name of ['one', 'two']) await patient.client.resource(resources.pods).create(podOf(name, { spec }))
   await patient.clock.advance(5_000)
-  expect(await whyNot('three', spec)).toBe('its host port 80/TCP is taken on every node that has room')
+  expect(await whyNot('three', spec)).toBe('its host port 80/TCP is in use on every node with enough free resources')
   const labelSelector = { matchExpressions: [{ key: 'app', operator: 'In', values: ['one', 'two'] }] }
   const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector, topologyKey: 'kubernetes.io/hostname' }] }
-  expect(await whyNot('apart', { affinity: { podAntiAffinity } })).toBe('its pod anti-affinity keeps it away from every node that has room')
+  expect(await whyNot('apart', { affinity: { podAntiAffinity } })).toBe('pod anti-affinity excludes every node with enough free resources')
 })
 
 test('nodes out of service explain it', async () => {
@@ -98,7 +100,7 @@ test('nodes out of service explain it', async () => {
   await patient.clock.advance(40_000)
   expect(await patient.findings(unschedulable)).toMatchObject([
     {
-      cause: 'Pod default/outside finds no node: node-1, node-2 are cordoned',
+      cause: 'Pod default/outside cannot be scheduled: node-1, node-2 are cordoned',
       because: [
         { kind: 'Node', name: 'node-1' },
         { kind: 'Node', name: 'node-2' },

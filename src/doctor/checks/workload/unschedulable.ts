@@ -29,7 +29,7 @@ type Waiting = Pod & { spec: PodSpec }
 export const unschedulable: Check = {
   id: 'unschedulable',
   area: 'application',
-  title: 'pods that no node takes: requests, labels, taints, claims',
+  title: 'pods that cannot be scheduled (requests, labels, taints, PVCs)',
   async run(cluster) {
     const pods = await cluster.list(resources.pods)
     const waiting = pods.filter((pod): pod is Waiting => isToRun(pod) && pod.spec !== undefined && !pod.spec.nodeName)
@@ -70,8 +70,8 @@ function verdictOf(pod: Waiting, room: readonly NodeRoom[], { unbound, boundLate
   const gates = (pod.spec.schedulingGates ?? []).map(({ name }) => name)
   if (gates.length > 0)
     return {
-      why: `the scheduling gate ${gates.join(', ')} is not removed`,
-      remedy: 'See whether the controller that sets the gate is at work.',
+      why: `it is blocked by the scheduling ${gates.length === 1 ? 'gate' : 'gates'} ${gates.join(', ')}`,
+      remedy: 'Check that the controller that owns the gate is running.',
     }
   if (unbound) return unbound
   const misfit = misfitOf(pod, volumes, room)
@@ -79,17 +79,20 @@ function verdictOf(pod: Waiting, room: readonly NodeRoom[], { unbound, boundLate
   const { namespace, name } = pod.metadata
   return (
     saidByScheduler(podCondition(pod, 'PodScheduled')?.message ?? '') ??
-    boundLater ?? { why: 'the scheduler refuses each', remedy: sh`See what it says: kubectl describe pod ${name} -n ${namespace}` }
+    boundLater ?? {
+      why: 'the scheduler rejects every node',
+      remedy: sh`Read the scheduler's message in the pod's events: kubectl describe pod ${name} -n ${namespace}`,
+    }
   )
 }
 
 function findingOf(group: readonly [Waiting, ...Waiting[]], owner: string, { why, remedy, because }: Verdict): Finding {
   const message = podCondition(group[0], 'PodScheduled')?.message
   return {
-    cause: `${owner} finds no node: ${why}`,
+    cause: `${owner} cannot be scheduled: ${why}`,
     about: group.map((pod) => subjectOf('Pod', pod)),
     ...(because ? { because } : {}),
-    evidence: [`${podsText(group)} without a node${message ? `: ${message}` : ''}`],
+    evidence: [`${podsText(group)} ${group.length > 1 ? 'are' : 'is'} Pending${message ? `: ${message}` : ''}`],
     remedy,
   }
 }

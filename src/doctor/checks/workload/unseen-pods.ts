@@ -15,14 +15,14 @@ export function unseenFindings(unseen: readonly Pod[]): readonly Finding[] {
     const isDefault = scheduler === defaultScheduler
     return {
       cause: isDefault
-        ? 'no scheduler looks at new pods: kube-scheduler is not at work'
-        : `no scheduler named ${scheduler} looks at the pods that ask for it`,
+        ? 'kube-scheduler is not scheduling new pods'
+        : `no scheduler named ${scheduler} is scheduling the pods that specify it`,
       about: [...(isDefault ? [schedulerItself] : []), ...group.map((pod) => subjectOf('Pod', pod))],
       because: isDefault ? [schedulerLease] : [],
-      evidence: [`${podsText(group)}: no node, and no condition PodScheduled`],
+      evidence: [`${podsText(group)}: no node assigned and no PodScheduled condition`],
       remedy: isDefault
-        ? 'See whether it runs and what it says: kubectl logs -n kube-system -l component=kube-scheduler'
-        : sh`Start that scheduler, or take schedulerName: ${scheduler} out of the pod's spec.`,
+        ? 'Check that it is running, and read its log: kubectl logs -n kube-system -l component=kube-scheduler'
+        : sh`Start that scheduler, or remove schedulerName: ${scheduler} from the pod spec.`,
     }
   })
 }

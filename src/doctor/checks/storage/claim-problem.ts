@@ -16,7 +16,7 @@ export interface Storage {
   readonly used: ReadonlySet<string>
 }
 
-export interface Fault {
+export interface Problem {
   readonly claim: PersistentVolumeClaim
   readonly why: string
   readonly remedy: string
@@ -31,17 +31,17 @@ const defaultClass = 'storageclass.kubernetes.io/is-default-class'
 const byHand = 'kubernetes.io/no-provisioner'
 
 /** undefined: nothing is wrong, or not yet. */
-export async function claimFault(cluster: ClusterView, claim: PersistentVolumeClaim, storage: Storage): Promise<Fault | undefined> {
+export async function claimProblem(cluster: ClusterView, claim: PersistentVolumeClaim, storage: Storage): Promise<Problem | undefined> {
   const { volumes, classes, used } = storage
   const name = claim.spec?.storageClassName ?? claim.metadata.annotations?.[betaClass]
-  if (claim.spec?.volumeName) return chosenVolumeFault(claim, volumes)
+  if (claim.spec?.volumeName) return chosenVolumeProblem(claim, volumes)
   const storageClass = classes.find(({ metadata }) => metadata.name === name)
   if (name && !storageClass && !volumes.some(({ spec }) => spec?.storageClassName === name)) {
     const known = classes.map(({ metadata }) => metadata.name).join(', ')
     return {
       claim,
       why: `StorageClass ${name} does not exist`,
-      remedy: `Create it, or use one that is there: ${known || 'there is none'}.`,
+      remedy: known ? `Create the StorageClass, or use an existing one: ${known}.` : 'Create the StorageClass. The cluster has none.',
     }
   }
   const isLate = storageClass?.volumeBindingMode === 'WaitForFirstConsumer'
@@ -49,55 +49,58 @@ export async function claimFault(cluster: ClusterView, claim: PersistentVolumeCl
   if (!storageClass || storageClass.provisioner === byHand) {
     const why = noVolumeText(claim, volumes)
     if (!why) return undefined
-    if (name !== undefined) return { claim, why, remedy: 'Create a PersistentVolume that fits, or name a StorageClass that makes volumes.' }
+    if (name !== undefined)
+      return { claim, why, remedy: 'Create a PersistentVolume that matches the PVC, or specify a StorageClass with dynamic provisioning.' }
     // From v1.28 on the default class is filled in as soon as there is one.
     if (classes.some(({ metadata }) => metadata.annotations?.[defaultClass] === 'true')) return undefined
     return {
       claim,
-      why: 'it names no StorageClass, and none is the default',
-      remedy: sh`Name one, or make one the default: kubectl annotate storageclass ${classes[0]?.metadata.name ?? 'NAME'} ${defaultClass}=true`,
+      why: 'no StorageClass is specified, and the cluster has no default',
+      remedy: sh`Set storageClassName, or mark a StorageClass as the default: kubectl annotate storageclass ${classes[0]?.metadata.name ?? 'NAME'} ${defaultClass}=true`,
     }
   }
   // Until a node is chosen, it is the pod that waits, and not for its claim.
   if (isLate && !claim.metadata.annotations?.[selectedNode]) return undefined
-  return provisionerFault(cluster, claim, storageClass)
+  return provisionerProblem(cluster, claim, storageClass)
 }
 
-function chosenVolumeFault(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]): Fault | undefined {
+function chosenVolumeProblem(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]): Problem | undefined {
   const { volumeName } = claim.spec ?? {}
   const volume = volumes.find(({ metadata }) => metadata.name === volumeName)
-  if (!volume)
-    return { claim, why: `its PersistentVolume ${volumeName} does not exist`, remedy: 'Correct volumeName, or create the volume.' }
+  if (!volume) return { claim, why: `PersistentVolume ${volumeName} does not exist`, remedy: 'Correct volumeName, or create the volume.' }
   const { claimRef } = volume.spec ?? {}
   if (!isFor(claimRef, claim)) {
-    const why = `its PersistentVolume ${volumeName} belongs to claim ${claimRef?.namespace}/${claimRef?.name}`
+    const why = `PersistentVolume ${volumeName} is reserved for PVC ${claimRef?.namespace}/${claimRef?.name}`
     return {
       claim,
       why,
-      remedy: sh`Choose another volume; if that claim is gone, free this one: kubectl edit pv ${volumeName} (remove claimRef)`,
+      remedy: sh`Choose another volume. If that PVC was deleted, remove claimRef from this volume: kubectl edit pv ${volumeName}`,
     }
   }
   const why = misfitText(claim, volume)
-  return why
-    ? { claim, why: `its PersistentVolume ${volumeName} ${why}`, remedy: 'Change the claim so that it fits the volume.' }
-    : undefined
+  return why ? { claim, why: `PersistentVolume ${volumeName} ${why}`, remedy: 'Change the PVC to match the volume.' } : undefined
 }
 
-async function provisionerFault(
+async function provisionerProblem(
   cluster: ClusterView,
   claim: PersistentVolumeClaim,
   { metadata, provisioner }: StorageClass,
-): Promise<Fault | undefined> {
+): Promise<Problem | undefined> {
   const said = (await cluster.eventsOf(subjectOf('PersistentVolumeClaim', claim))).find(
     ({ reason }) => reason === 'ProvisioningFailed',
   )?.message
   if (said)
-    return { claim, why: `provisioner ${provisioner} fails to make a volume`, remedy: 'Mend what it says, it tries again by itself.', said }
+    return {
+      claim,
+      why: `provisioner ${provisioner} failed to create a volume`,
+      remedy: 'Fix the error that the provisioner reports. It retries automatically.',
+      said,
+    }
   if (msSince(cluster.nowMs, claim.metadata.creationTimestamp) < provisionMs) return undefined
   return {
     claim,
-    why: `provisioner ${provisioner} of StorageClass ${metadata.name} does not answer`,
-    remedy: 'See whether the pods of that storage driver run, and what they log: kubectl get pods -A',
+    why: `provisioner ${provisioner} of StorageClass ${metadata.name} is not responding`,
+    remedy: 'Find the pods of the storage driver, and check their status and logs: kubectl get pods -A',
     confidence: 'likely',
   }
 }
