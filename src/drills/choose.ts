@@ -20,7 +20,9 @@ export function chooseDrill({ id, area, level }: Wishes, { done, machines, rando
   if (id !== undefined) {
     const found = drills.find((drill) => drill.id === id)
     if (found) return found
-    throw new QuorateError('BadUsage', `there is no drill ${JSON.stringify(id)}`, { remedy: 'See which there are: `quorate drill list`.' })
+    throw new QuorateError('BadUsage', `drill ${JSON.stringify(id)} does not exist`, {
+      remedy: 'Run `quorate drill list` to see the available drills.',
+    })
   }
   const fit = drills.filter(
     (drill) => (area ?? drill.area) === drill.area && (level ?? drill.level) === drill.level && !drill.unfit?.(machines),
@@ -29,5 +31,7 @@ export function chooseDrill({ id, area, level }: Wishes, { done, machines, rando
   const from = left.length > 0 ? left : fit
   const chosen = from[Math.floor(random.next() * from.length)]
   if (chosen) return chosen
-  throw new QuorateError('BadUsage', 'there is no such drill for this cluster', { remedy: 'See which there are: `quorate drill list`.' })
+  throw new QuorateError('BadUsage', 'no drill with that area and level can run on this cluster', {
+    remedy: 'Run `quorate drill list` to see the available drills.',
+  })
 }

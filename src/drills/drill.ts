@@ -1,72 +1,80 @@
 /**
- * A drill is a fault to practise on: it is put into a cluster, told as a user of that cluster would complain of it, and judged by what the
- * cluster then does, whichever way it was mended.
+ * The contract for troubleshooting drills. A drill injects a fault into a local cluster and describes the symptom as a user would report
+ * it. It then evaluates how the cluster behaves, so any fix that works passes. session.ts runs a drill, and drills.ts lists them all.
  */
 import type { Clock } from '../base/clock.js'
 import type { Client } from '../client/client.js'
 
-/** After the domains of the CKA. */
+/** The topics of the drills, modeled on the domains of the Certified Kubernetes Administrator (CKA) exam. */
 export const areas = ['workloads', 'network', 'storage', 'access', 'cluster'] as const
 export type Area = (typeof areas)[number]
+/** The difficulty of a drill, from 1 (easy) to 3 (hard). */
 export type Level = 1 | 2 | 3
 
+/** One troubleshooting exercise. */
 export interface Drill {
-  /** What somebody misses, never why: "cart". Its objects are in the namespace drill-ID. */
+  /** A name such as "cart" that does not reveal the cause. The drill creates its objects in the namespace drill-ID. */
   readonly id: string
   readonly area: Area
   readonly level: Level
   readonly title: string
-  /** In the words of a colleague or a customer. */
+  /** The symptom, as a colleague or a customer would report it. */
   readonly complaint: string
-  /** Each more telling than the one before it. */
+  /** The hints in the order shown. Each reveals more than the previous one. */
   readonly hints: readonly string[]
   readonly solution: Solution
-  /** The cluster as a whole is ill: there is no namespace to look at. */
+  /** Marks a fault that affects the whole cluster. Such a drill has no namespace. */
   readonly isClusterWide?: true
-  /** Why this cluster is not one for it. */
+  /** Returns the reason why the drill cannot run on this cluster, or undefined if it can. */
   unfit?(machines: Machines): string | undefined
+  /** Creates the drill's objects and injects the fault. */
   inject(bench: Bench): Promise<void>
-  /** What still does not hold, without the answer; empty when it is mended. Asked only while the API answers. */
+  /** Returns the remaining symptoms without revealing the cause, or none once the fault is fixed. Called only while the API is ready. */
   faults(bench: Bench): Promise<readonly string[]>
-  /** Puts back what lies outside of the drill's namespace, mended or not. May be called again after it failed. */
+  /** Reverts changes outside the drill's namespace, whether or not the fault was fixed. It must be safe to call again after a failure. */
   undo?(bench: Bench): Promise<void>
 }
 
+/** The explanation that is shown when a drill ends. `-o json` prints it as it is, so its keys are a public interface. */
 export interface Solution {
+  /** A description of the injected fault. */
   readonly fault: string
-  /** Commands that lead there fastest, in their order. */
+  /** The commands that diagnose the fault fastest, in order. */
   readonly find: readonly string[]
+  /** The steps of one possible fix. */
   readonly mend: readonly string[]
 }
 
+/** The cluster and the services that a running drill can use. */
 export interface Bench {
-  /** Of a member of system:masters. */
+  /** A client that authenticates as a member of system:masters. */
   readonly client: Client
   readonly namespace: string
   readonly clock: Clock
   readonly machines: Machines
-  /** What the drill must know again later; kept outside of the cluster's API. */
+  /** State that the drill needs in later commands. */
   readonly notes: Notes
 }
 
+/** Key-value storage in the cluster's directory, which remains available while the API is down. */
 export interface Notes {
   get(key: string): string | undefined
   set(key: string, value: string): void
 }
 
-/** A cluster on this machine below its API. A target is a node, or one of `processes`. */
+/** Direct control of a local cluster's hosts and processes, without its API. A target is a node name or one of `processes`. */
 export interface Machines {
   readonly controlPlanes: readonly string[]
-  /** Simulated ones. */
+  /** The names of the simulated workers. */
   readonly workers: readonly string[]
-  /** What the nodes have in common: "store", "lb". */
+  /** The processes that all nodes share, such as "store" and "lb". */
   readonly processes: readonly string[]
-  /** The folder that is "/" on a control plane. */
+  /** Returns the directory that acts as "/" on a control plane node. */
   root(node: string): string
   isOn(target: string): boolean
   kill(target: string): Promise<void>
-  /** One that runs already is left alone. */
+  /** Starts the target unless it is already running. */
   start(target: string): Promise<void>
-  /** The control planes where this static pod does not serve. */
+  /** Returns the control plane nodes on which this static pod is not ready. */
   without(component: string): Promise<readonly string[]>
 }

@@ -8,10 +8,10 @@ import type { Bench } from './drill.js'
 /** Whether so many replicas of a Deployment work, all of them of its newest version. */
 export async function replicasMissing({ client, namespace }: Bench, name: string, wanted: number): Promise<readonly string[]> {
   const found = await orAbsent(client.resource(resources.deployments).get(namespace, name))
-  if (!found) return [`there is no Deployment ${name}`]
+  if (!found) return [`Deployment ${name} does not exist`]
   const { metadata, status: { observedGeneration = 0, replicas = 0, updatedReplicas = 0, availableReplicas = 0 } = {} } = found
-  if (observedGeneration < (metadata.generation ?? 0)) return [`the last change of Deployment ${name} is not carried out yet`]
-  if (availableReplicas < wanted) return [`${availableReplicas} of the ${wanted} replicas that Deployment ${name} needs work`]
+  if (observedGeneration < (metadata.generation ?? 0)) return [`the latest change to Deployment ${name} has not been processed yet`]
+  if (availableReplicas < wanted) return [`Deployment ${name} has ${availableReplicas} of ${wanted} required replicas available`]
   return updatedReplicas < replicas ? [`Deployment ${name} still runs pods of an old version`] : []
 }
 
@@ -40,7 +40,7 @@ export async function orAbsent<T>(asked: Promise<T>): Promise<T | undefined> {
 const pollMs = 200
 const waitDefaultMs = 90_000
 
-/** `what`: as in "the cluster does not ...", for when it takes too long. */
+/** `what`: as in "the cluster did not ...", for when it takes too long. */
 export async function until(
   { clock }: Pick<Bench, 'clock'>,
   what: string,
@@ -50,8 +50,9 @@ export async function until(
   const deadline = clock.monotonic() + waitMs
   while (!(await holds())) {
     if (clock.monotonic() > deadline)
-      throw new QuorateError('ClusterSlow', `the cluster does not ${what} within ${waitMs / 1000} s`, {
-        remedy: 'See what ails it: `quorate doctor` and `quorate status`. `quorate drill end` puts back what the drill has changed.',
+      throw new QuorateError('ClusterSlow', `the cluster did not ${what} within ${waitMs / 1000} s`, {
+        remedy:
+          'Run `quorate doctor` or `quorate status` to find out why. Run `quorate drill end` to undo the changes that the drill made.',
       })
     await clock.sleep(pollMs)
   }

@@ -13,12 +13,12 @@ export async function createNamespace(bench: Bench): Promise<void> {
     await client.resource(resources.namespaces).create({ metadata: { name: namespace } })
   } catch (error) {
     if (!hasReason(error, 'AlreadyExists')) throw error
-    throw new QuorateError('NamespaceTaken', `the cluster has a namespace ${namespace} already`, {
-      remedy: sh`Drills touch nothing that is not theirs. If it can go: kubectl delete namespace ${namespace}`,
+    throw new QuorateError('NamespaceTaken', `namespace ${namespace} already exists`, {
+      remedy: sh`A drill does not use a namespace that it did not create. If you no longer need the namespace, delete it: kubectl delete namespace ${namespace}`,
     })
   }
   const accounts = client.resource(resources.serviceAccounts)
-  await until(bench, 'give its new namespace a ServiceAccount', async () => Boolean(await orAbsent(accounts.get(namespace, 'default'))))
+  await until(bench, 'create the default ServiceAccount', async () => Boolean(await orAbsent(accounts.get(namespace, 'default'))))
 }
 
 /** Resolves when nothing is left of it: no pod that still ends, no volume. */

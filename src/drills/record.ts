@@ -69,6 +69,6 @@ function read<T>(file: string): T | undefined {
   try {
     return JSON.parse(text) as T
   } catch (error) {
-    throw new QuorateError('StateDamaged', `${file} cannot be used: ${(error as Error).message}`, { remedy: 'Remove the file.' })
+    throw new QuorateError('StateDamaged', `cannot parse ${file}: ${(error as Error).message}`, { remedy: 'Delete the file.' })
   }
 }

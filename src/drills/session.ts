@@ -22,15 +22,15 @@ export const namespaceOf = ({ id }: Drill) => `drill-${id}`
 export async function startDrill(place: Place, drill: Drill): Promise<void> {
   const { record, clock, machines } = place
   const why = drill.unfit?.(machines)
-  if (why) throw new QuorateError('DrillUnfit', `the drill ${drill.id} is not for this cluster: ${why}`)
+  if (why) throw new QuorateError('DrillUnfit', `drill ${drill.id} cannot run on this cluster: ${why}`)
   if (!(await answers(place)))
-    throw new QuorateError('NotReady', 'the API of the cluster does not answer', { remedy: 'Start what is down: `quorate up`.' })
+    throw new QuorateError('NotReady', 'the API server is not responding', { remedy: 'Run `quorate up` to start the cluster.' })
   if (!drill.isClusterWide && !record.running() && (await openNodes(place)).length === 0)
-    throw new QuorateError('NotReady', 'no node of the cluster takes pods', { remedy: 'Add one: `quorate node add`.' })
+    throw new QuorateError('NotReady', 'the cluster has no schedulable node', { remedy: 'Run `quorate node add` to add a worker.' })
   if (!record.begin({ id: drill.id, startedAtMs: clock.now(), hints: 0, notes: {} })) {
     const running = record.running()?.id
-    throw new QuorateError('DrillRunning', `the drill ${running} runs in this cluster`, {
-      remedy: 'One at a time: `quorate drill check` when it is mended, `quorate drill end` to give up.',
+    throw new QuorateError('DrillRunning', `drill ${running} is already running in this cluster`, {
+      remedy: 'Finish that drill first. Run `quorate drill check` if you have fixed the fault, or `quorate drill end` to give up.',
     })
   }
   const bench = benchOf(place, drill)
@@ -53,9 +53,11 @@ export async function startDrill(place: Place, drill: Drill): Promise<void> {
 /** Throws QuorateError when none runs. */
 export function runningDrill({ record }: Pick<Place, 'record'>): { readonly drill: Drill; readonly running: Running } {
   const running = record.running()
-  if (!running) throw new QuorateError('NoDrill', 'no drill runs in this cluster', { remedy: 'Begin one: `quorate drill start`.' })
+  if (!running)
+    throw new QuorateError('NoDrill', 'no drill is running in this cluster', { remedy: 'Run `quorate drill start` to start one.' })
   const drill = drills.find(({ id }) => id === running.id)
-  if (!drill) throw new QuorateError('DrillUnknown', `this package does not know the drill ${running.id} that runs in this cluster`)
+  if (!drill)
+    throw new QuorateError('DrillUnknown', `the cluster is running drill ${running.id}, which this version of Quorate does not include`)
   return { drill, running }
 }
 
@@ -89,7 +91,7 @@ async function settledFaults(place: Place, drill: Drill): Promise<readonly strin
   const { clock } = place
   const deadline = clock.monotonic() + settleMs
   for (;;) {
-    const faults = (await answers(place)) ? await drill.faults(benchOf(place, drill)) : ['the API of the cluster does not answer']
+    const faults = (await answers(place)) ? await drill.faults(benchOf(place, drill)) : ['the API server is not responding']
     if (faults.length === 0 || clock.monotonic() >= deadline) return faults
     await clock.sleep(pollMs)
   }
@@ -105,12 +107,12 @@ async function cleanUp(place: Place, drill: Drill): Promise<void> {
   const bench = benchOf(place, drill)
   try {
     await drill.undo?.(bench)
-    await until(bench, 'answer', () => answers(place), returnMs)
+    await until(bench, 'become ready', () => answers(place), returnMs)
     if (!drill.isClusterWide) await removeNamespace(bench)
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error
-    throw new QuorateError('NotReady', `the API of the cluster is lost: ${error.message}`, {
-      remedy: 'Start what is down with `quorate up`, then `quorate drill end` puts back what is left of the drill.',
+    throw new QuorateError('NotReady', `lost the connection to the API server: ${error.message}`, {
+      remedy: 'Run `quorate up` to start the cluster, then `quorate drill end` to finish cleaning up.',
       cause: error,
     })
   }

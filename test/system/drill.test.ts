@@ -23,7 +23,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
   const rehearse = async (id: string, cause: RegExp | undefined, mend: () => unknown) => {
     await cluster.quorate('drill', 'start', id)
     if (cause) expect(await causes()).toMatch(cause)
-    expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 1, stdout: expect.stringContaining('Not yet') })
+    expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 1, stdout: expect.stringContaining('Not fixed yet') })
     await mend()
     await vi.waitFor(isMended, { timeout: 30_000, interval: 200 })
     expect(readdirSync(directory())).not.toContain('drill.json')
@@ -32,11 +32,14 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
   it('goes from a complaint by hints to the end, one drill at a time', async () => {
     expect(await cluster.quorate('drill', 'start', 'cart')).toContain('drill-cart')
     expect(statSync(join(directory(), 'drill.json')).mode & 0o777).toBe(0o600)
-    expect(await cluster.tryQuorate('drill', 'start')).toMatchObject({ code: 1, stderr: expect.stringContaining('cart runs') })
+    expect(await cluster.tryQuorate('drill', 'start')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('cart is already running'),
+    })
     expect(await cluster.quorate('drill', 'hint')).not.toBe(await cluster.quorate('drill', 'hint'))
     expect(await cluster.quorate('drill', 'end')).toContain('app=carts')
     expect(await cluster.kubectl('get', 'namespaces')).not.toContain('drill-')
-    expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 1, stderr: expect.stringContaining('no drill runs') })
+    expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 1, stderr: expect.stringContaining('no drill is running') })
   })
 
   it('takes machines and processes away', async () => {

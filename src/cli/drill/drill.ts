@@ -28,15 +28,15 @@ interface StartFlags extends Flags {
 export function addDrill(program: Command): void {
   const drill = program
     .command('drill')
-    .description('practise on faults: one is put into a cluster of `quorate up`, you mend it, and are judged by what the cluster then does')
+    .description('practice troubleshooting: inject a fault into a local cluster, fix it, and check your fix')
   drill.addHelpText(
     'after',
-    '\nOnly clusters of `quorate up` are ever touched, whatever your kubeconfig names. Take one that nobody needs.',
+    '\nDrills change only local clusters created by `quorate up`, regardless of your kubeconfig. Use a cluster that you can afford to break.',
   )
   withExamples(drill, [
-    ['quorate drill start', 'one that you have not done yet; says what a user complains of'],
-    ['quorate drill hint', 'when you are stuck'],
-    ['quorate drill check', 'whether it is mended'],
+    ['quorate drill start', 'start a random drill that you have not completed'],
+    ['quorate drill hint', 'show the next hint'],
+    ['quorate drill check', 'check whether the fault is fixed'],
   ])
   addListing(drill)
   addStart(drill)
@@ -50,7 +50,7 @@ function subcommand(parent: Command, name: string, description: string, isDefaul
 }
 
 function addListing(parent: Command): void {
-  const list = subcommand(parent, 'list', 'the drills there are (also: quorate drill)', true).allowExcessArguments()
+  const list = subcommand(parent, 'list', 'list the available drills (the default subcommand)', true).allowExcessArguments()
   list.action(({ cluster, output }: Flags) => {
     // `quorate drill cart` comes here too.
     if (list.args.length > 0) parent.error(`error: unknown command '${list.args[0]}'`)
@@ -60,14 +60,18 @@ function addListing(parent: Command): void {
     const rows = drills.map(({ id, area, level, title }) => ({ id, area, level, title, done: id in done }))
     console.log(output === 'json' ? JSON.stringify(rows) : listText(drills, done))
   })
+  withExamples(list, [
+    ['quorate drill list', 'list the drills and show which ones you have completed'],
+    ['quorate drill list -c practice -o json', 'print the list for the cluster "practice" as JSON'],
+  ])
 }
 
 function addStart(parent: Command): void {
-  const start = subcommand(parent, 'start', 'put a fault into the cluster, and say what a user of it complains of')
-    .argument('[drill]', 'its id (default: one that is not done yet, at random)')
-    .addOption(new Option('--area <area>', 'only of this area').choices(areas))
-    .addOption(new Option('--level <level>', 'only of this level: 1 is easy').choices(['1', '2', '3']))
-    .option('--seed <number>', 'for the same choice again', wholeNumber)
+  const start = subcommand(parent, 'start', 'inject a fault into the cluster and describe its symptom')
+    .argument('[drill]', 'ID of the drill (default: a random drill that you have not completed)')
+    .addOption(new Option('--area <area>', 'area to choose the drill from').choices(areas))
+    .addOption(new Option('--level <level>', 'difficulty of the drill, from 1 (easy) to 3 (hard)').choices(['1', '2', '3']))
+    .option('--seed <number>', 'seed that makes the random choice repeatable', wholeNumber)
     .action(async (id: string | undefined, flags: StartFlags) => {
       await inPlace(flags, async (place, suffix) => {
         const { area, level, seed } = flags
@@ -83,24 +87,28 @@ function addStart(parent: Command): void {
       })
     })
   withExamples(start, [
-    ['quorate drill start', 'any that is not done yet'],
-    ['quorate drill start cart', 'this one'],
-    ['quorate drill start --area network --level 2', 'for the CKA: one area at a time'],
+    ['quorate drill start', 'start a random drill that you have not completed'],
+    ['quorate drill start cart', 'start the drill "cart"'],
+    ['quorate drill start --area network --level 2', 'start a level 2 networking drill'],
   ])
 }
 
 function addHint(parent: Command): void {
-  subcommand(parent, 'hint', 'the next hint, each more telling than the one before').action(({ cluster, output }: Flags) => {
+  const command = subcommand(parent, 'hint', 'show the next hint for the running drill').action(({ cluster, output }: Flags) => {
     const context = localContext()
     const { paths, state } = openCluster(context, clusterOf(context, cluster))
     const hint = nextHint({ record: new DrillRecord(paths.dir) })
     if (output === 'json') console.log(JSON.stringify({ hint: hint ?? null }))
-    else console.log(hint ?? `There are no more hints. \`${commandOn(state.name, 'drill end')}\` shows the solution.`)
+    else console.log(hint ?? `There are no more hints. Run \`${commandOn(state.name, 'drill end')}\` to see the solution.`)
   })
+  withExamples(command, [
+    ['quorate drill hint', 'show a hint; run it again for a more specific one'],
+    ['quorate drill hint -c practice', 'show a hint for the drill in the cluster "practice"'],
+  ])
 }
 
 function addCheck(parent: Command): void {
-  const check = subcommand(parent, 'check', 'whether it is mended: by any way that works. Then it is explained and cleaned up').action(
+  const check = subcommand(parent, 'check', 'check whether the fault is fixed and, if it is, show the solution and clean up').action(
     (flags: Flags) =>
       inPlace(flags, async (place, suffix) => {
         const { drill, faults, tookMs } = await checkDrill(place)
@@ -108,21 +116,30 @@ function addCheck(parent: Command): void {
         if (!isMended) process.exitCode = 1
         if (flags.output === 'json')
           return JSON.stringify({ id: drill.id, mended: isMended, faults, tookMs, ...(isMended ? { solution: drill.solution } : {}) })
-        if (isMended) return `Mended in ${durationText(tookMs)}. Nothing of the drill is left.\n\n${solutionText(drill)}`
+        if (isMended) return `Fixed in ${durationText(tookMs)}. The drill has been cleaned up.\n\n${solutionText(drill)}`
         return notYetText(faults, suffix)
       }),
   )
-  check.addHelpText('after', '\nExit code: 0 when it is mended, 1 when not.')
+  check.addHelpText('after', '\nExit codes: 0 if the fault is fixed, 1 if it is not.')
+  withExamples(check, [
+    ['quorate drill check', 'check your fix'],
+    ['quorate drill check -o json', 'print the result as JSON'],
+  ])
 }
 
 function addEnd(parent: Command): void {
-  subcommand(parent, 'end', 'give up: show the solution and put everything back').action((flags: Flags) =>
-    inPlace(flags, async (place) => {
-      const drill = await endDrill(place)
-      if (flags.output === 'json') return JSON.stringify({ id: drill.id, solution: drill.solution })
-      return `Everything is as it was before the drill ${drill.id}.\n\n${solutionText(drill)}`
-    }),
+  const end = subcommand(parent, 'end', 'end the running drill without fixing it, undo its changes and show the solution').action(
+    (flags: Flags) =>
+      inPlace(flags, async (place) => {
+        const drill = await endDrill(place)
+        if (flags.output === 'json') return JSON.stringify({ id: drill.id, solution: drill.solution })
+        return `Ended drill ${drill.id} and undid its changes.\n\n${solutionText(drill)}`
+      }),
   )
+  withExamples(end, [
+    ['quorate drill end', 'end the drill and show the solution'],
+    ['quorate drill end -c practice', 'end the drill in the cluster "practice"'],
+  ])
 }
 
 /** `suffix`: what the next command must say to mean the same cluster. */

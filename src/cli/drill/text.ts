@@ -12,35 +12,35 @@ export function listText(drills: readonly Drill[], done: Readonly<Record<string,
     const its = done[id]
     return [id, area, `${level}`, its ? durationText(its.tookMs) : '', title]
   })
-  return table([['DRILL', 'AREA', 'LEVEL', 'DONE IN', 'TITLE'], ...rows])
+  return table([['DRILL', 'AREA', 'LEVEL', 'FIXED IN', 'TITLE'], ...rows])
 }
 
 export function complaintText(drill: Drill, suffix: string): string {
-  const where = drill.isClusterWide ? 'the cluster as a whole, from this machine' : `namespace ${namespaceOf(drill)}`
+  const where = drill.isClusterWide ? 'the whole cluster, including its hosts and processes' : `namespace ${namespaceOf(drill)}`
   return [
     `${drill.title} (drill ${drill.id}, ${drill.area}, level ${drill.level})`,
     '',
     wrapped(drill.complaint, '  '),
     '',
-    `Look at:  ${where}`,
-    `Mended?   quorate drill check${suffix}`,
-    `Stuck?    quorate drill hint${suffix}`,
+    `Where to look:   ${where}`,
+    `Check your fix:  quorate drill check${suffix}`,
+    `Get a hint:      quorate drill hint${suffix}`,
   ].join('\n')
 }
 
 export function notYetText(faults: readonly string[], suffix: string): string {
   return [
-    'Not yet:',
+    'Not fixed yet:',
     ...faults.map((fault) => `  ${escapeLine(fault)}`),
     '',
-    'If you have just mended it: what failed is often tried again only after some seconds, or minutes.',
-    `Stuck?    quorate drill hint${suffix}`,
+    'If you have just applied a fix, wait and check again. Kubernetes can take seconds or minutes to retry.',
+    `Get a hint: quorate drill hint${suffix}`,
   ].join('\n')
 }
 
 export function solutionText({ solution: { fault, find, mend } }: Drill): string {
   const commands = (lines: readonly string[]) => lines.map((line) => `  ${line}`)
-  return [wrapped(fault, ''), '', 'How to find it fast:', ...commands(find), 'One way to mend it:', ...commands(mend)].join('\n')
+  return [wrapped(fault, ''), '', 'How to diagnose it:', ...commands(find), 'One way to fix it:', ...commands(mend)].join('\n')
 }
 
 export function durationText(ms: number): string {

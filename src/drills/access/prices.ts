@@ -43,17 +43,17 @@ export const prices: Drill = {
   id: 'prices',
   area: 'access',
   level: 2,
-  title: 'The shop has the prices of last year',
+  title: "The shop shows last year's prices",
   complaint:
-    'The import of the prices reads the ConfigMap price-list, and every night it ends with: configmaps "price-list" is forbidden: User "system:serviceaccount:drill-prices:price-import" cannot get resource "configmaps". We did make a Role for it! And no, it must not get the rights of an administrator.',
+    'The price import reads the ConfigMap price-list, and every night it fails with this error: configmaps "price-list" is forbidden: User "system:serviceaccount:drill-prices:price-import" cannot get resource "configmaps". We did create a Role for it! Please do not solve this by granting it administrator permissions.',
   hints: [
-    'Ask as the one who may not: kubectl auth can-i get configmaps -n drill-prices --as=system:serviceaccount:drill-prices:price-import',
-    'A Role alone gives nothing to anybody. Who has it? kubectl describe rolebindings -n drill-prices',
+    'Test the permission by impersonating the ServiceAccount: kubectl auth can-i get configmaps -n drill-prices --as=system:serviceaccount:drill-prices:price-import',
+    'A Role has no effect until it is bound to a subject. Check the bindings: kubectl describe rolebindings -n drill-prices',
     'Compare the subject of the RoleBinding with the name of the ServiceAccount.',
   ],
   solution: {
     fault:
-      'The RoleBinding price-reader gives the Role to the ServiceAccount price-importer, which does not exist: the account is price-import.',
+      'The RoleBinding price-reader grants the Role to the ServiceAccount price-importer, which does not exist. The correct name is price-import.',
     find: [
       'kubectl auth can-i get configmaps -n drill-prices --as=system:serviceaccount:drill-prices:price-import',
       'kubectl get rolebindings,serviceaccounts -n drill-prices -o wide',
@@ -68,8 +68,9 @@ export const prices: Drill = {
     if (missing.length > 0) return missing
     const { spec } = await client.resource(resources.deployments).get(namespace, 'prices')
     const user = spec?.template.spec?.serviceAccountName ?? 'default'
-    if (!(await may(bench, user, { namespace, verb: 'get', resource: 'configmaps' }))) return ['the import may not read its prices']
+    if (!(await may(bench, user, { namespace, verb: 'get', resource: 'configmaps' })))
+      return ['the price import is not allowed to read its ConfigMap']
     const isTooMuch = await may(bench, user, { namespace: 'kube-system', verb: 'get', resource: 'secrets' })
-    return isTooMuch ? ['the import may now read the Secrets of the whole cluster, which it does not need'] : []
+    return isTooMuch ? ['the price import can read Secrets outside its namespace, which is more access than it needs'] : []
   },
 }

@@ -10,31 +10,31 @@ export const audit: Drill = {
   id: 'audit',
   area: 'cluster',
   level: 3,
-  title: 'One API server fewer since the audit',
+  title: 'An API server has been down since the audit',
   complaint:
-    'The auditors wanted us to keep the audit logs for 30 days, so a colleague has begun to set that up on one of the control planes. kubectl still works, but the load balancer says that one API server is gone, and he has left for the weekend. We want all of them before the sale begins on Monday.',
+    'The auditors asked us to keep audit logs for 30 days. A colleague started setting that up on one control plane node and then left for the weekend. kubectl still works, but the load balancer reports that one API server is down. We need all of them before the sale starts on Monday.',
   hints: [
-    'Which one is it? quorate status',
-    'An API server cannot tell by its own API why it does not run. Its log can: quorate logs kube-apiserver/NODE',
-    'It is a static pod: the kubelet starts it as etc/kubernetes/manifests/kube-apiserver.yaml says, below the folder of its node ($QUORATE_HOME/clusters/NAME/nodes/NODE).',
+    'Find out which API server is down: quorate status',
+    'An API server that fails to start explains why in its log: quorate logs kube-apiserver/NODE',
+    'The API server is a static pod. Its manifest is $QUORATE_HOME/clusters/NAME/nodes/NODE/etc/kubernetes/manifests/kube-apiserver.yaml.',
   ],
   solution: {
     fault:
-      'The manifest of one kube-apiserver has --audit-log-maxage=30d, but the flag takes a number of days: the server refuses to start.',
+      'One kube-apiserver manifest sets --audit-log-maxage=30d. The flag takes a number of days without a unit, so the API server fails to start.',
     find: ['quorate status', 'quorate logs kube-apiserver/NODE --tail 5'],
-    mend: ['In etc/kubernetes/manifests/kube-apiserver.yaml of that node: --audit-log-maxage=30'],
+    mend: ['In etc/kubernetes/manifests/kube-apiserver.yaml on that node, set --audit-log-maxage=30'],
   },
   isClusterWide: true,
-  unfit: ({ controlPlanes }) => (controlPlanes.length < 2 ? 'it has one API server only' : undefined),
+  unfit: ({ controlPlanes }) => (controlPlanes.length < 2 ? 'it needs at least two control plane nodes' : undefined),
   async inject(bench) {
     const node = nodeOf(bench.machines)
     const text = keepManifest(bench, node, component)
     writeFileWhole(manifestOf(bench, node, component), text.replace(/^( *- )--authorization-mode=/m, '$1--audit-log-maxage=30d\n$&'))
-    await until(bench, `stop the kube-apiserver of ${node}`, async () => (await bench.machines.without(component)).includes(node))
+    await until(bench, `stop kube-apiserver on ${node}`, async () => (await bench.machines.without(component)).includes(node))
   },
   async faults({ machines }) {
     const { length } = await machines.without(component)
-    return length > 0 ? [`${machines.controlPlanes.length - length} of ${machines.controlPlanes.length} API servers answer`] : []
+    return length > 0 ? [`${machines.controlPlanes.length - length} of ${machines.controlPlanes.length} API servers are ready`] : []
   },
   async undo(bench) {
     restoreManifests(bench, component)

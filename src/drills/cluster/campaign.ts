@@ -14,18 +14,18 @@ export const campaign: Drill = {
   id: 'campaign',
   area: 'cluster',
   level: 3,
-  title: 'The page of the campaign does not start',
+  title: 'The campaign page does not start',
   complaint:
-    'The campaign begins in an hour, and its pods have been "Pending" since I installed them, with no event, no reason, nothing. Everything that was there before works. Operations has "prepared an upgrade" of the control planes this morning and says that it went through without an error.',
+    'The campaign starts in an hour, and its pods have been Pending since I deployed them. They have no events at all. Everything that was already running still works. The operations team "prepared an upgrade" of the control plane this morning and says that there were no errors.',
   hints: [
-    'A pod that is Pending without any event: who should have written one?',
-    'Which components does a control plane run, and which are here? kubectl get pods -n kube-system, or quorate status',
-    'Static pods come from etc/kubernetes/manifests below the folder of their node ($QUORATE_HOME/clusters/NAME/nodes/NODE). Somebody has put files elsewhere: look around there.',
+    'The pods are Pending and have no events. Which component should have reported one?',
+    'Check which control plane components are running. Use `quorate status` or: kubectl get pods -n kube-system',
+    'Static pod manifests belong in $QUORATE_HOME/clusters/NAME/nodes/NODE/etc/kubernetes/manifests. Look in the directories next to it for a file that was moved.',
   ],
   solution: {
-    fault: `No control plane runs a kube-scheduler: its manifest was moved from etc/kubernetes/manifests to ${backup} everywhere. Nobody gives new pods a node.`,
+    fault: `kube-scheduler is not running, so new pods are not assigned to nodes. On every control plane node, its manifest was moved from etc/kubernetes/manifests to ${backup}.`,
     find: ['kubectl get pods -n kube-system', 'quorate status'],
-    mend: [sh`On every control plane: mv ${backup}/kube-scheduler.yaml etc/kubernetes/manifests/`],
+    mend: [sh`In the directory of every control plane node, run: mv ${backup}/kube-scheduler.yaml etc/kubernetes/manifests/`],
   },
   async inject(bench) {
     const { machines } = bench
@@ -41,7 +41,9 @@ export const campaign: Drill = {
     const missing = await replicasMissing(bench, 'campaign', 2)
     if (missing.length > 0) return missing
     const { length } = await bench.machines.without(component)
-    return length > 0 ? [`it works, but would not if ${length === 1 ? 'another' : 'the wrong'} control plane failed`] : []
+    return length > 0
+      ? [`the pods are running, but ${length} control plane ${length === 1 ? 'node is' : 'nodes are'} still missing a component`]
+      : []
   },
   async undo(bench) {
     restoreManifests(bench, component)

@@ -7,20 +7,20 @@ export const nightshift: Drill = {
   id: 'nightshift',
   area: 'cluster',
   level: 1,
-  title: 'The night shift does not want to take over',
+  title: 'The night shift will not take over',
   complaint:
-    'The monitoring is yellow since there was a smell of burning in the data centre. Customers notice nothing, kubectl works, and yet the night shift refuses to take over "a cluster with one leg in the grave".',
+    'Monitoring has shown a warning ever since there was a smell of burning in the data center. Customers have not noticed anything and kubectl works, but the night shift will not take over a cluster that is "one failure away from an outage".',
   hints: [
-    'What does the cluster consist of, and what of it is there? kubectl get nodes',
-    'A machine that is off says nothing at all: quorate status',
+    'Check that all nodes are ready: kubectl get nodes',
+    'A host that is powered off cannot report its state. Check the hosts directly: quorate status',
   ],
   solution: {
-    fault: 'One control plane is switched off. The others carry on, but each further loss is nearer to the last.',
+    fault: 'One control plane node is powered off. The others keep the cluster running, but it has less redundancy.',
     find: ['kubectl get nodes', 'quorate status'],
     mend: ['quorate start NODE'],
   },
   isClusterWide: true,
-  unfit: ({ controlPlanes }) => (controlPlanes.length < 3 ? 'it has fewer than three control planes' : undefined),
+  unfit: ({ controlPlanes }) => (controlPlanes.length < 3 ? 'it needs at least three control plane nodes' : undefined),
   async inject({ machines, notes }) {
     notes.set(note, `${machines.controlPlanes.length}`)
     await machines.kill(nodeOf(machines))
@@ -28,7 +28,7 @@ export const nightshift: Drill = {
   async faults({ machines, notes }) {
     const working = machines.controlPlanes.length - (await machines.without('kube-apiserver')).length
     const wanted = Number(notes.get(note))
-    return working < wanted ? [`${working} of ${wanted} control planes work`] : []
+    return working < wanted ? [`${working} of ${wanted} control plane nodes are working`] : []
   },
   undo: ({ machines }) => machines.start(nodeOf(machines)),
 }

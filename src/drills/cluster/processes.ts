@@ -4,10 +4,10 @@ import type { Drill } from '../drill.js'
 const lost = (process: string): Pick<Drill, 'area' | 'isClusterWide' | 'unfit' | 'inject' | 'faults' | 'undo'> => ({
   area: 'cluster',
   isClusterWide: true,
-  unfit: ({ processes }) => (processes.includes(process) ? undefined : `it has no process ${process}`),
+  unfit: ({ processes }) => (processes.includes(process) ? undefined : `it needs a cluster with a "${process}" process`),
   inject: ({ machines }) => machines.kill(process),
   // An API server that has just lost its store still answers for a moment.
-  faults: async ({ machines }) => (machines.isOn(process) ? [] : ['the API does not answer']),
+  faults: async ({ machines }) => (machines.isOn(process) ? [] : ['the API server is not responding']),
   undo: ({ machines }) => machines.start(process),
 })
 
@@ -15,15 +15,15 @@ export const release: Drill = {
   ...lost('lb'),
   id: 'release',
   level: 1,
-  title: 'Nobody can deploy',
+  title: 'kubectl cannot connect',
   complaint:
-    'It is release day, and kubectl says "The connection to the server was refused" to everybody. The shop itself works, and the colleagues at the control planes say that their API servers are in the best of health.',
+    'It is release day, and every kubectl command fails with "The connection to the server was refused". The shop itself works, and the operations team says that all API servers are healthy.',
   hints: [
-    'At which address does kubectl ask, and who listens there? kubectl config view --minify',
-    'There is something between kubectl and the API servers: quorate status',
+    'Find out which address kubectl connects to, and which process should listen there: kubectl config view --minify',
+    'kubectl does not connect to the API servers directly. Check the process in between: quorate status',
   ],
   solution: {
-    fault: 'The load balancer in front of the API servers does not run. They work, but nobody reaches them.',
+    fault: 'The load balancer in front of the API servers is not running. The API servers are healthy, but clients cannot reach them.',
     find: ['quorate status', 'quorate doctor'],
     mend: ['quorate start lb'],
   },
@@ -35,13 +35,13 @@ export const standstill: Drill = {
   level: 2,
   title: 'Every command hangs',
   complaint:
-    'Whatever I ask kubectl, I get an error or nothing at all, and it is the same on every control plane. All machines are on. Yesterday somebody "freed some memory" on the hosts by ending what he did not know.',
+    'Every kubectl command fails or hangs, whichever API server I use. All hosts are powered on. Yesterday a colleague "freed some memory" by killing processes that looked unfamiliar.',
   hints: [
-    'What do all API servers need? Their logs name it: quorate logs kube-apiserver/cp-1 --tail 5',
-    'An API server keeps nothing itself. Where does it keep what it knows? quorate status',
+    'All API servers share one dependency. Their logs name it: quorate logs kube-apiserver/cp-1 --tail 5',
+    'API servers are stateless. Check the process that stores their data: quorate status',
   ],
   solution: {
-    fault: 'The store of the cluster does not run. API servers only answer for what is in it, so none of them is ready.',
+    fault: "The cluster's store is not running. The API servers keep all their data in it, so none of them is ready.",
     find: ['quorate status', 'quorate doctor'],
     mend: ['quorate start store'],
   },

@@ -17,20 +17,20 @@ export const warehouse: Drill = {
   id: 'warehouse',
   area: 'cluster',
   level: 2,
-  title: 'The warehouse prints no labels',
+  title: 'The warehouse cannot print labels',
   complaint:
-    'Parcels are piling up: the label printer gets no more orders. kubectl said "Running" when I looked a minute ago, but the service does not answer, and I cannot get its log either.',
+    'Parcels are piling up because the label printer has stopped receiving orders. kubectl showed the pod as Running a minute ago, but the service does not respond, and I cannot get its log either.',
   hints: [
-    'Where does the pod run, and how is that node? kubectl get pods -n drill-warehouse -o wide; kubectl get nodes',
-    'After some minutes pods of a lost node are made anew elsewhere. Why may this one not be?',
-    'Bring the machine back (quorate start NODE), or let the Deployment use another node.',
+    'Find the node that the pod runs on, and check its status: kubectl get pods -n drill-warehouse -o wide; kubectl get nodes',
+    'Pods on a failed node are normally recreated on another node after a few minutes. What could prevent that here?',
+    'Start the node with `quorate start NODE`, or allow the Deployment to use another node.',
   ],
   solution: {
-    fault: 'The worker below the pod is switched off, and the Deployment may use no other: its nodeSelector names that one node.',
+    fault: "The pod's node is powered off. The pod cannot move, because the Deployment's nodeSelector matches only that node.",
     find: ['kubectl get pods -n drill-warehouse -o wide', 'kubectl get nodes', 'quorate status'],
     mend: ['quorate start NODE'],
   },
-  unfit: ({ workers, isOn }) => (workers.some(isOn) ? undefined : 'it has no simulated worker that runs'),
+  unfit: ({ workers, isOn }) => (workers.some(isOn) ? undefined : 'it needs a running simulated worker'),
   async inject(bench) {
     const { machines, notes } = bench
     const worker = machines.workers.find((each) => machines.isOn(each)) ?? ''
@@ -39,7 +39,8 @@ export const warehouse: Drill = {
     await until(bench, 'start a pod', () => works(bench))
     await machines.kill(worker)
   },
-  faults: async (bench) => ((await works(bench)) ? replicasMissing(bench, 'warehouse', 1) : ['no pod of Deployment warehouse answers']),
+  faults: async (bench) =>
+    (await works(bench)) ? replicasMissing(bench, 'warehouse', 1) : ['no pod of Deployment warehouse is responding'],
   async undo({ machines, notes }) {
     const worker = notes.get(note)
     if (worker !== undefined && machines.workers.includes(worker)) await machines.start(worker)

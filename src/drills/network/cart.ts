@@ -6,16 +6,16 @@ export const cart: Drill = {
   id: 'cart',
   area: 'network',
   level: 1,
-  title: 'The shopping cart does not answer',
+  title: 'The shopping cart does not respond',
   complaint:
-    'Since this morning nobody can put anything into the cart: the page says "connection refused" at once. The team of the cart swears that its pods run and that it has only "tidied up some YAML".',
+    'Since this morning, customers cannot add anything to their carts. The page immediately shows "connection refused". The cart team says that its pods are running and that it only "tidied up some YAML".',
   hints: [
-    'The pods are fine. Follow a request on its way to them: it goes to the Service cart.',
-    'Does the Service know any pod? kubectl get endpointslices -n drill-cart',
+    'The pods are fine. Follow the path of a request, starting at the Service cart.',
+    'Check whether the Service has endpoints: kubectl get endpointslices -n drill-cart',
     "Compare the Service's selector with the labels of the pods.",
   ],
   solution: {
-    fault: 'The Service cart selects app=carts, but the pods are labelled app=cart: it has no endpoints.',
+    fault: 'The Service cart selects app=carts, but the pods are labeled app=cart, so the Service has no endpoints.',
     find: [
       'kubectl get endpointslices -n drill-cart',
       'kubectl get service cart -n drill-cart -o wide',
@@ -29,6 +29,6 @@ export const cart: Drill = {
     const backends = await backendsOf(bench, 'cart')
     if (backends.length === 0) return ['connections to Service cart are refused']
     const isStray = backends.some(({ pod }) => !pod.metadata.name?.startsWith('cart'))
-    return isStray ? ['some requests to Service cart are answered by another application'] : replicasMissing(bench, 'cart', 2)
+    return isStray ? ['some requests to Service cart reach a different application'] : replicasMissing(bench, 'cart', 2)
   },
 }

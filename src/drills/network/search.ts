@@ -11,13 +11,13 @@ export const search: Drill = {
   id: 'search',
   area: 'network',
   level: 2,
-  title: 'The search of the shop is gone',
+  title: 'Product search is down',
   complaint:
-    'Whoever searches for something sees "502 Bad Gateway". The pods of the search are all green, the Service has its endpoints, and yet the proxy in front logs "connection refused" for every single request. It began when we moved the search behind the new proxy.',
+    'Every search returns "502 Bad Gateway". The search pods are ready and the Service has endpoints, but the proxy in front of it logs "connection refused" for every request. This started when we moved search behind the new proxy.',
   hints: [
-    'Running and reachable are two things. At which port does a request arrive in the pod?',
-    'Where does the application listen? kubectl logs deployment/search -n drill-search',
-    'Compare that with targetPort: kubectl describe service search -n drill-search',
+    'A running pod is not necessarily reachable. Which pod port does the Service send requests to?',
+    'Find the port that the application listens on: kubectl logs deployment/search -n drill-search',
+    'Compare that port with the targetPort of the Service: kubectl describe service search -n drill-search',
   ],
   solution: {
     fault: 'The Service search sends requests to port 80 of its pods (targetPort), but the application listens on 8080.',

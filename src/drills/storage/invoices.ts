@@ -16,20 +16,20 @@ export const invoices: Drill = {
   id: 'invoices',
   area: 'storage',
   level: 2,
-  title: 'No invoices are written',
+  title: 'The invoice archive does not start',
   complaint:
-    'The archive of the invoices moved here from our old cluster last night. We applied the same files that have worked there for years, and it does not start. There is nothing in it yet, so you may delete what you like, but it must keep its files on a volume.',
+    'We moved the invoice archive here from our old cluster last night. We applied the same manifests that worked there for years, but it does not start. It has no data yet, so you can delete anything you like, but it must store its files on a persistent volume.',
   hints: [
-    'What does the pod wait for? kubectl describe pod -n drill-invoices',
-    'The claim has events, too: kubectl describe pvc -n drill-invoices',
-    'Which StorageClasses does this cluster have? And can the one of a claim be changed?',
+    'Find out what the pod is waiting for: kubectl describe pod -n drill-invoices',
+    'The PersistentVolumeClaim has its own events: kubectl describe pvc -n drill-invoices',
+    "Which StorageClasses does this cluster have? Can you change an existing PVC's StorageClass?",
   ],
   solution: {
-    fault: `The claim invoices wants the StorageClass ${className}, which the old cluster had and this one has not: no volume is made, and the pod is not scheduled.`,
+    fault: `The PersistentVolumeClaim invoices requests the StorageClass ${className}, which existed only in the old cluster. No volume is provisioned, so the pod cannot be scheduled.`,
     find: ['kubectl get pvc -n drill-invoices', 'kubectl get storageclasses'],
     mend: [
       'kubectl scale deployment/invoices --replicas=0 -n drill-invoices',
-      'kubectl get pvc invoices -n drill-invoices -o yaml > claim.yaml   # there: storageClassName: standard',
+      'kubectl get pvc invoices -n drill-invoices -o yaml > claim.yaml   # then edit the file: storageClassName: standard',
       'kubectl replace --force -f claim.yaml',
       'kubectl scale deployment/invoices --replicas=1 -n drill-invoices',
     ],
@@ -50,7 +50,7 @@ export const invoices: Drill = {
     if (missing.length > 0) return missing
     const { spec } = await bench.client.resource(resources.deployments).get(bench.namespace, 'invoices')
     const keeps = spec?.template.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim)
-    return keeps ? [] : ['the invoices are lost when their pod is']
+    return keeps ? [] : ['the invoices are not on a persistent volume and would be lost with the pod']
   },
   // Making the class is a repair, too.
   undo: async ({ client }) => void (await orAbsent(client.resource(resources.storageClasses).delete('', className))),

@@ -16,17 +16,17 @@ export const checkout: Drill = {
   id: 'checkout',
   area: 'workloads',
   level: 2,
-  title: 'The checkout does not come up',
+  title: 'The checkout service has no pods',
   complaint:
-    'We installed the checkout exactly as we did in the other cluster, and there is not one pod. Not a failing one: none at all. The cluster is half empty, so it cannot be that.',
+    'We deployed checkout exactly as we did in the other cluster, and it has no pods at all, not even failing ones. The cluster is half empty, so capacity cannot be the problem.',
   hints: [
-    'Who makes the pods of a Deployment? Look at what stands between them: kubectl get replicasets -n drill-checkout',
-    'The ReplicaSet says why it cannot: kubectl describe replicaset -l app=checkout -n drill-checkout',
-    'Who uses what the team may use? kubectl get pods -n drill-checkout. (A controller that was refused often tries again only after minutes: kubectl rollout restart saves the wait.)',
+    'A Deployment creates its pods through a ReplicaSet. Check that first: kubectl get replicasets -n drill-checkout',
+    'The events of the ReplicaSet explain why it cannot create pods: kubectl describe replicaset -l app=checkout -n drill-checkout',
+    'Run `kubectl get pods -n drill-checkout` to see which pods use up the quota. After your fix, the controller can take minutes to retry. Use `kubectl rollout restart` to skip the wait.',
   ],
   solution: {
     fault:
-      'The ResourceQuota team-checkout allows 2 cores, and the Deployment checkout-loadtest, left over from a load test, requests all of them: new pods are forbidden.',
+      'The ResourceQuota team-checkout allows 2 CPUs. The Deployment checkout-loadtest, left over from a load test, requests both of them, so new pods are rejected.',
     find: [
       'kubectl events -n drill-checkout --types=Warning',
       'kubectl describe quota -n drill-checkout',

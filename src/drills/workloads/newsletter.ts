@@ -8,14 +8,14 @@ export const newsletter: Drill = {
   level: 1,
   title: 'The newsletter has not been sent',
   complaint:
-    'Nobody has had a newsletter since the maintenance on Friday. Nothing is red anywhere: no alert, no error, no restart. One sender at work would be enough.',
+    'No newsletter has gone out since the maintenance on Friday. There are no alerts, errors or restarts. One running sender would be enough.',
   hints: [
-    'Which pods should there be, and which are there? kubectl get all -n drill-newsletter',
-    'A Deployment that is READY 0/0 has what it was told to have.',
+    'Compare the pods that you expect with the pods that exist: kubectl get all -n drill-newsletter',
+    'A Deployment that shows READY 0/0 has exactly as many replicas as its spec requests.',
   ],
   solution: {
     fault:
-      'The Deployment newsletter was scaled to 0 for the maintenance, and nobody scaled it back. That is no error to Kubernetes, so nothing reports it.',
+      'The Deployment newsletter was scaled to 0 for the maintenance and never scaled back up. Kubernetes does not treat that as an error, so nothing reports it.',
     find: ['kubectl get deployments -n drill-newsletter'],
     mend: ['kubectl scale deployment/newsletter --replicas=1 -n drill-newsletter'],
   },

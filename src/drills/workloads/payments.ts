@@ -15,17 +15,17 @@ export const payments: Drill = {
   id: 'payments',
   area: 'workloads',
   level: 1,
-  title: 'Nobody can pay',
+  title: 'Customers cannot pay',
   complaint:
-    'The new payment service was installed an hour ago, and customers still cannot pay. On my laptop it works. There is not even a log that I could read.',
+    'The new payment service was deployed an hour ago, and customers still cannot pay. It works on my laptop. In the cluster, it does not even have a log.',
   hints: [
-    'What does the status of the pods say? kubectl get pods -n drill-payments',
+    'Check the status of the pods: kubectl get pods -n drill-payments',
     'A container that never started has no log, but its pod has events: kubectl describe pod -n drill-payments',
-    'Compare the keys that the Deployment wants with those that the ConfigMap payments has.',
+    'Compare the keys that the Deployment references with the keys in the ConfigMap payments.',
   ],
   solution: {
     fault:
-      'The Deployment takes TIMEOUT from the key TIMEOUT_SECONDS of the ConfigMap payments, which has no such key: no container can be made.',
+      'The Deployment sets the variable TIMEOUT from the key TIMEOUT_SECONDS of the ConfigMap payments. That key does not exist, so the kubelet cannot create the containers.',
     find: [
       'kubectl get pods -n drill-payments',
       'kubectl events -n drill-payments --types=Warning',

@@ -13,14 +13,14 @@ export const pictures: Drill = {
   level: 2,
   title: 'New products have no pictures',
   complaint:
-    'Since the old nodes were replaced last night, new products have no pictures. The machines are better than before, all of them have fast disks, and they have next to nothing to do.',
+    'New products have had no pictures since the nodes were replaced last night. The new nodes are more powerful, they all have fast disks, and they are almost idle.',
   hints: [
-    'Do the pods that scale the pictures run? kubectl get pods -n drill-pictures',
-    "What does the scheduler miss? It writes it into the pod's events.",
-    'Compare spec.nodeSelector of the pod with kubectl get nodes --show-labels',
+    'Check whether the pods that resize the pictures are running: kubectl get pods -n drill-pictures',
+    "The scheduler explains in the pod's events why no node is suitable.",
+    "Compare the pod's spec.nodeSelector with the node labels: kubectl get nodes --show-labels",
   ],
   solution: {
-    fault: `The pods want a node with the label ${label}=fast. The old nodes had it, nobody gave it to the new ones.`,
+    fault: `The pods require a node with the label ${label}=fast. The old nodes had that label, but the new nodes do not.`,
     find: ['kubectl events -n drill-pictures --types=Warning', sh`kubectl get nodes -L ${label}`],
     mend: [sh`kubectl label nodes -l '!node-role.kubernetes.io/control-plane' ${label}=fast`],
   },

@@ -6,16 +6,16 @@ export const recommendations: Drill = {
   id: 'recommendations',
   area: 'workloads',
   level: 1,
-  title: 'No recommendations on the product pages',
+  title: 'Product pages show no recommendations',
   complaint:
-    'The box "Others also bought" stays empty. The colleague who set up the recommendations is on holiday since yesterday; his last words were "it only needs half a core".',
+    'The "Customers also bought" box is empty. The colleague who deployed the recommendation service left for vacation yesterday, saying only that "it just needs half a CPU".',
   hints: [
-    'In which phase are the pods? kubectl get pods -n drill-recommendations',
-    'Who decides where a pod runs, and what does he say? kubectl describe pod -n drill-recommendations',
-    'How much is "500" of cpu, and how much is half a core?',
+    'Check the phase of the pods: kubectl get pods -n drill-recommendations',
+    'The scheduler explains in the events why it cannot place a pod: kubectl describe pod -n drill-recommendations',
+    'How many CPUs does a request of "500" mean, and how do you write half a CPU?',
   ],
   solution: {
-    fault: 'The pods request cpu: 500, which is five hundred cores; half a core is 500m. No node has that much, so they stay Pending.',
+    fault: 'The pods request cpu: 500, which is 500 CPUs. Half a CPU is 500m. No node is that large, so the pods stay Pending.',
     find: ['kubectl get pods -n drill-recommendations', 'kubectl events -n drill-recommendations --types=Warning'],
     mend: ['kubectl set resources deployment/recommendations --requests=cpu=500m,memory=256Mi -n drill-recommendations'],
   },

@@ -30,16 +30,16 @@ export const returns: Drill = {
   id: 'returns',
   area: 'workloads',
   level: 3,
-  title: 'Nobody can send anything back',
+  title: 'The returns page is down',
   complaint:
-    'The page for returns is down since we restarted it. Restarting has always helped! Now it has no pods any more. Security uninstalled a trial product in the same hour, but that cannot have to do with it.',
+    'The returns page has been down since we restarted it, and restarting has always helped before! Now it has no pods at all. The security team uninstalled a trial product at about the same time, but surely that is unrelated.',
   hints: [
-    'Why are no pods made? kubectl events -n drill-returns --types=Warning',
-    'The API server asks somebody else before it takes a pod. Whom?',
-    'What was installed for the whole cluster outlives a namespace: kubectl get validatingwebhookconfigurations',
+    'Find out why no pods are created: kubectl events -n drill-returns --types=Warning',
+    'The API server calls another service before it admits a pod. Which one?',
+    'An uninstalled product can leave cluster-scoped objects behind: kubectl get validatingwebhookconfigurations',
   ],
   solution: {
-    fault: `The ValidatingWebhookConfiguration ${name} sends every new pod of the namespace to the Service image-policy, which was uninstalled. With failurePolicy: Fail nobody's answer is a refusal.`,
+    fault: `The ValidatingWebhookConfiguration ${name} sends every new pod in the namespace to the Service image-policy, which was uninstalled. With failurePolicy: Fail, the API server rejects a pod when it cannot reach the webhook.`,
     find: ['kubectl events -n drill-returns --types=Warning', 'kubectl get validatingwebhookconfigurations'],
     mend: [sh`kubectl delete validatingwebhookconfiguration ${name}`, 'kubectl rollout restart deployment/returns -n drill-returns'],
   },

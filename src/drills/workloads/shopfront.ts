@@ -7,17 +7,17 @@ export const shopfront: Drill = {
   id: 'shopfront',
   area: 'workloads',
   level: 1,
-  title: 'The new version does not arrive',
+  title: 'The new version is not live',
   complaint:
-    'We released version 2.4.0 of the shop front at noon, the pipeline is green, and customers still see the old prices. Please do not roll back: 2.4.0 has to be live today.',
+    'We released version 2.4.0 of the storefront at noon. The pipeline is green, but customers still see the old prices. Please do not roll back, because 2.4.0 has to be live today.',
   hints: [
-    'How far has the rollout come? kubectl rollout status deployment/shopfront -n drill-shopfront --timeout=5s',
-    'One pod is not like the others: kubectl get pods -n drill-shopfront. What does its status mean?',
-    'Read the image of that pod letter by letter. Which characters may a tag have?',
+    'Check the progress of the rollout: kubectl rollout status deployment/shopfront -n drill-shopfront --timeout=5s',
+    'One pod has a different status from the others: kubectl get pods -n drill-shopfront',
+    "Read that pod's image name carefully. Which characters are allowed in a tag?",
   ],
   solution: {
     fault:
-      'The pipeline put the version 2.4.0+1187 into the tag of the image. A tag must not have a "+": the kubelet refuses the name (InvalidImageName), and the Deployment keeps its old pods.',
+      'The pipeline used the version 2.4.0+1187 as the image tag, but a tag cannot contain "+". The kubelet rejects the name with InvalidImageName, so the Deployment keeps its old pods.',
     find: ['kubectl get pods -n drill-shopfront', 'kubectl events -n drill-shopfront --types=Warning'],
     mend: ['kubectl set image deployment/shopfront shopfront=registry.example.com/shop/shopfront:2.4.0 -n drill-shopfront'],
   },

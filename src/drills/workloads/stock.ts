@@ -11,13 +11,13 @@ export const stock: Drill = {
   id: 'stock',
   area: 'workloads',
   level: 2,
-  title: 'The shop sells what it does not have',
+  title: 'The shop sells items that are out of stock',
   complaint:
-    'The stock service is to count what is left, and it hangs in "Pending". All nodes are Ready, they idle, none is cordoned. It worked until the preparations for Black Friday, which is long over.',
+    'The stock service tracks our inventory, and its pods are stuck in Pending. All nodes are Ready and idle, and none is cordoned. It worked until we prepared for Black Friday, which was weeks ago.',
   hints: [
-    "What does the scheduler say of each node? It is in the pod's events.",
-    'A node can keep pods away although it is Ready: kubectl describe nodes | grep -A2 Taints',
-    'Either the taint goes, or the pods tolerate it.',
+    "The scheduler explains in the pod's events why it rejected each node.",
+    'A node can repel pods even when it is Ready: kubectl describe nodes | grep -A2 Taints',
+    'Remove the taint, or add a toleration to the pods.',
   ],
   solution: {
     fault: `The nodes still have the taint ${taint.key}=${taint.value}:NoSchedule, which the pods do not tolerate.`,

@@ -9,16 +9,17 @@ export const vouchers: Drill = {
   id: 'vouchers',
   area: 'workloads',
   level: 2,
-  title: 'Vouchers can still be used without end',
+  title: 'The voucher limit has no effect',
   complaint:
-    'One customer has paid with forty vouchers. We set VOUCHERS_PER_ORDER to 1 an hour ago, "kubectl get deployment -o yaml" shows the new value, all pods run, and it still happens!',
+    'A customer paid for one order with forty vouchers, so we set VOUCHERS_PER_ORDER to 1 an hour ago. "kubectl get deployment -o yaml" shows the new value and all pods are running, but the limit is still not enforced!',
   hints: [
     'Do the pods have the new value? Compare the Deployment with one of its pods.',
-    'Pods never change: a rollout replaces them. Is there one? kubectl rollout status deployment/vouchers -n drill-vouchers --timeout=5s',
-    'What do the conditions of the Deployment say? kubectl describe deployment vouchers -n drill-vouchers',
+    'A new pod template takes effect only through a rollout. Check its progress: kubectl rollout status deployment/vouchers -n drill-vouchers --timeout=5s',
+    'Check the conditions of the Deployment: kubectl describe deployment vouchers -n drill-vouchers',
   ],
   solution: {
-    fault: 'The rollout of the Deployment vouchers is paused (spec.paused): changes of its template are kept, but no pod is replaced.',
+    fault:
+      'The rollout of the Deployment vouchers is paused (spec.paused). Changes to its pod template are saved, but no pods are replaced.',
     find: [
       'kubectl rollout status deployment/vouchers -n drill-vouchers --timeout=5s',
       'kubectl describe deployment vouchers -n drill-vouchers',
@@ -37,6 +38,6 @@ export const vouchers: Drill = {
   async faults(bench) {
     const { items } = await bench.client.resource(resources.pods).list({ namespace: bench.namespace, labelSelector: 'app=vouchers' })
     const isOld = items.some(({ spec }) => spec?.containers[0]?.env?.find(({ name }) => name === 'VOUCHERS_PER_ORDER')?.value !== '1')
-    return isOld ? ['there are pods that take more than one voucher'] : replicasMissing(bench, 'vouchers', 2)
+    return isOld ? ['some pods still accept more than one voucher'] : replicasMissing(bench, 'vouchers', 2)
   },
 }

@@ -10,15 +10,13 @@ export const wishlist: Drill = {
   id: 'wishlist',
   area: 'workloads',
   level: 1,
-  title: 'The wish list cannot be installed',
+  title: 'The wishlist service does not start',
   complaint:
-    'I am trying to install the wish list, and its pods do not start. Everything that was there before runs. The colleagues of the night shift say that the updates of the nodes went well.',
-  hints: [
-    'What do the events of the pods say? kubectl describe pod -n drill-wishlist',
-    'Look at the STATUS of the nodes: kubectl get nodes',
-  ],
+    'I am deploying the wishlist service, and its pods do not start. Everything that was already running still works. The night shift says that the node updates went well.',
+  hints: ['Read the events of the pods: kubectl describe pod -n drill-wishlist', 'Check the STATUS column of the nodes: kubectl get nodes'],
   solution: {
-    fault: 'The nodes were cordoned for an update and never uncordoned: they keep their pods, but take no new ones.',
+    fault:
+      'The nodes were cordoned for an update and never uncordoned. Their existing pods keep running, but no new pods are scheduled on them.',
     find: ['kubectl get nodes'],
     mend: [`kubectl uncordon -l '!node-role.kubernetes.io/control-plane'`],
   },
