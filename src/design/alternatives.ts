@@ -33,20 +33,20 @@ export function alternativesTo(chosen: Topology, { survive, zones }: Pick<Requir
     topology: topologyText(topology),
     machines: machineCount(topology),
     survives: survivalText(topology, zones),
-    remark: isChosen(topology) ? 'this one' : remarkOn(topology, chosen, { survive, zones }),
+    remark: isChosen(topology) ? 'recommended' : remarkOn(topology, chosen, { survive, zones }),
     isChosen: isChosen(topology),
   }))
 }
 
 function remarkOn(topology: Topology, chosen: Topology, wish: Pick<Requirements, 'survive' | 'zones'>): string {
   const { members, kind } = topology.etcd
-  if (members % 2 === 0) return `no safer than ${members - 1}: ${quorumOf(members)} must be left, and one more can fail`
-  if (!meets(topology, wish)) return `too little for --survive ${wish.survive}`
+  if (members % 2 === 0) return `tolerates no more failures than ${members - 1} members, because quorum is ${quorumOf(members)}`
+  if (!meets(topology, wish)) return `does not meet --survive ${wish.survive}`
   const more = machineCount(topology) - machineCount(chosen)
   if (kind === 'stacked' && more < 0)
-    return `${counted(-more, 'machine')} fewer; etcd shares disk and CPU with the API: up to ${counted(stackedWorkersMax, 'worker')}`
-  if (kind === 'external') return `${counted(more, 'machine')} more: when etcd wants its own disks or its own people`
-  return `more than was asked for, and each write waits for ${quorumOf(members)} disks`
+    return `${counted(-more, 'fewer host')}, but etcd shares disk and CPU with the API server (up to ${counted(stackedWorkersMax, 'worker')})`
+  if (kind === 'external') return `${counted(more, 'more host')}, useful if etcd needs dedicated disks or a separate team`
+  return `exceeds the requirement, and each write waits for ${quorumOf(members)} disks`
 }
 
 function meets(topology: Topology, { survive, zones }: Pick<Requirements, 'survive' | 'zones'>): boolean {

@@ -23,8 +23,8 @@ test('a lost zone takes the workers of the fullest one', () => {
 })
 
 test('a wish that leaves no worker is refused', () => {
-  expect(() => capacityOf(wish({ workers: 1 }), three)).toThrow('none is left for the pods when 1 of them is lost')
-  expect(() => capacityOf(wish({ workers: 2, survive: 'two-machines' }), three)).toThrow('none is left')
+  expect(() => capacityOf(wish({ workers: 1 }), three)).toThrow('losing 1 would leave none to run the pods')
+  expect(() => capacityOf(wish({ workers: 2, survive: 'two-machines' }), three)).toThrow('would leave none')
   expect(capacityOf(wish({ workers: 1, survive: 'none' }), three).lost).toBe(0)
 })
 
@@ -35,14 +35,14 @@ test('without workers the control planes run the pods', () => {
 test("considerations for large clusters: 5,000 nodes with 30 pods each are upstream's limit; beyond it is a warning", () => {
   const warnings = (given: Partial<Requirements>) => limitWarnings(wish(given), capacityOf(wish(given), three))
   expect(warnings({ workers: 5_000 })).toEqual([])
-  expect(warnings({ workers: 5_001, pods: 1_000 })).toEqual([expect.stringContaining('5,001 workers are beyond')])
-  expect(warnings({ workers: 5_000, pods: 150_001 })).toEqual([expect.stringContaining('150,001 pods are beyond')])
+  expect(warnings({ workers: 5_001, pods: 1_000 })).toEqual([expect.stringContaining('5,001 workers exceed the Kubernetes limit')])
+  expect(warnings({ workers: 5_000, pods: 150_001 })).toEqual([expect.stringContaining('150,001 pods exceed the Kubernetes limit')])
 })
 
 test('a kubelet takes 110 pods: when more must fit after the loss, it is said how many workers do', () => {
   const given = wish({ workers: 3, pods: 330 })
-  expect(limitWarnings(given, capacityOf(given, three))).toEqual([expect.stringContaining('165 pods, and a kubelet takes 110')])
-  expect(() => capacityOf(wish({ workers: 3, pods: 600 }), three)).toThrow('the /24 of a node has 253 addresses')
+  expect(limitWarnings(given, capacityOf(given, three))).toEqual([expect.stringContaining('165 pods, but a kubelet accepts 110')])
+  expect(() => capacityOf(wish({ workers: 3, pods: 600 }), three)).toThrow("a node's /24 has only 253 pod addresses")
 })
 
 test('the number of workers that is offered is the least that will do', () => {

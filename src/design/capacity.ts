@@ -31,16 +31,16 @@ export function capacityOf({ workers, pods: given, zones, survive }: Requirement
   const left = hosts - lost
   if (left < 1)
     throw refusal(
-      `--survive ${survive} with ${counted(workers, 'worker')}: none is left for the pods when ${lost} of them ${lost === 1 ? 'is' : 'are'} lost`,
-      `Give --workers ${lost + 1} or more, or 0 to run the pods on the control planes.`,
+      `cannot meet --survive ${survive} with ${counted(workers, 'worker')}: losing ${lost} would leave none to run the pods`,
+      `Specify --workers ${lost + 1} or more, or --workers 0 to run the pods on the control plane nodes.`,
     )
   const pods = given ?? usualPodsPerNode * hosts
   const podsPerHostAfterLoss = Math.ceil(pods / left)
   if (podsPerHostAfterLoss > podAddressesPerNode)
     throw refusal(
-      `${counted(pods, 'pod')} on the ${counted(left, 'node')} that ${left === 1 ? 'is' : 'are'} left at worst: ${podsPerHostAfterLoss} each, ` +
-        `and the /24 of a node has ${podAddressesPerNode} addresses for pods`,
-      `Give --workers ${workersFor(pods, { survive, zones })} or more: then ${upstreamLimits.podsPerNode} a node are enough.`,
+      `cannot fit ${counted(pods, 'pod')} on ${counted(left, 'node')}${lost > 0 ? ` after losing ${lost}` : ''}: that is ${podsPerHostAfterLoss} pods per node, ` +
+        `but a node's /24 has only ${podAddressesPerNode} pod addresses`,
+      `Specify --workers ${workersFor(pods, { survive, zones })} or more to stay within ${upstreamLimits.podsPerNode} pods per node.`,
     )
   return {
     pods,
@@ -62,16 +62,16 @@ export function workersFor(pods: number, { survive, zones }: Pick<Requirements, 
 
 export function limitWarnings({ workers, pods: given, survive, zones }: Requirements, { pods, podsPerHostAfterLoss }: Capacity): string[] {
   const { nodes, pods: podsMax, podsPerNode } = upstreamLimits
-  const beyond = 'Kubernetes is neither designed nor tested for more; make several clusters.'
+  const beyond = 'Kubernetes is not designed or tested for more. Split the workload across several clusters.'
   return [
-    ...(workers > nodes ? [`${counted(workers, 'worker')} are beyond upstream's limit of ${counted(nodes, 'node')}. ${beyond}`] : []),
+    ...(workers > nodes ? [`${counted(workers, 'worker')} exceed the Kubernetes limit of ${counted(nodes, 'node')}. ${beyond}`] : []),
     ...(given !== undefined && pods > podsMax
-      ? [`${counted(pods, 'pod')} are beyond upstream's limit of ${counted(podsMax, 'pod')}. ${beyond}`]
+      ? [`${counted(pods, 'pod')} exceed the Kubernetes limit of ${counted(podsMax, 'pod')}. ${beyond}`]
       : []),
     ...(podsPerHostAfterLoss > podsPerNode
       ? [
-          `At worst a node must take ${podsPerHostAfterLoss} pods, and a kubelet takes ${podsPerNode}: the others would wait. ` +
-            `Take ${counted(workersFor(pods, { survive, zones }), 'worker')}, or raise maxPods of the kubelets.`,
+          `In the worst case, each node must run ${podsPerHostAfterLoss} pods, but a kubelet accepts ${podsPerNode} by default, so the rest would stay Pending. ` +
+            `Use ${counted(workersFor(pods, { survive, zones }), 'worker')}, or raise maxPods in the kubelet configuration.`,
         ]
       : []),
   ]

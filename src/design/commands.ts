@@ -35,14 +35,14 @@ export function stepsFor(plan: Plan): Step[] {
     ...(workers > 0
       ? [{ on: nameRange('worker', 1, workers), run: join }]
       : [{ on: 'cp-1', run: 'kubectl taint nodes --all node-role.kubernetes.io/control-plane-' }]),
-    ...(zones > 1 ? [{ on: 'cp-1, for each node', run: sh`kubectl label node cp-1 topology.kubernetes.io/zone=${zoneName(0)}` }] : []),
+    ...(zones > 1 ? [{ on: 'cp-1, once per node', run: sh`kubectl label node cp-1 topology.kubernetes.io/zone=${zoneName(0)}` }] : []),
   ]
 }
 
 function etcdSteps(members: number): Step[] {
   const named = etcdAddresses(members).map((address, at) => `etcd-${at + 1}=${address}`)
   return [
-    { on: 'any machine', run: sh`quorate etcd create ${named}` },
+    { on: 'any host', run: sh`quorate etcd create ${named}` },
     { on: nameRange('etcd', 1, members), run: 'quorate etcd install NAME' },
     { on: 'cp-1', run: 'mkdir -p /etc/kubernetes && cp -r control-planes/pki /etc/kubernetes/' },
   ]

@@ -33,9 +33,9 @@ test('whatever is promised is at least what was asked for', () => {
 })
 
 test('two zones are warned of loudly, with the way out; one member or three zones are not', () => {
-  expect(design({ zones: 2 }).warnings).toEqual([expect.stringMatching(/^TWO ZONES DO NOT BEAR THE LOSS OF ONE.*--zones 3/)])
+  expect(design({ zones: 2 }).warnings).toEqual([expect.stringMatching(/^With two zones, a zone failure can stop the cluster.*--zones 3/)])
   expect(design({ zones: 2, survive: 'two-machines' }).warnings[0]).toContain(
-    'zone-a has 3 of 5 members of etcd: without it 2 are left, 3 are needed',
+    'zone-a has 3 of the 5 etcd members. If it fails, only 2 remain and writes stop, because quorum is 3',
   )
   expect(design({ zones: 2, survive: 'none' }).warnings).toEqual([])
   expect(design({ zones: 3 }).warnings).toEqual([])
@@ -51,7 +51,7 @@ test('an IPv4 address moves between control planes of one network; all else need
   expect(kind(undefined)).toBe('load-balancer')
   expect(kind(undefined, 1)).toBe('machine')
   for (const wrong of ['', 'a b', 'host:0', 'host:99999', '[10.0.0.5]:6443', 'fd00::5', 'https://api.example.com'])
-    expect(() => endpointOf(wrong, { controlPlanes: 3, zones: 1 })).toThrow('is no HOST:PORT')
+    expect(() => endpointOf(wrong, { controlPlanes: 3, zones: 1 })).toThrow('is not a valid HOST:PORT')
 })
 
 test("sizes follow etcd's and upstream's tables, and many pods count as more nodes", () => {
@@ -65,14 +65,14 @@ test("sizes follow etcd's and upstream's tables, and many pods count as more nod
 
 test('what is lost with the quorum is told with the command that helps', () => {
   const lost = (given: Partial<Requirements>) => design(given).losses.map((loss) => loss.lost)
-  expect(lost({ survive: 'none' })).toEqual(['cp-1', 'a worker', 'everything'])
-  expect(lost({ zones: 2 })).toEqual(['a control plane', 'a worker', 'zone-a', '2 members of etcd', 'everything'])
+  expect(lost({ survive: 'none' })).toEqual(['cp-1', 'a worker', 'the whole cluster'])
+  expect(lost({ zones: 2 })).toEqual(['a control plane node', 'a worker', 'zone-a', '2 etcd members', 'the whole cluster'])
   expect(lost({ etcd: 'external', workers: 0, zones: 3, survive: 'two-machines' })).toEqual([
-    'a control plane',
-    'a member of etcd',
+    'a control plane node',
+    'an etcd member',
     'a zone',
-    '3 members of etcd',
-    'everything',
+    '3 etcd members',
+    'the whole cluster',
   ])
-  expect(design().losses.find((loss) => loss.lost === '2 members of etcd')?.remedy).toContain('quorate etcd snapshot restore')
+  expect(design().losses.find((loss) => loss.lost === '2 etcd members')?.remedy).toContain('quorate etcd snapshot restore')
 })

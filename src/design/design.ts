@@ -1,6 +1,6 @@
 /**
- * The topology advisor: from what a cluster is for to its machines, the reasons, and the commands. A pure calculation. It refuses what cannot
- * be had, with the arithmetic, and never gives less than was asked for.
+ * The topology advisor behind `quorate design`. It computes the hosts, the reasoning and the setup commands for a set of requirements, and
+ * performs no I/O. If the requirements cannot be met, it throws an error that explains why. It never returns a weaker design instead.
  */
 import { parseIp } from '../api/ip.js'
 import { type Alternative, alternativesTo } from './alternatives.js'
@@ -17,10 +17,11 @@ import { checkZones, type Requirements } from './requirements.js'
 import { type MachineSize, sizesOf } from './sizes.js'
 import { chooseTopology, survivedMachines, survivesAnyZone, type Topology } from './topology.js'
 
+/** A recommended cluster design. `-o json` prints it as it is, so its keys are a public interface. */
 export interface Design {
   readonly requirements: Requirements
   readonly topology: Topology
-  /** Of the control plane: whichever machines or zone they are. */
+  /** The worst-case failures that the control plane tolerates: a number of hosts, and whether any one zone can fail. */
   readonly survives: { readonly machines: number; readonly anyZone: boolean }
   readonly machines: readonly MachineGroup[]
   readonly endpoint: Endpoint
@@ -33,13 +34,13 @@ export interface Design {
   readonly ports: readonly OpenPort[]
   readonly losses: readonly Loss[]
   readonly steps: readonly Step[]
-  /** The same shape on one machine. */
+  /** The `quorate up` command that creates the same topology locally. */
   readonly trial: string
-  /** Documents for `quorate init --config`. */
+  /** The YAML documents for `quorate init --config`. */
   readonly configuration: readonly Readonly<Record<string, unknown>>[]
 }
 
-/** Throws QuorateError BadUsage for wishes that cannot be had. */
+/** Returns the design for the requirements. Throws a QuorateError with the code BadUsage if they are invalid or cannot be met. */
 export function designCluster(requirements: Requirements): Design {
   const { workers, zones } = requirements
   checkZones(zones)

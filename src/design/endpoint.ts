@@ -40,7 +40,10 @@ function parseEndpoint(text: string): { host: string; port: number } {
   const port = digits === undefined ? apiPort : Number(digits)
   const isHost = bracketed === undefined ? parseIp(host) !== undefined || isSubdomain(host) : parseIp(host)?.family === 'IPv6'
   if (isHost && port >= 1 && port <= 65_535) return { host, port }
-  throw refusal(`--endpoint: ${JSON.stringify(text)} is no HOST:PORT`, 'For example api.example.com:6443, 10.0.0.5:6443 or [fd00::5]:6443.')
+  throw refusal(
+    `--endpoint: ${JSON.stringify(text)} is not a valid HOST:PORT`,
+    'Use a value such as api.example.com:6443, 10.0.0.5:6443 or [fd00::5]:6443.',
+  )
 }
 
 export interface WayToApi {
@@ -52,23 +55,23 @@ export interface WayToApi {
 /** What can stand at the endpoint: docs/deploy.md has them in full. */
 export const waysToApi: readonly WayToApi[] = [
   {
-    way: 'an address that moves',
-    needs: 'control planes in one network, a free IPv4 address',
+    way: 'virtual IP',
+    needs: 'control plane nodes on one network, and a free IPv4 address',
     how: 'quorate init --virtual-ip ADDRESS',
   },
   {
     way: 'HAProxy with keepalived',
-    needs: 'the same; on the control planes, or on two machines before them',
+    needs: 'same as a virtual IP; runs on the control plane nodes or two extra hosts',
     how: 'quorate config load-balancer --help',
   },
   {
-    way: 'a load balancer of yours',
-    needs: 'passes TCP on to port 6443, checks HTTPS /readyz, keeps idle connections',
+    way: 'your own load balancer',
+    needs: 'TCP forwarding to port 6443, HTTPS checks of /readyz, long idle timeouts',
     how: 'quorate init --control-plane-endpoint NAME:PORT',
   },
   {
-    way: 'a name in DNS alone',
-    needs: 'clients that try every address; a dead one stays in caches for the TTL',
+    way: 'DNS records only',
+    needs: 'clients that try every address (a failed one stays cached for the TTL)',
     how: 'quorate init --control-plane-endpoint NAME:6443',
   },
 ]

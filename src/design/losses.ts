@@ -12,18 +12,18 @@ export interface Loss {
 
 const workerLoss: Loss = {
   lost: 'a worker',
-  effect: 'after some five minutes its pods start on others',
-  remedy: 'kubectl delete node NAME, and join a new one',
+  effect: 'its pods are recreated elsewhere after about 5 minutes',
+  remedy: 'Run "kubectl delete node NAME" and join a new worker.',
 }
 const memberLoss: Loss = {
-  lost: 'a member of etcd',
-  effect: 'the others go on',
-  remedy: 'quorate etcd member remove NAME, then quorate etcd create a new one',
+  lost: 'an etcd member',
+  effect: 'the other members keep serving',
+  remedy: 'Run "quorate etcd member remove NAME", then create a new member with "quorate etcd create".',
 }
 const totalLoss: Loss = {
-  lost: 'everything',
-  effect: 'what the last snapshot has is left',
-  remedy: 'every day: quorate etcd snapshot save FILE, and keep it elsewhere',
+  lost: 'the whole cluster',
+  effect: 'changes since the last snapshot are lost',
+  remedy: 'Run "quorate etcd snapshot save FILE" daily and store the file elsewhere.',
 }
 
 export function lossesOf(topology: Topology, { workers, zones }: { workers: number; zones: number }): Loss[] {
@@ -42,8 +42,8 @@ export function lossesOf(topology: Topology, { workers, zones }: { workers: numb
 
 const machineLoss: Loss = {
   lost: 'cp-1',
-  effect: 'no API; pods go on, and are not replaced',
-  remedy: 'start it again; on a new one quorate init, then quorate etcd snapshot restore FILE --force',
+  effect: 'the API is down; pods keep running but are not replaced',
+  remedy: 'Restart it, or replace it: run "quorate init" on a new host, then "quorate etcd snapshot restore FILE --force".',
 }
 
 function controlPlaneLoss({ controlPlanes, etcd }: Topology): Loss {
@@ -51,13 +51,13 @@ function controlPlaneLoss({ controlPlanes, etcd }: Topology): Loss {
     return {
       lost: 'cp-1',
       effect: machineLoss.effect,
-      remedy: 'start it again; on a new one with the same /etc/kubernetes/pki: quorate init',
+      remedy: 'Restart it, or replace it: restore /etc/kubernetes/pki on a new host and run "quorate init".',
     }
   const forget = etcd.kind === 'stacked' ? 'quorate etcd member remove NAME --delete-node' : 'kubectl delete node NAME'
   return {
-    lost: 'a control plane',
-    effect: 'the others go on; clients notice for some seconds',
-    remedy: `start it again, or ${forget} and join a new one`,
+    lost: 'a control plane node',
+    effect: 'the others take over after a few seconds',
+    remedy: `Restart it, or run "${forget}" and join a new node.`,
   }
 }
 
@@ -65,16 +65,16 @@ function zoneLoss(topology: Topology, zones: number): Loss {
   if (survivesAnyZone(topology, zones))
     return {
       lost: 'a zone',
-      effect: 'the API goes on; pods start elsewhere if there is room',
-      remedy: 'start it again: it catches up by itself',
+      effect: 'the API stays up; pods move if there is capacity',
+      remedy: 'Restart its hosts. They catch up automatically.',
     }
   return { ...quorumLoss(topology.etcd.members), lost: zoneName(0) }
 }
 
 function quorumLoss(members: number): Loss {
   return {
-    lost: `${counted(members - quorumOf(members) + 1, 'member')} of etcd`,
-    effect: 'no quorum: nothing can be written, pods go on',
-    remedy: 'bring one back (quorate etcd status); if none can: quorate etcd snapshot restore FILE',
+    lost: counted(members - quorumOf(members) + 1, 'etcd member'),
+    effect: 'quorum is lost and writes fail; pods keep running',
+    remedy: 'Restart a member (see "quorate etcd status"). If none starts, run "quorate etcd snapshot restore FILE".',
   }
 }

@@ -43,8 +43,8 @@ export function planNetworks({ podCidr, serviceCidr }: Given, nodes: number, tak
   if (taken !== undefined) checkOutside(taken, [...pods, ...services])
   if (pods[0]?.family !== services[0]?.family)
     throw refusal(
-      `pods have ${pods[0]?.family} first and Services ${services[0]?.family}`,
-      'Give --pod-cidr and --service-cidr of the same family.',
+      `the primary IP family is ${pods[0]?.family} for pods but ${services[0]?.family} for Services`,
+      'Specify the same IP family first in --pod-cidr and --service-cidr.',
     )
   return {
     podCidr: pods.map(cidrText).join(','),
@@ -58,10 +58,10 @@ function rangesOf(flag: string, text: string): Cidr[] {
   const ranges = text.split(',').map((part) => {
     const range = parseCidr(part.trim())
     if (range) return range
-    throw refusal(`${flag}: ${JSON.stringify(part)} is no CIDR`, 'For example 10.244.0.0/16.')
+    throw refusal(`${flag}: ${JSON.stringify(part)} is not a valid CIDR`, 'Use a value such as 10.244.0.0/16.')
   })
   if (ranges.length > 2 || (ranges.length === 2 && ranges[0]?.family === ranges[1]?.family))
-    throw refusal(`${flag}: ${text} is neither one CIDR nor one of each family`, 'For example 10.244.0.0/16,fd00:10:244::/56.')
+    throw refusal(`${flag}: ${text} must be one CIDR, or one IPv4 and one IPv6 CIDR`, 'Use a value such as 10.244.0.0/16,fd00:10:244::/56.')
   return ranges
 }
 
@@ -74,13 +74,13 @@ function checkPodRange(range: Cidr, nodes: number): void {
   const mask = nodeMasks[family]
   if (nodesIn(range) < nodes)
     throw refusal(
-      `--pod-cidr ${cidrText(range)} has room for ${counted(nodesIn(range), 'node')} (a /${mask} each), and there are ${counted(nodes, 'node')}`,
-      `Give a /${prefixFor(nodes, mask)} or a wider one.`,
+      `--pod-cidr ${cidrText(range)} has room for ${counted(nodesIn(range), 'node')} (a /${mask} each), but the cluster has ${counted(nodes, 'node')}`,
+      `Specify a /${prefixFor(nodes, mask)} or a larger range.`,
     )
   if (family === 'IPv6' && mask - prefix > 16)
     throw refusal(
-      `--pod-cidr ${cidrText(range)} is too wide: kubeadm takes at most 65,536 nodes of a /${mask}`,
-      `Give a /${mask - 16} or less.`,
+      `--pod-cidr ${cidrText(range)} is too large: kubeadm allows at most 65,536 node subnets of size /${mask}`,
+      `Specify a /${mask - 16} or a smaller range.`,
     )
 }
 
@@ -88,8 +88,8 @@ function checkServiceRange(range: Cidr): void {
   const { min, max } = servicePrefixes[range.family]
   if (range.prefix < min || range.prefix > max)
     throw refusal(
-      `--service-cidr ${cidrText(range)}: kubeadm takes a /${min} to a /${max}`,
-      `For example a /${range.family === 'IPv4' ? 16 : 112}.`,
+      `--service-cidr ${cidrText(range)}: kubeadm requires a prefix length from /${min} to /${max}`,
+      `Specify a range of that size, such as a /${range.family === 'IPv4' ? 16 : 112}.`,
     )
 }
 
@@ -104,8 +104,8 @@ function freePodRange(nodes: number, services: readonly Cidr[]): Cidr {
   const free = prefix < podPrefixMin ? undefined : ranges.find((range) => !services.some((each) => overlap(range, each)))
   if (free) return free
   throw refusal(
-    `no usual private range is left for the pods of ${counted(nodes, 'node')}, a /${prefix}`,
-    'Give --pod-cidr and --service-cidr.',
+    `cannot find a free private /${prefix} range for the pods of ${counted(nodes, 'node')}`,
+    'Specify --pod-cidr and --service-cidr.',
   )
 }
 
@@ -113,7 +113,7 @@ function freeServiceRange(pods: readonly Cidr[]): Cidr {
   const ranges = serviceRanges.map((text) => parseCidr(text)).filter((range) => range !== undefined)
   const free = ranges.find((range) => !pods.some((each) => overlap(range, each)))
   if (free) return free
-  throw refusal(`no usual private range is left for Services beside ${pods.map(cidrText).join(',')}`, 'Give --service-cidr.')
+  throw refusal(`cannot find a private range for Services that does not overlap ${pods.map(cidrText).join(',')}`, 'Specify --service-cidr.')
 }
 
 function checkApart(pods: readonly Cidr[], services: readonly Cidr[]): void {
@@ -121,8 +121,8 @@ function checkApart(pods: readonly Cidr[], services: readonly Cidr[]): void {
     for (const service of services)
       if (overlap(pod, service))
         throw refusal(
-          `--pod-cidr ${cidrText(pod)} and --service-cidr ${cidrText(service)} overlap: an address would be a pod's and a Service's`,
-          'Leave one of them out, and a range beside the other is taken.',
+          `--pod-cidr ${cidrText(pod)} and --service-cidr ${cidrText(service)} overlap, so a pod and a Service could get the same address`,
+          'Omit one of the two flags, and Quorate chooses a range that does not overlap.',
         )
 }
 
@@ -131,8 +131,8 @@ function checkOutside(address: string, ranges: readonly Cidr[]): void {
   const around = ip && ranges.find((range) => contains(range, ip))
   if (around)
     throw refusal(
-      `--endpoint ${address} is in ${cidrText(around)}, which pods or Services have: nodes would not find it`,
-      'Give ranges that the network of the machines does not use: --pod-cidr, --service-cidr.',
+      `--endpoint ${address} is inside the pod or Service range ${cidrText(around)}, so nodes could not reach it`,
+      'Use --pod-cidr and --service-cidr to specify ranges that do not overlap the network of the hosts.',
     )
 }
 

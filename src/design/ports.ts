@@ -9,16 +9,17 @@ export interface OpenPort {
 }
 
 export function openPorts({ etcd }: Topology, { zones }: { zones: number }): OpenPort[] {
-  const members = etcd.kind === 'stacked' ? 'control planes' : 'etcd machines'
-  const fromOutside = etcd.kind === 'stacked' ? [] : [{ from: 'control planes', to: members, port: 'TCP 2379', purpose: 'etcd, clients' }]
+  const members = etcd.kind === 'stacked' ? 'control plane nodes' : 'etcd hosts'
+  const fromOutside =
+    etcd.kind === 'stacked' ? [] : [{ from: 'control plane nodes', to: members, port: 'TCP 2379', purpose: 'etcd client traffic' }]
   return [
-    { from: 'nodes, users, load balancer', to: 'control planes', port: 'TCP 6443', purpose: 'the API' },
+    { from: 'nodes, users, load balancer', to: 'control plane nodes', port: 'TCP 6443', purpose: 'Kubernetes API' },
     ...fromOutside,
-    ...(etcd.members > 1 ? [{ from: members, to: members, port: 'TCP 2379-2380', purpose: 'etcd, its members' }] : []),
-    { from: 'control planes', to: 'nodes', port: 'TCP 10250', purpose: 'kubelet: logs, exec, metrics' },
-    { from: 'nodes', to: 'nodes', port: 'all, of pod addresses', purpose: 'pods, between nodes of one network' },
-    ...(zones > 1 ? [{ from: 'nodes', to: 'nodes', port: 'UDP 8472', purpose: 'pods, between networks (VXLAN)' }] : []),
-    { from: 'clients of applications', to: 'nodes', port: 'TCP, UDP 30000-32767', purpose: 'Services of type NodePort' },
-    { from: 'load balancers of Services', to: 'nodes', port: 'TCP 10256', purpose: 'health of kube-proxy' },
+    ...(etcd.members > 1 ? [{ from: members, to: members, port: 'TCP 2379-2380', purpose: 'traffic between etcd members' }] : []),
+    { from: 'control plane nodes', to: 'nodes', port: 'TCP 10250', purpose: 'kubelet API (logs, exec, metrics)' },
+    { from: 'nodes', to: 'nodes', port: 'all (pod addresses)', purpose: 'pod traffic within one network' },
+    ...(zones > 1 ? [{ from: 'nodes', to: 'nodes', port: 'UDP 8472', purpose: 'pod traffic between networks (VXLAN)' }] : []),
+    { from: 'application clients', to: 'nodes', port: 'TCP, UDP 30000-32767', purpose: 'NodePort Services' },
+    { from: 'Service load balancers', to: 'nodes', port: 'TCP 10256', purpose: 'kube-proxy health checks' },
   ]
 }

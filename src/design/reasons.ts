@@ -11,29 +11,29 @@ export function reasonsFor(topology: Topology, requirements: Requirements, capac
 }
 
 export function quorumReason(members: number): string {
-  if (members === 1) return 'One member of etcd has all that the cluster knows: its loss ends the cluster, unless there is a snapshot.'
+  if (members === 1) return 'A single etcd member holds all cluster data. If you lose it, you can recover only from a snapshot.'
   return (
-    `etcd takes a write when more than half of its members have it: ${quorumOf(members)} of ${members}, so ${toleratedLosses(members)} may be lost. ` +
-    `${members + 1} would need ${quorumOf(members + 1)}: one machine more, and no safety.`
+    `etcd commits a write once a majority of its members (${quorumOf(members)} of ${members}) have stored it, so it tolerates ${counted(toleratedLosses(members), 'failure')}. ` +
+    `With ${members + 1} members, the majority is ${quorumOf(members + 1)}, so the extra host adds no fault tolerance.`
   )
 }
 
 function zoneReason(topology: Topology, { zones, survive }: Requirements): string[] {
   if (zones === 1 && topology.controlPlanes > 1)
-    return ['Virtual machines of one host fail together, as do hosts on one switch: put each control plane on another.']
+    return ['Put each control plane node on a different physical host and switch, so that they do not fail together.']
   if (!survivesAnyZone(topology, zones)) return []
   const most = Math.max(...spread(topology.etcd.members, zones))
-  const text = `No zone has more than ${most} of the ${topology.etcd.members} members, so the API survives the loss of any zone`
-  return [survive === 'zone' ? `${text}.` : `${text}; for pods to survive it too, ask for --survive zone.`]
+  const text = `No zone has more than ${most} of the ${topology.etcd.members} etcd members, so the API survives the loss of any zone`
+  return [survive === 'zone' ? `${text}.` : `${text}. To reserve capacity for the pods of that zone too, specify --survive zone.`]
 }
 
 function capacityReason({ hosts, lost, usablePercent, podsPerHostAfterLoss }: Capacity, { workers }: Requirements): string {
-  const host = workers > 0 ? 'worker' : 'control plane'
-  const untainted = workers > 0 ? '' : 'Without workers, pods run on the control planes. '
-  if (lost === 0) return `${untainted}Nothing is kept free: when a ${host} is lost, its pods may find no room.`
+  const host = workers > 0 ? 'worker' : 'control plane node'
+  const untainted = workers > 0 ? '' : 'Without workers, pods run on the control plane nodes. '
+  if (lost === 0) return `${untainted}No spare capacity is reserved. If a ${host} fails, its pods might not fit elsewhere.`
   return (
-    `${untainted}Fill at most ${usablePercent}% of the CPU and memory of the ${host}s: when ${lost} of ${hosts} ${lost === 1 ? 'is' : 'are'} lost, ` +
-    `the others take over, with up to ${counted(podsPerHostAfterLoss, 'pod')} each.`
+    `${untainted}Use at most ${usablePercent}% of the ${host}s' CPU and memory. If ${lost.toLocaleString('en-US')} of the ${counted(hosts, host)} ${lost === 1 ? 'fails' : 'fail'}, ` +
+    `each remaining node runs up to ${counted(podsPerHostAfterLoss, 'pod')}.`
   )
 }
 
@@ -42,8 +42,8 @@ export function zoneWarnings({ etcd }: Topology, zones: number): string[] {
   if (zones !== 2 || etcd.members === 1) return []
   const [most = 0, rest = 0] = spread(etcd.members, zones)
   return [
-    `TWO ZONES DO NOT BEAR THE LOSS OF ONE. ${zoneName(0)} has ${most} of ${etcd.members} members of etcd: without it ${rest} ` +
-      `${rest === 1 ? 'is' : 'are'} left, ${quorumOf(etcd.members)} are needed, and nothing can be written; only ${zoneName(1)} may be lost. More machines do not change that. ` +
-      `Take a third zone, where one small machine is enough (--zones 3), or accept it and keep snapshots in ${zoneName(1)}.`,
+    `With two zones, a zone failure can stop the cluster. ${zoneName(0)} has ${most} of the ${etcd.members} etcd members. If it fails, only ${rest} ` +
+      `${rest === 1 ? 'remains' : 'remain'} and writes stop, because quorum is ${quorumOf(etcd.members)}. The cluster survives only the loss of ${zoneName(1)}, and adding hosts does not help. ` +
+      `Add a third zone with one small host (--zones 3), or accept the risk and keep snapshots in ${zoneName(1)}.`,
   ]
 }

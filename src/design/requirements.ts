@@ -31,8 +31,8 @@ const zonesMax = 26
 export function checkZones(zones: number): void {
   if (zones < 1 || zones > zonesMax)
     throw refusal(
-      `--zones ${zones}: give a number from 1 to ${zonesMax}`,
-      'Machines that fail together (a rack, a room, a site) are one zone.',
+      `--zones ${zones}: the number of zones must be from 1 to ${zonesMax}`,
+      'Count each group of hosts that can fail together, such as a rack, room or site, as one zone.',
     )
 }
 

@@ -67,6 +67,6 @@ function stepFor(steps: readonly Step[], nodes: number): { cpus: number; memoryG
 
 /** etcd documentation: FAQ, hardware recommendations and tuning. */
 export const etcdNeeds: readonly string[] = [
-  'Disk of etcd: an SSD that nothing else writes to. 99% of its syncs take less than 10 ms (etcd_disk_wal_fsync_duration_seconds); test it with fio.',
-  'Network between members: 1 Gbit/s; a round trip far below 100 ms, a tenth of the second after which etcd elects another leader.',
+  'etcd needs a dedicated SSD on which 99% of syncs take less than 10 ms (etcd_disk_wal_fsync_duration_seconds). Test the disk with fio.',
+  'etcd members need a 1 Gbit/s network with a round-trip time well below 100 ms, which is a tenth of the election timeout.',
 ]

@@ -14,8 +14,8 @@ test('etcd FAQ: the least odd number of members of which so many may be lost, in
 })
 
 test('the loss of a zone needs a third one, else the wish is refused with the arithmetic', () => {
-  expect(() => choose('zone', 1)).toThrow('its loss is that of every machine')
-  expect(() => choose('zone', 2)).toThrow('3 are 2 + 1 and need 2')
+  expect(() => choose('zone', 1)).toThrow('all hosts are in that zone')
+  expect(() => choose('zone', 2)).toThrow('3 members split 2 + 1 and need 2')
   for (const zones of [3, 4, 26]) {
     const topology = choose('zone', zones)
     expect(topology.controlPlanes).toBe(3)

@@ -39,13 +39,13 @@ function etcdKind(choice: EtcdChoice, survive: Survival, workers: number): Topol
 
 /** More than half of the members must be left when a zone is gone: of two zones one always has half of them or more. */
 function checkThirdZone(zones: number): void {
-  const accept = 'or accept the loss of a zone: --survive machine.'
-  if (zones === 1) throw refusal('--survive zone with 1 zone: its loss is that of every machine', `Give --zones 3, ${accept}`)
+  const accept = 'To accept an outage when a zone fails, specify --survive machine.'
+  if (zones === 1) throw refusal('cannot meet --survive zone with 1 zone: all hosts are in that zone', `Specify --zones 3. ${accept}`)
   if (zones === 2)
     throw refusal(
-      '--survive zone with 2 zones: etcd goes on with more than half of its members, and one of two zones always has half of them or more ' +
-        '(3 are 2 + 1 and need 2; 4 are 2 + 2 and need 3; 5 are 3 + 2 and need 3)',
-      `Give --zones 3: one small machine in the third is enough, for a control plane or for a member of external etcd; ${accept}`,
+      'cannot meet --survive zone with 2 zones: etcd needs a majority of its members, and one zone always holds at least half of them ' +
+        '(3 members split 2 + 1 and need 2; 4 split 2 + 2 and need 3; 5 split 3 + 2 and need 3)',
+      `Specify --zones 3. The third zone needs only one small host, for a control plane node or an external etcd member. ${accept}`,
     )
 }
 
@@ -64,12 +64,12 @@ export function survivesAnyZone({ controlPlanes, etcd }: Topology, zones: number
 }
 
 export function topologyText({ controlPlanes, etcd }: Topology): string {
-  const planes = counted(controlPlanes, 'control plane')
-  return etcd.kind === 'stacked' ? `${planes}, stacked etcd` : `${planes}, ${etcd.members} external etcd`
+  const planes = counted(controlPlanes, 'control plane node')
+  return etcd.kind === 'stacked' ? `${planes}, stacked etcd` : `${planes}, ${counted(etcd.members, 'external etcd member')}`
 }
 
 export function survivalText(topology: Topology, zones: number): string {
   const machines = survivedMachines(topology)
-  if (machines === 0) return 'nothing'
-  return `${counted(machines, 'machine')}${survivesAnyZone(topology, zones) ? ' or 1 zone' : ''}`
+  if (machines === 0) return 'no failure'
+  return `${counted(machines, 'host')}${survivesAnyZone(topology, zones) ? ' or 1 zone' : ''}`
 }

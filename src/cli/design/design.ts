@@ -13,21 +13,25 @@ export function addDesign(program: Command): void {
   const { workers, zones, survive, etcd } = defaultRequirements
   const command = program
     .command('design')
-    .description('say what a cluster is for, and get its topology, the reasons, and the commands that make it. It changes nothing')
-    .option('--workers <count>', 'nodes for pods; 0: pods run on the control planes', wholeNumber, workers)
-    .option('--pods <count>', 'pods in all (default: 30 a node)', wholeNumber)
-    .option('--zones <count>', 'failure domains: racks, rooms or sites that fail each as a whole', wholeNumber, zones)
-    .addOption(new Option('--survive <loss>', 'what may be lost while API and pods go on').choices([...survivals]).default(survive))
-    .addOption(new Option('--etcd <kind>', 'on the control planes, or on machines of its own').choices([...etcdChoices]).default(etcd))
-    .option('--endpoint <host:port>', 'a name or address that leads to every API server (default: a placeholder)')
-    .option('--pod-cidr <cidr>', 'range of pod addresses (default: one that is large enough)')
-    .option('--service-cidr <cidr>', 'range of Service addresses (default: one beside that of the pods)')
-    .option('--explain', 'sizes, networks, ports, and what happens when something is lost, too')
+    .description('recommend a cluster topology for your requirements and print the commands that create it (changes nothing)')
+    .option('--workers <count>', 'number of worker nodes, or 0 to run pods on the control plane nodes', wholeNumber, workers)
+    .option('--pods <count>', 'total number of pods (default: 30 per node)', wholeNumber)
+    .option('--zones <count>', 'number of failure domains, such as racks, rooms or sites', wholeNumber, zones)
+    .addOption(new Option('--survive <loss>', 'failure that the API and the pods must survive').choices([...survivals]).default(survive))
     .addOption(
-      new Option('-o, --output <format>', 'json: all of it, for scripts; config: a file for quorate init --config').choices([
-        'json',
-        'config',
-      ]),
+      new Option('--etcd <kind>', 'etcd topology: stacked on the control plane nodes, or external on dedicated hosts')
+        .choices([...etcdChoices])
+        .default(etcd),
+    )
+    .option('--endpoint <host:port>', 'DNS name or IP address of the control plane endpoint (default: a placeholder)')
+    .option('--pod-cidr <cidr>', 'IP range for pods (default: a private range that fits all nodes)')
+    .option('--service-cidr <cidr>', 'IP range for Services (default: a private range outside the pod range)')
+    .option('--explain', 'also print sizing advice, networks, ports, endpoint options and failure scenarios')
+    .addOption(
+      new Option(
+        '-o, --output <format>',
+        'output format: json for the full design, or config for a file to pass to `quorate init --config`',
+      ).choices(['json', 'config']),
     )
     .action(({ output, explain, ...requirements }: Flags) => {
       const design = designCluster(requirements)
@@ -36,17 +40,19 @@ export function addDesign(program: Command): void {
       console.log(designText(design, { explain: explain === true }))
     })
   withExamples(command, [
-    ['quorate design', 'three workers, and any one machine may be lost'],
-    ['quorate design --workers 30 --zones 3 --survive zone', 'a cluster over three sites'],
-    ['quorate design --endpoint 10.0.0.5 --explain', 'with an address that the control planes hold by turns'],
-    ['quorate design --endpoint 10.0.0.5 -o config > cluster.yaml', 'then: quorate init --config cluster.yaml --upload-certs'],
+    ['quorate design', 'design a cluster of three workers that survives one host failure'],
+    ['quorate design --workers 30 --zones 3 --survive zone', 'design a cluster that survives the loss of one of three sites'],
+    ['quorate design --endpoint 10.0.0.5 --explain', 'use a virtual IP and print all details'],
+    ['quorate design --endpoint 10.0.0.5 -o config > cluster.yaml', 'write a file for `quorate init --config cluster.yaml --upload-certs`'],
   ])
 }
 
 /** The file alone goes to standard output. */
 function printConfiguration({ configuration, warnings, topology, endpoint }: Design): void {
   for (const warning of warnings) console.error(`warning: ${warning}`)
-  if (endpoint.isPlaceholder) console.error(`warning: ${endpoint.address} is a placeholder: name yours by --endpoint`)
-  if (topology.etcd.kind === 'external') console.error('warning: the addresses of etcd are placeholders: put yours there')
+  if (endpoint.isPlaceholder)
+    console.error(`warning: ${endpoint.address} is a placeholder. Specify your control plane endpoint with --endpoint.`)
+  if (topology.etcd.kind === 'external')
+    console.error('warning: the etcd addresses are placeholders. Replace them with the addresses of your etcd hosts.')
   process.stdout.write(yamlDocuments(configuration))
 }

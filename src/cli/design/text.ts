@@ -12,28 +12,27 @@ export function designText(design: Design, { explain = false } = {}): string {
     headline(design),
     ...warnings.map((warning) => `WARNING: ${warning}`),
     machineTable(design),
-    `Why\n${listed(reasons)}`,
+    `Reasoning\n${listed(reasons)}`,
     table([
-      ['CONTROL PLANE', 'MACHINES', 'SURVIVES', 'REMARK'],
+      ['TOPOLOGY', 'HOSTS', 'TOLERATES', 'NOTES'],
       ...alternatives.map(({ topology, machines, survives, remark }) => [topology, String(machines), survives, remark]),
     ]),
     [endpointText(design), ...etcdText(design)].join('\n'),
-    table([['ON', 'RUN'], ...steps.map(({ on, run }) => [on, run])]),
-    `"quorate init" prints the join commands in full. The same shape on this machine, to try it:\n  ${trial}`,
+    table([['RUN ON', 'COMMAND'], ...steps.map(({ on, run }) => [on, run])]),
+    `"quorate init" prints the complete join commands. To try the same topology on your machine, run:\n  ${trial}`,
     ...(explain ? explanation(design) : []),
-    `More: ${explain ? '' : '--explain (sizes, networks, ports, losses), '}-o config (a file for quorate init), -o json`,
+    `${explain ? '' : 'Add --explain for sizing, networks, ports and failure scenarios. '}Use -o config to get a file for "quorate init", or -o json for scripts.`,
   ].join('\n\n')
 }
 
 function headline({ topology, requirements: { workers, zones }, survives }: Design): string {
   const { controlPlanes, etcd } = topology
-  const beside = etcd.kind === 'external' ? `, ${counted(etcd.members, 'machine')} of etcd` : ' with etcd'
-  const shape = `${counted(controlPlanes, 'control plane')}${beside}, ${workers > 0 ? counted(workers, 'worker') : 'no workers'}`
-  const place = zones > 1 ? `, in ${counted(zones, 'zone')}` : ''
-  if (survives.machines === 0)
-    return `${shape}${place}. No loss is survived: without ${etcd.kind === 'external' ? 'either' : 'cp-1'} there is no API.`
-  const machines = survives.machines === 1 ? 'any one machine' : `any ${survives.machines} machines`
-  return `${shape}${place}. The API survives the loss of ${machines}${survives.anyZone ? ', and that of any one zone' : ''}.`
+  const planes = counted(controlPlanes, 'control plane node')
+  const core = etcd.kind === 'external' ? `${planes}, ${counted(etcd.members, 'etcd host')}` : `${planes} with stacked etcd`
+  const shape = `${core} and ${workers > 0 ? counted(workers, 'worker') : 'no workers'}${zones > 1 ? ` in ${zones} zones` : ''}`
+  if (survives.machines === 0) return `${shape}. The API is down if ${etcd.kind === 'external' ? 'cp-1 or etcd-1' : 'cp-1'} fails.`
+  const hosts = survives.machines === 1 ? 'any one host' : `any ${survives.machines} hosts`
+  return `${shape}. The API survives the loss of ${hosts}${survives.anyZone ? ' or any one zone' : ''}.`
 }
 
 function machineTable({ machines, topology, sizes, requirements: { zones } }: Design): string {
@@ -45,30 +44,30 @@ function machineTable({ machines, topology, sizes, requirements: { zones } }: De
   const size = (role: Role) => sizeText(sizes.find((each) => each.role === role))
   const inZone = (text: string) => (zones > 1 ? [text] : [])
   return table([
-    ['MACHINE', ...inZone('ZONE'), 'RUNS', 'BEGIN WITH'],
+    ['HOST', ...inZone('ZONE'), 'RUNS', 'INITIAL SIZE'],
     ...machines.map(({ names, zone, role }) => [names, ...inZone(zone), runs[role], size(role)]),
   ])
 }
 
 function sizeText({ cpus, memoryGb, ssdGb, pods }: Partial<MachineSize> = {}): string {
   return [
-    ...(cpus === undefined ? [] : [`${cpus} CPUs`, `${memoryGb} GB`]),
-    ...(ssdGb === undefined ? [] : [`SSD of ${ssdGb} GB`]),
-    ...(pods === undefined ? [] : [`room for ${counted(pods, 'pod')}`]),
+    ...(cpus === undefined ? [] : [`${cpus} CPUs`, `${memoryGb} GB RAM`]),
+    ...(ssdGb === undefined ? [] : [`${ssdGb} GB SSD`]),
+    ...(pods === undefined ? [] : [`capacity for ${counted(pods, 'pod')}`]),
   ].join(', ')
 }
 
 function endpointText({ endpoint: { address, host, isPlaceholder, kind }, requirements: { zones } }: Design): string {
-  if (kind === 'virtual-ip') return `The control planes hold ${host} by turns: it must be a free address of their network.`
-  const target = kind === 'machine' ? 'cp-1' : 'a load balancer before the control planes'
-  if (!isPlaceholder) return `${address} must lead to ${target}.`
-  const free = kind === 'machine' || zones > 1 ? '' : ', or a free address of their network that they hold by turns'
-  return `${address} is a placeholder. Give --endpoint: a name of ${target}${free}.`
+  if (kind === 'virtual-ip') return `The control plane nodes share ${host} as a virtual IP. It must be an unused address on their network.`
+  const target = kind === 'machine' ? 'cp-1' : 'a load balancer in front of the control plane nodes'
+  if (!isPlaceholder) return `${address} must point to ${target}.`
+  const free = kind === 'machine' || zones > 1 ? '' : ', or to an unused address on their network to use as a virtual IP'
+  return `${address} is a placeholder. Set --endpoint to the name of ${target}${free}.`
 }
 
 function etcdText({ topology: { etcd } }: Design): string[] {
   if (etcd.kind === 'stacked') return []
-  return ['The addresses of etcd are placeholders. "quorate etcd create" prints how its directories get to their machines.']
+  return ['The etcd addresses are placeholders. "quorate etcd create" explains how to copy its output directories to the hosts.']
 }
 
 /** What only those want to see who build it. */
@@ -76,17 +75,17 @@ function explanation({ networks, ports, losses, requirements, topology }: Design
   const { podCidr, nodeMask, nodesMax, serviceCidr } = networks
   const nodes = requirements.workers + topology.controlPlanes
   return [
-    `Sizes\n${listed([
-      'CPUs and memory are rules of thumb, from what others took for upstream programs. Begin there, then measure.',
+    `Sizing\n${listed([
+      'The CPU and memory sizes are rules of thumb for upstream Kubernetes and etcd. Start with them, then measure.',
       ...etcdNeeds,
     ])}`,
     `Networks\n${listed([
-      `Pods: ${podCidr}, a /${nodeMask} for each node: room for ${counted(nodesMax, 'node')}, ${nodes.toLocaleString('en-US')} are planned.`,
-      `Services: ${serviceCidr}. Neither range may be in use where the machines are: it cannot be changed later.`,
+      `Pods use ${podCidr}, with a /${nodeMask} for each node. That is enough for ${counted(nodesMax, 'node')}, and this design has ${nodes.toLocaleString('en-US')}.`,
+      `Services use ${serviceCidr}. Make sure that your network uses neither range, because you cannot change them later.`,
     ])}`,
-    table([['FROM', 'TO', 'OPEN', 'FOR'], ...ports.map(({ from, to, port, purpose }) => [from, to, port, purpose])]),
-    table([['WAY TO THE API', 'NEEDS', 'HOW'], ...waysToApi.map(({ way, needs, how }) => [way, needs, how])]),
-    table([['LOST', 'THEN', 'DO'], ...losses.map(({ lost, effect, remedy }) => [lost, effect, remedy])]),
+    table([['FROM', 'TO', 'PORTS', 'PURPOSE'], ...ports.map(({ from, to, port, purpose }) => [from, to, port, purpose])]),
+    table([['ENDPOINT OPTION', 'REQUIRES', 'COMMAND'], ...waysToApi.map(({ way, needs, how }) => [way, needs, how])]),
+    table([['IF YOU LOSE', 'EFFECT', 'ACTION'], ...losses.map(({ lost, effect, remedy }) => [lost, effect, remedy])]),
   ]
 }
 
