@@ -33,7 +33,8 @@ export const readinessGate: Check = {
           `${podsText([pod, ...others.map((each) => each.pod)])}: all containers have been ready for ${humanDuration(waitsMs)}`,
           ...(says ? [`${gate}: ${says}`] : []),
         ],
-        remedy: 'Check that the controller that sets this condition is running, and read its log. It is often a load balancer controller.',
+        remedy:
+          'Find the controller that sets this condition, often a load balancer controller. Check that it is running, and read its log.',
       }
     })
   },

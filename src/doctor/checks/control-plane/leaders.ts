@@ -82,6 +82,6 @@ function findingOf({ component, duty, lease, ageMs, candidates, expected, untouc
     remedy:
       candidates.length > 0
         ? sh`Read its log: kubectl logs -n kube-system ${candidates[0]?.metadata.name}`
-        : sh`On the control plane nodes, check its manifest in /etc/kubernetes/manifests and whether it is running: crictl ps -a --name ${component}`,
+        : sh`On the control plane nodes, check its manifest in /etc/kubernetes/manifests. Then check whether it is running: crictl ps -a --name ${component}`,
   }
 }

@@ -90,7 +90,7 @@ async function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]]):
         ),
       ...(isLocked ? [`it also intercepts new pods in its own namespace ${home?.metadata.name}, so its own pods cannot be recreated`] : []),
     ],
-    remedy: sh`Restore the webhook server. If you cannot wait, delete the configuration, which admits these requests unchecked: kubectl delete ${configuration.kind.toLowerCase()} ${configuration.name}`,
+    remedy: sh`Restore the webhook server. If you cannot wait, delete the configuration so that these requests are admitted unchecked: kubectl delete ${configuration.kind.toLowerCase()} ${configuration.name}`,
     ...(isIgnored ? { isRisk: true as const } : {}),
   }
 }
