@@ -1,6 +1,7 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto'
 import { exportJWK, type JWK } from 'jose'
 import { QuorateError, messageOf } from '../../../base/errors.js'
+import { pemBlocks } from '../../../base/pem.js'
 
 /** A public key that verifies service-account tokens. */
 export interface VerificationKey {
@@ -17,11 +18,10 @@ export interface SigningKey extends VerificationKey {
 
 /** Every key in PEM blocks: public keys, certificates, or private keys (whose public half is taken). */
 export function parseVerificationKeys(pem: string): VerificationKey[] {
-  const blocks = pem.match(/-----BEGIN ([A-Z0-9 ]+)-----[\s\S]+?-----END \1-----/g) ?? []
-  const keys = blocks
-    .filter((block) => !block.startsWith('-----BEGIN EC PARAMETERS'))
-    .map((block) => describe(wrap(() => createPublicKey(block))))
-  if (keys.length === 0) throw keyError('there is no PEM block with a public key, a certificate or a private key')
+  const keys = pemBlocks(pem)
+    .filter(({ type }) => type !== 'EC PARAMETERS')
+    .map(({ text }) => describe(wrap(() => createPublicKey(text))))
+  if (keys.length === 0) throw keyError('it contains no PEM-encoded public key, certificate or private key')
   return keys
 }
 
@@ -51,9 +51,9 @@ function wrap(read: () => KeyObject): KeyObject {
 }
 
 function keyError(what: string, cause?: unknown): QuorateError {
-  return new QuorateError('ServiceAccountKeyInvalid', `the service-account key is unusable: ${what}`, {
+  return new QuorateError('ServiceAccountKeyInvalid', `invalid ServiceAccount key: ${what}`, {
     cause,
-    remedy: 'Give a PEM file with an RSA or ECDSA (P-256, P-384, P-521) key.',
+    remedy: 'Specify a PEM file with an RSA or ECDSA (P-256, P-384, P-521) key.',
   })
 }
 
