@@ -13,24 +13,24 @@ export function addDesign(program: Command): void {
   const { workers, zones, survive, etcd } = defaultRequirements
   const command = program
     .command('design')
-    .description('recommend a cluster topology for your requirements and print the commands that create it (changes nothing)')
-    .option('--workers <count>', 'number of worker nodes, or 0 to run pods on the control plane nodes', wholeNumber, workers)
-    .option('--pods <count>', 'total number of pods (default: 30 per node)', wholeNumber)
-    .option('--zones <count>', 'number of failure domains, such as racks, rooms or sites', wholeNumber, zones)
-    .addOption(new Option('--survive <loss>', 'failure that the API and the pods must survive').choices([...survivals]).default(survive))
+    .description('Recommend a cluster topology and print the commands that create it')
+    .option('--workers <count>', 'Number of worker nodes, or 0 to run pods on the control plane nodes', wholeNumber, workers)
+    .option('--pods <count>', 'Total number of pods (default: 30 per node)', wholeNumber)
+    .option('--zones <count>', 'Number of failure domains, such as racks, rooms or sites', wholeNumber, zones)
+    .addOption(new Option('--survive <loss>', 'Failure that the API and the pods must survive').choices([...survivals]).default(survive))
     .addOption(
-      new Option('--etcd <kind>', 'etcd topology: stacked on the control plane nodes, or external on dedicated hosts')
+      new Option('--etcd <kind>', 'Topology of etcd: stacked on the control plane nodes, or external on dedicated hosts')
         .choices([...etcdChoices])
         .default(etcd),
     )
     .option('--endpoint <host:port>', 'DNS name or IP address of the control plane endpoint (default: a placeholder)')
     .option('--pod-cidr <cidr>', 'IP range for pods (default: a private range that fits all nodes)')
     .option('--service-cidr <cidr>', 'IP range for Services (default: a private range outside the pod range)')
-    .option('--explain', 'also print sizing advice, networks, ports, endpoint options and failure scenarios')
+    .option('--explain', 'Also print sizing advice, networks, ports, endpoint options and failure scenarios')
     .addOption(
       new Option(
         '-o, --output <format>',
-        'output format: json for the full design, or config for a file to pass to `quorate init --config`',
+        'Output format: json for the full design, or config for a file to pass to `quorate init --config`',
       ).choices(['json', 'config']),
     )
     .action(({ output, explain, ...requirements }: Flags) => {
@@ -40,10 +40,10 @@ export function addDesign(program: Command): void {
       console.log(designText(design, { explain: explain === true }))
     })
   withExamples(command, [
-    ['quorate design', 'design a cluster of three workers that survives one host failure'],
-    ['quorate design --workers 30 --zones 3 --survive zone', 'design a cluster that survives the loss of one of three sites'],
-    ['quorate design --endpoint 10.0.0.5 --explain', 'use a virtual IP and print all details'],
-    ['quorate design --endpoint 10.0.0.5 -o config > cluster.yaml', 'write a file for `quorate init --config cluster.yaml --upload-certs`'],
+    ['quorate design', 'Design a cluster of three workers that survives one host failure'],
+    ['quorate design --workers 30 --zones 3 --survive zone', 'Design a cluster that survives the loss of one of three sites'],
+    ['quorate design --endpoint 10.0.0.5 --explain', 'Use a virtual IP and print all details'],
+    ['quorate design --endpoint 10.0.0.5 -o config > cluster.yaml', 'Write a file for `quorate init --config cluster.yaml --upload-certs`'],
   ])
 }
 

@@ -38,17 +38,17 @@ interface Flags {
 export function addDoctor(program: Command): void {
   const command = program
     .command('doctor')
-    .description('find the root causes of failures in any Kubernetes cluster (read-only)')
-    .option('--kubeconfig <file>', 'path of the kubeconfig file (default: $KUBECONFIG or ~/.kube/config)')
-    .option('--context <name>', 'kubeconfig context to use (default: the current context)')
+    .description('Find the root causes of failures in any Kubernetes cluster (read-only)')
+    .option('--kubeconfig <file>', 'Path of the kubeconfig file (default: $KUBECONFIG or ~/.kube/config)')
+    .option('--context <name>', 'Kubeconfig context to use (default: the current context)')
     .addOption(
-      new Option('-c, --cluster <name>', 'name of a local cluster to check instead of a kubeconfig context').conflicts([
+      new Option('-c, --cluster <name>', 'Name of a local cluster to check instead of a kubeconfig context').conflicts([
         'kubeconfig',
         'context',
       ]),
     )
-    .option('-n, --namespace <name>', 'namespace to check (default: all namespaces)')
-    .option('--list', 'list the available checks and exit')
+    .option('-n, --namespace <name>', 'Namespace to check (default: all namespaces)')
+    .option('--list', 'List the available checks and exit')
     .addOption(outputOption())
     .action(async (flags: Flags) => {
       if (flags.list) return printChecks(flags)
@@ -64,11 +64,14 @@ export function addDoctor(program: Command): void {
         await patient.client.close()
       }
     })
-  command.addHelpText('after', '\nExit codes: 0 if no failure is found (risks do not count), 1 if a failure is found, 2 for invalid usage.')
+  command.addHelpText(
+    'after',
+    '\nExit codes: 0 if no failure is found (risks do not count), 1 if a failure is\nfound, 2 for invalid usage.',
+  )
   withExamples(command, [
-    ['quorate doctor', 'check the cluster of the current kubectl context'],
-    ['quorate doctor -n shop', 'check one namespace'],
-    ['quorate doctor --context prod -o json', 'check another context and print the result as JSON'],
+    ['quorate doctor', 'Check the cluster of the current kubectl context'],
+    ['quorate doctor -n shop', 'Check one namespace'],
+    ['quorate doctor --context prod -o json', 'Check another context and print the result as JSON'],
   ])
 }
 

@@ -26,17 +26,15 @@ interface StartFlags extends Flags {
 }
 
 export function addDrill(program: Command): void {
-  const drill = program
-    .command('drill')
-    .description('practice troubleshooting: inject a fault into a local cluster, fix it, and check your fix')
+  const drill = program.command('drill').description('Practice troubleshooting on faults injected into a local cluster')
   drill.addHelpText(
     'after',
-    '\nDrills change only local clusters created by `quorate up`, regardless of your kubeconfig. Use a cluster that you can afford to break.',
+    '\nDrills change only local clusters created by `quorate up`, regardless of your\nkubeconfig. Use a cluster that you can afford to break.',
   )
   withExamples(drill, [
-    ['quorate drill start', 'start a random drill that you have not completed'],
-    ['quorate drill hint', 'show the next hint'],
-    ['quorate drill check', 'check whether the fault is fixed'],
+    ['quorate drill start', 'Start a random drill that you have not completed'],
+    ['quorate drill hint', 'Show the next hint'],
+    ['quorate drill check', 'Check whether the fault is fixed'],
   ])
   addListing(drill)
   addStart(drill)
@@ -50,7 +48,7 @@ function subcommand(parent: Command, name: string, description: string, isDefaul
 }
 
 function addListing(parent: Command): void {
-  const list = subcommand(parent, 'list', 'list the available drills (the default subcommand)', true).allowExcessArguments()
+  const list = subcommand(parent, 'list', 'List the available drills (the default subcommand)', true).allowExcessArguments()
   list.action(({ cluster, output }: Flags) => {
     // `quorate drill cart` comes here too.
     if (list.args.length > 0) parent.error(`error: unknown command '${list.args[0]}'`)
@@ -61,17 +59,17 @@ function addListing(parent: Command): void {
     console.log(output === 'json' ? JSON.stringify(rows) : listText(drills, done))
   })
   withExamples(list, [
-    ['quorate drill list', 'list the drills and show which ones you have completed'],
-    ['quorate drill list -c practice -o json', 'print the list for the cluster "practice" as JSON'],
+    ['quorate drill list', 'List the drills and show which ones you have completed'],
+    ['quorate drill list -c practice -o json', 'Print the list for the cluster "practice" as JSON'],
   ])
 }
 
 function addStart(parent: Command): void {
-  const start = subcommand(parent, 'start', 'inject a fault into the cluster and describe its symptom')
+  const start = subcommand(parent, 'start', 'Inject a fault into the cluster and describe its symptom')
     .argument('[drill]', 'ID of the drill (default: a random drill that you have not completed)')
-    .addOption(new Option('--area <area>', 'area to choose the drill from').choices(areas))
-    .addOption(new Option('--level <level>', 'difficulty of the drill, from 1 (easy) to 3 (hard)').choices(['1', '2', '3']))
-    .option('--seed <number>', 'seed that makes the random choice repeatable', wholeNumber)
+    .addOption(new Option('--area <area>', 'Area to choose the drill from').choices(areas))
+    .addOption(new Option('--level <level>', 'Difficulty of the drill, from 1 (easy) to 3 (hard)').choices(['1', '2', '3']))
+    .option('--seed <number>', 'Seed that makes the random choice repeatable', wholeNumber)
     .action(async (id: string | undefined, flags: StartFlags) => {
       await inPlace(flags, async (place, suffix) => {
         const { area, level, seed } = flags
@@ -87,14 +85,14 @@ function addStart(parent: Command): void {
       })
     })
   withExamples(start, [
-    ['quorate drill start', 'start a random drill that you have not completed'],
-    ['quorate drill start cart', 'start the drill "cart"'],
-    ['quorate drill start --area network --level 2', 'start a level 2 networking drill'],
+    ['quorate drill start', 'Start a random drill that you have not completed'],
+    ['quorate drill start cart', 'Start the drill "cart"'],
+    ['quorate drill start --area network --level 2', 'Start a level 2 networking drill'],
   ])
 }
 
 function addHint(parent: Command): void {
-  const command = subcommand(parent, 'hint', 'show the next hint for the running drill').action(({ cluster, output }: Flags) => {
+  const command = subcommand(parent, 'hint', 'Show the next hint for the running drill').action(({ cluster, output }: Flags) => {
     const context = localContext()
     const { paths, state } = openCluster(context, clusterOf(context, cluster))
     const hint = nextHint({ record: new DrillRecord(paths.dir) })
@@ -102,13 +100,13 @@ function addHint(parent: Command): void {
     else console.log(hint ?? `There are no more hints. Run \`${commandOn(state.name, 'drill end')}\` to see the solution.`)
   })
   withExamples(command, [
-    ['quorate drill hint', 'show a hint; run it again for a more specific one'],
-    ['quorate drill hint -c practice', 'show a hint for the drill in the cluster "practice"'],
+    ['quorate drill hint', 'Show a hint; run it again for a more specific one'],
+    ['quorate drill hint -c practice', 'Show a hint for the drill in the cluster "practice"'],
   ])
 }
 
 function addCheck(parent: Command): void {
-  const check = subcommand(parent, 'check', 'check whether the fault is fixed and, if it is, show the solution and clean up').action(
+  const check = subcommand(parent, 'check', 'Check whether the fault is fixed and, if it is, show the solution and clean up').action(
     (flags: Flags) =>
       inPlace(flags, async (place, suffix) => {
         const { drill, faults, tookMs } = await checkDrill(place)
@@ -122,13 +120,13 @@ function addCheck(parent: Command): void {
   )
   check.addHelpText('after', '\nExit codes: 0 if the fault is fixed, 1 if it is not.')
   withExamples(check, [
-    ['quorate drill check', 'check your fix'],
-    ['quorate drill check -o json', 'print the result as JSON'],
+    ['quorate drill check', 'Check your fix'],
+    ['quorate drill check -o json', 'Print the result as JSON'],
   ])
 }
 
 function addEnd(parent: Command): void {
-  const end = subcommand(parent, 'end', 'end the running drill without fixing it, undo its changes and show the solution').action(
+  const end = subcommand(parent, 'end', 'End the running drill without fixing it, undo its changes and show the solution').action(
     (flags: Flags) =>
       inPlace(flags, async (place) => {
         const drill = await endDrill(place)
@@ -137,8 +135,8 @@ function addEnd(parent: Command): void {
       }),
   )
   withExamples(end, [
-    ['quorate drill end', 'end the drill and show the solution'],
-    ['quorate drill end -c practice', 'end the drill in the cluster "practice"'],
+    ['quorate drill end', 'End the drill and show the solution'],
+    ['quorate drill end -c practice', 'End the drill in the cluster "practice"'],
   ])
 }
 
