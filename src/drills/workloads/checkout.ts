@@ -1,12 +1,14 @@
 import type { ResourceQuota } from '../../api/types/core-v1.js'
+import { resources } from '../../client/resources.js'
 import type { Drill } from '../drill.js'
 import { replicasMissing, until } from '../judge.js'
 import { app, create } from '../objects.js'
 
+const quotaName = 'team-checkout'
 const quota: ResourceQuota = {
   apiVersion: 'v1',
   kind: 'ResourceQuota',
-  metadata: { name: 'team-checkout' },
+  metadata: { name: quotaName },
   spec: { hard: { 'requests.cpu': '2' } },
 }
 const container = { resources: { requests: { cpu: '500m' } } }
@@ -38,7 +40,13 @@ export const checkout: Drill = {
     ],
   },
   async inject(bench) {
-    await create(bench, quota, app({ name: leftover, replicas: 4, container }))
+    await create(bench, quota)
+    // Admission does not count pods against a quota that has no status yet.
+    await until(bench, 'activate the ResourceQuota', async () => {
+      const { status } = await bench.client.resource(resources.resourceQuotas).get(bench.namespace, quotaName)
+      return status?.used !== undefined
+    })
+    await create(bench, app({ name: leftover, replicas: 4, container }))
     await until(bench, 'start four pods', async () => (await replicasMissing(bench, leftover, 4)).length === 0)
     await create(bench, app({ name: 'checkout', container }))
   },
