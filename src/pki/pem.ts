@@ -2,8 +2,6 @@
 import { X509Certificate } from 'node:crypto'
 import { pemBlocks } from '../base/pem.js'
 
-export { pemBlocks }
-
 /** Throws a TypeError unless the text has certificates, and no blocks of anything else. */
 export function requireCertificates(pem: string): void {
   const blocks = pemBlocks(pem)

@@ -1,7 +1,7 @@
 /** The command by which another machine joins, and the pin of the authority that it checks (RFC 7469, 2.4: of its public key). */
 import { createHash, X509Certificate } from 'node:crypto'
 import { sh } from '../../base/shell-word.js'
-import { pemBlocks } from '../../pki/pem.js'
+import { pemBlocks } from '../../base/pem.js'
 
 export function authorityHash(caPem: string): string {
   const spki = new X509Certificate(caPem).publicKey.export({ type: 'spki', format: 'der' })

@@ -1,4 +1,4 @@
-import { pemBlocks } from '../../../pki/pem.js'
+import { pemBlocks } from '../../../base/pem.js'
 import { notAfterMsOf } from '../../../pki/signing-requests.js'
 
 /** What is wrong with the authorities (base64 of PEM) that a server's certificate is checked against; undefined: nothing that shows. */
