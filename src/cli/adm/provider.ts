@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
@@ -23,7 +23,7 @@ function installHelp(setting: string): string {
 Installing Quorate on the hosts:
   Each host downloads Node.js, containerd and etcd, and installs Quorate with npm.
   Build a tarball with "make package" and specify it with ${setting}.
-  Otherwise, npm requests ${defaultPackage} from the registry. Quorate is not
+  Otherwise, npm requests quorate by name from the registry. Quorate is not
   published there, so that fails or installs an unrelated package.`
 }
 
@@ -38,7 +38,12 @@ export function addProvider(program: Command): void {
     .option('--network <prefix>', "First three octets of the VMs' private network", prefix, '192.168.56')
     .option('--cpus <count>', 'Number of CPUs for each VM', count, 2)
     .option('--memory <MiB>', 'Memory for each VM, in MiB', count, 2048)
-    .option('--package <spec>', 'Quorate tarball (.tgz) in --dir, or another npm package spec, for each VM to install', defaultPackage)
+    .addOption(
+      new Option('--package <spec>', 'Quorate tarball (.tgz) in --dir, or another npm package spec, for each VM to install').default(
+        defaultPackage,
+        'this version from the npm registry',
+      ),
+    )
     .option('--dir <dir>', 'Directory to write the Vagrantfile and provision.sh to', '.')
     .option('--force', 'Overwrite existing files')
     .addHelpText('after', installHelp('--package'))

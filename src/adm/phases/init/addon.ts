@@ -16,7 +16,7 @@ export const addonPhase: Phase<InitContext> = {
   phases: [
     {
       name: 'coredns',
-      description: 'Install the CoreDNS addon to a Kubernetes cluster',
+      description: 'Install CoreDNS',
       when: ({ cluster }) => cluster.dns.disabled !== true,
       async run(context) {
         const { client, say } = context
@@ -26,7 +26,7 @@ export const addonPhase: Phase<InitContext> = {
     },
     {
       name: 'kube-proxy',
-      description: 'Install the kube-proxy addon to a Kubernetes cluster',
+      description: 'Install kube-proxy',
       when: ({ cluster }) => cluster.proxy.disabled !== true,
       async run(context) {
         const { client, cluster, say, kubeProxy } = context

@@ -14,7 +14,7 @@ export const certsPhase: Phase<InitContext> = {
     ]),
     {
       name: 'sa',
-      description: 'Generate a private key for signing service account tokens along with its public key',
+      description: 'Generate the key pair that signs ServiceAccount tokens',
       async run(context) {
         const outcome = await certificatesOf(context).ensureServiceAccountKey()
         context.say(outcome === 'made' ? '[certs] Generating "sa" key and public key' : '[certs] Using the existing "sa" key')

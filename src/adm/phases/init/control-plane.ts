@@ -21,7 +21,7 @@ export const etcdPhase: Phase<InitContext> = {
 
 export const controlPlanePhase: Phase<InitContext> = {
   name: 'control-plane',
-  description: 'Generate all static Pod manifest files necessary to establish the control plane',
+  description: 'Generate the static Pod manifests of the control plane',
   run: ({ say }) => say(`[control-plane] Using manifest folder "${manifestDirectory}"`),
   phases: controlPlaneComponents.map((component) => ({
     name: component.replace(/^kube-/, ''),

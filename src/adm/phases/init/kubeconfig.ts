@@ -3,16 +3,16 @@ import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, ownerOf } from './context.js'
 
 const descriptions: Readonly<Record<KubeconfigName, string>> = {
-  admin: 'Generate a kubeconfig file for the admin and for Quorate to use',
-  'super-admin': 'Generate a kubeconfig file for the super-admin',
-  kubelet: 'Generate a kubeconfig file for the kubelet to use *only* for cluster bootstrapping purposes',
-  'controller-manager': 'Generate a kubeconfig file for the controller manager to use',
-  scheduler: 'Generate a kubeconfig file for the scheduler to use',
+  admin: 'Generate admin.conf, which administrators and Quorate use',
+  'super-admin': 'Generate super-admin.conf, which bypasses RBAC',
+  kubelet: 'Generate the kubeconfig that the kubelet uses for bootstrapping',
+  'controller-manager': 'Generate the kubeconfig of the controller manager',
+  scheduler: 'Generate the kubeconfig of the scheduler',
 }
 
 export const kubeconfigPhase: Phase<InitContext> = {
   name: 'kubeconfig',
-  description: 'Generate all kubeconfig files necessary to establish the control plane and the admin kubeconfig file',
+  description: 'Generate the kubeconfig files for the control plane and the administrators',
   run: ({ say }) => say(`[kubeconfig] Using kubeconfig folder "${kubeconfigDirectory}"`),
   phases: (Object.keys(descriptions) as KubeconfigName[]).map((name) => ({
     name,

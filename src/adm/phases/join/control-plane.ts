@@ -52,7 +52,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
   phases: [
     {
       name: 'download-certs',
-      description: 'Download certificates shared among control-plane nodes from the kubeadm-certs Secret',
+      description: 'Download the shared certificates from the kubeadm-certs Secret',
       async run(context) {
         const { say, join, files } = context
         const key = join.controlPlane?.certificateKey
