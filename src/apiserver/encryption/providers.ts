@@ -1,7 +1,7 @@
 /** Builds the transformers of an EncryptionConfiguration, and connects to its KMS plugins. */
 import { coversResource, type EncryptionConfiguration, keyBytes, type ProviderConfiguration } from './configuration.js'
 import type { Counter } from '../../base/metrics.js'
-import { GrpcClient } from '../../base/node/grpc-client.js'
+import { GrpcClient } from '../../base/node/grpc/client.js'
 import { aesCbc, aesGcm, keyed, secretbox } from '../../storage/encryption/ciphers.js'
 import { KmsProvider } from '../../storage/encryption/kms.js'
 import { firstOf, identity, type Transformer } from '../../storage/encryption/transformer.js'

@@ -22,10 +22,11 @@ import {
   type Store,
   StoreUnavailableError,
 } from '../store.js'
-import { type ChannelTls, RpcError } from './channel.js'
+import { type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
+import { grpcCode } from '../../base/node/grpc/status.js'
 import { type CallOptions, Endpoints } from './endpoints.js'
 import { afterKey, keyBytes, rangeEnd } from './keys.js'
-import type { Message } from './message.js'
+import type { Message } from '../../base/proto-messages.js'
 import * as rpc from './rpc.js'
 import { UnansweredWrites } from './unanswered-writes.js'
 import { WatchLanes } from './watch-lanes.js'
@@ -220,7 +221,7 @@ class EtcdStore implements Store {
     await this.#call(rpc.methods.put, rpc.putRequest.encode({ key, value: keyBytes('quorate') }), rpc.putResponse, { repeatable: true })
   }
 
-  async #call<F>(path: string, request: Uint8Array, response: Message<F>, options: CallOptions, at = 0) {
+  async #call<Out>(path: string, request: Uint8Array, response: Message<Out>, options: CallOptions, at = 0) {
     if (this.#closed) throw new StoreUnavailableError('the store was closed')
     let bytes: Buffer
     try {
@@ -277,16 +278,16 @@ class EtcdStore implements Store {
 
   #errorOf(error: RpcError, { repeatable }: CallOptions, at: number): Error {
     const { message } = error
-    if (error.code === rpc.code.outOfRange && message.includes('compacted')) return new CompactedError(at)
-    if (error.code === rpc.code.outOfRange && message.includes('future revision')) return new FutureRevisionError(this.#seen)
-    if (error.code === rpc.code.invalidArgument && message.includes('too large')) {
+    if (error.code === grpcCode.outOfRange && message.includes('compacted')) return new CompactedError(at)
+    if (error.code === grpcCode.outOfRange && message.includes('future revision')) return new FutureRevisionError(this.#seen)
+    if (error.code === grpcCode.invalidArgument && message.includes('too large')) {
       return new QuorateError('RequestTooLarge', `the store rejected the object: ${message}`, {
         remedy: "Make the object smaller, or raise etcd's --max-request-bytes.",
         cause: error,
       })
     }
     const refused = /no leader|proposal dropped|too many requests|database space exceeded/.test(message)
-    const isStores = [rpc.code.unavailable, rpc.code.deadlineExceeded, rpc.code.resourceExhausted, rpc.code.internal, rpc.code.cancelled]
+    const isStores = [grpcCode.unavailable, grpcCode.deadlineExceeded, grpcCode.resourceExhausted, grpcCode.internal, grpcCode.cancelled]
     if (isStores.some((each) => each === error.code))
       return new StoreUnavailableError(`etcd is unavailable: ${message}`, {
         unknownOutcome: !repeatable && error.sent && !refused,

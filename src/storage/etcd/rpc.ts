@@ -13,7 +13,7 @@ import {
   repeated,
   repeatedBytes,
   string,
-} from './message.js'
+} from '../../base/proto-messages.js'
 
 export const header = message({ clusterId: id64(1, 'uint64'), memberId: id64(2, 'uint64'), revision: int(3), raftTerm: int(4) })
 
@@ -201,20 +201,4 @@ export const methods = {
   memberAdd: '/etcdserverpb.Cluster/MemberAdd',
   memberPromote: '/etcdserverpb.Cluster/MemberPromote',
   memberRemove: '/etcdserverpb.Cluster/MemberRemove',
-} as const
-
-/** gRPC's status codes that etcd uses. */
-export const code = {
-  ok: 0,
-  cancelled: 1,
-  unknown: 2,
-  invalidArgument: 3,
-  deadlineExceeded: 4,
-  notFound: 5,
-  failedPrecondition: 9,
-  resourceExhausted: 8,
-  outOfRange: 11,
-  unimplemented: 12,
-  internal: 13,
-  unavailable: 14,
 } as const
