@@ -11,6 +11,7 @@ const checks = {
   format: ['node_modules/@biomejs/biome/bin/biome', 'format', '.'],
   layers: ['scripts/layers.mjs'],
   spreads: ['scripts/spreads.mjs'],
+  words: ['scripts/words.mjs'],
 }
 
 export const checkNames = Object.keys(checks)
