@@ -1,6 +1,4 @@
-// Checks the layer rule of docs/ARCHITECTURE.md over every import below src/: a folder imports only from rows above it,
-// the pure layers import no node: module, only apiserver and storage know the store, and no import goes round in a circle.
-// It also keeps the yaml package out of every reader of files.
+// Checks the layer rules of docs/ARCHITECTURE.md for every import in src/, and keeps the yaml package out of code that reads files.
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -8,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 const root = fileURLToPath(new URL('..', import.meta.url))
 const src = join(root, 'src')
 
-/** From the bottom up. A folder may import from itself and from rows above (earlier in this list). */
+/** The layers in order. A folder may import from itself and from earlier rows. */
 const rows = [
   ['base'],
   ['api'],
@@ -43,7 +41,7 @@ const clientOnly = new Set(['controllers', 'scheduler', 'kubelet', 'proxy', 'dns
 /** Other files read and write YAML through api/codec/yaml: the library follows YAML 1.2, where 0400 and `<<` mean something else. */
 const yamlUsers = new Set(['api/codec/yaml/write-yaml.ts', 'client/kubeconfig/edit-text.ts'])
 
-/** The one file that imports from a higher layer: it loads each component by name when the component first runs. */
+/** The one file that imports from a later layer: it loads each component by name when the component first runs. */
 const componentTable = 'node/components/mains.ts'
 
 function* files(dir) {
@@ -55,7 +53,7 @@ function* files(dir) {
 }
 
 const importPattern = /(?:^|\n)\s*(?:import|export)\s+(type\s+)?(?:[^'";]*?\s+from\s+)?['"]([^'"]+)['"]|import\(\s*['"]([^'"]+)['"]\s*\)/g
-const faults = []
+const problems = []
 const graph = new Map()
 
 for (const file of files(src)) {
@@ -69,24 +67,24 @@ for (const file of files(src)) {
     const target = match[2] ?? match[3]
     if (target.startsWith('node:')) {
       if (pure.includes(folder) && !isTest && !shell.some((place) => place.test(from)))
-        faults.push(`${from}: imports ${target}; ${folder}/ is pure (see scripts/layers.mjs for its shell)`)
+        problems.push(`${from}: imports ${target}; ${folder}/ is pure (see scripts/layers.mjs for its shell)`)
       continue
     }
     if (/^yaml(\/|$)/.test(target) && !isTest && !yamlUsers.has(from))
-      faults.push(`${from}: imports the yaml package; use parseYamlFile or writeYaml from api/codec/yaml`)
+      problems.push(`${from}: imports the yaml package; use parseYamlFile or writeYaml from api/codec/yaml`)
     if (!target.startsWith('.')) continue
     const to = relative(src, join(dirname(file), target)).replace(/\.js$/, '.ts')
     if (!typeOnly && !match[3]) edges.push(to)
     const toFolder = to.split('/')[0]
     if (toFolder === folder || isTest) continue
     if (from === componentTable && match[3]) continue
-    if (!rowOf.has(folder)) faults.push(`${from}: the folder ${folder}/ has no row in scripts/layers.mjs`)
-    else if (!rowOf.has(toFolder)) faults.push(`${from}: imports ${to}, whose folder has no row`)
-    else if (rowOf.get(toFolder) >= rowOf.get(folder)) faults.push(`${from}: imports ${to}, which is not in a row above`)
+    if (!rowOf.has(folder)) problems.push(`${from}: the folder ${folder}/ has no layer in scripts/layers.mjs`)
+    else if (!rowOf.has(toFolder)) problems.push(`${from}: imports ${to}, whose folder has no layer`)
+    else if (rowOf.get(toFolder) >= rowOf.get(folder)) problems.push(`${from}: imports ${to}, which is not in an earlier layer`)
     else if (toFolder === 'storage' && !storeUsers.has(folder))
-      faults.push(`${from}: only the API server talks to the store (imports ${to})`)
+      problems.push(`${from}: only the API server talks to the store (imports ${to})`)
     else if (toFolder === 'apiserver' && clientOnly.has(folder))
-      faults.push(`${from}: sees the cluster through client/ alone (imports ${to})`)
+      problems.push(`${from}: must reach the cluster through client/ only (imports ${to})`)
   }
 }
 
@@ -94,7 +92,7 @@ const state = new Map()
 function visit(node, path) {
   if (state.get(node) === 'done') return
   if (state.get(node) === 'open') {
-    faults.push(`import cycle: ${[...path.slice(path.indexOf(node)), node].join(' → ')}`)
+    problems.push(`import cycle: ${[...path.slice(path.indexOf(node)), node].join(' → ')}`)
     return
   }
   state.set(node, 'open')
@@ -103,6 +101,6 @@ function visit(node, path) {
 }
 for (const node of graph.keys()) visit(node, [])
 
-for (const fault of faults) console.error(fault)
-console.log(`layers: ${graph.size} files, ${faults.length} faults`)
-process.exit(faults.length ? 1 : 0)
+for (const fault of problems) console.error(fault)
+console.log(`layers: ${graph.size} files, ${problems.length} problems`)
+process.exit(problems.length ? 1 : 0)

@@ -21,7 +21,7 @@ describe('the installed etcd', () => {
   })
 
   it('that is too old, or no etcd, is refused', () => {
-    expect(() => installedEtcd(platform('etcd'), () => 'etcd Version: 3.3.25\n')).toThrow(/version 3\.3\.25, and 3\.4 or later/)
+    expect(() => installedEtcd(platform('etcd'), () => 'etcd Version: 3.3.25\n')).toThrow(/version 3\.3\.25, but version 3\.4 or later/)
     expect(() => installedEtcd(platform('etcd'), () => 'hello')).toThrow(/unknown version/)
     expect(() =>
       installedEtcd(platform('etcd'), () => {
