@@ -15,7 +15,7 @@ for (const area of readdirSync(source).sort()) {
   // As text, not parsed: large numbers keep their digits.
   const lines = files.map((file) => readFileSync(join(source, area, file), 'utf8').trim())
   const torn = files.find((_, index) => lines[index].includes('\n'))
-  if (torn) throw new Error(`${area}/${torn} is not one line`)
+  if (torn) throw new Error(`${area}/${torn} must contain only one line`)
   writeFileSync(join(target, `${area}.jsonl.gz`), gzipSync(`${lines.join('\n')}\n`, { level: 9 }))
   console.log(`${area}: ${lines.length}`)
 }

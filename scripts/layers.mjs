@@ -67,7 +67,7 @@ for (const file of files(src)) {
     const target = match[2] ?? match[3]
     if (target.startsWith('node:')) {
       if (pure.includes(folder) && !isTest && !shell.some((place) => place.test(from)))
-        problems.push(`${from}: imports ${target}; ${folder}/ is pure (see scripts/layers.mjs for its shell)`)
+        problems.push(`${from}: imports ${target}, but ${folder}/ may use node: modules only in the paths listed in scripts/layers.mjs`)
       continue
     }
     if (/^yaml(\/|$)/.test(target) && !isTest && !yamlUsers.has(from))

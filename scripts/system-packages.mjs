@@ -30,7 +30,7 @@ const wanted = [
     ['newuidmap', 'uidmap'],
     ['slirp4netns', 'slirp4netns'],
   ].map(([program, name]) => ({ program, package: name, for: 'containers without root (up --runtime cri)' })),
-  { program: 'kubectl', package: undefined, for: 'everything that is tested with kubectl' },
+  { program: 'kubectl', package: undefined, for: 'kubectl commands' },
   { program: 'go', package: undefined, for: 'client-go programs' },
 ]
 

@@ -7,7 +7,7 @@ import { resources } from '../client/resources.js'
 const type = 'NetworkUnavailable'
 /** The reason of upstream's route controller, which does the same where a cloud has the routes. */
 const reason = 'RouteCreated'
-const message = 'quorate network created the routes of this node'
+const message = 'The Quorate pod network created the routes for this node'
 
 /** Written only when it does not say so already. */
 export async function setNetworkAvailable(client: Client, clock: Clock, name: string): Promise<void> {

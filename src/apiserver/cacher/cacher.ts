@@ -183,7 +183,9 @@ export class Cacher {
   /** Throws 410 Expired for a revision that the store had before it was restored. Other writes will reuse that revision. */
   assertNotLost(revision: number): void {
     if (revision > this.#revision && revision <= this.#lostUpTo)
-      throw expired(`resource version ${revision} is from before the store was restored to an earlier state (${this.#revision})`)
+      throw expired(
+        `resource version ${revision} is no longer valid because the store was restored to an earlier state (current version: ${this.#revision})`,
+      )
   }
 
   #waitFor(revision: number, timeoutMs: number): Promise<void> {

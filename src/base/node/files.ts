@@ -105,7 +105,7 @@ function unwritable(path: string, error: unknown): QuorateError {
   const isFull = ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')
   return new QuorateError('FileUnwritable', `${path} cannot be written: ${(error as Error).message}`, {
     remedy: isFull
-      ? `The disk is full. Free some space on it. To see which disk it is, run: df -h ${dirname(path)}`
+      ? `The disk is full. Free up space on it. To identify the disk, run: df -h ${dirname(path)}`
       : 'Make the directory writable, or choose another one with QUORATE_HOME or --rootfs.',
     cause: error,
   })

@@ -46,7 +46,7 @@ test.each([
   [text('client-key-data: "SECRET!"'), 'client-key-data: must be base64'],
   [text(`client-certificate-data: ${btoa(pem)}`), 'has a client certificate without a key'],
   [text(`client-certificate-data: ${btoa(pem)}, client-key: ${btoa(pem)}SECRET`), 'client-key: the value looks like inline data'],
-  [text('as-groups: [admins]'), 'need "as"'],
+  [text('as-groups: [admins]'), 'require the "as" field'],
   [text('auth-provider: {name: gcp}'), 'auth-provider "gcp" is not supported'],
   [text('exec: {command: c, apiVersion: v, interactiveMode: Maybe}'), 'interactiveMode must be one of'],
   [text('', 'server: "https://a", proxy-url: "ftp://ada:SECRET@proxy"'), 'cluster "k": proxy-url must be'],
@@ -54,7 +54,7 @@ test.each([
   [text('', 'server: "https://a", insecure-skip-tls-verify: "false"'), 'must be true or false'],
   [text('', 'server: "ftp://ada:SECRET@a"'), 'server must be an https:// or http:// URL'],
   [text('').replace('users: [', 'users: [{name: u, user: {token: SECRET}}, '), 'users has two entries named "u"'],
-  [text('').replace('name: u', 'name: other'), 'context "c": no entry "u" in users'],
+  [text('').replace('name: u', 'name: other'), 'context "c": the users list has no entry named "u"'],
   ['kind: Pod', 'its kind is not Config'],
 ])('error %#: names the file and the next step, and shows no secret', (content, expected) => {
   let error: QuorateError | undefined

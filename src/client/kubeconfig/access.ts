@@ -47,12 +47,16 @@ export function accessOf(config: Config, { context: chosen, resolvePath }: Acces
   const choose = 'List the contexts with "kubectl config get-contexts", and choose one with "kubectl config use-context".'
   if (!name) throw badKubeconfig(files, 'current-context is not set', choose)
   const context = entryNamed(config.contexts, name)
-  if (!context) throw badKubeconfig(files, `no entry ${JSON.stringify(name)} in contexts`, choose)
+  if (!context) throw badKubeconfig(files, `context ${JSON.stringify(name)} does not exist`, choose)
   const required = <T>(list: string, entries: readonly Entry<T>[], wanted = ''): Entry<T> => {
     const entry = entryNamed(entries, wanted)
     if (entry) return entry
     const remedy = 'Add the entry, or add the file that defines it to KUBECONFIG.'
-    throw badKubeconfig(`${files}: context ${JSON.stringify(name)}`, `no entry ${JSON.stringify(wanted)} in ${list}`, remedy)
+    throw badKubeconfig(
+      `${files}: context ${JSON.stringify(name)}`,
+      `the ${list} list has no entry named ${JSON.stringify(wanted)}`,
+      remedy,
+    )
   }
   const within = (kind: string, entry: Entry<unknown>) => new EntryReader(`context ${JSON.stringify(name)}: ${kind}`, entry, resolvePath)
 
@@ -149,7 +153,7 @@ function impersonation(user: User, reader: EntryReader): ClusterAccess['headers'
   }
   if (name) return { 'impersonate-user': utf8(name), ...headers }
   if (Object.keys(headers).length > 0)
-    throw reader.invalid('as-uid, as-groups and as-user-extra need "as"', 'Name the user to impersonate.')
+    throw reader.invalid('as-uid, as-groups and as-user-extra require the "as" field', 'Set "as" to the name of the user to impersonate.')
   return {}
 }
 

@@ -123,7 +123,7 @@ describe('connectKubeconfig', () => {
   it('names the file and the entry that cannot be used', () => {
     const bad = (config: unknown) => () => readKubeconfig(join(folder, write('bad.conf', JSON.stringify(config))), (path) => path)
     expect(bad({})).toThrow(/bad\.conf: current-context is not set/)
-    expect(bad({ 'current-context': 'c' })).toThrow(/no entry "c" in contexts/)
+    expect(bad({ 'current-context': 'c' })).toThrow(/context "c" does not exist/)
     const contexts = [{ name: 'c', context: { cluster: 'k', user: 'u' } }]
     expect(
       bad({ 'current-context': 'c', contexts, clusters: [{ name: 'k', cluster: { server: 'ftp://x' } }], users: [{ name: 'u' }] }),

@@ -40,7 +40,7 @@ export async function changeKubeconfigFile(file: string, clock: Clock, change: (
   while (!tryLock(lock)) {
     if (clock.monotonic() > deadline)
       throw new QuorateError('KubeconfigLocked', `${file} is locked by another program: ${lock} exists`, {
-        remedy: `Remove ${lock} when no kubectl or other program is changing the file.`,
+        remedy: `If neither kubectl nor another program is editing the file, remove ${lock}.`,
       })
     await clock.sleep(lockRetryMs)
   }

@@ -49,7 +49,7 @@ export class EntryReader {
   pem(field: string, data: string | undefined, path: string | undefined): string | undefined {
     const text = data ?? (path === undefined ? undefined : this.read(field, path))
     if (text === undefined || text.includes('-----BEGIN ')) return text
-    throw this.invalid(`${data === undefined ? `the file of ${field}` : `${field}-data`} contains no PEM block`)
+    throw this.invalid(`${data === undefined ? `the ${field} file` : `${field}-data`} contains no PEM block`)
   }
 }
 

@@ -33,7 +33,7 @@ export function oidcCredentials({ name, source, value }: Entry<User>, reader: En
     try {
       accessSync(source, constants.W_OK)
     } catch {
-      throw fail('the oidc id-token has expired, and new tokens could not be saved', `Make ${source} writable.`)
+      throw fail('the oidc id-token has expired, and refreshed tokens cannot be saved to the kubeconfig', `Make ${source} writable.`)
     }
     const caData = config['idp-certificate-authority-data']
     const ca = reader.pem(

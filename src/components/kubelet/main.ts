@@ -228,7 +228,7 @@ async function start(
     const measured = features?.measured
     gates.measure(metrics)
     certificates.measure(metrics)
-    metrics.gauge('kubelet_node_name', 'The name of the node in the label. The value is always 1.', ['node']).set([node.name], 1)
+    metrics.gauge('kubelet_node_name', 'Name of the node, in the "node" label. The value is always 1.', ['node']).set([node.name], 1)
     const served = { kubelet, runtime: mixed, client, deps, measured, certificates, metrics, probes: counted.probes }
     const api = config.port > 0 ? await serveApi(config, served) : undefined
     if (api) servers.push(api)

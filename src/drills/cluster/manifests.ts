@@ -11,7 +11,7 @@ export const manifestOf = ({ machines }: Bench, node: string, component: string)
 /** The text of a manifest, which `restoreManifests` puts back. */
 export function keepManifest(bench: Bench, node: string, component: string): string {
   const text = readTextFileIfPresent(manifestOf(bench, node, component))
-  assert(text !== undefined, `${node} has a manifest of ${component}`)
+  assert(text !== undefined, `${node} must have a ${component} manifest`)
   bench.notes.set(`${node}/${component}`, text)
   return text
 }

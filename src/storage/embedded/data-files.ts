@@ -20,7 +20,7 @@ const target = (dir: string) => sh`-c CLUSTER (for a standalone store: --data-di
 
 /** The next step when data.mdb is lost. */
 export function restoreAdvice(dir: string): string {
-  return `Restore a backup: ${restoreCommand} FILE ${target(dir)}. To start empty instead, delete the cluster or the standalone store's directory.`
+  return `Restore a backup: ${restoreCommand} FILE ${target(dir)}. To start with no data instead, delete the cluster or the standalone store's directory.`
 }
 
 /** The next steps when data.mdb is intact but the log is not. */

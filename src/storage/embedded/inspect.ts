@@ -151,7 +151,7 @@ function changesOf({ entries, torn, lost }: Replay, { dir, logFiles, applied, de
     throw damageError(
       broken
         ? `the write-ahead log ${logFiles[broken.file]} is damaged: the entry at byte ${broken.offset} does not match its checksum, and ${count}`
-        : `the write-ahead log (${logFiles.join(', ')}) lacks entry ${first}, and ${count}: ` +
+        : `the write-ahead log (${logFiles.join(', ')}) is missing entry ${first}, and ${count}: ` +
             `a log file is damaged or truncated${entries.length === 0 ? `, or ${join(dir, dataName)} is damaged or an older copy` : ''}`,
       remedy,
     )
@@ -179,7 +179,7 @@ function missingLog(dir: string, file: string): QuorateError {
 
 function staleLog(dir: string, logFiles: readonly string[]): QuorateError {
   return damageError(
-    `the write-ahead log (${logFiles.join(', ')}) ends before ${join(dir, dataName)} does: a log file is damaged, missing or an older copy`,
+    `the write-ahead log (${logFiles.join(', ')}) is behind ${join(dir, dataName)}: a log file is damaged, missing or an older copy`,
     logAdvice(dir),
   )
 }

@@ -41,7 +41,7 @@ export class KmsProvider implements Transformer {
   readonly #opening = new Map<string, Promise<Pick<Transformer, 'decrypt'>>>()
   #writeKey: WriteKey | undefined
   #answeredMs = 0
-  #failure: string | undefined = 'the plugin has not answered yet'
+  #failure: string | undefined = 'the plugin has not responded yet'
   #cancelPoll: Cancel | undefined
   #isClosed = false
 
@@ -94,7 +94,7 @@ export class KmsProvider implements Transformer {
     const request = writeFields({ 1: seed.sealed, 2: randomUUID(), 3: seed.keyId }, { field: 4, entries: seed.annotations })
     const { values } = readFields(await this.#call('Decrypt', request))
     const secret = values.get(1)
-    if (!secret) throw new Error('the KMS plugin gave no key')
+    if (!secret) throw new Error("the KMS plugin's Decrypt response contains no key")
     return this.#remember(seed, secret)
   }
 
@@ -111,7 +111,8 @@ export class KmsProvider implements Transformer {
       const [version, health, keyId] = [text(1), text(2), text(3)]
       if (health !== 'ok') throw new Error(`got unexpected healthz status: ${health}`)
       if (version !== 'v2' && version !== 'v2beta1') throw new Error(`expected KMS API version v2, got ${JSON.stringify(version)}`)
-      if (keyId === '' || keyId.length > keyIdBytesMax) throw new Error('the plugin names no key, or one with too long a name')
+      if (keyId === '' || keyId.length > keyIdBytesMax)
+        throw new Error(`the KMS plugin's key ID is empty or longer than ${keyIdBytesMax} characters`)
       if (keyId !== this.#writeKey?.keyId) this.#writeKey = await this.#newWriteKey()
       this.#answeredMs = this.#options.clock.monotonic()
       this.#failure = undefined
@@ -127,7 +128,7 @@ export class KmsProvider implements Transformer {
     const { values, annotations } = readFields(await this.#call('Encrypt', writeFields({ 1: secret, 2: randomUUID() })), 3)
     const sealed = values.get(1)
     const keyId = new TextDecoder().decode(values.get(2))
-    if (!sealed || keyId === '') throw new Error('the KMS plugin gave no ciphertext, or no key id')
+    if (!sealed || keyId === '') throw new Error("the KMS plugin's Encrypt response is missing the ciphertext or the key ID")
     const seed = { keyId, sealed, annotations, isSeed: true }
     return { ...seed, cipher: this.#remember(seed, secret) }
   }
