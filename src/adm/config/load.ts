@@ -1,4 +1,4 @@
-/** From a configuration file and flags to what a command works with. Flags and a file do not mix, but for a few (kubeadm's rule). */
+/** Builds a command's configuration from a configuration file and flags. Flags override the file. */
 import { isRecord } from '../../base/record.js'
 import type { FieldError } from '../../api/status.js'
 import { defaultCluster, defaultInit, defaultJoin, defaultReset, type MachineFacts } from './defaults.js'
