@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { loadInit, validateAll } from '../../adm/config/load.js'
 import { yamlDocuments } from '../../adm/output/yaml.js'
 import { type Design, designCluster } from '../../design/design.js'
+import { adviseHosting, purposes } from '../../design/hosting.js'
 import { defaultRequirements, type Requirements } from '../../design/requirements.js'
 import { createProgram } from '../program.js'
 import { designText } from './text.js'
@@ -59,6 +60,21 @@ test('every command that is printed exists, with its flags', () => {
     expect(lines.length).toBeGreaterThan(5)
     expect(lines.map(unknownWord).filter((word) => word !== undefined)).toEqual([])
   }
+})
+
+test('every command in the advice on where to run exists, with its flags and their values', () => {
+  const advice = designs.flatMap((design) => purposes.map((purpose) => adviseHosting(purpose, design)))
+  const texts = advice.flatMap(({ recommendation: { reasons, otherwise }, options }) => [
+    ...reasons,
+    ...otherwise,
+    ...options.flatMap(({ name, strength, drawback }) => [name, strength, drawback]),
+  ])
+  const lines = [...new Set(texts.flatMap((text) => text.match(/quorate [^"]*/g) ?? []))]
+  expect(lines).toEqual(expect.arrayContaining(['quorate provider ssh', 'quorate drill start', 'quorate up --runtime cri']))
+  expect(lines.map(unknownWord).filter((word) => word !== undefined)).toEqual([])
+  const up = program.commands.find((command) => command.name() === 'up')
+  for (const [, flag, value] of lines.join('\n').matchAll(/(--runtime|--etcd) (\S+)/g))
+    expect(up?.options.find(({ long }) => long === flag)?.argChoices).toContain(value)
 })
 
 test('without --explain it is a screen and a half at most', () => {

@@ -1,19 +1,26 @@
-/** `quorate design`: which topology, why that one, and the commands that make it. */
+/** `quorate design`: recommends a topology and where to run it, and prints the commands that create it. */
 import { type Command, Option } from 'commander'
 import { yamlDocuments } from '../../adm/output/yaml.js'
 import { type Design, designCluster } from '../../design/design.js'
+import { adviseHosting, type Purpose, productionWarning, purposes } from '../../design/hosting.js'
 import { defaultRequirements, etcdChoices, type Requirements, survivals } from '../../design/requirements.js'
 import { withExamples } from '../local/cluster-option.js'
 import { wholeNumber } from '../local/values.js'
+import { askPurpose } from './ask-purpose.js'
 import { designText } from './text.js'
 
-type Flags = Requirements & { readonly output?: 'json' | 'config'; readonly explain?: true }
+type Flags = Requirements & { readonly purpose?: Purpose; readonly output?: 'json' | 'config'; readonly explain?: true }
 
 export function addDesign(program: Command): void {
   const { workers, zones, survive, etcd } = defaultRequirements
   const command = program
     .command('design')
     .description('Recommend a cluster topology and print the commands that create it')
+    .addOption(
+      new Option('--purpose <purpose>', 'Purpose of the cluster, to compare local, turnkey and hosted options and recommend one').choices([
+        ...purposes,
+      ]),
+    )
     .option('--workers <count>', 'Number of worker nodes, or 0 to run pods on the control plane nodes', wholeNumber, workers)
     .option('--pods <count>', 'Total number of pods (default: 30 per node)', wholeNumber)
     .option('--zones <count>', 'Number of failure domains, such as racks, rooms or sites', wholeNumber, zones)
@@ -33,22 +40,32 @@ export function addDesign(program: Command): void {
         'Output format: json for the full design, or config for a file to pass to `quorate init --config`',
       ).choices(['json', 'config']),
     )
-    .action(({ output, explain, ...requirements }: Flags) => {
+    .action(async ({ purpose: given, output, explain, ...requirements }: Flags) => {
+      const purpose = shouldAsk(command) ? await askPurpose(process.stdin, (text) => process.stdout.write(text)) : given
       const design = designCluster(requirements)
-      if (output === 'json') return console.log(JSON.stringify(design))
-      if (output === 'config') return printConfiguration(design)
-      console.log(designText(design, { explain: explain === true }))
+      const hosting = purpose && adviseHosting(purpose, design)
+      if (output === 'json') return console.log(JSON.stringify({ ...design, hosting }))
+      if (output === 'config') return printConfiguration(design, purpose)
+      console.log(designText(design, { explain: explain === true, hosting }))
     })
   withExamples(command, [
     ['quorate design', 'Design a cluster of three workers that survives one host failure'],
+    ['quorate design --purpose production', 'Compare Quorate with other products and recommend where to run'],
     ['quorate design --workers 30 --zones 3 --survive zone', 'Design a cluster that survives the loss of one of three sites'],
     ['quorate design --endpoint 10.0.0.5 --explain', 'Use a virtual IP and print all details'],
     ['quorate design --endpoint 10.0.0.5 -o config > cluster.yaml', 'Write a file for `quorate init --config cluster.yaml --upload-certs`'],
   ])
 }
 
+/** Any flag, pipe or redirection can mean a script, which must never wait for input. */
+function shouldAsk(command: Command): boolean {
+  const hasFlag = command.options.some((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
+  return !hasFlag && process.stdin.isTTY && process.stdout.isTTY
+}
+
 /** The file alone goes to standard output. */
-function printConfiguration({ configuration, warnings, topology, endpoint }: Design): void {
+function printConfiguration({ configuration, warnings, topology, endpoint }: Design, purpose: Purpose | undefined): void {
+  if (purpose === 'production') console.error(`warning: ${productionWarning}`)
   for (const warning of warnings) console.error(`warning: ${warning}`)
   if (endpoint.isPlaceholder)
     console.error(`warning: ${endpoint.address} is a placeholder. Specify your control plane endpoint with --endpoint.`)

@@ -1,14 +1,21 @@
 /** A design in words and tables. */
 import type { Design } from '../../design/design.js'
+import type { Hosting } from '../../design/hosting.js'
 import type { Role } from '../../design/placement.js'
 import { etcdNeeds, type MachineSize } from '../../design/sizes.js'
 import { waysToApi } from '../../design/endpoint.js'
 import { counted } from '../../design/words.js'
 import { table } from '../local/output.js'
 
-export function designText(design: Design, { explain = false } = {}): string {
+interface TextOptions {
+  readonly explain?: boolean
+  readonly hosting?: Hosting | undefined
+}
+
+export function designText(design: Design, { explain = false, hosting }: TextOptions = {}): string {
   const { warnings, reasons, alternatives, steps, trial } = design
-  return [
+  const text = [
+    ...(hosting ? hostingText(hosting) : []),
     headline(design),
     ...warnings.map((warning) => `WARNING: ${warning}`),
     machineTable(design),
@@ -23,6 +30,19 @@ export function designText(design: Design, { explain = false } = {}): string {
     ...(explain ? explanation(design) : []),
     `${explain ? '' : 'Add --explain for sizing, networks, ports and failure scenarios. '}Use -o config to get a file for "quorate init", or -o json for scripts.`,
   ].join('\n\n')
+  return hosting ? text : `${text}\nAdd --purpose learning, development or production to compare local, turnkey and hosted options.`
+}
+
+function hostingText({ purpose, recommendation: { id, reasons, otherwise }, options }: Hosting): string[] {
+  return [
+    `Recommended for ${purpose}: ${options.find((option) => option.id === id)?.name}\n${listed(reasons)}`,
+    `When to choose another option\n${listed(otherwise)}`,
+    table([
+      ['WHERE', 'OPTION', 'STRENGTH', 'DRAWBACK'],
+      ...options.map(({ category, name, strength, drawback }) => [category, name, strength, drawback]),
+    ]),
+    'The rest of this output is the design for your own hosts. Its commands install Quorate.',
+  ]
 }
 
 function headline({ topology, requirements: { workers, zones }, survives }: Design): string {

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest'
+import { designCluster } from './design.js'
+import { adviseHosting, type Purpose, productionWarning } from './hosting.js'
+import type { PlatformId } from './platforms.js'
+import { defaultRequirements, type Requirements } from './requirements.js'
+
+const cases: readonly [Purpose, Partial<Requirements>, PlatformId, string][] = [
+  ['learning', {}, 'quorate-up', 'quorate up --control-planes 3 --workers 3 --etcd stacked'],
+  ['learning', { zones: 3 }, 'quorate-up', 'does not create zones'],
+  ['learning', { survive: 'none' }, 'minikube', '--survive none'],
+  ['learning', { survive: 'none', workers: 11 }, 'quorate-up', 'simulated'],
+  ['development', { workers: 10 }, 'kind', 'highly available'],
+  ['development', { workers: 11 }, 'quorate-up', '11 real workers'],
+  ['production', {}, 'managed', 'The provider operates'],
+  ['production', { workers: 2_000, zones: 3, survive: 'zone' }, 'managed', 'regional cluster'],
+  ['production', { endpoint: '10.0.0.5', workers: 10 }, 'k3s', '--endpoint'],
+  ['production', { survive: 'two-machines' }, 'k3s', '--survive two-machines'],
+  ['production', { etcd: 'stacked', workers: 11 }, 'kubeadm', '--etcd stacked'],
+  ['production', { etcd: 'external' }, 'kubeadm', '--etcd external'],
+]
+
+test.each(cases)('%s with %j gets %s', (purpose, given, id, reason) => {
+  const { recommendation } = adviseHosting(purpose, designCluster({ ...defaultRequirements, ...given }))
+  expect(recommendation.id).toBe(id)
+  expect(recommendation.reasons).toContainEqual(expect.stringContaining(reason))
+  expect(recommendation.reasons.includes(productionWarning)).toBe(purpose === 'production')
+})

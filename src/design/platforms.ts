@@ -1,0 +1,103 @@
+/**
+ * The places where a cluster can run. docs/design.md names the source of every statement about another product. Prices and version
+ * numbers are left out, because they go stale.
+ */
+
+export interface Platform {
+  /** A stable name for scripts. */
+  readonly id: string
+  readonly name: string
+  /** local: on your machine. turnkey: a tool installs the cluster, and you operate it. hosted: a cloud provider runs the control plane. */
+  readonly category: 'local' | 'turnkey' | 'hosted'
+  readonly strength: string
+  readonly drawback: string
+}
+
+export const platforms = [
+  {
+    id: 'quorate-up',
+    name: 'quorate up',
+    category: 'local',
+    strength: 'failover, drills, thousands of nodes; no Docker',
+    drawback: 'pods are simulated and serve no traffic',
+  },
+  {
+    id: 'quorate-up-cri',
+    name: 'quorate up --runtime cri',
+    category: 'local',
+    strength: 'real containers without Docker',
+    drawback: 'one real node, Linux only',
+  },
+  {
+    id: 'quorate-up-process',
+    name: 'quorate up --runtime process',
+    category: 'local',
+    strength: 'runs your operator or webhook without an image',
+    drawback: 'one real node, no isolation',
+  },
+  {
+    id: 'kind',
+    name: 'kind',
+    category: 'local',
+    strength: 'certified, multi-node, for development and CI',
+    drawback: 'needs Docker, Podman or nerdctl',
+  },
+  {
+    id: 'minikube',
+    name: 'minikube',
+    category: 'local',
+    strength: 'made for learning and development, has add-ons',
+    drawback: 'needs a container or VM manager',
+  },
+  {
+    id: 'k3s',
+    name: 'k3s',
+    category: 'local',
+    strength: 'one conformant binary, also for production hosts',
+    drawback: 'needs Linux, and you operate it',
+  },
+  {
+    id: 'quorate-vagrant',
+    name: 'quorate provider vagrant',
+    category: 'turnkey',
+    strength: 'VMs for practicing init and join',
+    drawback: 'not certified, not tested on real VMs',
+  },
+  {
+    id: 'quorate-ssh',
+    name: 'quorate provider ssh',
+    category: 'turnkey',
+    strength: 'a lab on your hosts with one command',
+    drawback: 'young, not certified, for trusted users only',
+  },
+  {
+    id: 'kubeadm',
+    name: 'kubeadm',
+    category: 'turnkey',
+    strength: 'upstream Kubernetes on your VMs or hardware',
+    drawback: 'you provide the hosts and add-ons',
+  },
+  {
+    id: 'vmware',
+    name: 'VMware vSphere Kubernetes Service',
+    category: 'turnkey',
+    strength: 'manages the lifecycle of clusters',
+    drawback: 'needs vSphere',
+  },
+  {
+    id: 'openshift',
+    name: 'Red Hat OpenShift',
+    category: 'turnkey',
+    strength: "also installs and updates the hosts' OS",
+    drawback: "the control plane needs Red Hat's OS",
+  },
+  {
+    id: 'managed',
+    name: 'GKE, EKS or AKS',
+    category: 'hosted',
+    strength: 'Google, AWS or Azure runs the control plane',
+    drawback: 'depends on that cloud provider',
+  },
+] as const satisfies readonly Platform[]
+
+export type PlatformId = (typeof platforms)[number]['id']
