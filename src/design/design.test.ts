@@ -76,3 +76,10 @@ test('what is lost with the quorum is told with the command that helps', () => {
   ])
   expect(design().losses.find((loss) => loss.lost === '2 etcd members')?.remedy).toContain('quorate etcd snapshot restore')
 })
+
+test('pod traffic between nodes needs only the VXLAN port, in any number of zones', () => {
+  for (const zones of [1, 3]) {
+    const betweenNodes = design({ zones }).ports.filter(({ from, to }) => from === 'nodes' && to === 'nodes')
+    expect(betweenNodes.map(({ port }) => port)).toEqual(['UDP 8472'])
+  }
+})

@@ -60,7 +60,7 @@ export function designCluster(requirements: Requirements): Design {
     reasons: reasonsFor(topology, requirements, capacity),
     alternatives: alternativesTo(topology, requirements),
     sizes: sizesOf(topology, capacity, workers),
-    ports: openPorts(topology, requirements),
+    ports: openPorts(topology),
     losses: lossesOf(topology, requirements),
     steps: stepsFor({ requirements, topology, endpoint, networks }),
     trial: trialCommand(topology, workers),

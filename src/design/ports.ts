@@ -8,7 +8,7 @@ export interface OpenPort {
   readonly purpose: string
 }
 
-export function openPorts({ etcd }: Topology, { zones }: { zones: number }): OpenPort[] {
+export function openPorts({ etcd }: Topology): OpenPort[] {
   const members = etcd.kind === 'stacked' ? 'control plane nodes' : 'etcd hosts'
   const fromOutside =
     etcd.kind === 'stacked' ? [] : [{ from: 'control plane nodes', to: members, port: 'TCP 2379', purpose: 'etcd client traffic' }]
@@ -17,8 +17,7 @@ export function openPorts({ etcd }: Topology, { zones }: { zones: number }): Ope
     ...fromOutside,
     ...(etcd.members > 1 ? [{ from: members, to: members, port: 'TCP 2379-2380', purpose: 'traffic between etcd members' }] : []),
     { from: 'control plane nodes', to: 'nodes', port: 'TCP 10250', purpose: 'kubelet API (logs, exec, metrics)' },
-    { from: 'nodes', to: 'nodes', port: 'all (pod addresses)', purpose: 'pod traffic within one network' },
-    ...(zones > 1 ? [{ from: 'nodes', to: 'nodes', port: 'UDP 8472', purpose: 'pod traffic between networks (VXLAN)' }] : []),
+    { from: 'nodes', to: 'nodes', port: 'UDP 8472', purpose: 'pod traffic between nodes (VXLAN)' },
     { from: 'application clients', to: 'nodes', port: 'TCP, UDP 30000-32767', purpose: 'NodePort Services' },
     { from: 'Service load balancers', to: 'nodes', port: 'TCP 10256', purpose: 'kube-proxy health checks' },
   ]
