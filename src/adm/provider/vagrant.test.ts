@@ -49,13 +49,16 @@ describe('the machines of Vagrant', () => {
     },
   )
 
-  it('are made ready by a script that a shell can read, from npm or from a file beside it', () => {
-    for (const packageSpec of ['quorate@0.1.0', './quorate-0.1.0.tgz']) {
+  it.each(['quorate@0.1.0', '/vagrant/quorate-0.1.0.tgz', `/vagrant/it's $HOME "a" \\.tgz`])(
+    'install %s with a valid shell script',
+    (packageSpec) => {
       const script = provisionScript({ ...options, packageSpec })
       expect(spawnSync('bash', ['-n'], { input: script, encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' })
-      expect(script).toContain(packageSpec.startsWith('.') ? "'/vagrant/quorate-0.1.0.tgz'" : "'quorate@0.1.0'")
-    }
-  })
+      const [, word] = /^npm install .* -- (.*)$/m.exec(script) ?? []
+      expect(spawnSync('bash', ['-c', `printf '[%s]' ${word}`], { encoding: 'utf8' }).stdout).toBe(`[${packageSpec}]`)
+      expect(script).not.toContain('/tmp')
+    },
+  )
 
   it('become a cluster by the commands that are printed', () => {
     expect(vagrantSteps(options)).toContain(

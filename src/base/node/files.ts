@@ -41,7 +41,7 @@ function makeWithParents(path: string): void {
 }
 
 /** `durable`: on disk, not only in the system's cache, before it returns. */
-export function writeFileWhole(path: string, text: string, options: { mode?: number; durable?: boolean } = {}): void {
+export function writeFileWhole(path: string, text: string | Uint8Array, options: { mode?: number; durable?: boolean } = {}): void {
   makeDirectory(dirname(path))
   const beside = `${path}.${process.pid}.new`
   try {

@@ -1,8 +1,8 @@
 /** `quorate provider`: machines for a cluster, from Vagrant or by ssh. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { type Command, Option } from 'commander'
+import { type Command } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
@@ -10,21 +10,19 @@ import { packageVersion } from '../../api/version.js'
 import { exampleHostsFile, readHostsFile } from '../../adm/provider/ssh/hosts-file.js'
 import { installCluster, removeCluster } from '../../adm/provider/ssh/install.js'
 import { sshRemote } from '../../adm/provider/ssh/remote.js'
+import { isTarballPath, packInstallation, readTarball } from '../../adm/provider/tarball.js'
+import { shippedPackage, specifiedPackage } from '../../adm/provider/vagrant-package.js'
 import { provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
 import { withExamples } from '../local/cluster-option.js'
 import { readText } from './options.js'
 
-const defaultPackage = `quorate@${packageVersion}`
-const tarball = `quorate-${packageVersion}.tgz`
-
-/** Explains how hosts get Quorate. `setting` names the place where the user specifies a tarball. */
+/** Explains how hosts get Quorate. `setting` names the place where the user specifies another package. */
 function installHelp(setting: string): string {
   return `
 Installing Quorate on the hosts:
-  Each host downloads Node.js, containerd and etcd, and installs Quorate with npm.
-  Build a tarball with "make package" and specify it with ${setting}.
-  Otherwise, npm requests quorate by name from the registry. Quorate is not
-  published there, so that fails or installs an unrelated package.`
+  Each host downloads Node.js, containerd and etcd. It then installs the copy of
+  Quorate that you are running, and downloads its dependencies with npm.
+  To install a different build, specify its tarball with ${setting}.`
 }
 
 export function addProvider(program: Command): void {
@@ -38,22 +36,17 @@ export function addProvider(program: Command): void {
     .option('--network <prefix>', "First three octets of the VMs' private network", prefix, '192.168.56')
     .option('--cpus <count>', 'Number of CPUs for each VM', count, 2)
     .option('--memory <MiB>', 'Memory for each VM, in MiB', count, 2048)
-    .addOption(
-      new Option('--package <spec>', 'Quorate tarball (.tgz) in --dir, or another npm package spec, for each VM to install').default(
-        defaultPackage,
-        'this version from the npm registry',
-      ),
+    .option(
+      '--package <spec>',
+      'Quorate tarball (.tgz, relative to --dir) or another npm package spec for each VM to install (default: the running copy of Quorate)',
     )
-    .option('--dir <dir>', 'Directory to write the Vagrantfile and provision.sh to', '.')
+    .option('--dir <dir>', 'Directory to write the Vagrantfile, provision.sh and the Quorate tarball to', '.')
     .option('--force', 'Overwrite existing files')
     .addHelpText('after', installHelp('--package'))
     .action(runVagrant)
   withExamples(vagrant, [
-    [`quorate provider vagrant --package ${tarball}`, 'Define three control plane VMs and two workers that install Quorate from a tarball'],
-    [
-      `quorate provider vagrant --package ${tarball} --control-planes 1 --workers 1 --dir lab`,
-      'Define two VMs in the directory "lab", which contains the tarball',
-    ],
+    ['quorate provider vagrant', 'Define three control plane VMs and two workers'],
+    ['quorate provider vagrant --control-planes 1 --workers 1 --dir lab', 'Define two VMs in the directory "lab"'],
   ])
   const ssh = provider
     .command('ssh')
@@ -78,38 +71,41 @@ interface VagrantFlags {
   readonly network: string
   readonly cpus: number
   readonly memory: number
-  readonly package: string
+  readonly package?: string
   readonly dir: string
   readonly force?: true
 }
 
-function runVagrant({ memory, package: packageSpec, dir, force, ...flags }: VagrantFlags): void {
-  const options: VagrantOptions = { ...flags, memoryMiB: memory, packageSpec, nodeVersion: process.version }
+function runVagrant({ memory, package: specified, dir, force, ...flags }: VagrantFlags): void {
   if (flags.controlPlanes === 0) throw new QuorateError('BadUsage', '--control-planes must be at least 1')
-  const files = { Vagrantfile: vagrantfile(options), 'provision.sh': provisionScript(options) }
+  const { spec, file, warning } = specified
+    ? specifiedPackage(specified, dir)
+    : shippedPackage(`quorate-${packageVersion}.tgz`, packRunningCopy())
+  const options: VagrantOptions = { ...flags, memoryMiB: memory, packageSpec: spec, nodeVersion: process.version }
+  const files = { Vagrantfile: vagrantfile(options), 'provision.sh': provisionScript(options), ...(file && { [file.name]: file.content }) }
   const there = Object.keys(files).filter((name) => existsSync(join(dir, name)))
   if (there.length > 0 && !force)
-    throw new QuorateError('FileExists', `${resolve(dir)} already contains ${there.join(' and ')}`, {
+    throw new QuorateError('FileExists', `${resolve(dir)} already contains ${there.join(', ')}`, {
       remedy: 'Pass --force to overwrite, or choose a different directory with --dir.',
     })
-  for (const [name, text] of Object.entries(files)) writeFileWhole(join(dir, name), text, { mode: 0o644 })
+  for (const [name, content] of Object.entries(files)) writeFileWhole(join(dir, name), content, { mode: 0o644 })
+  if (warning) console.error(`warning: ${warning}`)
   console.log(
-    `Wrote ${Object.keys(files).join(' and ')} to ${resolve(dir)}. To create the cluster, run these commands in that directory:\n\n${vagrantSteps(options)}`,
+    `Wrote ${Object.keys(files).join(', ')} to ${resolve(dir)}. To create the cluster, run these commands in that directory:\n\n${vagrantSteps(options)}`,
   )
 }
 
 async function runSsh(path: string, { example, kubeconfig, reset }: { example?: true; kubeconfig: string; reset?: true }): Promise<void> {
   if (example) return void process.stdout.write(exampleHostsFile)
   const file = readHostsFile(readText(path), path)
+  const specified = !reset && file.package && isTarballPath(file.package) ? readTarball(file.package) : file.package
   const controlDir = mkdtempSync(join(tmpdir(), 'qssh-'))
   const hosts = [...file.controlPlanes, ...file.workers]
   const deps = {
     remotes: new Map(hosts.map((host) => [host.name, sshRemote(host, file.ssh, controlDir)])),
     version: packageVersion,
-    provision: provisionScript({
-      nodeVersion: process.version,
-      packageSpec: file.package?.endsWith('.tgz') ? '/tmp/quorate.tgz' : (file.package ?? defaultPackage),
-    }),
+    hostPackage: () => specified ?? packRunningCopy(),
+    provision: (packageSpec: string) => provisionScript({ nodeVersion: process.version, packageSpec }),
     say: (host: string, line: string) => console.log(`${host.padEnd(Math.max(...hosts.map(({ name }) => name.length)))} ${line}`),
   }
   try {
@@ -119,6 +115,11 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
   } finally {
     rmSync(controlDir, { recursive: true, force: true })
   }
+}
+
+function packRunningCopy(): Uint8Array {
+  // The command is a link to bin/quorate.js in the package.
+  return packInstallation(resolve(realpathSync(process.argv[1] as string), '..', '..'))
 }
 
 function count(text: string): number {

@@ -3,7 +3,6 @@
  * kubeadm has it.
  */
 import { isIP } from 'node:net'
-import { packageVersion } from '../../../api/version.js'
 import { isStringInShape, type Shape, shapeFaults } from '../../../api/codec/config-shape.js'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { parseYamlDocuments } from '../../../api/codec/yaml/yaml-file.js'
@@ -27,7 +26,7 @@ export interface SshSettings {
 
 export interface HostsFile {
   readonly ssh: SshSettings
-  /** What npm installs where this version is not there: a name, or a file of this machine. */
+  /** A tarball on this machine or another npm package spec, which hosts install instead of the running copy of Quorate. */
   readonly package?: string
   readonly controlPlanes: readonly HostEntry[]
   readonly workers: readonly HostEntry[]
@@ -121,8 +120,6 @@ function bad(source: string, faults: readonly string[]): QuorateError {
 export const exampleHostsFile = `apiVersion: ${apiVersion}
 kind: ${kind}
 ssh: { user: root, identityFile: ~/.ssh/id_ed25519 }
-# Quorate tarball to copy to each host and install. Create it with "make package".
-package: quorate-${packageVersion}.tgz
 controlPlanes:
 - { name: cp-1, address: 10.0.0.11 }
 - { name: cp-2, address: 10.0.0.12 }

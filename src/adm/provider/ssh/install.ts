@@ -12,13 +12,15 @@ export interface InstallDeps {
   readonly remotes: ReadonlyMap<string, Remote>
   /** Of this package: machines are to have the same. */
   readonly version: string
-  /** Makes a machine ready; $1 is its address. */
-  readonly provision: string
+  /** Returns a tarball to upload, or an npm package spec. It is called at most once, before any host is changed. */
+  hostPackage(): Uint8Array | string
+  /** Returns the script that prepares a host and installs `packageSpec`. Its $1 is the host's address. */
+  provision(packageSpec: string): string
   say(host: string, line: string): void
 }
 
 interface State {
-  readonly version: string
+  readonly isProvisioned: boolean
   readonly isNode: boolean
   readonly isControlPlane: boolean
 }
@@ -26,6 +28,9 @@ interface State {
 const probe = `quorate version 2>/dev/null || echo none
 test -e /etc/kubernetes/kubelet.conf && echo node || echo none
 test -e /etc/kubernetes/admin.conf && echo control-plane || echo none`
+/** Only root can enter the new directory, so no other user can replace the tarball before npm reads it. */
+const upload = 'dir=$(mktemp -d) && { cat > "$dir/quorate.tgz" && echo "$dir/quorate.tgz" || { rm -rf "$dir"; exit 1; }; }'
+const removeUpload = 'rm -f "$1" && rmdir "$(dirname "$1")"'
 const configPath = '/etc/kubernetes/quorate-init.yaml'
 
 /** Returns the administrator's kubeconfig. Throws QuorateError HostFailed with every machine that could not be done. */
@@ -33,9 +38,13 @@ export async function installCluster(file: HostsFile, deps: InstallDeps): Promis
   const { controlPlanes, workers } = file
   const remote = (name: string) => deps.remotes.get(name) as Remote
   const states = new Map<string, State>()
-  await forAll([...controlPlanes, ...workers], async ({ name }) => {
-    states.set(name, await prepared(remote(name), file, deps))
-  })
+  const hosts = [...controlPlanes, ...workers]
+  await forAll(hosts, async ({ name }) => void states.set(name, await stateOf(remote(name), deps)))
+  const unprovisioned = hosts.filter(({ name }) => !states.get(name)?.isProvisioned)
+  if (unprovisioned.length > 0) {
+    const hostPackage = deps.hostPackage()
+    await forAll(unprovisioned, ({ name }) => provisionHost(remote(name), hostPackage, deps))
+  }
   const first = controlPlanes.find(({ name }) => states.get(name)?.isControlPlane) ?? controlPlanes[0]
   if (!first) throw new QuorateError('BadConfig', 'the hosts file lists no control plane node')
   if (!states.get(first.name)?.isControlPlane) await makeFirst(remote(first.name), file, deps)
@@ -62,20 +71,31 @@ export async function removeCluster({ controlPlanes, workers }: HostsFile, deps:
   for (const host of controlPlanes.toReversed()) await reset(host)
 }
 
-async function prepared(remote: Remote, { package: spec }: HostsFile, deps: InstallDeps): Promise<State> {
-  const { say, version, provision } = deps
-  const { name, address } = remote.host
+async function stateOf(remote: Remote, deps: InstallDeps): Promise<State> {
   const asked = await must(remote, ['sh', '-c', probe], deps, { quiet: true })
   const [found = '', node, controlPlane] = asked.stdout.trim().split('\n')
-  const state = { version: found, isNode: node === 'node', isControlPlane: controlPlane === 'control-plane' }
-  if (found.includes(` ${version} `)) {
-    say(name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
-    return state
+  const state = {
+    isProvisioned: found.includes(` ${deps.version} `),
+    isNode: node === 'node',
+    isControlPlane: controlPlane === 'control-plane',
   }
-  say(name, 'is being provisioned')
-  if (spec?.endsWith('.tgz')) await must(remote, ['sh', '-c', 'cat > /tmp/quorate.tgz'], deps, { input: readFileSync(spec), quiet: true })
-  await must(remote, ['bash', '-s', '--', address], deps, { input: provision })
+  if (state.isProvisioned) deps.say(remote.host.name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
   return state
+}
+
+async function provisionHost(remote: Remote, hostPackage: Uint8Array | string, deps: InstallDeps): Promise<void> {
+  const { name, address } = remote.host
+  deps.say(name, 'is being provisioned')
+  const install = (spec: string) => must(remote, ['bash', '-s', '--', address], deps, { input: deps.provision(spec) })
+  if (typeof hostPackage === 'string') return void (await install(hostPackage))
+  const { stdout } = await must(remote, ['sh', '-c', upload], deps, { input: hostPackage, quiet: true })
+  // A login script can print lines before the path.
+  const path = stdout.trim().split('\n').at(-1) ?? ''
+  try {
+    await install(path)
+  } finally {
+    await remote.run(['sh', '-c', removeUpload, 'remove', path])
+  }
 }
 
 async function makeFirst(remote: Remote, file: HostsFile, deps: InstallDeps): Promise<void> {

@@ -1,4 +1,6 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { shellWord } from '../../../base/shell-word.js'
 import { exampleHostsFile, readHostsFile } from './hosts-file.js'
@@ -37,7 +39,13 @@ function machines(made: Readonly<Record<string, 'node' | 'control-plane'>> = {},
       },
     ]),
   )
-  const deps: InstallDeps = { remotes, version, provision: '', say: () => undefined }
+  const deps: InstallDeps = {
+    remotes,
+    version,
+    hostPackage: () => expect.unreachable('no host needs the package'),
+    provision: () => '',
+    say: () => undefined,
+  }
   return { file, deps, log }
 }
 
@@ -66,6 +74,53 @@ describe('a cluster by ssh', () => {
       code: 'HostFailed',
       message: 'cp-2 (10.0.0.12): "quorate join" failed: it hurts',
     })
+  })
+})
+
+describe('provisioning a host', () => {
+  /** Runs the upload, the given script and the cleanup in a local shell. Returns the script's output, and the error if there is one. */
+  async function provision(hostPackage: Uint8Array | string, script: (word: string) => string) {
+    const { file, deps } = machines()
+    const worker = deps.remotes.get('worker-1') as Remote
+    let output = ''
+    const run: Remote['run'] = async ([program = '', ...args], { input } = {}) => {
+      if (program === 'quorate') return worker.run([program, ...args])
+      if (args[1]?.startsWith('quorate version')) return { code: 0, stdout: 'none\nnone\nnone\n', stderr: '' }
+      const { status, stdout, stderr } = spawnSync(program, args, { input: input ?? '', encoding: 'utf8' })
+      if (program === 'bash') output = stdout
+      return { code: status ?? 1, stdout: `Welcome\n${stdout}`, stderr }
+    }
+    const error = await installCluster(file, {
+      ...deps,
+      remotes: new Map([...deps.remotes, ['worker-1', { host: worker.host, run }]]),
+      hostPackage: () => hostPackage,
+      provision: (spec) => script(shellWord(spec)),
+    }).then(
+      () => undefined,
+      (failure: unknown) => failure,
+    )
+    return { lines: output.trim().split('\n'), error }
+  }
+
+  it('uploads the tarball to a new private directory, and removes it even after a failure', async () => {
+    const paths = new Set<string>()
+    for (const code of [0, 1]) {
+      const { lines, error } = await provision(
+        Buffer.from('content\n'),
+        (word) => `echo ${word}; cat ${word}; ls -ld "$(dirname ${word})"; exit ${code}`,
+      )
+      const [path = '', content, listing] = lines
+      expect(error).toEqual(code === 0 ? undefined : expect.objectContaining({ code: 'HostFailed' }))
+      expect(content).toBe('content')
+      expect(listing).toMatch(/^drwx------/)
+      expect(existsSync(dirname(path))).toBe(false)
+      paths.add(path)
+    }
+    expect(paths.size).toBe(2)
+  })
+
+  it('passes any other package spec to the script', async () => {
+    expect(await provision('@example/quorate@1', (word) => `echo ${word}`)).toEqual({ lines: ['@example/quorate@1'], error: undefined })
   })
 })
 
