@@ -1,12 +1,12 @@
 /** `quorate provider`: machines for a cluster, from Vagrant or by ssh. */
-import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Command } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
 import { packageVersion } from '../../api/version.js'
+import { makeControlDir } from '../../adm/provider/ssh/control-dir.js'
 import { exampleHostsFile, readHostsFile } from '../../adm/provider/ssh/hosts-file.js'
 import { installCluster, removeCluster } from '../../adm/provider/ssh/install.js'
 import { sshRemote } from '../../adm/provider/ssh/remote.js'
@@ -99,7 +99,7 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
   if (example) return void process.stdout.write(exampleHostsFile)
   const file = readHostsFile(readText(path), path)
   const specified = !reset && file.package && isTarballPath(file.package) ? readTarball(file.package) : file.package
-  const controlDir = mkdtempSync(join(tmpdir(), 'qssh-'))
+  const controlDir = makeControlDir()
   const hosts = [...file.controlPlanes, ...file.workers]
   const deps = {
     remotes: new Map(hosts.map((host) => [host.name, sshRemote(host, file.ssh, controlDir)])),
@@ -113,7 +113,7 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
     writeFileWhole(kubeconfig, await installCluster(file, deps))
     console.log(sh`\nThe cluster has ${hosts.length} nodes. To use it, run:\n  export KUBECONFIG=${resolve(kubeconfig)}`)
   } finally {
-    rmSync(controlDir, { recursive: true, force: true })
+    if (controlDir) rmSync(controlDir, { recursive: true, force: true })
   }
 }
 

@@ -16,24 +16,24 @@ export interface Remote {
   run(command: readonly string[], options?: { input?: string | Uint8Array; onLine?(line: string): void }): Promise<RemoteResult>
 }
 
+const defaultUser = 'root'
 const outputLengthMax = 4 * 2 ** 20
 
-/** `controlDir`: where connections are kept open between commands; a short path. */
-export function sshRemote(
-  host: HostEntry,
-  { user = 'root', port = 22, identityFile, options = {} }: SshSettings,
-  controlDir: string,
-): Remote {
+/** Returns the options of ssh. `controlDir` holds the sockets of shared connections. Without it, each command connects again. */
+export function sshFlags(
+  { user = defaultUser, port = 22, identityFile, options = {} }: SshSettings,
+  controlDir: string | undefined,
+): string[] {
   const given = {
     BatchMode: 'yes',
     ConnectTimeout: '10',
     ServerAliveInterval: '15',
-    ControlMaster: 'auto',
-    ControlPath: `${controlDir}/%C`,
-    ControlPersist: '60',
+    ...(controlDir === undefined
+      ? { ControlMaster: 'no', ControlPath: 'none' }
+      : { ControlMaster: 'auto', ControlPath: `${controlDir}/%C`, ControlPersist: '60' }),
     ...options,
   }
-  const flags = [
+  return [
     ...Object.entries(given).flatMap(([name, value]) => ['-o', `${name}=${value}`]),
     '-p',
     String(port),
@@ -41,6 +41,11 @@ export function sshRemote(
     user,
     ...(identityFile ? ['-i', identityFile.replace(/^~(?=\/)/, homedir())] : []),
   ]
+}
+
+export function sshRemote(host: HostEntry, settings: SshSettings, controlDir: string | undefined): Remote {
+  const { user = defaultUser } = settings
+  const flags = sshFlags(settings, controlDir)
   return {
     host,
     run(command, { input, onLine } = {}) {
