@@ -24,6 +24,17 @@ describe('the providers', () => {
     expect(shipped).toBe(quorate(['version']).stdout)
   })
 
+  it('name a box after its URL unless --box is specified', () => {
+    const boxOf = (...flags: string[]) => {
+      expect(quorate(['provider', 'vagrant', '--dir=box', '--force', '--package=example', ...flags]).status).toBe(0)
+      return /box = '(.*)'\n  config.vm.box_url = '(.*)'/.exec(readFileSync(join(dir, 'box/Vagrantfile'), 'utf8'))?.slice(1)
+    }
+    const url = 'https://example.com/a.box'
+    expect(boxOf(`--box-url=${url}`)).toEqual([expect.stringMatching(/^quorate-[0-9a-f]{12}$/), url])
+    expect(boxOf(`--box-url=${url}`, '--box=bento/debian-12')).toEqual(['bento/debian-12', url])
+    expect(quorate(['provider', 'vagrant', '--box-url=']).stderr).toContain('Expected a non-empty value')
+  })
+
   it('write nothing if npm is missing', () => {
     const { status, stderr } = quorate(['provider', 'vagrant', '--dir=no-npm'], withoutPrograms)
     expect(status).not.toBe(0)

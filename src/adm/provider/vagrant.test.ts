@@ -49,6 +49,15 @@ describe('the machines of Vagrant', () => {
     },
   )
 
+  it.skipIf(!existsSync('/usr/bin/ruby'))('use the box name and URL exactly as specified (needs ruby)', () => {
+    const [box, boxUrl] = ["it's #{1 + 1} $& \\", "https://example.com/a'b\\'.box?c=#{d}"]
+    const { stdout, stderr } = spawnSync('ruby', ['-e', reader], { input: vagrantfile({ ...options, box, boxUrl }), encoding: 'utf8' })
+    expect(stderr).toBe('')
+    expect(JSON.parse(stdout)).toContainEqual(['config.vm.box=', box, {}])
+    expect(JSON.parse(stdout)).toContainEqual(['config.vm.box_url=', boxUrl, {}])
+    expect(vagrantfile(options)).not.toContain('box_url')
+  })
+
   it.each(['quorate@0.1.0', '/vagrant/quorate-0.1.0.tgz', `/vagrant/it's $HOME "a" \\.tgz`])(
     'install %s with a valid shell script',
     (packageSpec) => {

@@ -1,10 +1,11 @@
 /** `quorate provider`: machines for a cluster, from Vagrant or by ssh. */
 import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { type Command } from 'commander'
+import { type Command, InvalidArgumentError } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
+import { hasControls } from '../../base/terminal-text.js'
 import { packageVersion } from '../../api/version.js'
 import { makeControlDir } from '../../adm/provider/ssh/control-dir.js'
 import { exampleHostsFile, readHostsFile } from '../../adm/provider/ssh/hosts-file.js'
@@ -12,7 +13,7 @@ import { installCluster, removeCluster } from '../../adm/provider/ssh/install.js
 import { sshRemote } from '../../adm/provider/ssh/remote.js'
 import { isTarballPath, packInstallation, readTarball } from '../../adm/provider/tarball.js'
 import { shippedPackage, specifiedPackage } from '../../adm/provider/vagrant-package.js'
-import { provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
+import { boxNameFor, provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
 import { withExamples } from '../local/cluster-option.js'
 import { readText } from './options.js'
 
@@ -32,7 +33,12 @@ export function addProvider(program: Command): void {
     .description('Generate a Vagrantfile for VMs that are ready for "quorate init" and "quorate join"')
     .option('--control-planes <count>', 'Number of control plane VMs', count, 3)
     .option('--workers <count>', 'Number of worker VMs', count, 2)
-    .option('--box <name>', 'Vagrant box, which must be based on Debian or Ubuntu', 'bento/debian-12')
+    .option('--box <name>', 'Vagrant box, which must be based on Debian or Ubuntu', oneLine, 'bento/debian-12')
+    .option(
+      '--box-url <url>',
+      "URL of a .box file or of box metadata, to use instead of HashiCorp's registry. For metadata, also pass its box name with --box",
+      oneLine,
+    )
     .option('--network <prefix>', "First three octets of the VMs' private network", prefix, '192.168.56')
     .option('--cpus <count>', 'Number of CPUs for each VM', count, 2)
     .option('--memory <MiB>', 'Memory for each VM, in MiB', count, 2048)
@@ -47,6 +53,7 @@ export function addProvider(program: Command): void {
   withExamples(vagrant, [
     ['quorate provider vagrant', 'Define three control plane VMs and two workers'],
     ['quorate provider vagrant --control-planes 1 --workers 1 --dir lab', 'Define two VMs in the directory "lab"'],
+    ['quorate provider vagrant --box-url https://example.com/debian-12.box', 'Download the box from your own server'],
   ])
   const ssh = provider
     .command('ssh')
@@ -68,6 +75,7 @@ interface VagrantFlags {
   readonly controlPlanes: number
   readonly workers: number
   readonly box: string
+  readonly boxUrl?: string
   readonly network: string
   readonly cpus: number
   readonly memory: number
@@ -76,12 +84,13 @@ interface VagrantFlags {
   readonly force?: true
 }
 
-function runVagrant({ memory, package: specified, dir, force, ...flags }: VagrantFlags): void {
+function runVagrant({ memory, package: specified, dir, force, ...flags }: VagrantFlags, command: Command): void {
   if (flags.controlPlanes === 0) throw new QuorateError('BadUsage', '--control-planes must be at least 1')
   const { spec, file, warning } = specified
     ? specifiedPackage(specified, dir)
     : shippedPackage(`quorate-${packageVersion}.tgz`, packRunningCopy())
-  const options: VagrantOptions = { ...flags, memoryMiB: memory, packageSpec: spec, nodeVersion: process.version }
+  const box = flags.boxUrl && command.getOptionValueSource('box') === 'default' ? boxNameFor(flags.boxUrl) : flags.box
+  const options: VagrantOptions = { ...flags, box, memoryMiB: memory, packageSpec: spec, nodeVersion: process.version }
   const files = { Vagrantfile: vagrantfile(options), 'provision.sh': provisionScript(options), ...(file && { [file.name]: file.content }) }
   const there = Object.keys(files).filter((name) => existsSync(join(dir, name)))
   if (there.length > 0 && !force)
@@ -126,6 +135,11 @@ function count(text: string): number {
   const value = Number(text)
   if (!Number.isInteger(value) || value < 0) throw new QuorateError('BadUsage', `${JSON.stringify(text)} is not a non-negative integer`)
   return value
+}
+
+function oneLine(text: string): string {
+  if (text === '' || hasControls(text)) throw new InvalidArgumentError('Expected a non-empty value without control characters.')
+  return text
 }
 
 function prefix(text: string): string {
