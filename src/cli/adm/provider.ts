@@ -1,30 +1,29 @@
 /** `quorate provider`: machines for a cluster, from Vagrant or by ssh. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { type Command, Option } from 'commander'
+import { type Command, InvalidArgumentError } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
+import { hasControls } from '../../base/terminal-text.js'
 import { packageVersion } from '../../api/version.js'
+import { makeControlDir } from '../../adm/provider/ssh/control-dir.js'
 import { exampleHostsFile, readHostsFile } from '../../adm/provider/ssh/hosts-file.js'
 import { installCluster, removeCluster } from '../../adm/provider/ssh/install.js'
 import { sshRemote } from '../../adm/provider/ssh/remote.js'
-import { provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
+import { isTarballPath, packInstallation, readTarball } from '../../adm/provider/tarball.js'
+import { shippedPackage, specifiedPackage } from '../../adm/provider/vagrant-package.js'
+import { boxNameFor, provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
 import { withExamples } from '../local/cluster-option.js'
 import { readText } from './options.js'
 
-const defaultPackage = `quorate@${packageVersion}`
-const tarball = `quorate-${packageVersion}.tgz`
-
-/** Explains how hosts get Quorate. `setting` names the place where the user specifies a tarball. */
+/** Explains how hosts get Quorate. `setting` names the place where the user specifies another package. */
 function installHelp(setting: string): string {
   return `
 Installing Quorate on the hosts:
-  Each host downloads Node.js, containerd and etcd, and installs Quorate with npm.
-  Build a tarball with "make package" and specify it with ${setting}.
-  Otherwise, npm requests quorate by name from the registry. Quorate is not
-  published there, so that fails or installs an unrelated package.`
+  Each host downloads Node.js, containerd and etcd. It then installs the copy of
+  Quorate that you are running, and downloads its dependencies with npm.
+  To install a different build, specify its tarball with ${setting}.`
 }
 
 export function addProvider(program: Command): void {
@@ -34,26 +33,27 @@ export function addProvider(program: Command): void {
     .description('Generate a Vagrantfile for VMs that are ready for "quorate init" and "quorate join"')
     .option('--control-planes <count>', 'Number of control plane VMs', count, 3)
     .option('--workers <count>', 'Number of worker VMs', count, 2)
-    .option('--box <name>', 'Vagrant box, which must be based on Debian or Ubuntu', 'bento/debian-12')
+    .option('--box <name>', 'Vagrant box, which must be based on Debian or Ubuntu', oneLine, 'bento/debian-12')
+    .option(
+      '--box-url <url>',
+      "URL of a .box file or of box metadata, to use instead of HashiCorp's registry. For metadata, also pass its box name with --box",
+      oneLine,
+    )
     .option('--network <prefix>', "First three octets of the VMs' private network", prefix, '192.168.56')
     .option('--cpus <count>', 'Number of CPUs for each VM', count, 2)
     .option('--memory <MiB>', 'Memory for each VM, in MiB', count, 2048)
-    .addOption(
-      new Option('--package <spec>', 'Quorate tarball (.tgz) in --dir, or another npm package spec, for each VM to install').default(
-        defaultPackage,
-        'this version from the npm registry',
-      ),
+    .option(
+      '--package <spec>',
+      'Quorate tarball (.tgz, relative to --dir) or another npm package spec for each VM to install (default: the running copy of Quorate)',
     )
-    .option('--dir <dir>', 'Directory to write the Vagrantfile and provision.sh to', '.')
+    .option('--dir <dir>', 'Directory to write the Vagrantfile, provision.sh and the Quorate tarball to', '.')
     .option('--force', 'Overwrite existing files')
     .addHelpText('after', installHelp('--package'))
     .action(runVagrant)
   withExamples(vagrant, [
-    [`quorate provider vagrant --package ${tarball}`, 'Define three control plane VMs and two workers that install Quorate from a tarball'],
-    [
-      `quorate provider vagrant --package ${tarball} --control-planes 1 --workers 1 --dir lab`,
-      'Define two VMs in the directory "lab", which contains the tarball',
-    ],
+    ['quorate provider vagrant', 'Define three control plane VMs and two workers'],
+    ['quorate provider vagrant --control-planes 1 --workers 1 --dir lab', 'Define two VMs in the directory "lab"'],
+    ['quorate provider vagrant --box-url https://example.com/debian-12.box', 'Download the box from your own server'],
   ])
   const ssh = provider
     .command('ssh')
@@ -75,41 +75,46 @@ interface VagrantFlags {
   readonly controlPlanes: number
   readonly workers: number
   readonly box: string
+  readonly boxUrl?: string
   readonly network: string
   readonly cpus: number
   readonly memory: number
-  readonly package: string
+  readonly package?: string
   readonly dir: string
   readonly force?: true
 }
 
-function runVagrant({ memory, package: packageSpec, dir, force, ...flags }: VagrantFlags): void {
-  const options: VagrantOptions = { ...flags, memoryMiB: memory, packageSpec, nodeVersion: process.version }
+function runVagrant({ memory, package: specified, dir, force, ...flags }: VagrantFlags, command: Command): void {
   if (flags.controlPlanes === 0) throw new QuorateError('BadUsage', '--control-planes must be at least 1')
-  const files = { Vagrantfile: vagrantfile(options), 'provision.sh': provisionScript(options) }
+  const { spec, file, warning } = specified
+    ? specifiedPackage(specified, dir)
+    : shippedPackage(`quorate-${packageVersion}.tgz`, packRunningCopy())
+  const box = flags.boxUrl && command.getOptionValueSource('box') === 'default' ? boxNameFor(flags.boxUrl) : flags.box
+  const options: VagrantOptions = { ...flags, box, memoryMiB: memory, packageSpec: spec, nodeVersion: process.version }
+  const files = { Vagrantfile: vagrantfile(options), 'provision.sh': provisionScript(options), ...(file && { [file.name]: file.content }) }
   const there = Object.keys(files).filter((name) => existsSync(join(dir, name)))
   if (there.length > 0 && !force)
-    throw new QuorateError('FileExists', `${resolve(dir)} already contains ${there.join(' and ')}`, {
+    throw new QuorateError('FileExists', `${resolve(dir)} already contains ${there.join(', ')}`, {
       remedy: 'Pass --force to overwrite, or choose a different directory with --dir.',
     })
-  for (const [name, text] of Object.entries(files)) writeFileWhole(join(dir, name), text, { mode: 0o644 })
+  for (const [name, content] of Object.entries(files)) writeFileWhole(join(dir, name), content, { mode: 0o644 })
+  if (warning) console.error(`warning: ${warning}`)
   console.log(
-    `Wrote ${Object.keys(files).join(' and ')} to ${resolve(dir)}. To create the cluster, run these commands in that directory:\n\n${vagrantSteps(options)}`,
+    `Wrote ${Object.keys(files).join(', ')} to ${resolve(dir)}. To create the cluster, run these commands in that directory:\n\n${vagrantSteps(options)}`,
   )
 }
 
 async function runSsh(path: string, { example, kubeconfig, reset }: { example?: true; kubeconfig: string; reset?: true }): Promise<void> {
   if (example) return void process.stdout.write(exampleHostsFile)
   const file = readHostsFile(readText(path), path)
-  const controlDir = mkdtempSync(join(tmpdir(), 'qssh-'))
+  const specified = !reset && file.package && isTarballPath(file.package) ? readTarball(file.package) : file.package
+  const controlDir = makeControlDir()
   const hosts = [...file.controlPlanes, ...file.workers]
   const deps = {
     remotes: new Map(hosts.map((host) => [host.name, sshRemote(host, file.ssh, controlDir)])),
     version: packageVersion,
-    provision: provisionScript({
-      nodeVersion: process.version,
-      packageSpec: file.package?.endsWith('.tgz') ? '/tmp/quorate.tgz' : (file.package ?? defaultPackage),
-    }),
+    hostPackage: () => specified ?? packRunningCopy(),
+    provision: (packageSpec: string) => provisionScript({ nodeVersion: process.version, packageSpec }),
     say: (host: string, line: string) => console.log(`${host.padEnd(Math.max(...hosts.map(({ name }) => name.length)))} ${line}`),
   }
   try {
@@ -117,14 +122,24 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
     writeFileWhole(kubeconfig, await installCluster(file, deps))
     console.log(sh`\nThe cluster has ${hosts.length} nodes. To use it, run:\n  export KUBECONFIG=${resolve(kubeconfig)}`)
   } finally {
-    rmSync(controlDir, { recursive: true, force: true })
+    if (controlDir) rmSync(controlDir, { recursive: true, force: true })
   }
+}
+
+function packRunningCopy(): Uint8Array {
+  // The command is a link to bin/quorate.js in the package.
+  return packInstallation(resolve(realpathSync(process.argv[1] as string), '..', '..'))
 }
 
 function count(text: string): number {
   const value = Number(text)
   if (!Number.isInteger(value) || value < 0) throw new QuorateError('BadUsage', `${JSON.stringify(text)} is not a non-negative integer`)
   return value
+}
+
+function oneLine(text: string): string {
+  if (text === '' || hasControls(text)) throw new InvalidArgumentError('Expected a non-empty value without control characters.')
+  return text
 }
 
 function prefix(text: string): string {
