@@ -6,7 +6,6 @@ import { adviseHosting, type Purpose, productionWarning, purposes } from '../../
 import { defaultRequirements, etcdChoices, type Requirements, survivals } from '../../design/requirements.js'
 import { withExamples } from '../local/cluster-option.js'
 import { wholeNumber } from '../local/values.js'
-import { askPurpose } from './ask-purpose.js'
 import { designText } from './text.js'
 
 type Flags = Requirements & { readonly purpose?: Purpose; readonly output?: 'json' | 'config'; readonly explain?: true }
@@ -40,8 +39,7 @@ export function addDesign(program: Command): void {
         'Output format: json for the full design, or config for a file to pass to `quorate init --config`',
       ).choices(['json', 'config']),
     )
-    .action(async ({ purpose: given, output, explain, ...requirements }: Flags) => {
-      const purpose = shouldAsk(command) ? await askPurpose(process.stdin, (text) => process.stdout.write(text)) : given
+    .action(({ purpose, output, explain, ...requirements }: Flags) => {
       const design = designCluster(requirements)
       const hosting = purpose && adviseHosting(purpose, design)
       if (output === 'json') return console.log(JSON.stringify({ ...design, hosting }))
@@ -55,12 +53,6 @@ export function addDesign(program: Command): void {
     ['quorate design --endpoint 10.0.0.5 --explain', 'Use a virtual IP and print all details'],
     ['quorate design --endpoint 10.0.0.5 -o config > cluster.yaml', 'Write a file for `quorate init --config cluster.yaml --upload-certs`'],
   ])
-}
-
-/** Any flag, pipe or redirection can mean a script, which must never wait for input. */
-function shouldAsk(command: Command): boolean {
-  const hasFlag = command.options.some((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
-  return !hasFlag && process.stdin.isTTY && process.stdout.isTTY
 }
 
 /** The file alone goes to standard output. */
