@@ -3,6 +3,7 @@ import { chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { makeImage } from '../../src/local/container-host/image-archive.js'
 import { command, type TestCluster, type TestUser, upClusterAs } from '../cluster.js'
 import { hierarchies } from '../hosts/cgroups.js'
 import { missingForHosts } from '../hosts/hosts.js'
@@ -76,6 +77,14 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       writeFileSync(file, 'from outside')
       await cluster.kubectl('cp', file, 'web:/tmp/file')
       expect(await cluster.kubectl('exec', 'web', '--', 'cat', '/tmp/file')).toBe('from outside')
+    })
+
+    it('fails to load an archive from which nothing is imported', async () => {
+      const archive = join(cluster.home, 'unnamed.tar')
+      writeFileSync(archive, makeImage('', { files: [{ path: 'file', content: 'text' }] }))
+      const { code, stdout, stderr } = await cluster.tryQuorate('load', archive)
+      expect({ code, stdout }).toEqual({ code: 1, stdout: '' })
+      expect(stderr).toContain('the archive contains no named image')
     })
 
     it('reaches Services by their names', async () => {

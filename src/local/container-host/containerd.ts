@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { importImages } from './ctr.js'
 import { hasPauseImage, pauseImage, pauseName } from './pause-image.js'
+import { runcWrapper } from './runc-wrapper.js'
 
 export interface ContainerdOptions {
   readonly socket: string
@@ -27,12 +29,14 @@ export interface Containerd {
 const restartMs = 1_000
 const patienceMs = 60_000
 const pollMs = 50
+const wrapperFile = '/etc/containerd/runc-without-cgroups'
 
 /** Resolves once it answers and can make sandboxes. */
 export async function startContainerd(options: ContainerdOptions): Promise<Containerd> {
   const { clock, logger, proxy, socket } = options
   const file = '/etc/containerd/config.toml'
   mkdirSync('/etc/containerd', { recursive: true })
+  if (!options.cgroups) writeFileSync(wrapperFile, runcWrapper(process.execPath), { mode: 0o700 })
   writeFileSync(file, containerdConfig(options, { overlay: await canOverlay(), ownScore: canLowerScores() }))
   let stopped = false
   let child: ReturnType<typeof spawn> | undefined
@@ -68,19 +72,8 @@ async function importPause(socket: string, clock: Clock): Promise<void> {
     await clock.sleep(pollMs)
   }
   if (!hasPauseImage) return
-  await ctr(socket, ['images', 'import', '-'], pauseImage())
-}
-
-/** containerd's own client, in the kubelet's namespace. */
-function ctr(socket: string, args: readonly string[], input: Uint8Array): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = spawn('ctr', ['--address', socket, '--namespace', 'k8s.io', ...args], { stdio: ['pipe', 'ignore', 'pipe'] })
-    let words = ''
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (words += text))
-    child.once('error', reject)
-    child.once('close', (code) => (code === 0 ? resolve() : reject(new Error(`ctr ${args.join(' ')} failed: ${words.trim()}`))))
-    child.stdin.on('error', () => undefined)
-    child.stdin.end(input)
+  await importImages(socket, pauseImage()).catch((error: unknown) => {
+    throw new Error(`cannot import the pause image: ${messageOf(error)}`)
   })
 }
 
@@ -94,6 +87,10 @@ export function containerdConfig(
   { overlay, ownScore }: Abilities,
 ): string {
   const unused = ['btrfs', 'zfs', 'aufs', 'devmapper'].map((name) => `"io.containerd.snapshotter.v1.${name}"`)
+  const wrapped = `[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
+  runtime_type = "io.containerd.runc.v2"
+  options = { BinaryName = "${wrapperFile}" }
+`
   return `version = 2
 disabled_plugins = [${unused.join(', ')}]
 [grpc]
@@ -108,7 +105,7 @@ disabled_plugins = [${unused.join(', ')}]
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = ${JSON.stringify(cniDir)}
     conf_dir = "/etc/cni/net.d"
-`
+${cgroups ? '' : wrapped}`
 }
 
 /** CAP_SYS_RESOURCE of the machine itself: without it no process may be made less likely to be killed than its parent. */

@@ -1,0 +1,47 @@
+/** Imports image archives with `ctr`, containerd's own client, in a way that behaves the same in containerd 1.6, 1.7 and 2.x. */
+import { spawn } from 'node:child_process'
+import { basename, dirname } from 'node:path'
+import { programPath } from '../container-needs.js'
+
+/** The archive: the absolute path of a file, "-" for this process's standard input, or the content itself. */
+export type Archive = string | Uint8Array
+
+/** Returns the names of the imported images, which are none if the archive names none. Rejects with the error that ctr printed. */
+export async function importImages(socket: string, archive: Archive): Promise<string[]> {
+  const flags = importFlags(await ctr(socket, ['images', 'import', '--help']))
+  return importedNames(await ctr(socket, ['images', 'import', ...flags, typeof archive === 'string' ? archive : '-'], archive))
+}
+
+/**
+ * By default, ctr 2 imports through the transfer service and prints only a progress display, which shortens names.
+ * `--local` selects the import that ctr 1.6 always uses, but ctr 1.6 rejects the flag.
+ */
+export function importFlags(help: string): string[] {
+  return /^\s*--local\b/m.test(help) ? ['--local'] : []
+}
+
+/** A local import prints one such line for every name in the archive, even if the node already has the image. */
+export function importedNames(output: string): string[] {
+  return [...new Set([...output.matchAll(/^unpacking (\S+) \(/gm)].map(([, name = '']) => name))]
+}
+
+function ctr(socket: string, args: readonly string[], archive?: Archive): Promise<string> {
+  // ctr 1.7 and later need an absolute address, and the socket's real path can exceed the 107 bytes that an address holds.
+  const address = `/proc/self/cwd/${basename(socket)}`
+  return new Promise((resolve, reject) => {
+    const child = spawn('ctr', ['--address', address, '--namespace', 'k8s.io', ...args], {
+      cwd: dirname(socket),
+      env: { ...process.env, PATH: programPath(process.env.PATH) },
+      stdio: [archive === '-' ? 'inherit' : 'pipe', 'pipe', 'pipe'],
+    })
+    let [stdout, stderr] = ['', '']
+    child.stdout?.setEncoding('utf8').on('data', (text: string) => (stdout += text))
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text))
+    child.once('error', reject)
+    child.once('close', (code, signal) =>
+      code === 0 ? resolve(stdout) : reject(new Error(stderr.trim() || `ctr exited with ${signal ?? `code ${code}`}`)),
+    )
+    // If ctr exits before it has read everything, its own error says why.
+    child.stdin?.on('error', () => undefined).end(typeof archive === 'string' ? undefined : archive)
+  })
+}
