@@ -110,16 +110,34 @@ export function realNodeObjects(state: ClusterState): KubeObject[] {
   ].map((object) => onNode(object as KubeObject, state.realNode?.name ?? ''))
 }
 
+/**
+ * The node's programs already see the machine's /lib/modules, if it has one. If it has none, mounting the volume would create the
+ * directory on the machine, which fails without root.
+ */
+function withoutKernelModules(pod: PodSpec): PodSpec {
+  const modules = pod.volumes?.find(({ hostPath }) => hostPath?.path === '/lib/modules')
+  if (!modules) return pod
+  return {
+    ...pod,
+    volumes: pod.volumes?.filter((volume) => volume !== modules) ?? [],
+    containers: pod.containers.map((container) => ({
+      ...container,
+      volumeMounts: container.volumeMounts?.filter((mount) => mount.name !== modules.name) ?? [],
+    })),
+  }
+}
+
 function onNode(object: KubeObject, node: string): KubeObject {
   const { spec } = object as KubeObject & { spec?: { template?: { spec?: PodSpec } } }
   if (!spec?.template?.spec) return object
   const { template } = spec
-  const nodeSelector = { ...template.spec?.nodeSelector, 'kubernetes.io/hostname': node }
+  const pod = withoutKernelModules(spec.template.spec)
+  const nodeSelector = { ...pod.nodeSelector, 'kubernetes.io/hostname': node }
   // Whoever has just made the cluster waits for its first names.
-  const containers = template.spec?.containers.map((container) =>
+  const containers = pod.containers.map((container) =>
     container.readinessProbe ? { ...container, readinessProbe: { ...container.readinessProbe, periodSeconds: 1 } } : container,
   )
-  return { ...object, spec: { ...spec, template: { ...template, spec: { ...template.spec, nodeSelector, containers } } } } as KubeObject
+  return { ...object, spec: { ...spec, template: { ...template, spec: { ...pod, nodeSelector, containers } } } } as KubeObject
 }
 
 /** What of a node that does not run any more the removal of the cluster's directory would not remove. */
