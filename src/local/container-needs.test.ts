@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { type ContainerMachine, checkContainerNeeds, missingNeeds } from './container-needs.js'
 
+const bridgeSetting = '/proc/sys/net/bridge/bridge-nf-call-iptables'
 const whole: ContainerMachine = {
   os: 'linux',
   isRoot: false,
   user: { name: 'me', id: 1000 },
   hasCniPlugins: true,
   hasProgram: () => true,
-  read: (path) => (path.startsWith('/etc/sub') ? 'me:100000:65536\n' : undefined),
+  read: (path) => (path.startsWith('/etc/sub') ? 'me:100000:65536\n' : path === bridgeSetting ? '0\n' : undefined),
   canMakeNamespaces: () => true,
 }
 
@@ -29,6 +30,7 @@ describe('what a machine needs for containers', () => {
       'sudo apt-get install runc uidmap containernetworking-plugins',
       'sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 me',
       'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0',
+      'sudo modprobe br_netfilter',
     ])
     expect(() => checkContainerNeeds(bare)).toThrow(
       /not installed: runc, newuidmap, newgidmap, the CNI plugins\n.*\/etc\/subuid and \/etc\/subgid/,

@@ -70,6 +70,12 @@ function rootlessNeeds(machine: ContainerMachine): Need[] {
   }
   if (!machine.canMakeNamespaces())
     needs.push({ cause: 'unprivileged users cannot create user namespaces', remedy: namespaceRemedy(machine) })
+  // The pod network loads this module itself, but only root can.
+  if (machine.read('/proc/sys/net/bridge/bridge-nf-call-iptables') === undefined)
+    needs.push({
+      cause: 'the br_netfilter kernel module is not loaded, so Services, DNS and NetworkPolicies would not work between pods',
+      remedy: 'sudo modprobe br_netfilter',
+    })
   return needs
 }
 
