@@ -50,6 +50,14 @@ it('a machine takes its directory in once, and its member is told of the others'
   expect(() => installMember('/out', { files, version })).toThrow(/is not an etcd member directory/)
 })
 
+it("a member is installed next to the data of the distribution's etcd package", async () => {
+  const files = nodeFiles(root)
+  await createExternalCluster(members, { files, directory: '/out', nowMs })
+  files.write('/var/lib/etcd/default/member/wal/0.wal', 'packaged')
+  expect(installMember('/out/etcd-2', { files, version })).toEqual({ name: 'etcd-2', renewed: false })
+  expect(files.read('/var/lib/etcd/default/member/wal/0.wal')).toBe('packaged')
+})
+
 it('a member that is there gets new certificates of the same authority, and stays who it is', async () => {
   const files = nodeFiles(root)
   await createExternalCluster(members, { files, directory: '/out', nowMs })

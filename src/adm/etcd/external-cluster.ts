@@ -16,6 +16,7 @@ import { kubeadmApiVersion } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { peerUrlOf } from '../manifests/manifests.js'
 import { serviceFlagsText } from '../service/machine-service.js'
+import { clusterDataIn } from './data-directory.js'
 import { etcdSpec } from './etcd-service.js'
 import { memberServicePath, ownMember } from './own-member.js'
 
@@ -115,7 +116,7 @@ export function installMember(directory: string, { files, version }: { files: No
     })
   const member = parseYamlFile(text, join(directory, memberFile), { isVerbatim: () => true })
   const { name, address, initialCluster } = member as unknown as MemberDocument
-  const hasData = files.list(dataDir).length > 0
+  const hasData = clusterDataIn(files, dataDir).length > 0
   const renewed = hasData && ownMember(files)?.flag('name') === name
   if (hasData && !renewed)
     throw new QuorateError('DataPresent', `${dataDir} is not empty`, {

@@ -11,6 +11,7 @@ import { manifestDirectory } from '../../manifests/manifests.js'
 import { socketPath } from '../../machine/cri-socket.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 import type { Clock } from '../../../base/clock.js'
+import { clusterDataIn, packagedDataPath } from '../../etcd/data-directory.js'
 import { memberService } from '../../etcd/etcd-service.js'
 import { leaveMembers } from '../../etcd/membership.js'
 import { memberServicePath, ownMember } from '../../etcd/own-member.js'
@@ -106,6 +107,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       [
         'remove the kubelet service, all pods, and the nftables rules, routes, network interfaces and mounts of this node',
         `[dryrun] Would empty ${[manifestDirectory, reset.certificatesDir, ...stateDirectories, etcdDataDir(files) ?? []].flat().join(', ')}`,
+        ...(etcdDataDir(files) !== packagedDataPath && files.exists(packagedDataPath) ? [`[dryrun] Would keep ${packagedDataPath}`] : []),
         `[dryrun] Would remove ${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(', ')} and ${stateDirectory}`,
       ].join('\n'),
     async run(context) {
@@ -123,10 +125,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       for (const directory of [manifestDirectory, reset.certificatesDir, ...stateDirectories]) files.empty(directory)
       say(`[reset] Deleting files: [${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(' ')}]`)
       for (const name of kubeconfigs) files.remove(`/etc/kubernetes/${name}.conf`)
-      if (dataDir !== undefined && files.list(dataDir).length > 0) {
-        say(`[reset] Deleting the etcd data in ${dataDir}`)
-        files.empty(dataDir)
-      }
+      if (dataDir !== undefined) deleteEtcdData(context, dataDir)
       files.remove(stateDirectory)
       files.remove(networkState)
       removePodGroups(files)
@@ -149,6 +148,13 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
 /** Of the member of this machine; undefined when it has none. */
 function etcdDataDir(files: NodeFiles): string | undefined {
   return ownMember(files)?.flag('data-dir') ?? (files.exists(etcdDirectory) ? etcdDirectory : undefined)
+}
+
+export function deleteEtcdData({ files, say }: Pick<ResetContext, 'files' | 'say'>, dataDir: string): void {
+  const paths = clusterDataIn(files, dataDir)
+  if (paths.length > 0) say(`[reset] Deleting the etcd data in ${dataDir}`)
+  for (const path of paths) files.remove(path)
+  if (files.exists(packagedDataPath)) say(`[reset] Keeping ${packagedDataPath}, which belongs to the distribution's etcd package`)
 }
 
 /** Of a host that runs etcd and no kubelet. */

@@ -1,0 +1,16 @@
+/**
+ * The contents of an etcd data directory that belong to a Kubernetes cluster. The etcd package of Debian and Ubuntu starts a member of its
+ * own in /var/lib/etcd/default. Quorate's member uses /var/lib/etcd/member, so it ignores that directory and never deletes it.
+ */
+import { posix } from 'node:path'
+import type { NodeFiles } from '../machine/node-files.js'
+
+export const packagedDataPath = '/var/lib/etcd/default'
+
+/** Returns the paths in a data directory, except for the data of the distribution's etcd service. */
+export function clusterDataIn(files: NodeFiles, dataDir: string): string[] {
+  return files
+    .list(dataDir)
+    .map((name) => posix.join(dataDir, name))
+    .filter((path) => path !== packagedDataPath)
+}

@@ -1,0 +1,16 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { nodeFiles } from '../../machine/node-files.js'
+import { deleteEtcdData } from './reset.js'
+
+it.each(['/var/lib/etcd', '/var/lib/etcd/'])("deletes the member's data in %s and keeps that of the etcd package", (dataDir) => {
+  const root = mkdtempSync(join(tmpdir(), 'quorate-reset-'))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  const files = nodeFiles(root)
+  for (const name of ['default/member', 'member', 'member-until-2026']) files.write(`/var/lib/etcd/${name}/wal/0.wal`, name)
+  deleteEtcdData({ files, say: () => undefined }, dataDir)
+  expect(files.list('/var/lib/etcd')).toEqual(['default'])
+  expect(files.read('/var/lib/etcd/default/member/wal/0.wal')).toBe('default/member')
+})
