@@ -4,10 +4,14 @@ import type { Launcher, MachineService, ServiceSpec } from './machine-service.js
 import { supervisedService } from './supervised.js'
 import { systemdService } from './systemd.js'
 
+/** Returns whether systemd manages this host, by systemd's own test (sd_booted). */
+export function hasSystemd(files: NodeFiles): boolean {
+  return files.kind('/run/systemd/system') === 'directory'
+}
+
 /** What this machine starts services with. */
 export function machineService(spec: ServiceSpec, files: NodeFiles, launcher: Launcher): MachineService {
-  // systemd's own test (sd_booted).
-  const make = files.kind('/run/systemd/system') === 'directory' ? systemdService : supervisedService
+  const make = hasSystemd(files) ? systemdService : supervisedService
   return make(spec, files, launcher)
 }
 

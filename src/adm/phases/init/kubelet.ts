@@ -2,6 +2,7 @@ import { localUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { resources } from '../../../client/resources.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { kubeletConfiguration, kubeletConfigurationText } from '../../kubelet/config.js'
+import { withResolvConf } from '../../kubelet/resolv-conf.js'
 import { flagsText, kubeletConfigPath, kubeletFlagsPath } from '../../service/kubelet-service.js'
 import type { NodeRegistration } from '../../config/types.js'
 import type { NodeFiles } from '../../machine/node-files.js'
@@ -30,7 +31,7 @@ export function onThisMachine(
   { files, node }: { files: NodeFiles; node: NodeRegistration },
 ): Readonly<Record<string, unknown>> {
   const cgroupDriver = files.kind('/run/systemd/system') === 'directory' ? 'systemd' : 'cgroupfs'
-  return { ...configuration, cgroupDriver, containerRuntimeEndpoint: node.criSocket }
+  return { ...withResolvConf(configuration, files), cgroupDriver, containerRuntimeEndpoint: node.criSocket }
 }
 
 /** Flags beside the configuration file. */
