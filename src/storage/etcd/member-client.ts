@@ -43,6 +43,7 @@ const defaultTimeoutMs = 5_000
 const wholeDatabaseTimeoutMs = 10 * 60_000
 
 /** AlarmRequest's action and AlarmType. */
+const get = 0
 const deactivate = 2
 const alarmTypes: Readonly<Record<string, number>> = { NOSPACE: 1, CORRUPT: 2 }
 
@@ -74,7 +75,25 @@ export class MemberClient {
       raftTerm,
       raftIndex,
       raftAppliedIndex,
-      alarms: alarmsOf(errors.map((bytes) => Buffer.from(bytes).toString())),
+      alarms: await this.#alarms(
+        errors.map((bytes) => Buffer.from(bytes).toString()),
+        leader !== '0',
+      ),
+    }
+  }
+
+  /**
+   * The Alarm call is authoritative, but it goes through Raft: it needs a quorum, and learners reject it. Every alarm is also a status
+   * error, so a member without errors needs no call, and the text of the errors is the fallback.
+   */
+  async #alarms(errors: readonly string[], hasLeader: boolean): Promise<MemberAlarm[]> {
+    if (errors.length === 0 || !hasLeader) return alarmsOf(errors)
+    try {
+      const { alarms } = rpc.alarmResponse.decode(await this.#ask(rpc.methods.alarm, rpc.alarmRequest.encode({ action: get })))
+      return alarms.map(({ memberId, alarm }) => ({ memberId, alarm: alarmName(alarm) }))
+    } catch (error) {
+      if (error instanceof RpcError) return alarmsOf(errors)
+      throw error
     }
   }
 
@@ -135,10 +154,14 @@ export class MemberClient {
   }
 }
 
-/** A member says its alarms as text: "memberID:8630161756594109333 alarm:NOSPACE ". */
+function alarmName(type: number): string {
+  return Object.keys(alarmTypes).find((name) => alarmTypes[name] === type) ?? String(type)
+}
+
+/** Parses status errors such as "memberID:8630161756594109333 alarm:NOSPACE ". The whitespace varies since etcd 3.7. */
 function alarmsOf(errors: readonly string[]): MemberAlarm[] {
   return errors.flatMap((text) => {
-    const [, memberId, alarm] = /memberID:(\d+) alarm:(\w+)/.exec(text) ?? []
+    const [, memberId, alarm] = /memberID:\s*(\d+)\s+alarm:\s*(\w+)/.exec(text) ?? []
     return memberId && alarm ? [{ memberId, alarm }] : []
   })
 }
