@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { packageDir, quorate } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
+import { pauseName } from '../hosts/images.js'
 import { difference, traces } from '../hosts/traces.js'
 
 const missing = missingForHosts('etcd', 'nft', 'taskset')
@@ -73,5 +74,13 @@ describe.skipIf(missing !== undefined)(`a machine that is no good${missing ? ` (
     const plain = await host.exec(['setpriv', '--reuid=65534', '--clear-groups', ...quorate('init')])
     expect(complaints(plain.stderr)).toContain('ERROR IsPrivilegedUser')
     expect(difference(before, await traces(host))).toEqual([])
+  })
+
+  it('lists the sandbox image only where a runtime responds', { timeout: 60_000 }, async () => {
+    const without = await host.exec(quorate('config', 'images', 'list'))
+    expect(without).toMatchObject({ code: 0, stderr: expect.stringContaining('the sandbox (pause) image is not included') })
+    const running = await fabric.addHost('running')
+    expect(await running.must(quorate('config', 'images', 'list'))).toBe(`${without.stdout}${pauseName}\n`)
+    expect(await running.must(quorate('config', 'images', 'pull'))).toContain(`${pauseName} is already on this host`)
   })
 })

@@ -19,6 +19,9 @@ export interface Finding {
   readonly warning?: boolean
 }
 
+export const fail = (cause: string, remedy: string): Finding => ({ cause, remedy })
+export const warn = (cause: string, remedy: string): Finding => ({ cause, remedy, warning: true })
+
 export interface Report {
   readonly warnings: readonly string[]
 }

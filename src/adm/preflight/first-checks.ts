@@ -1,7 +1,7 @@
 /** What the first control plane of a cluster must find around it: those that join later are told by the cluster. */
 import type { ExternalEtcd } from '../config/types.js'
-import type { Check } from './check.js'
-import { type ControlPlanePreflight, fail } from './init-checks.js'
+import { type Check, fail } from './check.js'
+import type { ControlPlanePreflight } from './init-checks.js'
 
 export interface FirstPreflight extends ControlPlanePreflight {
   readonly virtualIP: string | undefined

@@ -1,17 +1,23 @@
 /** What a machine must be like before it becomes a control plane, or joins (kubeadm's preflight checks, by their ids). */
 import { type IpFamily, parseCidr, parseIp } from '../../api/ip.js'
 import type { ClusterConfiguration, NodeRegistration } from '../config/types.js'
+import { clusterDataIn } from '../etcd/data-directory.js'
 import { socketPath } from '../machine/cri-socket.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { manifestDirectory } from '../manifests/manifests.js'
-import type { Check, Finding } from './check.js'
+import { type Check, fail, type Finding, warn } from './check.js'
+import { etcdHostChecks } from './etcd-checks.js'
+import { kubeletDropInCheck } from './kubelet-drop-in.js'
 import type { CheckedMachine } from './machine.js'
+import { cniPluginsCheck, cniVersionCheck, sandboxImageCheck } from './runtime-checks.js'
 
 export interface PreflightContext {
   readonly machine: CheckedMachine
   readonly node: NodeRegistration
   /** Of the addresses that the cluster has, as far as they are known here. None: IPv4. */
   readonly families?: ReadonlySet<IpFamily>
+  /** Whether the cluster uses the built-in pod network. It is undefined on a joining node, which cannot know that yet. */
+  readonly builtInNetwork?: boolean
 }
 
 export interface ControlPlanePreflight extends PreflightContext {
@@ -33,9 +39,6 @@ const etcdBytesMin = 512 * 2 ** 20
 const memoryBytesMin = 1700 * 2 ** 20
 /** etcd's own advice: the 99th percentile of a write to disk stays below 10 ms. */
 const syncMsMax = 10
-
-export const fail = (cause: string, remedy: string): Finding => ({ cause, remedy })
-const warn = (cause: string, remedy: string): Finding => ({ cause, remedy, warning: true })
 
 export const privilegedCheck: Check<Pick<PreflightContext, 'machine'>> = {
   id: 'IsPrivilegedUser',
@@ -75,6 +78,10 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
       )
     },
   },
+  cniPluginsCheck,
+  cniVersionCheck,
+  sandboxImageCheck,
+  kubeletDropInCheck,
   forwarding('IPv4', 'net/ipv4/ip_forward'),
   forwarding('IPv6', 'net/ipv6/conf/default/forwarding'),
   {
@@ -166,6 +173,9 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
       },
     }),
   ),
+  ...etcdHostChecks.map(
+    ({ id, run }): Check<ControlPlanePreflight> => ({ id, run: (context) => (context.cluster.etcd.local ? run(context) : undefined) }),
+  ),
   ...[2379, 2380].map(
     (number): Check<ControlPlanePreflight> => ({
       id: `Port-${number}`,
@@ -176,7 +186,7 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
     id: ({ cluster }) => `DirAvailable-${(cluster.etcd.local?.dataDir ?? '').replaceAll('/', '-')}`,
     run({ cluster, machine }) {
       const dir = cluster.etcd.local?.dataDir
-      if (dir === undefined || machine.files.list(dir).length === 0) return undefined
+      if (dir === undefined || clusterDataIn(machine.files, dir).length === 0) return undefined
       return fail(
         `${dir} is not empty`,
         'The directory contains data from another cluster. Move the data elsewhere, or run "quorate reset" to delete it.',

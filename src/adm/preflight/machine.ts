@@ -5,7 +5,7 @@ import { lookup } from 'node:dns/promises'
 import { existsSync } from 'node:fs'
 import { availableParallelism, totalmem } from 'node:os'
 import { createServer } from 'node:net'
-import { delimiter, join } from 'node:path'
+import { delimiter, resolve as resolvePath } from 'node:path'
 import { promisify } from 'node:util'
 import { messageOf } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
@@ -14,6 +14,8 @@ import { isUsableEtcd, oldestEtcd } from '../../manifests/etcd.js'
 import { MemberClient, memberFault } from '../../storage/etcd/member-client.js'
 import type { ExternalEtcd } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'
+import { type InspectedRuntime, inspectRuntime } from '../machine/runtime-settings.js'
+import { hasSystemd } from '../service/choose.js'
 
 export interface CheckedMachine {
   readonly files: NodeFiles
@@ -21,14 +23,22 @@ export interface CheckedMachine {
   /** A TCP port that nobody listens on. */
   isPortFree(port: number): Promise<boolean>
   hasProgram(name: string): boolean
+  /** Returns the path of an executable on a search path, which defaults to this command's PATH. */
+  findProgram(name: string, searchPath?: string): string | undefined
   /** Whether a name leads to an address, by /etc/hosts or DNS. */
   isNameKnown(name: string): Promise<boolean>
   /** What is wrong with the container runtime behind a socket; undefined: it answers. */
   runtimeFault(socket: string): Promise<string | undefined>
+  /** Returns the settings of the container runtime at a socket. Rejects if the runtime does not respond. */
+  runtime(socket: string): Promise<InspectedRuntime>
+  /** Returns the versions of the CNI specification that a plugin supports, or undefined if it does not report them. */
+  cniVersions(plugin: string): Promise<readonly string[] | undefined>
   /** Whether another machine of the network has an address. */
   isAddressTaken(address: string): Promise<boolean>
   /** By systemd; false where there is none. */
   isServiceActive(name: string): Promise<boolean>
+  /** Returns whether systemd starts the service at boot. */
+  isServiceEnabled(name: string): Promise<boolean>
   /** What is wrong with the members of an external etcd, each with its URL; []: all of them answer, and can be used. */
   etcdFaults(etcd: ExternalEtcd): Promise<string[]>
   freeBytes(directory: string): number
@@ -43,17 +53,28 @@ const run = promisify(execFile)
 /** An answer takes a millisecond; the kernel asks again after a second. */
 const neighbourMs = 300
 const discardPort = 9
+const pluginTimeoutMs = 10_000
 
 export function thisMachine(files: NodeFiles): CheckedMachine {
+  // Several checks share one inspection.
+  const runtimes = new Map<string, Promise<InspectedRuntime>>()
   return {
     files,
     isRoot: () => process.getuid?.() === 0,
     isPortFree,
     isNameKnown,
-    hasProgram,
+    hasProgram: (name) => findProgram(name) !== undefined,
+    findProgram,
     runtimeFault: (socket) => runtimeFault(files, socket),
+    runtime(socket) {
+      const runtime = runtimes.get(socket) ?? inspectRuntime(files.locate(socket))
+      runtimes.set(socket, runtime)
+      return runtime
+    },
+    cniVersions: (plugin) => cniVersions(files.locate(plugin)),
     isAddressTaken,
-    isServiceActive: async (name) => files.kind('/run/systemd/system') === 'directory' && isServiceActive(name),
+    isServiceActive: async (name) => hasSystemd(files) && isServiceActive(name),
+    isServiceEnabled: async (name) => hasSystemd(files) && isServiceEnabled(name),
     etcdFaults: (etcd) => etcdFaults(etcd, files),
     freeBytes: (directory) => files.freeBytes(directory),
     cpuCount: availableParallelism,
@@ -106,6 +127,25 @@ function isServiceActive(name: string): Promise<boolean> {
   )
 }
 
+/** "systemctl is-enabled" would also count a unit that only has an alias, which nothing starts. */
+function isServiceEnabled(name: string): Promise<boolean> {
+  return run('systemctl', ['show', '--property=WantedBy', '--value', name]).then(
+    ({ stdout }) => stdout.trim() !== '',
+    () => false,
+  )
+}
+
+async function cniVersions(plugin: string): Promise<readonly string[] | undefined> {
+  try {
+    const running = run(plugin, [], { env: { CNI_COMMAND: 'VERSION' }, timeout: pluginTimeoutMs })
+    running.child.stdin?.end()
+    const { supportedVersions } = JSON.parse((await running).stdout) as { supportedVersions?: unknown }
+    return Array.isArray(supportedVersions) ? supportedVersions.map(String) : undefined
+  } catch {
+    return undefined
+  }
+}
+
 async function etcdFaults({ endpoints, caFile, certFile, keyFile }: ExternalEtcd, files: NodeFiles): Promise<string[]> {
   const read = (path: string) => (path ? files.read(path) : undefined)
   const [ca, cert, key] = [read(caFile), read(certFile), read(keyFile)]
@@ -132,6 +172,7 @@ function isNameKnown(name: string): Promise<boolean> {
   )
 }
 
-function hasProgram(name: string): boolean {
-  return (process.env.PATH ?? '').split(delimiter).some((directory) => directory !== '' && existsSync(join(directory, name)))
+function findProgram(name: string, searchPath: string = process.env.PATH ?? ''): string | undefined {
+  const directories = searchPath.split(delimiter).filter((directory) => directory !== '')
+  return directories.map((directory) => resolvePath(directory, name)).find((path) => existsSync(path))
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { loadInit } from '../config/load.js'
 import type { NodeFiles } from '../machine/node-files.js'
+import type { InspectedRuntime } from '../machine/runtime-settings.js'
 import { type Check, runChecks } from './check.js'
 import { type FirstPreflight, firstChecks } from './first-checks.js'
 import { controlPlaneChecks, familiesOf, joinChecks, nodeChecks, workerChecks } from './init-checks.js'
@@ -21,7 +22,18 @@ interface Fake {
   readonly services?: readonly string[]
   readonly ranges?: string
   readonly nameless?: true
+  readonly enabled?: readonly string[]
+  readonly runtime?: Partial<InspectedRuntime>
+  readonly cniVersions?: readonly string[] | 'unknown'
+  readonly etcdAt?: string
+  readonly network?: 'other' | 'unknown'
 }
+
+const plugins = Object.fromEntries(['bridge', 'host-local', 'portmap', 'loopback'].map((name) => [`/usr/lib/cni/${name}`, '']))
+const systemd = { '/run/systemd/system': '' }
+const dropIn = 'systemd/system/kubelet.service.d/10-kubeadm.conf'
+const kubeadmDropIn = { ...systemd, [`/usr/lib/${dropIn}`]: '[Service]\nExecStart=\nExecStart=/usr/bin/kubelet $KUBELET_CONFIG_ARGS\n' }
+const ubuntuRuntime = { cniDirectories: ['/opt/cni/bin'] }
 
 /** A machine on which everything is as it should be, but for what is given. */
 function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
@@ -30,12 +42,14 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
     '/proc/swaps': 'Filename Type Size Used Priority\n',
     '/etc/machine-id': 'a\n',
     '/sys/fs/cgroup/cgroup.controllers': 'cpuset cpu io memory pids\n',
+    ...plugins,
     ...fake.files,
   }
   const files = {
     read: (path: string) => texts[path],
     exists: (path: string) => path in texts,
-    list: (path: string) => Object.keys(texts).filter((each) => each.startsWith(`${path}/`)),
+    kind: (path: string) => (path in texts ? 'directory' : undefined),
+    list: (path: string) => Object.keys(texts).flatMap((each) => (each.startsWith(`${path}/`) ? [each.slice(path.length + 1)] : [])),
   } as unknown as NodeFiles
   const text = fake.config ?? 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\n'
   const { init, cluster } = loadInit({ text, name: 'c' }, { hostname: 'cp-1', address: '10.0.0.1' })
@@ -45,7 +59,18 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
       isRoot: () => fake.root ?? true,
       isPortFree: async (port) => !(fake.busy ?? []).includes(port),
       hasProgram: (name) => (fake.programs ?? ['nft', 'conntrack', 'mount', 'ip']).includes(name),
-      isNameKnown: async () => !fake.nameless,
+      findProgram(_name, searchPath) {
+        const directory = fake.etcdAt ?? '/usr/bin'
+        return searchPath?.split(':').includes(directory) === false ? undefined : `${directory}/etcd`
+      },
+      isNameKnown: async (name) => !fake.nameless && !name.endsWith('.invalid'),
+      async runtime() {
+        if (fake.runtimeFault) throw new Error(fake.runtimeFault)
+        const cni = { cniDirectories: ['/usr/lib/cni'], cniKey: 'bin_dir', hasInternalLoopback: false } as const
+        return { ...cni, sandboxImage: 'registry.k8s.io/pause:3.10', hasSandboxImage: true, ...fake.runtime }
+      },
+      cniVersions: async () => (fake.cniVersions === 'unknown' ? undefined : (fake.cniVersions ?? ['0.4.0', '1.0.0'])),
+      isServiceEnabled: async (name) => fake.enabled?.includes(name) ?? false,
       runtimeFault: async () => fake.runtimeFault,
       freeBytes: () => fake.freeBytes ?? 2 ** 34,
       isAddressTaken: async () => fake.taken ?? false,
@@ -61,6 +86,7 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
     virtualIP: '10.0.0.5',
     caCertPath: '/etc/kubernetes/pki/ca.crt',
     families: familiesOf([fake.ranges]),
+    ...(fake.network === 'unknown' ? {} : { builtInNetwork: fake.network !== 'other' }),
   }
 }
 
@@ -125,12 +151,42 @@ describe('preflight', () => {
     ['FileExisting-conntrack', { programs: ['nft', 'mount', 'ip'] }],
     ['Firewalld', { services: ['firewalld'] }],
     ['MachineID', { files: { '/etc/machine-id': '' } }],
+    ['CNIPlugins', { runtime: { cniDirectories: undefined } }],
+    ['CNIPlugins', { runtime: ubuntuRuntime, network: 'unknown' }],
+    ['CNIVersion', { cniVersions: 'unknown' }],
+    ['SandboxImage', { runtime: { sandboxImage: undefined } }],
+    ['SandboxImage', { runtime: { sandboxImage: 'registry.invalid:5000/pause:3.10', hasSandboxImage: false } }],
+    ['EtcdServicePath', { etcdAt: '/opt/etcd' }],
     ['EtcdDiskSync', { syncMs: 40 }],
     ['EtcdMembers', { config: even, files: etcdFiles }],
     ['FileContent--proc-sys-net-bridge-bridge-nf-call-iptables', { files: { '/proc/sys/net/bridge/bridge-nf-call-iptables': '0\n' } }],
   ])('%s is a warning', async (id, fake) => {
     const { warnings } = await runChecks(all, context(fake), [])
     expect(warnings).toEqual([expect.stringContaining(`[WARNING ${id}]`)])
+  })
+
+  it.each<[string, Fake, RegExp]>([
+    ['Service-Etcd', { services: ['etcd'] }, /is running.*\n.*systemctl disable --now etcd/],
+    ['Service-Etcd', { enabled: ['etcd'] }, /is enabled.*\n.*systemctl disable --now etcd/],
+    ['EtcdServicePath', { files: systemd, etcdAt: '/opt/etcd' }, /install \/opt\/etcd\/etcd \/usr\/local\/bin\/etcd/],
+    ['CNIPlugins', { runtime: ubuntuRuntime }, /Set bin_dir = "\/usr\/lib\/cni"/],
+    ['CNIPlugins', { runtime: { ...ubuntuRuntime, cniKey: 'bin_dirs' } }, /Set bin_dirs = \["\/usr\/lib\/cni"\]/],
+    ['CNIVersion', { cniVersions: ['0.3.1', '0.4.0'] }, /version 1\.0 or later .* into \/usr\/lib\/cni/],
+    ['KubeletDropIn', { files: kubeadmDropIn }, /mv \/usr\/lib\/\S+10-kubeadm\.conf /],
+  ])('%s fails on a stock host and names the fix', async (id, fake, fix) => {
+    await expect(runChecks(all, context(fake), [])).rejects.toThrow(`[ERROR ${id}]`)
+    expect((await runChecks(all, context(fake), [id])).warnings).toEqual([expect.stringMatching(fix)])
+  })
+
+  it.each<[string, Fake]>([
+    ["the data of Debian's etcd package", { files: { '/var/lib/etcd/default': '' } }],
+    ['an etcd service when etcd is external', { services: ['etcd'], config: external, files: etcdFiles }],
+    ['missing plugins when the cluster uses another pod network', { runtime: ubuntuRuntime, network: 'other' }],
+    ['an absent sandbox image whose registry resolves', { runtime: { hasSandboxImage: false } }],
+    ['a kubeadm drop-in that a file in /etc hides', { files: { ...kubeadmDropIn, [`/etc/${dropIn}`]: '' } }],
+    ['a drop-in that keeps ExecStart', { files: { ...systemd, [`/etc/${dropIn}`]: '[Service]\nEnvironment=A=b\n' } }],
+  ])('accepts %s', async (_, fake) => {
+    expect(await runChecks(all, context(fake), [])).toEqual({ warnings: [] })
   })
 
   it('says every failure at once, and "all" makes each a warning', async () => {

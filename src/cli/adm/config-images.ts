@@ -3,7 +3,9 @@ import type { Command } from 'commander'
 import { clusterDefaults, defaultCriSocket } from '../../adm/config/defaults.js'
 import { loadInit } from '../../adm/config/load.js'
 import { imagesOf, isInPackage, pullImages } from '../../adm/images/images.js'
+import { socketPath } from '../../adm/machine/cri-socket.js'
 import { machineFacts } from '../../adm/machine/facts.js'
+import { inspectRuntime } from '../../adm/machine/runtime-settings.js'
 import { realClock } from '../../base/real-clock.js'
 import { imagesOutput } from '../../adm/output/objects.js'
 import { withExamples } from '../local/cluster-option.js'
@@ -28,9 +30,7 @@ export function addConfigImages(config: Command): void {
     ['quorate config images list', 'List the default images'],
     ['quorate config images list --config kubeadm.yaml', 'List the images for a configuration file'],
   ])
-  const pulling = withFlags(images.command('pull').description('Pull the images that are not built into Quorate'))
-    .option('--cri-socket <path>', `Path of the container runtime's CRI socket (default: ${defaultCriSocket})`)
-    .action(pull)
+  const pulling = withFlags(images.command('pull').description('Pull the images that are not built into Quorate')).action(pull)
   withExamples(pulling, [['quorate config images pull --config kubeadm.yaml', 'Pull the images before you run "quorate init"']])
 }
 
@@ -38,6 +38,7 @@ function withFlags(command: Command): Command {
   return idleOptions(command, '--kubeconfig <file>')
     .addOption(configOption())
     .addOption(featureGatesOption())
+    .option('--cri-socket <path>', `Path of the container runtime's CRI socket (default: ${defaultCriSocket})`)
     .option(
       '--image-repository <repository>',
       'Container registry for the control plane images (default: run the components built into Quorate)',
@@ -50,8 +51,21 @@ function load({ config, featureGates, imageRepository, kubernetesVersion, criSoc
   return loadInit(configSource(config, { cluster, init: { nodeRegistration: defined({ criSocket }) } }), machineFacts())
 }
 
-function list(flags: ImagesFlags): void {
-  const images = imagesOf(load(flags).cluster)
+/** Returns the runtime's sandbox image. Without one, it warns on stderr, so that scripts can still read the output. */
+async function sandboxOf(criSocket: string): Promise<{ image: string; isPresent: boolean } | undefined> {
+  const runtime = await inspectRuntime(socketPath(criSocket)).catch(() => undefined)
+  if (runtime?.sandboxImage !== undefined) return { image: runtime.sandboxImage, isPresent: runtime.hasSandboxImage }
+  const reason = runtime
+    ? 'the container runtime does not report it. Look it up in the configuration of the runtime.'
+    : `cannot query the container runtime at ${criSocket}. To include it, run this command as root on a node, or pass --cri-socket.`
+  console.error(`warning: the sandbox (pause) image is not included: ${reason}`)
+  return undefined
+}
+
+async function list(flags: ImagesFlags): Promise<void> {
+  const { init, cluster } = load(flags)
+  const sandbox = await sandboxOf(init.nodeRegistration.criSocket)
+  const images = [...imagesOf(cluster), ...(sandbox ? [sandbox.image] : [])]
   const { output = 'text' } = flags
   process.stdout.write(output === 'text' ? `${images.join('\n')}\n` : objectsText([imagesOutput(images)], output))
 }
@@ -61,5 +75,9 @@ async function pull(flags: ImagesFlags): Promise<void> {
   const images = imagesOf(cluster)
   for (const image of images.filter(isInPackage)) console.log(`[config/images] ${image} is built into Quorate`)
   const others = images.filter((image) => !isInPackage(image))
+  const sandbox = await sandboxOf(init.nodeRegistration.criSocket)
+  // An imported sandbox image may have no registry to pull from.
+  if (sandbox?.isPresent) console.log(`[config/images] ${sandbox.image} is already on this host`)
+  else if (sandbox) others.push(sandbox.image)
   await pullImages(others, init.nodeRegistration.criSocket, realClock(), (image) => console.log(`[config/images] Pulled ${image}`))
 }

@@ -8,14 +8,19 @@ import { realClock } from '../../base/real-clock.js'
 import type { EtcdAccessFlags } from '../../adm/etcd/access.js'
 import { etcdSpec } from '../../adm/etcd/etcd-service.js'
 import { clientUrl, createExternalCluster, type ExternalMember, installMember } from '../../adm/etcd/external-cluster.js'
+import { ownMember } from '../../adm/etcd/own-member.js'
 import { rejoinCluster } from '../../adm/etcd/rejoin.js'
 import { machineEtcd } from '../../adm/machine/facts.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
+import { runChecks } from '../../adm/preflight/check.js'
+import { etcdHostChecks } from '../../adm/preflight/etcd-checks.js'
+import { thisMachine } from '../../adm/preflight/machine.js'
 import { machineService } from '../../adm/service/choose.js'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { withExamples } from '../local/cluster-option.js'
 import { withEndpoints } from './etcd-options.js'
 import { stepTimeout, thisMember } from './etcd-recovery.js'
+import { ignoredErrorsOption } from './options.js'
 
 export function addExternal(etcd: Command): void {
   const create = etcd
@@ -35,6 +40,7 @@ export function addExternal(etcd: Command): void {
   const install = withEndpoints(etcd.command('install').description('Install and start an external etcd member on this host'))
     .argument('<directory>', 'Directory that "quorate etcd create" generated for this host')
     .option('--existing', 'Join the running etcd cluster at --endpoints')
+    .addOption(ignoredErrorsOption())
     .action(runInstall)
   withExamples(install, [
     ['quorate etcd install etcd-1', 'Start a member of a new cluster'],
@@ -99,8 +105,18 @@ function memberOf(text: string): ExternalMember {
   return { name, address }
 }
 
-async function runInstall(directory: string, { existing, ...access }: EtcdAccessFlags & { existing?: true }): Promise<void> {
+interface InstallFlags extends EtcdAccessFlags {
+  readonly existing?: true
+  readonly ignorePreflightErrors?: readonly string[]
+}
+
+async function runInstall(directory: string, { existing, ignorePreflightErrors = [], ...access }: InstallFlags): Promise<void> {
   const files = nodeFiles()
+  // A host that already has a member only gets new certificates.
+  if (ownMember(files) === undefined) {
+    const { warnings } = await runChecks(etcdHostChecks, { machine: thisMachine(files) }, ignorePreflightErrors)
+    for (const warning of warnings) console.error(warning)
+  }
   const { name, renewed } = installMember(resolve(directory), { files, version: machineEtcd() })
   if (existing && !renewed) return rejoinCluster(thisMember(access), stepTimeout)
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }

@@ -2,6 +2,8 @@
 import type { PodCidr } from '../network-node.js'
 
 export const conflistName = '10-quorate.conflist'
+/** The version of the CNI specification that the configuration uses. */
+export const cniVersion = '1.0.0'
 /** Plugins that the configuration names, and the one that runtimes add themselves. */
 export const pluginsNeeded: readonly string[] = ['bridge', 'host-local', 'portmap', 'loopback']
 
@@ -16,7 +18,7 @@ export interface ConflistOptions {
 /** The text of the file; equal options have equal texts. */
 export function conflist({ bridge, podCidrs, mtu, leases }: ConflistOptions): string {
   const list = {
-    cniVersion: '1.0.0',
+    cniVersion,
     name: 'quorate',
     plugins: [
       {

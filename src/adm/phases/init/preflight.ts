@@ -8,7 +8,7 @@ import type { InitContext } from './context.js'
 export const preflightPhase: Phase<InitContext> = {
   name: 'preflight',
   description: 'Run pre-flight checks',
-  async run({ say, init, cluster, files, ignoredErrors, endpoint }) {
+  async run({ say, init, cluster, files, ignoredErrors, endpoint, skippedPhases = [] }) {
     say('[preflight] Running pre-flight checks')
     const context = {
       machine: thisMachine(files),
@@ -16,6 +16,8 @@ export const preflightPhase: Phase<InitContext> = {
       cluster,
       bindPort: init.localAPIEndpoint.bindPort,
       virtualIP: endpoint?.virtualIP,
+      builtInNetwork:
+        cluster.networking.podSubnet !== undefined && !skippedPhases.some((path) => path === 'addon' || path === 'addon/network'),
       families: familiesOf([cluster.networking.serviceSubnet, cluster.networking.podSubnet, init.localAPIEndpoint.advertiseAddress]),
     }
     const ignored = [...ignoredErrors, ...(init.nodeRegistration.ignorePreflightErrors ?? [])]

@@ -99,6 +99,11 @@ export class CriClient {
     return text ? (JSON.parse(text) as { sandboxImage?: string }).sandboxImage : undefined
   }
 
+  /** Returns the runtime's verbose status. Its keys and their JSON values are specific to each runtime. */
+  async statusInfo(): Promise<Readonly<Record<string, string>>> {
+    return (await this.#call('Status', [cri.statusRequest, cri.statusResponse], { verbose: true }, listTimeoutMs)).info ?? {}
+  }
+
   async updateRuntimeConfig(podCidr: string): Promise<void> {
     await this.#call('UpdateRuntimeConfig', [cri.updateRuntimeConfigRequest, cri.empty], { runtimeConfig: { networkConfig: { podCidr } } })
   }

@@ -1,0 +1,74 @@
+/** Reads the settings of the host's container runtime. CRI does not standardize them, so only containerd's are known. */
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import { realClock } from '../../base/real-clock.js'
+import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
+
+/** A field is undefined if the runtime does not report it. */
+export interface RuntimeSettings {
+  /** The directories that the runtime searches for CNI plugins, in order. */
+  readonly cniDirectories: readonly string[] | undefined
+  /** The key in containerd's configuration that sets those directories. */
+  readonly cniKey: 'bin_dir' | 'bin_dirs'
+  /** Whether the runtime sets up a pod's loopback interface without the loopback plugin. */
+  readonly hasInternalLoopback: boolean
+  readonly sandboxImage: string | undefined
+}
+
+export interface InspectedRuntime extends RuntimeSettings {
+  readonly hasSandboxImage: boolean
+}
+
+interface ContainerdConfig {
+  readonly cni?: { readonly binDir?: string; readonly binDirs?: readonly string[] | null; readonly useInternalLoopback?: boolean }
+  readonly sandboxImage?: string
+}
+
+const run = promisify(execFile)
+const dumpTimeoutMs = 10_000
+
+/** Throws if the runtime does not respond. */
+export async function inspectRuntime(socket: string): Promise<InspectedRuntime> {
+  const client = new CriClient({ clock: realClock(), runtimeSocket: socket })
+  try {
+    const settings = settingsOf(await client.statusInfo())
+    const sandboxImage = settings.sandboxImage ?? sandboxImageInDump(await containerdDump(), socket)
+    const hasSandboxImage = sandboxImage !== undefined && (await client.imageStatus(sandboxImage)) !== undefined
+    return { ...settings, sandboxImage, hasSandboxImage }
+  } finally {
+    client.close()
+  }
+}
+
+/** Returns the settings in the verbose info of a CRI Status response. containerd 2.1 replaced binDir with binDirs. */
+export function settingsOf(info: Readonly<Record<string, string>>): RuntimeSettings {
+  const { cni, sandboxImage } = (JSON.parse(info.config ?? '{}') ?? {}) as ContainerdConfig
+  const directories = cni?.binDir ? [cni.binDir] : (cni?.binDirs ?? [])
+  return {
+    cniDirectories: directories.length > 0 ? directories : undefined,
+    cniKey: cni?.binDirs?.length ? 'bin_dirs' : 'bin_dir',
+    hasInternalLoopback: cni?.useInternalLoopback === true,
+    sandboxImage: sandboxImage || undefined,
+  }
+}
+
+/**
+ * Returns the sandbox image in the output of "containerd config dump", because containerd 2 leaves it out of its status. The output
+ * counts only if it describes the daemon at this socket.
+ */
+export function sandboxImageInDump(dump: string, socket: string): string | undefined {
+  const value = (table: string, key: string) => {
+    const body = dump.split(/^\s*\[/m).find((section) => section.startsWith(`${table}]`))
+    return new RegExp(`^\\s*${key} = ['"](.+)['"]$`, 'm').exec(body ?? '')?.[1]
+  }
+  if (value('grpc', 'address') !== socket.replace(/^\/var\/run\//, '/run/')) return undefined
+  return value("plugins.'io.containerd.cri.v1.images'.pinned_images", 'sandbox')
+}
+
+/** Returns an empty string on a host without containerd. */
+function containerdDump(): Promise<string> {
+  return run('containerd', ['config', 'dump'], { timeout: dumpTimeoutMs }).then(
+    ({ stdout }) => stdout,
+    () => '',
+  )
+}

@@ -1,0 +1,112 @@
+/** Checks that the container runtime can start pods. A check that cannot get its facts warns. */
+import { posix } from 'node:path'
+import { messageOf } from '../../base/errors.js'
+import { sh } from '../../base/shell-word.js'
+import { imageNameFault, parseImageName } from '../../kubelet/runtimes/cri/image-name.js'
+import { cniVersion, pluginsNeeded } from '../../network/cni/conflist.js'
+import { socketPath } from '../machine/cri-socket.js'
+import type { InspectedRuntime } from '../machine/runtime-settings.js'
+import { type Check, fail, type Finding, warn } from './check.js'
+import type { PreflightContext } from './init-checks.js'
+
+/** Where the upstream release, Debian and Fedora install the plugins. */
+const usualDirectories = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni']
+const pluginsRelease = 'https://github.com/containernetworking/plugins/releases'
+
+export const cniPluginsCheck: Check<PreflightContext> = {
+  id: 'CNIPlugins',
+  async run(context) {
+    if (context.builtInNetwork === false) return undefined
+    const runtime = await runtimeOf(context)
+    if (typeof runtime === 'string' || runtime.cniDirectories === undefined)
+      return warn(
+        `cannot check the CNI plugins: ${typeof runtime === 'string' ? runtime : 'the container runtime does not report its plugin directory'}`,
+        `For the built-in pod network, make sure that the runtime's CNI plugin directory has ${pluginsNeeded.join(', ')}, in version 1.0 or later.`,
+      )
+    const { cniDirectories, cniKey } = runtime
+    const missingIn = (directories: readonly string[]) => neededBy(runtime).filter((name) => !pluginPath(context, directories, name))
+    const missing = missingIn(cniDirectories)
+    if (missing.length === 0) return undefined
+    const installed = usualDirectories.find((directory) => missingIn([directory]).length === 0)
+    const pointTo = (directory: string) =>
+      `${cniKey} = ${JSON.stringify(cniKey === 'bin_dirs' ? [directory] : directory)} in the cni section of /etc/containerd/config.toml, then run "systemctl restart containerd"`
+    const packaged = cniDirectories.includes('/usr/lib/cni') ? '' : `, set ${pointTo('/usr/lib/cni')}`
+    return networkFinding(
+      context,
+      `the container runtime looks for CNI plugins in ${cniDirectories.join(', ')}, where these are missing: ${missing.join(', ')}`,
+      installed
+        ? `The plugins are in ${installed}. Set ${pointTo(installed)}.`
+        : `Unpack the plugins from ${pluginsRelease} into ${cniDirectories[0]}. Or, on Debian and Ubuntu, run "apt-get install containernetworking-plugins"${packaged}.`,
+    )
+  },
+}
+
+export const cniVersionCheck: Check<PreflightContext> = {
+  id: 'CNIVersion',
+  async run(context) {
+    if (context.builtInNetwork === false) return undefined
+    const runtime = await runtimeOf(context)
+    // CNIPlugins reports an unknown directory and missing plugins.
+    if (typeof runtime === 'string') return undefined
+    // The runtime calls loopback with a configuration of its own.
+    const names = pluginsNeeded.filter((name) => name !== 'loopback')
+    const paths = names.flatMap((name) => pluginPath(context, runtime.cniDirectories ?? [], name) ?? [])
+    const plugins = await Promise.all(paths.map(async (path) => ({ path, versions: await context.machine.cniVersions(path) })))
+    const old = plugins.filter(({ versions }) => versions?.includes(cniVersion) === false).map(({ path }) => path)
+    if (old[0] !== undefined)
+      return networkFinding(
+        context,
+        `these plugins do not support version ${cniVersion} of the CNI specification: ${old.join(', ')}`,
+        `Unpack version 1.0 or later of the plugins from ${pluginsRelease} into ${posix.dirname(old[0])}.`,
+      )
+    const silent = plugins.find(({ versions }) => versions === undefined)
+    if (!silent) return undefined
+    return warn(
+      `cannot check which versions of the CNI specification ${silent.path} supports`,
+      sh`Check that this command lists ${cniVersion}: CNI_COMMAND=VERSION ${silent.path}`,
+    )
+  },
+}
+
+export const sandboxImageCheck: Check<PreflightContext> = {
+  id: 'SandboxImage',
+  async run(context) {
+    const runtime = await runtimeOf(context)
+    if (typeof runtime === 'string' || runtime.sandboxImage === undefined)
+      return warn(
+        `cannot check the sandbox (pause) image: ${typeof runtime === 'string' ? runtime : 'the container runtime does not report it'}`,
+        "Make sure that the sandbox image in the runtime's configuration is on this host or can be pulled.",
+      )
+    if (runtime.hasSandboxImage || (await seemsPullable(context, runtime.sandboxImage))) return undefined
+    return warn(
+      `the sandbox image ${runtime.sandboxImage} is not on this host, and its registry may be unreachable. Containers cannot start without it`,
+      'Pull it with "quorate config images pull", or import it with "ctr -n k8s.io images import FILE".',
+    )
+  },
+}
+
+/** Returns the runtime's settings, or the reason why they are unavailable. */
+function runtimeOf({ machine, node }: PreflightContext): Promise<InspectedRuntime | string> {
+  return machine.runtime(socketPath(node.criSocket)).catch(messageOf)
+}
+
+/** Preflight downloads nothing, so it assumes that a pull works if the registry's name resolves. */
+async function seemsPullable({ machine }: PreflightContext, image: string): Promise<boolean> {
+  if (imageNameFault(image)) return false
+  const { registry } = parseImageName(image)
+  // Locally built images are named localhost/NAME.
+  return registry !== 'localhost' && machine.isNameKnown(registry.replace(/:\d+$/, ''))
+}
+
+function neededBy({ hasInternalLoopback }: InspectedRuntime): readonly string[] {
+  return pluginsNeeded.filter((name) => name !== 'loopback' || !hasInternalLoopback)
+}
+
+function pluginPath({ machine }: PreflightContext, directories: readonly string[], name: string): string | undefined {
+  return directories.map((directory) => posix.join(directory, name)).find((path) => machine.files.exists(path))
+}
+
+/** A joining node only warns, because another pod network may install its own plugins. */
+function networkFinding({ builtInNetwork }: PreflightContext, cause: string, remedy: string): Finding {
+  return builtInNetwork ? fail(cause, remedy) : warn(`${cause}. The built-in pod network needs that fixed, but another one may not`, remedy)
+}
