@@ -1,6 +1,6 @@
 /** A node whose first process is systemd: it makes and limits the groups of pods, and waits for them before the machine goes down. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { type ControlPlane, packageDir, startControlPlane, startKubelet } from '../hosts/control-plane.js'
+import { type ControlPlane, packageDir, quorate, startControlPlane, startKubelet } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
 import { busyboxImage } from '../hosts/images.js'
@@ -18,15 +18,18 @@ const systemdGroups = `[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.
 describe.skipIf(why !== undefined)(`a node with systemd (skipped: ${why ?? 'no'})`, () => {
   let fabric: Fabric
   let node: Host
+  /** Has containerd's default configuration, which uses cgroupfs. */
+  let stock: Host
   let cluster: ControlPlane
   const kubectl = (...args: string[]) => cluster.kubectl(args)
 
   beforeAll(async () => {
     fabric = await openFabric({ binds: [packageDir] })
     node = await fabric.addHost('node', { bridgeCni: '10.244.1.0/24', init: 'systemd', containerdConfig: systemdGroups })
+    stock = await fabric.addHost('stock', { bridgeCni: '10.244.2.0/24', init: 'systemd' })
     const first = await fabric.addHost('first', { containerd: false })
-    await node.importImages(busyboxImage(image))
-    cluster = await startControlPlane(first, { nodes: ['node'] })
+    for (const host of [node, stock]) await host.importImages(busyboxImage(image))
+    cluster = await startControlPlane(first, { nodes: ['node', 'stock'] })
     const configuration = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', cgroupDriver: 'systemd' }
     const periods = { shutdownGracePeriod: '20s', shutdownGracePeriodCriticalPods: '5s' }
     node.write('/etc/kubelet.yaml', JSON.stringify({ ...configuration, ...periods, podPidsLimit: 321 }))
@@ -38,7 +41,7 @@ describe.skipIf(why !== undefined)(`a node with systemd (skipped: ${why ?? 'no'}
   it('has slices with the limits of its pods', async () => {
     const resources = { requests: { cpu: '100m', memory: '32Mi' }, limits: { cpu: '200m', memory: '64Mi' } }
     const command = ['sh', '-c', 'trap "sleep 2; exit 0" TERM; while :; do sleep 0.2; done']
-    const spec = { automountServiceAccountToken: false, containers: [{ name: 'main', image, command, resources }] }
+    const spec = { nodeName: 'node', automountServiceAccountToken: false, containers: [{ name: 'main', image, command, resources }] }
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec }
     await cluster.kubectl(['create', '-f', '-'], JSON.stringify(pod))
     await kubectl('wait', 'pod/web', '--for=condition=Ready', '--timeout=30s')
@@ -47,6 +50,41 @@ describe.skipIf(why !== undefined)(`a node with systemd (skipped: ${why ?? 'no'}
     const shown = await node.must(['systemctl', 'show', slice, '-p', 'MemoryMax,MemoryLimit,TasksMax,CPUQuotaPerSecUSec,ActiveState'])
     expect(shown.split('\n')).toEqual(expect.arrayContaining(['TasksMax=321', 'CPUQuotaPerSecUSec=200ms', 'ActiveState=active']))
     expect(shown).toMatch(new RegExp(`Memory(Max|Limit)=${64 * 2 ** 20}\n`))
+  })
+
+  it('limits pods with the cgroup driver of containerd when the kubelet is configured for another, and reset removes the cgroups', async () => {
+    const kubelet = await startKubelet(cluster, stock, ['--cgroup-driver=systemd'])
+    await kubectl('wait', 'node/stock', '--for=condition=Ready', '--timeout=30s')
+    const resources = { requests: { memory: '32Mi' }, limits: { memory: '64Mi' } }
+    const containers = [{ name: 'main', image, command: ['sleep', '3600'], resources }]
+    const spec = { nodeName: 'stock', automountServiceAccountToken: false, containers }
+    await cluster.kubectl(['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'limited' }, spec }))
+    await kubectl('wait', 'pod/limited', '--for=condition=Ready', '--timeout=30s')
+    const { metadata, status } = JSON.parse(await kubectl('get', 'pod', 'limited', '-o', 'json'))
+    const isV1 = (await stock.exec(['test', '-d', '/sys/fs/cgroup/memory'])).code === 0
+    const group = `/sys/fs/cgroup${isV1 ? '/memory' : ''}/kubepods/burstable/pod${metadata.uid}`
+    expect(await stock.must(['cat', `${group}/${isV1 ? 'memory.limit_in_bytes' : 'memory.max'}`])).toBe(`${64 * 2 ** 20}\n`)
+    const id = status.containerStatuses[0].containerID.replace('containerd://', '')
+    expect(await stock.must(['cat', `${group}/${id}/cgroup.procs`])).toMatch(/^\d+\n/)
+    expect(kubelet.log()).toContain('Using the cgroup driver of the container runtime, which differs from the kubelet configuration')
+
+    await kubelet.stop()
+    await kubectl('delete', 'pod', 'limited', '--force')
+    await stock.must(quorate('reset', '--force'))
+    expect(await stock.must(['find', '/sys/fs/cgroup', '-name', 'kubepods*'])).toBe('')
+  })
+
+  it('leaves no slices after a reset with the systemd driver', async () => {
+    const slices = () => stock.must(['systemctl', 'list-units', '--state=active', '--no-legend', 'kubepods*'])
+    await stock.containerd.stop()
+    stock.write('/etc/containerd/config.toml', stock.read('/etc/containerd/config.toml') + systemdGroups)
+    await stock.containerd.start()
+    const kubelet = await startKubelet(cluster, stock)
+    await vi.waitFor(async () => expect(await slices()).toContain('kubepods-burstable.slice'), soon)
+    await kubelet.stop()
+    await stock.must(quorate('reset', '--force'))
+    expect(await slices()).toBe('')
+    expect(await stock.must(['find', '/sys/fs/cgroup', '-name', 'kubepods*'])).toBe('')
   })
 
   it('ends its pods before the machine goes down, and says so', async () => {

@@ -17,6 +17,7 @@ import { nodeImages } from '../nodes/node-images.js'
 import type { NodeState } from '../nodes/node-object.js'
 import { RuntimeError, type RuntimeHealth } from '../runtime.js'
 import { CriClient } from '../runtimes/cri/api/client.js'
+import { chooseDriver, reportedDriver } from '../runtimes/cri/cgroup-driver.js'
 import { CriRuntime } from '../runtimes/cri/cri-runtime.js'
 import { parseResolvConf } from '../runtimes/cri/dns-config.js'
 import { imageFiles } from '../runtimes/cri/image-files.js'
@@ -54,7 +55,8 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     called: (method, answer) => counted.called(method, answer),
     ...(configuration.imageServiceEndpoint ? { imageSocket: resolvePath(socketOf(configuration.imageServiceEndpoint)) } : {}),
   })
-  const { runtimeName, runtimeVersion } = await connected(cri, endpoint, deps)
+  const { runtimeName, runtimeVersion, reported } = await connected(cri, endpoint, deps)
+  const cgroupDriver = chooseDriver(reported, configuration.cgroupDriver === 'systemd' ? 'systemd' : 'cgroupfs', logger)
   const imagesDir = await imagesDirectory(cri)
   const { description } = options
   const own = defaultAddresses()
@@ -66,6 +68,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     deps,
     client,
     configuration,
+    cgroupDriver,
     rootDir,
     nodeName: description.name,
     hostIps: () => ips,
@@ -222,7 +225,7 @@ async function connected(cri: CriClient, endpoint: string, { clock, logger }: Ho
   const endMs = clock.monotonic() + patienceMs
   for (let told = false; ; told = true) {
     try {
-      return await cri.version()
+      return { ...(await cri.version()), reported: await reportedDriver(cri) }
     } catch (error) {
       const message = `validate service connection: validate CRI v1 runtime API for endpoint "${endpoint}": ${messageOf(error)}`
       if (clock.monotonic() > endMs) {

@@ -53,6 +53,8 @@ export interface NodeFeaturesOptions {
   readonly deps: HostedDeps
   readonly client: Client
   readonly configuration: KubeletConfiguration
+  /** The driver in use, which takes precedence over the one in `configuration`. */
+  readonly cgroupDriver: CgroupDriver
   /** --root-dir, as a path of this machine. */
   readonly rootDir: string
   readonly nodeName: string
@@ -106,11 +108,11 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   const { deps, client, configuration, rootDir, hostIps, imagesDir } = options
   const { clock, random, logger, resolvePath } = deps
   const tree = await CgroupTree.open()
-  const podsGroup = cgroupName(driverOf(configuration), configuration.cgroupRoot, ['kubepods']).path
+  const podsGroup = cgroupName(options.cgroupDriver, configuration.cgroupRoot, ['kubepods']).path
   const machine = new LinuxMachine({ rootDir, cgroups: tree, podsGroup, imagesDir: () => imagesDir?.() })
   const resources = nodeResources(await machine.capacity(), configuration)
   const { counted } = options
-  const cgroups = podCgroups(tree, configuration, resources, (operation, change) => counted.cgroupChanged(operation, change))
+  const cgroups = podCgroups(tree, options, resources, (operation, change) => counted.cgroupChanged(operation, change))
   const imagesApart = await haveOwnFileSystem(machine, rootDir, imagesDir?.())
   const hasAppArmor = await machine.hasAppArmor()
   const limits = await startCgroups(cgroups, configuration, deps)
@@ -365,11 +367,15 @@ function imageCollector(
 }
 
 /** The groups of pods, limited together to what pods may have: all but the reservations. */
-function podCgroups(tree: CgroupTree, configuration: KubeletConfiguration, { capacity }: NodeResources, timed: GroupTimer): PodCgroups {
+function podCgroups(
+  tree: CgroupTree,
+  { configuration, cgroupDriver: driver }: NodeFeaturesOptions,
+  { capacity }: NodeResources,
+  timed: GroupTimer,
+): PodCgroups {
   const kept = (resource: string, value: (text: string | undefined) => number) =>
     value(configuration.kubeReserved[resource]) + value(configuration.systemReserved[resource])
   const enforces = configuration.enforceNodeAllocatable.includes('pods')
-  const driver = driverOf(configuration)
   return new PodCgroups({
     files: timedFiles(driver === 'systemd' ? new SystemdSlices(tree) : tree, timed),
     driver,
@@ -382,10 +388,6 @@ function podCgroups(tree: CgroupTree, configuration: KubeletConfiguration, { cap
       memoryBytes: enforces ? quantityValue(capacity.memory) - kept('memory', quantityValue) : -1,
     },
   })
-}
-
-function driverOf({ cgroupDriver }: KubeletConfiguration): CgroupDriver {
-  return cgroupDriver === 'systemd' ? 'systemd' : 'cgroupfs'
 }
 
 /** Whether pods have groups of the kubelet's making. */

@@ -115,6 +115,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       await service.remove()
       await removeEtcdService(context)
       await removePods(context)
+      await stopPodSlices(context)
       for (const name of cleaners) await clean(context, name)
       const mounts = mountsBelow(files.read('/proc/self/mountinfo') ?? '', '/var/lib/kubelet')
       if (mounts.length > 0) say(`[reset] Unmounting ${mounts.length} mounted directories in "/var/lib/kubelet"`)
@@ -167,6 +168,19 @@ async function removePods({ reset, clock, say, files }: ResetContext): Promise<v
     if (count > 0) say(`[reset] Removed ${count} pods from the container runtime`)
   } catch (error) {
     say(`[reset] WARNING: cannot remove the pods from the container runtime: ${messageOf(error)}`)
+  }
+}
+
+/** If only their cgroups are removed, the slices stay active, and the next kubelet cannot create them again. */
+async function stopPodSlices({ files, say }: ResetContext): Promise<void> {
+  const marker = '/run/systemd/system'
+  // With --rootfs, systemctl would act on another system.
+  if (files.locate(marker) !== marker || files.kind(marker) !== 'directory') return
+  try {
+    // This also stops the slices in it.
+    await run('systemctl', ['stop', 'kubepods.slice'])
+  } catch (error) {
+    say(`[reset] WARNING: cannot stop kubepods.slice: ${messageOf(error).trim().replaceAll('\n', ': ')}`)
   }
 }
 

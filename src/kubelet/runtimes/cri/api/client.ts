@@ -1,7 +1,9 @@
 /** A container runtime, by its CRI v1 socket. Every call has upstream's deadline: two minutes, and what the work itself may take. */
 import type { Clock } from '../../../../base/clock.js'
 import { GrpcClient } from '../../../../base/node/grpc/client.js'
+import { GrpcError, grpcCode } from '../../../../base/node/grpc/status.js'
 import type { Message } from '../../../../base/proto-messages.js'
+import type { CgroupDriver } from '../../../cgroups/names.js'
 import * as cri from './messages.js'
 import type {
   AuthConfig,
@@ -42,6 +44,9 @@ interface ExecResult {
 const pullTimeoutMs = 3_600_000
 /** Lists and status: a runtime that hangs must be noticed. */
 const listTimeoutMs = 30_000
+
+/** The CgroupDriver enum of the CRI, by value. */
+const cgroupDrivers: readonly CgroupDriver[] = ['systemd', 'cgroupfs']
 
 export class CriClient {
   readonly #runtime: GrpcClient
@@ -92,11 +97,31 @@ export class CriClient {
     return { conditions: status?.conditions ?? [], runtimeHandlers, features }
   }
 
+  /** Returns containerd's configuration from the verbose status, or undefined if the runtime reports none in JSON. */
+  async verboseConfig(): Promise<unknown> {
+    const { info } = await this.#call('Status', [cri.statusRequest, cri.statusResponse], { verbose: true }, listTimeoutMs)
+    try {
+      return JSON.parse(info?.config ?? '')
+    } catch {
+      return undefined
+    }
+  }
+
+  /** Returns undefined if the runtime lacks the RuntimeConfig call, as containerd 1.x does, or reports no known driver. */
+  async cgroupDriver(): Promise<CgroupDriver | undefined> {
+    try {
+      const { linux } = await this.#call('RuntimeConfig', [cri.empty, cri.runtimeConfigResponse], {}, listTimeoutMs)
+      // Protobuf omits a zero value.
+      return linux && cgroupDrivers[linux.cgroupDriver ?? 0]
+    } catch (error) {
+      if (error instanceof GrpcError && error.code === grpcCode.unimplemented) return undefined
+      throw error
+    }
+  }
+
   /** The image that sandboxes are made of, where the runtime tells (containerd's verbose info). */
   async sandboxImage(): Promise<string | undefined> {
-    const { info } = await this.#call('Status', [cri.statusRequest, cri.statusResponse], { verbose: true }, listTimeoutMs)
-    const text = info?.config
-    return text ? (JSON.parse(text) as { sandboxImage?: string }).sandboxImage : undefined
+    return ((await this.verboseConfig()) as { sandboxImage?: string } | undefined)?.sandboxImage
   }
 
   async updateRuntimeConfig(podCidr: string): Promise<void> {

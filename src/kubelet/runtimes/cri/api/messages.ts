@@ -32,6 +32,8 @@ export const statusResponse = sparseMessage({
   runtimeHandlers: repeated(3, runtimeHandler),
   features: nested(4, runtimeFeatures),
 })
+const linuxRuntimeConfiguration = sparseMessage({ cgroupDriver: int(1) })
+export const runtimeConfigResponse = sparseMessage({ linux: nested(1, linuxRuntimeConfiguration) })
 const networkConfig = sparseMessage({ podCidr: string(1) })
 const runtimeConfig = sparseMessage({ networkConfig: nested(1, networkConfig) })
 export const updateRuntimeConfigRequest = sparseMessage({ runtimeConfig: nested(1, runtimeConfig) })
