@@ -23,6 +23,7 @@ import { parseResolvConf } from '../runtimes/cri/dns-config.js'
 import { imageFiles } from '../runtimes/cri/image-files.js'
 import { criImageStore } from '../runtimes/cri/image-store.js'
 import { NativeInSandbox } from '../runtimes/cri/native-in-sandbox.js'
+import { credentialFiles, nodeCredentials } from '../runtimes/cri/node-credentials.js'
 import { PullRecords } from '../runtimes/cri/pull-records/pull-records.js'
 import { recordFiles } from '../runtimes/cri/pull-records/record-files.js'
 import { sandboxedProcess } from '../runtimes/cri/sandboxed-process.js'
@@ -78,6 +79,13 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     imageFiles: imageFiles(resolvePath(socketOf(endpoint)), () => runtime),
   })
   const { capacity, allocatable } = features.resources
+  const { HOME: home } = deps.env ?? process.env
+  const dockerConfigs = credentialFiles({
+    rootDir,
+    workingDir: resolvePath(process.cwd()),
+    homeDir: home && resolvePath(home),
+    fileSystemRoot: resolvePath('/'),
+  })
   const runtime = new CriRuntime({
     clock,
     logger,
@@ -107,6 +115,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     serializePulls: configuration.serializeImagePulls,
     hostIps: () => ips,
     pullSecrets: (pod) => pullSecrets(client, pod),
+    nodeCredentials: () => nodeCredentials(dockerConfigs, logger),
     pullRecords: new PullRecords({
       clock,
       logger,

@@ -2,12 +2,12 @@ import type { AuthConfig } from './api/types.js'
 import type { ImageName } from './image-name.js'
 import type { PullSecret } from './pull-records/pull-records.js'
 
-/** Which credentials of image pull secrets a registry is asked with: the longest match first, as upstream's keyring. Pure. */
+/** A credential for the images that match a pattern, from an image pull Secret or from a file on the node. */
 export interface Credential {
   /** "registry[:port][/path]", each label of the host may have wildcards. */
   readonly pattern: string
   readonly auth: AuthConfig
-  /** Whose it is. */
+  /** Absent for the node's own credentials, which every pod can use. */
   readonly secret?: PullSecret
 }
 
@@ -34,7 +34,7 @@ export function credentialsOf(document: unknown): Credential[] {
     const [username = '', ...rest] = entry.auth ? atob(entry.auth).split(':') : []
     return [
       {
-        pattern: server.replace(/^https?:\/\//, '').replace(/\/(v1|v2)?\/?$/, ''),
+        pattern: patternOf(server),
         auth: {
           username: entry.username ?? username,
           password: entry.password ?? rest.join(':'),
@@ -46,8 +46,19 @@ export function credentialsOf(document: unknown): Credential[] {
   })
 }
 
+/** Removes the scheme, and the registry API version that `docker login` puts before the path. */
+function patternOf(server: string): string {
+  return server
+    .replace(/^https?:\/\//, '')
+    .replace(/^([^/]*)\/v[12](?=\/|$)/, '$1')
+    .replace(/^([^/]*)\/$/, '$1')
+}
+
+/** Returns the matching credentials in reverse order of their patterns, as in Kubernetes: longer paths first, and wildcards last. */
 export function credentialsFor(name: ImageName, credentials: readonly Credential[]): Credential[] {
-  return credentials.filter(({ pattern }) => matches(pattern, name)).sort((a, b) => b.pattern.length - a.pattern.length)
+  return credentials
+    .filter(({ pattern }) => matches(pattern, name))
+    .sort((a, b) => Number(a.pattern < b.pattern) - Number(a.pattern > b.pattern))
 }
 
 function matches(pattern: string, { repository }: ImageName): boolean {
@@ -55,11 +66,13 @@ function matches(pattern: string, { repository }: ImageName): boolean {
   const [host, path] = slash < 0 ? [pattern, ''] : [pattern.slice(0, slash), pattern.slice(slash + 1)]
   const target = repository.slice(0, repository.indexOf('/'))
   const known = host === 'index.docker.io' ? 'docker.io' : host
+  // A wildcard in the host name must not match a port: another port can be another registry.
+  if (known.split(':').length !== target.split(':').length) return false
   const wanted = known.split('.')
   const given = target.split('.')
   if (wanted.length !== given.length) return false
   if (!wanted.every((part, at) => globMatches(part, given[at] as string))) return false
-  return path === '' || repository.slice(target.length + 1).startsWith(path)
+  return `${repository.slice(target.length + 1)}/`.startsWith(path)
 }
 
 function globMatches(glob: string, text: string): boolean {

@@ -55,6 +55,8 @@ export interface CriRuntimeOptions extends Omit<SandboxesOptions, 'cache'>, Omit
   readonly rotation: Rotation
   readonly serializePulls?: boolean
   pullSecrets?(pod: Pod): Promise<PullSecrets>
+  /** Returns the node's own registry credentials. */
+  nodeCredentials?(): readonly Credential[]
   /** Who may use which image. Left out: every pod every one. */
   readonly pullRecords?: PullRecords
   /** Lets the pod's cgroup have what either state of a pod may have, while it goes from one to the other. */
@@ -113,6 +115,7 @@ export class CriRuntime implements Runtime {
       clock,
       service: client,
       ...(pullSecrets ? { pullSecrets: async (pod: Pod) => this.#credentials(pod, await pullSecrets(pod)) } : {}),
+      nodeCredentials: () => options.nodeCredentials?.() ?? [],
       ...(pullRecords ? { records: pullRecords } : {}),
       ...(serialize === undefined ? {} : { serialize }),
       ...(onPulled ? { onPulled } : {}),

@@ -22,6 +22,8 @@ export interface ImagesOptions {
   readonly service: ImageService
   /** Credentials of a pod's imagePullSecrets. */
   pullSecrets?(pod: Pod): Promise<readonly Credential[]>
+  /** Returns the node's own credentials, which are tried after those of the pod. */
+  nodeCredentials?(): readonly Credential[]
   /** Who may use what was pulled. Left out: every pod. */
   readonly records?: PullRecords
   /** --serialize-image-pulls */
@@ -90,10 +92,10 @@ export class Images {
     sandbox: PodSandboxConfig,
     tell: (reason: string, message: string, warning: boolean) => void,
   ): Promise<EnsuredImage> {
-    const { clock, service, pullSecrets, records, serialize = true } = this.#options
+    const { clock, service, pullSecrets, nodeCredentials, records, serialize = true } = this.#options
     tell('Pulling', `Pulling image "${asked}"`, false)
     const askedMs = clock.monotonic()
-    const credentials = credentialsFor(name, (await pullSecrets?.(pod)) ?? [])
+    const credentials = [(await pullSecrets?.(pod)) ?? [], nodeCredentials?.() ?? []].flatMap((source) => credentialsFor(name, source))
     let beganMs = askedMs
     const pull = async () => {
       beganMs = clock.monotonic()

@@ -1,0 +1,62 @@
+/**
+ * Reads the node's own registry credentials, which every pod on the node can use. As in Kubernetes, the first valid file is used and
+ * the others are ignored. Credential helpers (credsStore and credHelpers) are not run.
+ */
+import { join } from 'node:path'
+import { messageOf } from '../../../base/errors.js'
+import type { Logger } from '../../../base/logger.js'
+import { readTextFileIfPresent } from '../../../base/node/text-file.js'
+import { isRecord } from '../../../base/record.js'
+import { type Credential, credentialsOf } from './credentials.js'
+
+export interface CredentialDirectories {
+  /** --root-dir */
+  readonly rootDir: string
+  readonly workingDir: string
+  /** $HOME, which systemd does not set for a service without User=. */
+  readonly homeDir: string | undefined
+  readonly fileSystemRoot: string
+}
+
+/** Returns the files in the order in which the Kubernetes kubelet searches them. */
+export function credentialFiles({ rootDir, workingDir, homeDir, fileSystemRoot }: CredentialDirectories): string[] {
+  const homes = [homeDir || workingDir, fileSystemRoot]
+  const current = [rootDir, workingDir, ...homes.map((home) => join(home, '.docker'))].map((directory) => join(directory, 'config.json'))
+  const legacy = [rootDir, workingDir, ...homes].map((directory) => join(directory, '.dockercfg'))
+  return [...new Set([...current, ...legacy])]
+}
+
+/** Never throws: a file that is unreadable or malformed is logged and skipped. */
+export function nodeCredentials(files: readonly string[], logger: Logger): Credential[] {
+  for (const path of files) {
+    try {
+      const text = readTextFileIfPresent(path)
+      if (text !== undefined) return parse(text, path.endsWith('.dockercfg'))
+    } catch (error) {
+      logger.warn('Ignoring a registry credentials file', { path, error: messageOf(error) })
+    }
+  }
+  return []
+}
+
+/** The errors have fixed messages, because those of JSON.parse quote the input. */
+function parse(text: string, isLegacy: boolean): Credential[] {
+  const document: unknown = attempt(() => JSON.parse(text), 'the file is not valid JSON')
+  const auths = isLegacy || !isRecord(document) ? document : (document.auths ?? {})
+  if (!isRecord(auths) || !Object.values(auths).every(isEntry))
+    throw new Error('the file must map each registry to an object whose credentials are strings')
+  return attempt(() => credentialsOf({ auths }), 'an "auth" value is not valid base64')
+}
+
+function isEntry(entry: unknown): boolean {
+  const names = ['username', 'password', 'auth', 'identitytoken', 'registrytoken']
+  return isRecord(entry) && names.every((name) => typeof (entry[name] ?? '') === 'string')
+}
+
+function attempt<T>(work: () => T, message: string): T {
+  try {
+    return work()
+  } catch {
+    throw new Error(message)
+  }
+}
