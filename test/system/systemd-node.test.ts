@@ -87,6 +87,17 @@ describe.skipIf(why !== undefined)(`a node with systemd (skipped: ${why ?? 'no'}
     expect(await stock.must(['find', '/sys/fs/cgroup', '-name', 'kubepods*'])).toBe('')
   })
 
+  it('serves with the self-signed certificate that it stores, which a reset removes', async () => {
+    const file = '/var/lib/kubelet/pki/kubelet.crt'
+    const kubelet = await startKubelet(cluster, stock)
+    const probe = `require('node:https').get('https://127.0.0.1:10250/healthz', { ca: process.argv[1] }, (r) => r.pipe(process.stdout))`
+    const health = () => stock.must([process.execPath, '-e', probe, '--', stock.read(file)])
+    await vi.waitFor(async () => expect(await health()).toBe('ok'), soon)
+    await kubelet.stop()
+    await stock.must(quorate('reset', '--force'))
+    expect((await stock.exec(['test', '-e', '/var/lib/kubelet/pki'])).code).toBe(1)
+  })
+
   it('ends its pods before the machine goes down, and says so', async () => {
     expect(await node.must(['systemd-inhibit', '--list', '--no-pager'])).toMatch(/kubelet .*shutdown .*delay/)
     await node.must(['systemctl', 'poweroff'])

@@ -31,6 +31,7 @@ import { type KubeletConfig, readKubeletConfig } from './config.js'
 import type { OtherRuntime } from '../../kubelet/host/other-runtime.js'
 import { describeHost } from '../../kubelet/host/describe-host.js'
 import { serveHealthz } from '../../kubelet/server/healthz.js'
+import { selfSignedPair } from './self-signed.js'
 import { serveKubelet } from './serving.js'
 import type { ProcessNodeOptions } from '../../kubelet/host/process-node.js'
 import { requestMetrics } from '../../client/client-metrics.js'
@@ -229,7 +230,8 @@ async function start(
     gates.measure(metrics)
     certificates.measure(metrics)
     metrics.gauge('kubelet_node_name', 'Name of the node, in the "node" label. The value is always 1.', ['node']).set([node.name], 1)
-    const served = { kubelet, runtime: mixed, client, deps, measured, certificates, metrics, probes: counted.probes }
+    const { certDir } = credentials
+    const served = { kubelet, runtime: mixed, client, deps, measured, certificates, certDir, metrics, probes: counted.probes }
     const api = config.port > 0 ? await serveApi(config, served) : undefined
     if (api) servers.push(api)
     certificates.start(api)
@@ -264,24 +266,29 @@ interface Served {
   readonly deps: HostedDeps
   readonly measured: KubeletServerOptions['measured']
   readonly certificates: KubeletCertificates
+  readonly certDir: string
   readonly metrics: Metrics
   readonly probes: ProbeMetrics
 }
 
 async function serveApi(
   config: KubeletConfig,
-  { kubelet, runtime, client, deps, measured, certificates, metrics, probes }: Served,
+  { kubelet, runtime, client, deps, measured, certificates, certDir, metrics, probes }: Served,
 ): Promise<Serving> {
   const read = (flag: string, file: string) => (file === '' ? undefined : readFlagPath(flag, deps.resolvePath(file)))
   const [cert, key] = [read('tls-cert-file', config.tlsCertFile), read('tls-private-key-file', config.tlsPrivateKeyFile)]
   const clientCa = read('client-ca-file', config.clientCaFile)
+  const { name: nodeName, ips: ipAddresses } = kubelet.node.description
+  // With serverTLSBootstrap, a self-signed certificate is used only until the cluster issues one, so it is not stored.
+  const ownPair = () =>
+    config.configuration.serverTLSBootstrap ? certificates.serving : selfSignedPair({ certDir, nodeName, ipAddresses }, deps)
   return serveKubelet({
     component: 'kubelet',
     host: config.address,
     port: config.port,
-    ipAddresses: kubelet.node.description.ips,
+    ipAddresses,
     access: config,
-    ...(cert && key ? { cert, key } : certificates.serving),
+    ...(cert && key ? { cert, key } : await ownPair()),
     metrics,
     probes,
     ...(clientCa ? { clientCa } : {}),
