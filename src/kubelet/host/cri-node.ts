@@ -17,11 +17,13 @@ import { nodeImages } from '../nodes/node-images.js'
 import type { NodeState } from '../nodes/node-object.js'
 import { RuntimeError, type RuntimeHealth } from '../runtime.js'
 import { CriClient } from '../runtimes/cri/api/client.js'
+import { chooseDriver, reportedDriver } from '../runtimes/cri/cgroup-driver.js'
 import { CriRuntime } from '../runtimes/cri/cri-runtime.js'
 import { parseResolvConf } from '../runtimes/cri/dns-config.js'
 import { imageFiles } from '../runtimes/cri/image-files.js'
 import { criImageStore } from '../runtimes/cri/image-store.js'
 import { NativeInSandbox } from '../runtimes/cri/native-in-sandbox.js'
+import { credentialFiles, nodeCredentials } from '../runtimes/cri/node-credentials.js'
 import { PullRecords } from '../runtimes/cri/pull-records/pull-records.js'
 import { recordFiles } from '../runtimes/cri/pull-records/record-files.js'
 import { sandboxedProcess } from '../runtimes/cri/sandboxed-process.js'
@@ -54,7 +56,8 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     called: (method, answer) => counted.called(method, answer),
     ...(configuration.imageServiceEndpoint ? { imageSocket: resolvePath(socketOf(configuration.imageServiceEndpoint)) } : {}),
   })
-  const { runtimeName, runtimeVersion } = await connected(cri, endpoint, deps)
+  const { runtimeName, runtimeVersion, reported } = await connected(cri, endpoint, deps)
+  const cgroupDriver = chooseDriver(reported, configuration.cgroupDriver === 'systemd' ? 'systemd' : 'cgroupfs', logger)
   const imagesDir = await imagesDirectory(cri)
   const { description } = options
   const own = defaultAddresses()
@@ -66,6 +69,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     deps,
     client,
     configuration,
+    cgroupDriver,
     rootDir,
     nodeName: description.name,
     hostIps: () => ips,
@@ -75,6 +79,13 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     imageFiles: imageFiles(resolvePath(socketOf(endpoint)), () => runtime),
   })
   const { capacity, allocatable } = features.resources
+  const { HOME: home } = deps.env ?? process.env
+  const dockerConfigs = credentialFiles({
+    rootDir,
+    workingDir: resolvePath(process.cwd()),
+    homeDir: home && resolvePath(home),
+    fileSystemRoot: resolvePath('/'),
+  })
   const runtime = new CriRuntime({
     clock,
     logger,
@@ -104,6 +115,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     serializePulls: configuration.serializeImagePulls,
     hostIps: () => ips,
     pullSecrets: (pod) => pullSecrets(client, pod),
+    nodeCredentials: () => nodeCredentials(dockerConfigs, logger),
     pullRecords: new PullRecords({
       clock,
       logger,
@@ -222,7 +234,7 @@ async function connected(cri: CriClient, endpoint: string, { clock, logger }: Ho
   const endMs = clock.monotonic() + patienceMs
   for (let told = false; ; told = true) {
     try {
-      return await cri.version()
+      return { ...(await cri.version()), reported: await reportedDriver(cri) }
     } catch (error) {
       const message = `validate service connection: validate CRI v1 runtime API for endpoint "${endpoint}": ${messageOf(error)}`
       if (clock.monotonic() > endMs) {
