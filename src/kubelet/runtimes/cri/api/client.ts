@@ -99,9 +99,9 @@ export class CriClient {
 
   /** Returns containerd's configuration from the verbose status, or undefined if the runtime reports none in JSON. */
   async verboseConfig(): Promise<unknown> {
-    const { info } = await this.#call('Status', [cri.statusRequest, cri.statusResponse], { verbose: true }, listTimeoutMs)
+    const { config = '' } = await this.statusInfo()
     try {
-      return JSON.parse(info?.config ?? '')
+      return JSON.parse(config)
     } catch {
       return undefined
     }
