@@ -69,6 +69,15 @@ function serverOfNodes({ cluster, init, endpoint }: InitContext): string {
   return endpoint?.nodeLoadBalancer ? loadBalancerUrl : clusterUrl(cluster, init.localAPIEndpoint)
 }
 
+/** The addon alone is not enough for the built-in network: kube-controller-manager and kube-proxy also need the pod CIDR. */
+const podNetworkNeeded = `
+This cluster still needs a pod network. Until it has one, nodes stay NotReady and CoreDNS does not start.
+To use the built-in pod network, run "quorate reset", then run "quorate init" again with --pod-network-cidr 10.244.0.0/16
+(or set networking.podSubnet in the configuration file). To use another one, install an addon from:
+
+  https://kubernetes.io/docs/concepts/cluster-administration/addons/
+`
+
 export const showJoinCommandPhase: Phase<InitContext> = {
   name: 'show-join-command',
   description: 'Show the join commands for control plane and worker nodes',
@@ -93,7 +102,7 @@ To start using your cluster, you need to run the following as a regular user:
 Alternatively, if you are the root user, you can run:
 
   export KUBECONFIG=/etc/kubernetes/admin.conf
-${
+${cluster.networking.podSubnet === undefined ? podNetworkNeeded : ''}${
   certificateKey
     ? `
 You can now join any number of control-plane nodes running the following command on each as root:

@@ -15,7 +15,7 @@ import { nodeFiles } from '../../machine/node-files.js'
 import { tokenOf } from '../../objects/bootstrap-token.js'
 import { assertShared, writeShared } from '../../objects/kubeadm-certs.js'
 import { runPhases } from '../phase.js'
-import { addonPhase } from './addon.js'
+import { addonPhase, showJoinCommandPhase } from './addon.js'
 import { certsPhase } from './certs.js'
 import { bootstrapTokenPhase, markControlPlanePhase } from './cluster.js'
 import type { InitContext } from './context.js'
@@ -68,6 +68,23 @@ async function context(): Promise<InitContext> {
   await runPhases([certsPhase], made)
   return made
 }
+
+function withPodSubnet(made: InitContext): InitContext {
+  return { ...made, cluster: { ...made.cluster, networking: { ...made.cluster.networking, podSubnet: '10.244.0.0/16' } } }
+}
+
+describe('the last message of init', () => {
+  it('says how to get a pod network only if none was installed', async () => {
+    const printed = async (made: InitContext) => {
+      const lines: string[] = []
+      await runPhases([showJoinCommandPhase], { ...made, say: (line) => lines.push(line) })
+      return lines.join('\n')
+    }
+    const made = await context()
+    expect(await printed(made)).toMatch(/still needs a pod network.*--pod-network-cidr/s)
+    expect(await printed(withPodSubnet(made))).not.toContain('pod network')
+  })
+})
 
 const get = <T extends { metadata: object }>(of: (typeof resources)[keyof typeof resources], namespace: string, name: string) =>
   api.client.resource<T & Secret>(of).get(namespace, name) as Promise<unknown> as Promise<T>
