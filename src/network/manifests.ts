@@ -16,11 +16,14 @@ export interface NetworkManifestOptions {
   readonly cniConfDir?: string
 }
 
-const name = 'quorate-network'
+export const networkName = 'quorate-network'
+const name = networkName
 const namespace = 'kube-system'
 const clusterRole = 'system:quorate-network'
 const labels = { 'k8s-app': name }
 const configDir = '/var/lib/quorate-network'
+/** The backend of an agent that has no --backend flag. */
+const agentBackend: Backend = 'auto'
 
 export type NetworkManifests = readonly [ServiceAccount, ClusterRole, ClusterRoleBinding, ConfigMap, DaemonSet]
 
@@ -54,7 +57,16 @@ export function networkManifests(options: NetworkManifestOptions): NetworkManife
   ]
 }
 
-function daemonSet({ image, backend = 'auto', mtu = 0, cniConfDir = '/etc/cni/net.d' }: NetworkManifestOptions): DaemonSet {
+/** Returns the value of --backend that the DaemonSet's agent runs with, in either flag syntax. The last value wins, as in the agent. */
+export function backendArgument({ spec }: DaemonSet): string {
+  const containers = spec?.template.spec?.containers ?? []
+  const { command = [], args = [] } = containers.find((container) => container.name === 'network') ?? containers[0] ?? {}
+  const words = [...command, ...args].flatMap((word) => (word.startsWith('--backend=') ? word.split('=') : [word]))
+  const at = words.lastIndexOf('--backend')
+  return at < 0 ? agentBackend : (words[at + 1] ?? '')
+}
+
+function daemonSet({ image, backend = agentBackend, mtu = 0, cniConfDir = '/etc/cni/net.d' }: NetworkManifestOptions): DaemonSet {
   return {
     apiVersion: 'apps/v1',
     kind: 'DaemonSet',

@@ -13,6 +13,7 @@ import { kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { isStringField, knownPart, readFields } from '../../kubelet/configuration/read.js'
 import { isRecord } from '../../base/record.js'
 import { fromV1beta3, oldStartTimeout } from './migrate.js'
+import { networkApiVersion, networkKind, networkShape } from './network.js'
 import { type DocumentKind, schemas } from './schemas.js'
 import { kubeadmApiVersion } from './types.js'
 
@@ -22,6 +23,7 @@ export interface Documents {
   readonly kubelet?: Record<string, unknown>
   readonly kubeProxy?: Record<string, unknown>
   readonly endpoint?: Record<string, unknown>
+  readonly network?: Record<string, unknown>
   readonly warnings: readonly string[]
 }
 
@@ -41,7 +43,7 @@ export interface ReadOptions {
 export function readDocuments(text: string, source: string, { strict = false }: ReadOptions = {}): Documents {
   if (text.length > textLengthMax) throw badConfig(source, ['the file is larger than 4 MiB'])
   const kubeadm: Partial<Record<DocumentKind, Record<string, unknown>>> = {}
-  const others: { kubelet?: Record<string, unknown>; kubeProxy?: Record<string, unknown>; endpoint?: Record<string, unknown> } = {}
+  const others: Partial<Record<'kubelet' | 'kubeProxy' | 'endpoint' | 'network', Record<string, unknown>>> = {}
   const warnings: string[] = []
   const faults: string[] = []
   const doubts = strict ? faults : warnings
@@ -64,6 +66,7 @@ export function readDocuments(text: string, source: string, { strict = false }: 
       others.kubelet = { apiVersion, kind, ...document }
     } else if (apiVersion === proxyApiVersion && kind === 'KubeProxyConfiguration') others.kubeProxy = value
     else if (apiVersion === endpointApiVersion && kind === endpointKind) others.endpoint = fitted(endpointShape, endpointKind, value)
+    else if (apiVersion === networkApiVersion && kind === networkKind) others.network = fitted(networkShape, networkKind, value)
     else if (apiVersion === kubeadmApiVersion && isKind(kind)) kubeadm[kind] = fitted(schemas[kind], kind, value)
     else if (apiVersion === oldApiVersion && isKind(kind)) {
       warnings.push(`${kind} uses the deprecated apiVersion ${oldApiVersion}. Run "quorate config migrate" to convert the file.`)
@@ -116,6 +119,7 @@ export function isStringInKind(kind: unknown, path: FieldPath): boolean {
   if (kind === 'KubeletConfiguration') return isStringField(kubeletFields, path)
   if (kind === 'KubeProxyConfiguration') return isStringInShape(kubeProxyConfigShape, path)
   if (kind === endpointKind) return isStringInShape(endpointShape, path)
+  if (kind === networkKind) return isStringInShape(networkShape, path)
   return isKind(kind) && isStringInShape(schemas[kind], path)
 }
 

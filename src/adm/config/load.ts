@@ -5,6 +5,7 @@ import { defaultCluster, defaultInit, defaultJoin, defaultReset, type MachineFac
 import { badConfig, type Documents, faultText, readDocuments } from './documents.js'
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, ResetConfiguration } from './types.js'
 import { type EndpointConfiguration, endpointFaultsOf, withEndpoint } from '../endpoint/configuration.js'
+import { type NetworkConfiguration, networkFaults, networkKind } from './network.js'
 import { clusterFaults, initFaults, joinFaults } from './validation.js'
 
 export interface LoadedInit {
@@ -13,6 +14,7 @@ export interface LoadedInit {
   readonly kubelet?: Record<string, unknown>
   readonly kubeProxy?: Record<string, unknown>
   readonly endpoint: EndpointConfiguration
+  readonly network: NetworkConfiguration
   readonly warnings: readonly string[]
 }
 
@@ -32,6 +34,7 @@ export interface ConfigSource {
     readonly cluster?: Record<string, unknown>
     readonly join?: Record<string, unknown>
     readonly endpoint?: Record<string, unknown>
+    readonly network?: Record<string, unknown>
   }
 }
 
@@ -39,15 +42,17 @@ export interface ConfigSource {
 export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit {
   const documents = read(source)
   const { InitConfiguration: init, ClusterConfiguration: cluster } = documents.kubeadm
-  if (!init && !cluster && !documents.endpoint) assertGiven(source, 'InitConfiguration or ClusterConfiguration')
+  if (!init && !cluster && !documents.endpoint && !documents.network) assertGiven(source, 'InitConfiguration or ClusterConfiguration')
   const { apiVersion: _, kind: __, ...endpoint } = over(documents.endpoint, source.overrides?.endpoint) as EndpointConfiguration & Headed
   const completed = defaultInit(over(init, source.overrides?.init), facts)
   const given = defaultCluster(over(cluster, source.overrides?.cluster))
-  const loaded = { endpoint, init: completed, cluster: withEndpoint(given, endpoint, completed.localAPIEndpoint) }
+  const network: NetworkConfiguration = over(documents.network, source.overrides?.network)
+  const loaded = { endpoint, network, init: completed, cluster: withEndpoint(given, endpoint, completed.localAPIEndpoint) }
   refuse(source, [
     ...named('InitConfiguration', initFaults(loaded.init)),
     ...named('ClusterConfiguration', clusterFaults(loaded.cluster)),
     ...named('EndpointConfiguration', endpointFaultsOf(endpoint, loaded.cluster, loaded.init.localAPIEndpoint)),
+    ...named(networkKind, networkFaults(network)),
   ])
   const { kubelet, kubeProxy, warnings } = documents
   return { ...loaded, ...(kubelet ? { kubelet } : {}), ...(kubeProxy ? { kubeProxy } : {}), warnings }
@@ -63,13 +68,14 @@ export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: Joi
 
 /** Every document of a file, completed and judged. */
 export function validateAll(text: string, name: string, facts: MachineFacts): { warnings: readonly string[] } {
-  const { kubeadm, kubelet, kubeProxy, endpoint, warnings } = readDocuments(text, name, { strict: true })
-  if (!kubelet && !kubeProxy && !endpoint && Object.keys(kubeadm).length === 0)
+  const { kubeadm, kubelet, kubeProxy, endpoint, network, warnings } = readDocuments(text, name, { strict: true })
+  if (!kubelet && !kubeProxy && !endpoint && !network && Object.keys(kubeadm).length === 0)
     throw badConfig(name, ['no document with kind and apiVersion found'])
   const faults = [
     ...(kubeadm.InitConfiguration ? named('InitConfiguration', initFaults(defaultInit(kubeadm.InitConfiguration, facts))) : []),
     ...(kubeadm.ClusterConfiguration ? named('ClusterConfiguration', clusterFaults(defaultCluster(kubeadm.ClusterConfiguration))) : []),
     ...(kubeadm.JoinConfiguration ? named('JoinConfiguration', joinFaults(defaultJoin(kubeadm.JoinConfiguration, facts))) : []),
+    ...named(networkKind, networkFaults(network ?? {})),
   ]
   refuse({ name }, faults)
   return { warnings }

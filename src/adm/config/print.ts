@@ -35,9 +35,9 @@ export const defaultsOf = {
 
 /** The same documents under the newest apiVersion. Throws QuorateError BadConfig. */
 export function migrated(text: string, source: string): string {
-  const { kubeadm, kubelet, kubeProxy, endpoint } = readDocuments(text, source, { strict: true })
+  const { kubeadm, kubelet, kubeProxy, endpoint, network } = readDocuments(text, source, { strict: true })
   const own = Object.entries(kubeadm).map(([kind, document]) => headed(kind as DocumentKind, document))
-  return yamlDocuments([...own, ...[kubelet, kubeProxy, endpoint].filter((each) => each !== undefined)])
+  return yamlDocuments([...own, ...[kubelet, kubeProxy, endpoint, network].filter((each) => each !== undefined)])
 }
 
 function headed(kind: DocumentKind, fields: object): Record<string, unknown> {

@@ -8,6 +8,7 @@ import { defaultBindPort, defaultCriSocket } from '../../adm/config/defaults.js'
 import { kubernetesVersion } from '../../api/version.js'
 import { keysFor } from '../../adm/certs/keys.js'
 import { loadInit } from '../../adm/config/load.js'
+import { defaultBackend } from '../../adm/config/network.js'
 import { kubeconfigPath, localUrl } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
@@ -52,6 +53,7 @@ interface InitFlags {
   readonly virtualIp?: string
   readonly nodeLoadBalancer?: true
   readonly podNetworkCidr?: string
+  readonly podNetworkBackend?: string
   readonly serviceCidr?: string
   readonly serviceDnsDomain?: string
   readonly token?: string
@@ -120,6 +122,10 @@ function withFlags(command: Command): Command {
     .option('--kubernetes-version <version>', `Kubernetes version of the control plane (default: ${kubernetesVersion})`)
     .addOption(featureGatesOption())
     .option('--pod-network-cidr <cidr>', 'IP address range for pods. Setting it also installs the built-in pod network')
+    .option(
+      '--pod-network-backend <backend>',
+      `How the built-in pod network reaches other nodes: "vxlan" (an overlay on UDP port 8472), "host-gw" (direct routes, which most clouds drop), or "auto" (direct routes within a subnet, and VXLAN otherwise) (default: ${defaultBackend}, or the backend that the cluster already uses)`,
+    )
     .option('--service-cidr <cidr>', 'IP address range for Services (default: 10.96.0.0/12)')
     .option('--service-dns-domain <domain>', 'DNS domain for Services (default: cluster.local)')
     .option('--token <token>', 'Bootstrap token that other nodes use to join (default: a random token)')
@@ -141,7 +147,12 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     throw new QuorateError('BadUsage', `unknown subphase or argument "${words.join(' ')}"`, {
       remedy: 'Run "quorate init phase --help" to list the phases.',
     })
-  const { init, cluster, endpoint, kubelet, kubeProxy, warnings } = loadInit(configSource(flags.config, overridesOf(flags)), machineFacts())
+  const source = configSource(flags.config, overridesOf(flags))
+  const { init, cluster, endpoint, network, kubelet, kubeProxy, warnings } = loadInit(source, machineFacts())
+  if (network.backend !== undefined && cluster.networking.podSubnet === undefined)
+    throw new QuorateError('BadUsage', `cannot use the pod network backend ${network.backend}: the built-in pod network needs a pod CIDR`, {
+      remedy: 'Pass --pod-network-cidr, or set networking.podSubnet in the ClusterConfiguration.',
+    })
   for (const warning of warnings) console.error(`warning: ${warning}`)
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || init.dryRun === true
@@ -154,6 +165,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     init,
     cluster,
     endpoint,
+    network,
     files,
     clock,
     nowMs: clock.now(),
@@ -201,6 +213,7 @@ function overridesOf(flags: InitFlags) {
       localAPIEndpoint: defined({ advertiseAddress: flags.apiserverAdvertiseAddress, bindPort: flags.apiserverBindPort }),
     }),
     endpoint: defined({ virtualIP: flags.virtualIp, nodeLoadBalancer: flags.nodeLoadBalancer }),
+    network: defined({ backend: flags.podNetworkBackend }),
     cluster: defined({
       apiServer: defined({ certSANs: flags.apiserverCertExtraSans }),
       certificatesDir: flags.certDir,

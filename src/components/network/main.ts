@@ -7,7 +7,7 @@ import { Health } from '../../apiserver/health.js'
 import { localHost } from '../../network/host/local-host.js'
 import { type NetworkOptions, removeNetwork, runNetwork } from '../../network/agent.js'
 import { pluginsNeeded } from '../../network/cni/conflist.js'
-import type { Backend } from '../../network/routes/plan.js'
+import { isBackend } from '../../network/routes/plan.js'
 import { FlagError, type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
@@ -160,10 +160,6 @@ function optionsOf(flags: Flags, { hostname: machine = hostname(), resolvePath }
     policies: flags.bool('network-policy'),
     syncPeriodMs: flags.durationMs('sync-period'),
   }
-}
-
-function isBackend(text: string): text is Backend {
-  return ['auto', 'host-gw', 'vxlan'].includes(text)
 }
 
 async function cleanUp(options: NetworkOptions, { clock, logger }: HostedDeps): Promise<void> {

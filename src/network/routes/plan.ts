@@ -6,7 +6,12 @@
 import { formatIp, type IpFamily } from '../../api/ip.js'
 import type { NetworkNode, PodCidr } from '../network-node.js'
 
-export type Backend = 'auto' | 'host-gw' | 'vxlan'
+export const backends = ['auto', 'host-gw', 'vxlan'] as const
+export type Backend = (typeof backends)[number]
+
+export function isBackend(value: unknown): value is Backend {
+  return backends.some((backend) => backend === value)
+}
 
 export interface RoutePlanOptions {
   readonly backend: Backend

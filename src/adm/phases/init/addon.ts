@@ -3,9 +3,11 @@ import { dnsManifests } from '../../../dns/manifests.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
 import { networkManifests } from '../../../network/manifests.js'
 import { nativeImage, nativeTag } from '../../../manifests/images.js'
+import { defaultBackend } from '../../config/network.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { ensureObjects } from '../../objects/ensure.js'
+import { installedBackend } from '../../objects/network-backend.js'
 import { joinCommand } from '../../tokens/join-command.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, patched } from './context.js'
@@ -49,9 +51,12 @@ export const addonPhase: Phase<InitContext> = {
       description: 'Install the built-in pod network',
       when: ({ cluster }) => cluster.networking.podSubnet !== undefined,
       async run(context) {
-        const { client, say } = context
-        await ensureObjects(await client(), networkManifests({ image: nativeImage('network'), server: serverOfNodes(context) }))
+        const { network, say } = context
+        const client = await context.client()
+        const backend = network?.backend ?? (await installedBackend(client)) ?? defaultBackend
+        await ensureObjects(client, networkManifests({ image: nativeImage('network'), server: serverOfNodes(context), backend }))
         say('[addons] Applied addon: pod network')
+        say(`[addons] The pod network uses the ${backend} backend`)
       },
     },
   ],

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import type { ConfigMap, Node, Secret, Service } from '../../../api/types/core-v1.js'
+import type { DaemonSet } from '../../../api/types/apps-v1.js'
 import type { Role } from '../../../api/types/rbac-v1.js'
 import { resources } from '../../../client/resources.js'
 import { testApiServer, type TestApiServer } from '../../../client/testdata/api-server.js'
@@ -15,6 +16,8 @@ import { nodeFiles } from '../../machine/node-files.js'
 import { tokenOf } from '../../objects/bootstrap-token.js'
 import { assertShared, writeShared } from '../../objects/kubeadm-certs.js'
 import { runPhases } from '../phase.js'
+import { upgradeAddonPhase } from '../upgrade/addon.js'
+import type { UpgradeContext } from '../upgrade/context.js'
 import { addonPhase, showJoinCommandPhase } from './addon.js'
 import { certsPhase } from './certs.js'
 import { bootstrapTokenPhase, markControlPlanePhase } from './cluster.js'
@@ -88,6 +91,47 @@ describe('the last message of init', () => {
 
 const get = <T extends { metadata: object }>(of: (typeof resources)[keyof typeof resources], namespace: string, name: string) =>
   api.client.resource<T & Secret>(of).get(namespace, name) as Promise<unknown> as Promise<T>
+
+describe('the backend of the pod network', () => {
+  const daemonSet = () => get<DaemonSet>(resources.daemonSets, 'kube-system', 'quorate-network')
+  const backendFlags = async () => (await daemonSet()).spec?.template.spec?.containers[0]?.command?.filter((word) => /backend/.test(word))
+  const edit = async (command: readonly string[], args: readonly string[] = []) => {
+    const found = await daemonSet()
+    const edited = JSON.parse(JSON.stringify(found))
+    Object.assign(edited.spec.template.spec.containers[0], { command, args })
+    await api.client.resource<DaemonSet>(resources.daemonSets).update(edited)
+  }
+
+  it('is VXLAN in a new cluster, and changes when the administrator names another', async () => {
+    const made = withPodSubnet(await context())
+    await runPhases([addonPhase], made)
+    expect(await backendFlags()).toEqual(['--backend=vxlan'])
+    await runPhases([addonPhase], { ...made, network: { backend: 'host-gw' } })
+    expect(await backendFlags()).toEqual(['--backend=host-gw'])
+  })
+
+  it('survives the addon phases of init and upgrade, however the DaemonSet was edited', async () => {
+    const made = withPodSubnet(await context())
+    const reruns = [
+      () => runPhases([addonPhase], made, ['addon/coredns', 'addon/kube-proxy']),
+      () => runPhases([upgradeAddonPhase], { ...made, isControlPlane: true } as UpgradeContext, ['addon/coredns']),
+    ]
+    await runPhases([addonPhase], made)
+    for (const rerun of reruns) {
+      for (const [command, args, kept] of [
+        [['network', '--backend=auto'], [], 'auto'],
+        [['network'], [], 'auto'],
+        [['network', '--backend=auto'], ['--backend', 'host-gw'], 'host-gw'],
+      ] as const) {
+        await edit(command, args)
+        await rerun()
+        expect(await backendFlags()).toEqual([`--backend=${kept}`])
+      }
+      await edit(['network', '--backend=$(BACKEND)'])
+      await expect(rerun()).rejects.toThrow('unknown backend "$(BACKEND)"')
+    }
+  })
+})
 
 describe('phases of init that speak with the API', () => {
   it('publish the configuration for those who join, and for nobody else', async () => {

@@ -1,6 +1,7 @@
 /** What every phase of `init` works with. */
 import { CertificateDirectory } from '../../certs/directory.js'
 import type { CertificateOwner } from '../../certs/specs.js'
+import type { NetworkConfiguration } from '../../config/network.js'
 import type { ClusterConfiguration, InitConfiguration } from '../../config/types.js'
 import type { EndpointConfiguration } from '../../endpoint/configuration.js'
 import type { NodeFiles } from '../../machine/node-files.js'
@@ -22,6 +23,8 @@ export interface InitContext extends PhaseContext {
   readonly kubeProxy?: Readonly<Record<string, unknown>>
   /** undefined: the cluster has neither a virtual address nor load balancers of its own. */
   readonly endpoint?: EndpointConfiguration
+  /** The choices for the built-in pod network. Only `init` has them. */
+  readonly network?: NetworkConfiguration
   readonly files: NodeFiles
   readonly nowMs: number
   readonly clock: Clock
