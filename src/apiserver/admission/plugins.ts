@@ -84,6 +84,17 @@ export function buildAdmission(
   deps: AdmissionDeps,
   { enable = [], disable = [], extra = new Map(), podSecurity: standards }: AdmissionChoice,
 ): AdmissionPlugin[] {
+  checkPluginNames(enable, disable)
+  return [...admissionPlugins].flatMap(([name, { byDefault, make }]) => {
+    const wanted = enable.includes(name) || (byDefault && !disable.includes(name))
+    if (!wanted) return []
+    const plugin = extra.get(name) ?? make?.(standards ? { ...deps, podSecurity: standards } : deps)
+    return plugin ? [plugin] : []
+  })
+}
+
+/** Throws for a plugin that does not exist, or that is both enabled and disabled. */
+export function checkPluginNames(enable: readonly string[], disable: readonly string[]): void {
   for (const name of [...enable, ...disable])
     if (!admissionPlugins.has(name))
       throw new QuorateError('AdmissionPluginUnknown', `unknown admission plugin ${JSON.stringify(name)}`, {
@@ -94,10 +105,4 @@ export function buildAdmission(
     throw new QuorateError('AdmissionPluginContradiction', `the admission plugin ${both} is both enabled and disabled`, {
       remedy: 'Remove it from either --enable-admission-plugins or --disable-admission-plugins.',
     })
-  return [...admissionPlugins].flatMap(([name, { byDefault, make }]) => {
-    const wanted = enable.includes(name) || (byDefault && !disable.includes(name))
-    if (!wanted) return []
-    const plugin = extra.get(name) ?? make?.(standards ? { ...deps, podSecurity: standards } : deps)
-    return plugin ? [plugin] : []
-  })
 }

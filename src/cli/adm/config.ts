@@ -1,6 +1,7 @@
 /** `quorate config`: configuration files of kubeadm, printed, judged and brought up. */
 import { writeFileSync } from 'node:fs'
 import type { Command } from 'commander'
+import { validateComponents } from '../../adm/config/components.js'
 import { validateAll } from '../../adm/config/load.js'
 import { type ComponentKind, componentKinds, defaultsOf, migrated } from '../../adm/config/print.js'
 import { QuorateError } from '../../base/errors.js'
@@ -41,9 +42,12 @@ export function addConfig(program: Command): void {
     .description('Validate a configuration file and report all errors')
     .requiredOption('--config <file>', 'Configuration file to validate, or - for standard input')
     .option('--allow-deprecated-api', 'Do not warn about a deprecated apiVersion')
-    .action(({ config: file, allowDeprecatedApi }: { config: string; allowDeprecatedApi?: true }) => {
-      const { warnings } = validateAll(readText(file), file, machineFacts())
+    .action(async ({ config: file, allowDeprecatedApi }: { config: string; allowDeprecatedApi?: true }) => {
+      const text = readText(file)
+      const facts = machineFacts()
+      const { warnings } = validateAll(text, file, facts)
       if (!allowDeprecatedApi) for (const warning of warnings) console.error(`warning: ${warning}`)
+      for (const warning of (await validateComponents(text, file, facts)).warnings) console.error(`warning: ${warning}`)
       console.log('ok')
     })
   withExamples(validate, [['quorate config validate --config kubeadm.yaml', 'Validate a file before you use it']])

@@ -7,6 +7,8 @@ import type { Client } from '../../client/client.js'
 import { defaultBindPort, defaultCriSocket } from '../../adm/config/defaults.js'
 import { kubernetesVersion } from '../../api/version.js'
 import { keysFor } from '../../adm/certs/keys.js'
+import { componentFaults, versionWarnings } from '../../adm/config/components.js'
+import { badConfig } from '../../adm/config/documents.js'
 import { loadInit } from '../../adm/config/load.js'
 import { defaultBackend } from '../../adm/config/network.js'
 import { kubeconfigPath, localUrl } from '../../adm/kubeconfigs/kubeconfigs.js'
@@ -14,6 +16,7 @@ import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import type { InitContext } from '../../adm/phases/init/context.js'
+import { patchedImage } from '../../adm/phases/init/control-plane.js'
 import { initPhases } from '../../adm/phases/init/init.js'
 import { findPhase, runPhases } from '../../adm/phases/phase.js'
 import { readPatches } from '../../adm/patches/patches.js'
@@ -153,7 +156,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     throw new QuorateError('BadUsage', `cannot use the pod network backend ${network.backend}: the built-in pod network needs a pod CIDR`, {
       remedy: 'Pass --pod-network-cidr, or set networking.podSubnet in the ClusterConfiguration.',
     })
-  for (const warning of warnings) console.error(`warning: ${warning}`)
+  for (const warning of [...warnings, ...versionWarnings(cluster)]) console.error(`warning: ${warning}`)
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || init.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
@@ -190,9 +193,12 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
             patience: init.timeouts.kubernetesAPICall,
           })),
   }
+  const skipPhases = [...(init.skipPhases ?? []), ...(flags.skipPhases ?? [])]
+  const faults = await componentFaults(context, { phase: path, skipPhases, image: (component) => patchedImage(context, component) })
+  if (faults.length > 0) throw badConfig(source.name, faults)
   try {
     if (path === undefined) say(`[init] Using Kubernetes version: ${cluster.kubernetesVersion}`)
-    if (path === undefined) await runPhases(initPhases, context, [...(init.skipPhases ?? []), ...(flags.skipPhases ?? [])])
+    if (path === undefined) await runPhases(initPhases, context, skipPhases)
     else await runPhases([findPhase(initPhases, path)], context)
     report()
   } catch (error) {

@@ -1,5 +1,5 @@
 /** Commands, flags and phases against those that kubeadm v1.36 has; what differs is named here, with the reason. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Command } from 'commander'
@@ -37,6 +37,23 @@ describe('a phase on its own', () => {
     expect(existsSync(join(root, 'etc/kubernetes/pki/ca.crt'))).toBe(true)
     rmSync(root, { recursive: true })
   })
+})
+
+describe('a setting that a component would reject', () => {
+  it.each([['config validate'], ['init phase addon kube-proxy --dry-run --apiserver-advertise-address 192.0.2.1']])(
+    'fails %s',
+    async (line) => {
+      const root = mkdtempSync(join(tmpdir(), 'quorate-phase-'))
+      const config = join(root, 'kubeadm.yaml')
+      const cluster = 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\n'
+      writeFileSync(config, `${cluster}---\napiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\nmode: ipvs\n`)
+      const program = new Command().enablePositionalOptions()
+      addInit(program)
+      addConfig(program)
+      const run = program.parseAsync([...line.split(' '), '--config', config], { from: 'user' })
+      await expect(run.finally(() => rmSync(root, { recursive: true }))).rejects.toThrow('cannot use proxy mode "ipvs"')
+    },
+  )
 })
 
 describe.skipIf(!existsSync(file))('the commands of kubeadm (needs $QUORATE_REFERENCE)', () => {

@@ -7,6 +7,8 @@ import { ClientCertificates } from '../../apiserver/http/certificate.js'
 import { allowingOrigins } from '../../apiserver/http/cors.js'
 import { listen } from '../../apiserver/http/listen.js'
 import { type ShutDownOptions, shutDown } from '../../apiserver/lifecycle/shut-down.js'
+import { checkPluginNames } from '../../apiserver/admission/plugins.js'
+import { silentLogger } from '../../base/logger.js'
 import { featuresOf } from '../../node/features/feature-gates.js'
 import { FlagError, type Flags, parseFlags } from '../../node/flags/flags.js'
 import { versionLine } from '../../api/version.js'
@@ -15,6 +17,7 @@ import { authorizationOf } from './authorization.js'
 import { componentProbes } from '../../apiserver/virtual/component-probes.js'
 import { openEncryption } from './encryption.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
+import { runtimeConfig } from './runtime-config.js'
 import { reportedVersion } from './reported-version.js'
 import type { HostedApiServer, HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
@@ -30,6 +33,15 @@ export const kubeApiserver: ComponentMain = {
   name: 'kube-apiserver',
   version: versionLine,
   flags: table,
+  flagChecks: [
+    (flags) => featuresOf(flags, { component: 'kube-apiserver', switched: switchedGates, logger: silentLogger }),
+    goawayChanceOf,
+    allowedOrigins,
+    reportedVersion,
+    tlsLimits,
+    (flags) => runtimeConfig(flags.list('runtime-config')),
+    (flags) => checkPluginNames(flags.list('enable-admission-plugins'), flags.list('disable-admission-plugins')),
+  ],
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)

@@ -9,6 +9,7 @@ import { controllerNames, selectControllers } from '../../controllers/names.js'
 import { queueNameOf } from '../../controllers/queue-names.js'
 import { controllerMakers, makeControllers } from '../../controllers/registry.js'
 import definitionsJson from '../../node/flags/data/kube-controller-manager.json' with { type: 'json' }
+import { silentLogger } from '../../base/logger.js'
 import { featuresOf } from '../../node/features/feature-gates.js'
 import { FlagError, type FlagDefinition, type Flags, parseFlags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -61,6 +62,7 @@ export const kubeControllerManager: ComponentMain = {
   name,
   version: versionLine,
   flags: table,
+  flagChecks: [(flags) => featuresOf(flags, { component: name, logger: silentLogger }), enabledControllers, checkElection],
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)

@@ -9,6 +9,7 @@ import { defaultConfig, defaultSchedulerName, type SchedulerConfig, schedulerCon
 import { schedulerConfigShape } from '../../scheduler/config/shape.js'
 import { type RunningScheduler, runScheduler } from '../../scheduler/scheduler.js'
 import definitions from '../../node/flags/data/kube-scheduler.json' with { type: 'json' }
+import { silentLogger } from '../../base/logger.js'
 import { featuresOf } from '../../node/features/feature-gates.js'
 import { durationMs, FlagError, type FlagDefinition, type Flags, parseFlags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -53,6 +54,7 @@ export const kubeScheduler: ComponentMain = {
   name,
   version: versionLine,
   flags: table,
+  flagChecks: [(flags) => featuresOf(flags, { component: name, logger: silentLogger })],
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)

@@ -41,13 +41,24 @@ export function readKubeletConfiguration({ flags, definitions, resolvePath }: Re
   for (const dropIn of directory === '' ? [] : dropIns(resolvePath(directory)))
     document = merged(document, readDocument('config-dir', dropIn))
   const given = Object.keys(document)
+  const { configuration, faults, ...read } = withFlagValues(document, flags, definitions)
+  if (faults.length > 0) throw new QuorateError('BadConfiguration', `failed to validate kubelet configuration, error: ${list(faults)}`)
+  return { configuration, document: { apiVersion, kind, ...read.document }, given }
+}
+
+/** Applies the flags and the defaults to a document, and validates the result. Throws FlagError for a flag value that it cannot parse. */
+export function withFlagValues(
+  base: Document,
+  flags: Flags,
+  definitions: readonly FlagDefinition[],
+): { configuration: KubeletConfiguration; document: Document; faults: readonly string[] } {
+  let document = base
   for (const [flag, path, field] of fieldsOfFlags(definitions))
     if (flags.has(flag)) document = withPath(document, path, flagValue(flags, flag, field))
   const read = readFields(kubeletFields, withDefaultEvictions(document))
   const configuration = read.values as unknown as KubeletConfiguration
   const faults = [...read.faults, ...(read.faults.length === 0 ? configurationFaults(configuration) : [])]
-  if (faults.length > 0) throw new QuorateError('BadConfiguration', `failed to validate kubelet configuration, error: ${list(faults)}`)
-  return { configuration, document: { apiVersion, kind, ...read.document }, given }
+  return { configuration, document: read.document, faults }
 }
 
 /** What holds without a file, for the sake of old command lines (upstream's applyLegacyDefaults). */

@@ -19,6 +19,7 @@ import { networkProbe } from '../../kubelet/runtimes/native/network-probe.js'
 import { MixedRuntime } from '../../kubelet/runtimes/mixed-runtime.js'
 import { SimRuntime } from '../../kubelet/runtimes/sim/sim-runtime.js'
 import type { KubeletServerOptions } from '../../kubelet/server/kubelet-server.js'
+import { silentLogger } from '../../base/logger.js'
 import { featuresOf } from '../../node/features/feature-gates.js'
 import { FlagError, type Flags, parseFlags } from '../../node/flags/flags.js'
 import { packageVersion, versionLine } from '../../api/version.js'
@@ -58,6 +59,7 @@ export const kubelet: ComponentMain = {
   name: 'kubelet',
   version: versionLine,
   flags: table,
+  flagChecks: [(flags) => featuresOf(flags, { component: 'kubelet', logger: silentLogger }), labelsOf],
   help: () => usage(table),
   start: startKubeletComponent,
 }

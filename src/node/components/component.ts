@@ -6,6 +6,7 @@ import type { RunningComponent } from '../../base/component.js'
 import { QuorateError } from '../../base/errors.js'
 import { nextTurn } from '../../base/next-turn.js'
 import type { HostedDeps } from '../../client/hosted.js'
+import type { Flags } from '../flags/flags.js'
 import type { DocumentedFlags } from '../flags/usage.js'
 
 /** The entry point of a component. */
@@ -13,6 +14,11 @@ export interface ComponentMain {
   readonly name: string
   /** The component's flags. Absent if the component passes its arguments to another program. */
   readonly flags?: DocumentedFlags
+  /**
+   * The validators that `start` applies to flag values and that read no file. `init` runs them on the flags that a configuration adds,
+   * before the component exists. Each throws a QuorateError for an invalid value.
+   */
+  readonly flagChecks?: readonly ((flags: Flags) => unknown)[]
   /** Returns the text that --help prints. */
   help(): string
   /** The text that --version prints. Absent if the component has no such flag or handles it in `start`. */

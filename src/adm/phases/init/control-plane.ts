@@ -1,4 +1,6 @@
-import { controlPlaneComponents } from '../../../manifests/control-plane.js'
+import type { PodSpec } from '../../../api/types/core-v1.js'
+import { type ControlPlaneComponentName, controlPlaneComponents } from '../../../manifests/control-plane.js'
+import type { StaticPod } from '../../../manifests/static-pod.js'
 import { componentPod, manifestDirectory, memberPod, writePod } from '../../manifests/manifests.js'
 import type { Phase } from '../phase.js'
 import { type InitContext, ownerOf, patched } from './context.js'
@@ -28,7 +30,17 @@ export const controlPlanePhase: Phase<InitContext> = {
     description: `Generate the ${component} static Pod manifest`,
     run(context) {
       context.say(`[control-plane] Creating static Pod manifest for "${component}"`)
-      writePod(context.files, patched(context, component, componentPod(component, ownerOf(context), context.files)))
+      writePod(context.files, patchedPod(context, component))
     },
   })),
+}
+
+/** Returns the image that a control plane component will run, which a patch may have replaced. */
+export function patchedImage(context: InitContext, component: ControlPlaneComponentName): string {
+  const spec = patchedPod(context, component).spec as Partial<PodSpec> | undefined
+  return spec?.containers?.find(({ name }) => name === component)?.image ?? ''
+}
+
+function patchedPod(context: InitContext, component: ControlPlaneComponentName): StaticPod {
+  return patched(context, component, componentPod(component, ownerOf(context), context.files))
 }
