@@ -1,6 +1,6 @@
 /** kubeadm's way, on hosts of their own: three control planes and a worker, one command each, behind a load balancer; one is lost. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { packageDir } from '../hosts/control-plane.js'
 import { measured } from '../hosts/figures.js'
 import type { Host } from '../hosts/host.js'
@@ -125,6 +125,8 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     await kubectl(first, 'wait', '--for=jsonpath={.status.phase}=Succeeded', 'pod/asks', '--timeout=60s')
     expect(await kubectl(first, 'logs', 'asks')).toContain('10.96.0.1')
     expect(await kubectl(first, 'get', 'pod', 'asks', '-o', 'jsonpath={.spec.nodeName}')).toBe('worker-1')
+    // The query went to CoreDNS on cp-1 through the overlay, although both hosts are on one link.
+    expect(await worker.must(['ip', 'route'])).toContain('10.244.0.0/24 via 10.244.0.0 dev quorate.1')
   })
 
   const members = (host: Host) => {
@@ -144,6 +146,13 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     for (const host of [first, second, third]) expect(all).toMatch(new RegExp(`started, ${host.name}, .*, false`))
     const nodes = await kubectl(second, 'get', 'nodes', '-l', 'node-role.kubernetes.io/control-plane', '-o', 'name')
     expect(nodes.trim().split('\n')).toEqual(['node/cp-1', 'node/cp-2', 'node/cp-3'])
+  })
+
+  it('has CoreDNS on two nodes after control plane nodes have joined', { timeout: 120_000 }, async () => {
+    const path = 'jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].nodeName}'
+    const serving = () =>
+      kubectl(second, 'get', 'endpointslices', '-n', 'kube-system', '-l', 'kubernetes.io/service-name=kube-dns', '-o', path)
+    await vi.waitFor(async () => expect(new Set((await serving()).split(' ')).size).toBe(2), { timeout: 90_000, interval: 500 })
   })
 
   it('lets a control plane go by reset, with its etcd member, and takes it in again', { timeout: 240_000 }, async () => {

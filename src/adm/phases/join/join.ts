@@ -2,6 +2,7 @@
 import type { Phase } from '../phase.js'
 import type { JoinContext } from './context.js'
 import { controlPlaneJoinPhase, etcdJoinPhase, joinWaitControlPlanePhase, prepareControlPlanePhase } from './control-plane.js'
+import { spreadDnsPhase } from './spread-dns.js'
 import { joinKubeletStartPhase, joinPreflightPhase, kubeletWaitBootstrapPhase } from './worker.js'
 
 export const joinPhases: readonly Phase<JoinContext>[] = [
@@ -12,4 +13,5 @@ export const joinPhases: readonly Phase<JoinContext>[] = [
   kubeletWaitBootstrapPhase,
   controlPlaneJoinPhase,
   joinWaitControlPlanePhase,
+  spreadDnsPhase,
 ]

@@ -1,0 +1,64 @@
+/**
+ * Moves one CoreDNS replica off the first control plane node. `init` starts all replicas there, and their anti-affinity acts only when
+ * a pod is scheduled. A worker that joins has no permission to do this, so only control plane nodes do.
+ */
+import { hasReason } from '../../../api/status.js'
+import type { Node, Pod } from '../../../api/types/core-v1.js'
+import { messageOf } from '../../../base/errors.js'
+import { resources } from '../../../client/resources.js'
+import type { Phase } from '../phase.js'
+import type { JoinContext } from './context.js'
+
+const waitMs = 30_000
+const pollMs = 500
+const nextStep = 'When this node is Ready, run "kubectl rollout restart -n kube-system deployment/coredns".'
+
+export const spreadDnsPhase: Phase<JoinContext> = {
+  name: 'spread-coredns',
+  description: 'Move a CoreDNS replica if all replicas run on one node',
+  when: ({ join }) => join.controlPlane !== undefined,
+  would: () => 'move a CoreDNS replica if all replicas run on one node',
+  async run(context) {
+    if ((await context.configuration()).dns.disabled === true) return
+    // The node has joined by now, so a failure here must not make the user reset it.
+    await spread(context).catch((error: unknown) =>
+      context.say(`[spread-coredns] WARNING: cannot spread the CoreDNS replicas: ${messageOf(error)}\n\t${nextStep}`),
+    )
+  },
+}
+
+async function spread({ admin, clock, join, say }: JoinContext): Promise<void> {
+  const client = await admin()
+  const pods = client.resource<Pod>(resources.pods)
+  const deadline = clock.monotonic() + waitMs
+  for (;;) {
+    const { items } = await pods.list({ namespace: 'kube-system', labelSelector: 'k8s-app=kube-dns' })
+    // Nodes that join at the same time choose the same pod, so they cannot delete all replicas between them.
+    const replicas = items
+      .filter(({ metadata }) => !metadata.deletionTimestamp && metadata.ownerReferences?.some(({ kind }) => kind === 'ReplicaSet'))
+      .toSorted((a, b) => (a.metadata.name ?? '').localeCompare(b.metadata.name ?? ''))
+    const [moved, ...kept] = replicas
+    const crowded = moved?.spec?.nodeName
+    if (!moved || !crowded || kept.length === 0 || kept.some(({ spec }) => spec?.nodeName !== crowded)) return
+    if (crowded === join.nodeRegistration.name) return
+    const node = await client.resource<Node>(resources.nodes).get('', join.nodeRegistration.name)
+    if (acceptsPods(node) && kept.some(isReady)) {
+      const { name = '' } = moved.metadata
+      await pods.delete('kube-system', name).catch((error: unknown) => {
+        if (!hasReason(error, 'NotFound')) throw error
+      })
+      return say(`[spread-coredns] All CoreDNS replicas were on node ${crowded}. Deleted pod ${name} so that it is scheduled again`)
+    }
+    if (clock.monotonic() >= deadline) return say(`[spread-coredns] WARNING: all CoreDNS replicas are on node ${crowded}.\n\t${nextStep}`)
+    await clock.sleep(pollMs)
+  }
+}
+
+/** The not-ready taint outlasts the condition for a moment, and would send the new pod back to the same node. */
+function acceptsPods(node: Node): boolean {
+  return isReady(node) && !node.spec?.taints?.some(({ key }) => key.startsWith('node.kubernetes.io/'))
+}
+
+function isReady({ status }: Node | Pod): boolean {
+  return status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true
+}
