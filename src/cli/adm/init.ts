@@ -182,6 +182,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     ...(patches ? { patches: readPatches(nodeFiles(), resolve(patches)) } : {}),
     withheld: { token: flags.skipTokenPrint === true, certificateKey: flags.skipCertificateKeyPrint === true },
     ignoredErrors: flags.ignorePreflightErrors ?? [],
+    skippedPhases: [...(init.skipPhases ?? []), ...(flags.skipPhases ?? [])],
     ...(path === undefined ? { keys: keysFor('init', cluster) } : {}),
     uploadCerts: flags.uploadCerts === true,
     // The super-admin needs no binding to exist yet, and this machine's own API server no endpoint that leads to it.
@@ -193,12 +194,12 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
             patience: init.timeouts.kubernetesAPICall,
           })),
   }
-  const skipPhases = [...(init.skipPhases ?? []), ...(flags.skipPhases ?? [])]
+  const skipPhases = context.skippedPhases ?? []
   const faults = await componentFaults(context, { phase: path, skipPhases, image: (component) => patchedImage(context, component) })
   if (faults.length > 0) throw badConfig(source.name, faults)
   try {
     if (path === undefined) say(`[init] Using Kubernetes version: ${cluster.kubernetesVersion}`)
-    if (path === undefined) await runPhases(initPhases, context, skipPhases)
+    if (path === undefined) await runPhases(initPhases, context, context.skippedPhases)
     else await runPhases([findPhase(initPhases, path)], context)
     report()
   } catch (error) {

@@ -37,6 +37,8 @@ export interface InitContext extends PhaseContext {
   client(): Promise<Client>
   /** --ignore-preflight-errors */
   readonly ignoredErrors: readonly string[]
+  /** The paths of the phases that the user skips. */
+  readonly skippedPhases?: readonly string[]
   /** --upload-certs */
   readonly uploadCerts: boolean
   /** Set by upload-certs: what they are sealed with. */
