@@ -6,7 +6,7 @@ import { loadInit } from './load.js'
 import { componentKinds, defaultsOf } from './print.js'
 
 // The checks load components on demand. Compiling them is slow here, and must not count as the time of a test.
-await Promise.all([...controlPlaneComponents, 'kubelet'].map(componentMain))
+for (const name of [...controlPlaneComponents, 'kubelet']) await componentMain(name)
 
 const facts = { hostname: 'cp-1', address: '192.168.50.11' }
 const document = (apiVersion: string, kind: string) => (fields: object) => `---\n${JSON.stringify({ apiVersion, kind, ...fields })}\n`
