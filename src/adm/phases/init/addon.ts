@@ -3,9 +3,11 @@ import { dnsManifests } from '../../../dns/manifests.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
 import { networkManifests } from '../../../network/manifests.js'
 import { nativeImage, nativeTag } from '../../../manifests/images.js'
+import { defaultBackend } from '../../config/network.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { ensureObjects } from '../../objects/ensure.js'
+import { installedBackend } from '../../objects/network-backend.js'
 import { joinCommand } from '../../tokens/join-command.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, patched } from './context.js'
@@ -49,9 +51,12 @@ export const addonPhase: Phase<InitContext> = {
       description: 'Install the built-in pod network',
       when: ({ cluster }) => cluster.networking.podSubnet !== undefined,
       async run(context) {
-        const { client, say } = context
-        await ensureObjects(await client(), networkManifests({ image: nativeImage('network'), server: serverOfNodes(context) }))
+        const { network, say } = context
+        const client = await context.client()
+        const backend = network?.backend ?? (await installedBackend(client)) ?? defaultBackend
+        await ensureObjects(client, networkManifests({ image: nativeImage('network'), server: serverOfNodes(context), backend }))
         say('[addons] Applied addon: pod network')
+        say(`[addons] The pod network uses the ${backend} backend`)
       },
     },
   ],
@@ -68,6 +73,15 @@ export function dnsObjects(context: InitContext, replicas?: number): readonly Un
 function serverOfNodes({ cluster, init, endpoint }: InitContext): string {
   return endpoint?.nodeLoadBalancer ? loadBalancerUrl : clusterUrl(cluster, init.localAPIEndpoint)
 }
+
+/** The addon alone is not enough for the built-in network: kube-controller-manager and kube-proxy also need the pod CIDR. */
+const podNetworkNeeded = `
+This cluster still needs a pod network. Until it has one, nodes stay NotReady and CoreDNS does not start.
+To use the built-in pod network, run "quorate reset", then run "quorate init" again with --pod-network-cidr 10.244.0.0/16
+(or set networking.podSubnet in the configuration file). To use another one, install an addon from:
+
+  https://kubernetes.io/docs/concepts/cluster-administration/addons/
+`
 
 export const showJoinCommandPhase: Phase<InitContext> = {
   name: 'show-join-command',
@@ -93,7 +107,7 @@ To start using your cluster, you need to run the following as a regular user:
 Alternatively, if you are the root user, you can run:
 
   export KUBECONFIG=/etc/kubernetes/admin.conf
-${
+${cluster.networking.podSubnet === undefined ? podNetworkNeeded : ''}${
   certificateKey
     ? `
 You can now join any number of control-plane nodes running the following command on each as root:
