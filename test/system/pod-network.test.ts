@@ -25,6 +25,9 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     one = await lab.addNode('one', 0, ['10.244.0.0/24', 'fd00:10:244::/64'])
     two = await lab.addNode('two', 0, ['10.244.1.0/24', 'fd00:10:244:1::/64'])
     far = await lab.addNode('far', 1, ['10.244.2.0/24', 'fd00:10:244:2::/64'])
+    // The first two nodes lower their MTU when they learn of the third, and a pod keeps the MTU that it was created with.
+    const mtuOf = (host: Host) => JSON.parse(host.read('/etc/cni/net.d/10-quorate.conflist')).plugins[0].mtu
+    await vi.waitFor(() => expect([one, two, far].map(mtuOf)).toEqual([1450, 1450, 1450]), { timeout: 10_000 })
     const ports = [{ port: 80, name: 'http' }, { port: 81 }]
     const add = (host: Host, name: string, app: string, namespace = 'default') =>
       lab.addPod(host, name, { namespace, labels: { app }, ports })
