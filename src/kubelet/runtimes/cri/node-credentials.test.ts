@@ -31,9 +31,9 @@ afterEach(() => rmSync(directory, { recursive: true }))
 
 describe('the credential files of a node', () => {
   it('are searched in the order of the Kubernetes kubelet', () => {
-    const current = ['/kubelet/config.json', '/work/config.json', '/root/.docker/config.json', '/.docker/config.json']
-    const legacy = ['/kubelet/.dockercfg', '/work/.dockercfg', '/root/.dockercfg', '/.dockercfg']
-    expect(credentialFiles({ rootDir: '/kubelet', workingDir: '/work', homeDir: '/root', fileSystemRoot: '/' })).toEqual(
+    const current = ['/kubelet/config.json', '/cwd/config.json', '/root/.docker/config.json', '/.docker/config.json']
+    const legacy = ['/kubelet/.dockercfg', '/cwd/.dockercfg', '/root/.dockercfg', '/.dockercfg']
+    expect(credentialFiles({ rootDir: '/kubelet', workingDir: '/cwd', homeDir: '/root', fileSystemRoot: '/' })).toEqual(
       [...current, ...legacy].map((path) => join(path)),
     )
   })
