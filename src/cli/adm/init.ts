@@ -199,7 +199,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
   if (faults.length > 0) throw badConfig(source.name, faults)
   try {
     if (path === undefined) say(`[init] Using Kubernetes version: ${cluster.kubernetesVersion}`)
-    if (path === undefined) await runPhases(initPhases, context, context.skippedPhases)
+    if (path === undefined) await runPhases(initPhases, context, skipPhases)
     else await runPhases([findPhase(initPhases, path)], context)
     report()
   } catch (error) {

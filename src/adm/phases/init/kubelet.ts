@@ -3,6 +3,7 @@ import { resources } from '../../../client/resources.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { kubeletConfiguration, kubeletConfigurationText } from '../../kubelet/config.js'
 import { withResolvConf } from '../../kubelet/resolv-conf.js'
+import { hasSystemd } from '../../service/choose.js'
 import { flagsText, kubeletConfigPath, kubeletFlagsPath } from '../../service/kubelet-service.js'
 import type { NodeRegistration } from '../../config/types.js'
 import type { NodeFiles } from '../../machine/node-files.js'
@@ -30,7 +31,7 @@ export function onThisMachine(
   configuration: Readonly<Record<string, unknown>>,
   { files, node }: { files: NodeFiles; node: NodeRegistration },
 ): Readonly<Record<string, unknown>> {
-  const cgroupDriver = files.kind('/run/systemd/system') === 'directory' ? 'systemd' : 'cgroupfs'
+  const cgroupDriver = hasSystemd(files) ? 'systemd' : 'cgroupfs'
   return { ...withResolvConf(configuration, files), cgroupDriver, containerRuntimeEndpoint: node.criSocket }
 }
 
