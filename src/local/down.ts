@@ -1,12 +1,18 @@
 /** `quorate down`: ends every process of a cluster in order and keeps its data. */
 import { type LocalCluster, type LocalContext, openCluster, withClusterLock } from './context.js'
+import { resumeAll } from './pause.js'
 import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
 
 const graceMs = 10_000
 
 /** The names of the processes that ran. */
 export async function down(context: LocalContext, name: string): Promise<string[]> {
-  return withClusterLock(context, name, () => stopProcesses(openCluster(context, name), () => true))
+  return withClusterLock(context, name, () => {
+    const cluster = openCluster(context, name)
+    // A graceful shutdown would wait for a paused store or load balancer.
+    resumeAll(cluster)
+    return stopProcesses(cluster, () => true)
+  })
 }
 
 /** Gracefully stops the chosen processes and returns the names of those that were running. */

@@ -26,14 +26,14 @@ export async function hostsOf(context: LocalContext, name: string) {
       },
       {
         name: 'load balancer' as const,
-        isServing: balancer?.pid !== undefined,
+        isServing: balancer?.pid !== undefined && !balancer.paused,
         startCommand: commandOn(name, 'start lb'),
-        message: 'its process is not running',
+        message: balancer?.paused ? 'its process is paused' : 'its process is not running',
       },
     ],
   }
 }
 
 function componentOf({ name, state, ready, message }: ComponentStatus) {
-  return { name, isServing: ready, isRunning: state === 'Running', message: message ?? '' }
+  return { name, isServing: ready, isRunning: state === 'Running', message: state === 'Paused' ? 'its node is paused' : (message ?? '') }
 }

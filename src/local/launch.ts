@@ -64,7 +64,9 @@ export function portsOf(state: ClusterState, name: string): UsedPort[] {
   return used
 }
 
-async function checkPorts(context: LocalContext, { state }: LocalCluster, name: string): Promise<void> {
+async function checkPorts(context: LocalContext, { state, processes }: LocalCluster, name: string): Promise<void> {
+  // If the process died while it was paused, its suspended children still hold ports. They exit as soon as they continue.
+  processes.resume(name)
   await Promise.all(
     portsOf(state, name).map(async ({ port, use }) => {
       if (!(await becomesFree(() => isPortFree(port), context.clock))) throw busy(port, use, busyRemedy(context, state, port))

@@ -29,7 +29,8 @@ export function listClusters(context: LocalContext): ListedCluster[] {
     const running = all.filter((process) => processes.running(process)).length
     return {
       name,
-      state: running === 0 ? 'Down' : running === all.length ? 'Running' : 'Degraded',
+      state:
+        running === 0 ? 'Down' : running === all.length && !all.some((process) => processes.isPaused(process)) ? 'Running' : 'Degraded',
       controlPlanes: state.controlPlanes.length,
       workers: state.workers.length,
       store: state.store,

@@ -4,10 +4,12 @@ import { messageOf, QuorateError } from '../base/errors.js'
 import { socketNames } from './container-host/config.js'
 import { importImages } from './container-host/ctr.js'
 import { commandOn, type LocalContext, openCluster } from './context.js'
+import { checkNotPaused } from './pause.js'
 
 /** `archive`: of `docker save` or of the OCI layout; "-": standard input. Resolves with the names of the images. */
 export async function loadImages(context: LocalContext, name: string, archive: string): Promise<string[]> {
-  const { state, paths, processes } = openCluster(context, name)
+  const cluster = openCluster(context, name)
+  const { state, paths, processes } = cluster
   const node = state.realNode
   if (node?.runtime !== 'cri')
     throw new QuorateError('BadUsage', `cannot load images: cluster "${name}" has no node that runs containers`, {
@@ -17,6 +19,7 @@ export async function loadImages(context: LocalContext, name: string, archive: s
     throw new QuorateError('NotRunning', `${node.name} is not running`, {
       remedy: `Start it with \`${commandOn(name, `start ${node.name}`)}\`.`,
     })
+  checkNotPaused(cluster, node.name)
   const socket = join(paths.node(node.name), 'run', socketNames.containerd)
   const images = await importImages(socket, archive === '-' ? '-' : resolve(archive)).catch((error: unknown) => {
     throw new QuorateError('LoadFailed', `cannot load images from ${archive}: ${messageOf(error)}`, {

@@ -13,7 +13,8 @@ import { remove } from '../base/node/files.js'
 import { writeFleetNodes } from './fleet-nodes.js'
 import { startProcess } from './launch.js'
 import { maxWorkers, workerAddress } from './node-addresses.js'
-import { balancerProcess } from './process-specs.js'
+import { checkNotPaused, resumeIfPaused } from './pause.js'
+import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
 import type { StartedProcess } from './process-table.js'
 import { controlPlanesMax } from './quorum.js'
 import { nodesReady } from './ready.js'
@@ -31,12 +32,20 @@ export interface NodeAddition {
 export async function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
   const [cluster, added, started = []] = await withClusterLock(context, name, async () => {
     const before = openCluster(context, name)
+    checkApiNotPaused(before)
+    if (addition.role === 'worker') checkNotPaused(before, fleetProcess)
     checkCertificates(before, context.clock.now())
     return addition.role === 'worker' ? addWorkers(before, addition.count) : addControlPlanes(context, before, addition.count)
   })
   if (addition.waitMs > 0 && cluster.processes.running(balancerProcess))
     await waitFor(context, cluster, { added, started, waitMs: addition.waitMs })
   return added
+}
+
+/** Any request to the API may hang while a process that serves it is paused. */
+function checkApiNotPaused(cluster: LocalCluster, except?: string): void {
+  const ignored = [fleetProcess, cluster.state.realNode?.name, except]
+  for (const name of processNames(cluster.state)) if (!ignored.includes(name)) checkNotPaused(cluster, name)
 }
 
 /** A new node cannot become Ready in a running cluster whose certificates have expired. A stopped one gets new ones when it starts. */
@@ -139,6 +148,7 @@ export async function removeNode(context: LocalContext, name: string, node: stri
       })
     const controlPlane = state.controlPlanes.find((each) => each.name === node)
     if (controlPlane) checkRemoval(state, controlPlane)
+    checkApiNotPaused(cluster, node)
     const others = <T extends { readonly name: string }>(all: readonly T[]) => all.filter((each) => each.name !== node)
     const after = { ...cluster, state: { ...state, controlPlanes: others(state.controlPlanes), workers: others(state.workers) } }
     writeState(paths, after.state)
@@ -146,7 +156,10 @@ export async function removeNode(context: LocalContext, name: string, node: stri
       await processes.stop(node, 10_000)
       remove(paths.node(node))
       if (processes.running(balancerProcess)) await restartBalancer(context, after)
-    } else writeFleetNodes(after)
+    } else {
+      resumeIfPaused(after, { kind: 'worker', name: node })
+      writeFleetNodes(after)
+    }
     if (processes.running(balancerProcess)) await deleteNodeObject(context, after, node)
   })
 }

@@ -13,6 +13,8 @@ export interface ClusterPaths {
   /** Records of running processes, their sockets and logs. */
   readonly run: string
   record(process: string): string
+  /** The list of the suspended processes, while `process` is paused. */
+  paused(process: string): string
   log(process: string): string
   socket(process: string): string
   node(name: string): string
@@ -33,6 +35,7 @@ export function clusterPaths(home: string, name: string): ClusterPaths {
     pki: join(dir, 'pki'),
     store: join(dir, 'store'),
     record: (process) => join(run, `${process}.json`),
+    paused: (process) => join(run, `${process}.paused`),
     log: (process) => join(run, `${process}.log`),
     socket: (process) => join(run, `${process}.sock`),
     node: (node) => join(dir, 'nodes', node),

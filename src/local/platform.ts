@@ -21,6 +21,10 @@ export interface Platform {
   kill(pid: number): boolean
   /** Requests a graceful shutdown with SIGTERM. Returns whether the signal was sent, which is never the case on Windows. */
   terminate(pid: number): boolean
+  /** Suspends a process with SIGSTOP, which Windows does not have. Returns whether the signal was sent. */
+  suspend(pid: number): boolean
+  /** Continues a suspended process with SIGCONT. Returns whether the signal was sent. */
+  resume(pid: number): boolean
   /** Returns the address for a local socket at `path`: the path itself, a shorter path if it is too long, or a named pipe on Windows. */
   socketAddress(path: string): string
   /** Returns the path of an executable on the PATH, or undefined if there is none. */
@@ -66,6 +70,8 @@ export function platformOf(machine: Machine): Platform {
     kill: (pid) => send(pid, 'SIGKILL'),
     // On Windows every signal of Node ends the process at once; the run record is what asks it there.
     terminate: (pid) => !windows && send(pid, 'SIGTERM'),
+    suspend: (pid) => send(pid, 'SIGSTOP'),
+    resume: (pid) => send(pid, 'SIGCONT'),
     socketAddress: (path) => (windows ? pipePath(`quorate-${digest(path)}`) : shortSocket(machine, path)),
     findProgram: (name) => findProgram(machine, name),
     etcdAdvice: etcdAdvice(os),

@@ -6,6 +6,7 @@ import { commandOn, type LocalCluster, type LocalContext, openCluster, withClust
 import { writeFleetNodes } from './fleet-nodes.js'
 import { killComponent } from './machine-access.js'
 import { startProcess } from './launch.js'
+import { checkNotPaused, resumeIfPaused } from './pause.js'
 import { finishMove } from './port-move.js'
 import { storeProcess } from './process-specs.js'
 import { checkCas, dueCertificates, renewalMessage, replaceCertificates } from './renewal.js'
@@ -24,6 +25,7 @@ export async function killTarget(context: LocalContext, name: string, target: st
     switch (found.kind) {
       case 'component': {
         if (!cluster.processes.running(found.node)) throw off(name, found.node)
+        checkNotPaused(cluster, found.node)
         await killComponent(context, cluster, { node: found.node, component: found.component, timeoutMs: controlTimeoutMs })
         return `Killed ${target}. The kubelet on ${found.node} will restart it.`
       }
@@ -51,6 +53,7 @@ export async function startTarget(context: LocalContext, name: string, target: s
     const { cluster } = await finishMove(context, openCluster(context, name))
     const found = parseTarget(cluster.state, target)
     if (found.kind === 'component') throw componentHasNoPower(cluster, found)
+    if (resumeIfPaused(cluster, found)) return `Resumed ${found.name}, which was paused.`
     if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: true })
     if (cluster.processes.running(found.name)) return `${found.name} is already running.`
     const notes = await renewForStart(cluster, found.name, context.clock.now())
@@ -104,6 +107,7 @@ async function setWorkerPower(cluster: LocalCluster, { name, on }: { name: strin
     }),
   }
   writeState(cluster.paths, state)
+  resumeIfPaused({ ...cluster, state }, { kind: 'worker', name })
   writeFleetNodes({ ...cluster, state })
   return on ? `Started ${name}.` : `Powered off ${name}. Run \`${commandOn(state.name, `start ${name}`)}\` to start it again.`
 }

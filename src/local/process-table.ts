@@ -10,6 +10,7 @@ import { parseRunRecord, type RunRecord, recordVariable } from './run-record.js'
 import { makeDirectory, readIfPresent, remove, writeFileWhole } from '../base/node/files.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../base/node/process-log.js'
 import type { ClusterPaths } from './paths.js'
+import { PausedProcesses } from './paused-processes.js'
 import type { Platform } from './platform.js'
 
 export interface ProcessSpec {
@@ -31,11 +32,13 @@ export class ProcessTable {
   readonly #paths: ClusterPaths
   readonly #platform: Platform
   readonly #clock: Clock
+  readonly #paused: PausedProcesses
 
   constructor(paths: ClusterPaths, platform: Platform, clock: Clock) {
     this.#paths = paths
     this.#platform = platform
     this.#clock = clock
+    this.#paused = new PausedProcesses(paths, platform)
   }
 
   /** The process of this name, when it runs. */
@@ -43,6 +46,22 @@ export class ProcessTable {
     const text = readIfPresent(this.#paths.record(name))
     const record = text === undefined ? undefined : parseRunRecord(text)
     return record && this.#platform.startOf(record.pid) === record.start ? record : undefined
+  }
+
+  /** Returns whether the process exists and is paused. */
+  isPaused(name: string): boolean {
+    const [first] = this.#paused.list(name)
+    return first !== undefined && first.pid === this.running(name)?.pid
+  }
+
+  /** Suspends a running process and its descendants. */
+  pause(name: string): void {
+    const record = this.running(name)
+    if (record) this.#paused.suspend(name, record.pid)
+  }
+
+  resume(name: string): void {
+    this.#paused.resume(name)
   }
 
   start({ name, command, args, env = {} }: ProcessSpec): StartedProcess {
@@ -79,6 +98,7 @@ export class ProcessTable {
     const record = this.running(name)
     // Where a process cannot be asked by a signal, the loss of its record asks it.
     if (record && !this.#platform.terminate(record.pid)) remove(this.#paths.record(name))
+    this.#paused.resume(name)
     if (record && !(await this.#gone(record, graceMs))) await this.#killed(record)
     remove(this.#paths.record(name))
     return record !== undefined
@@ -87,6 +107,7 @@ export class ProcessTable {
   /** SIGKILL. Resolves once it is gone; false when it did not run. */
   async kill(name: string): Promise<boolean> {
     const record = this.running(name)
+    this.#paused.kill(name)
     if (record) await this.#killed(record)
     remove(this.#paths.record(name))
     return record !== undefined

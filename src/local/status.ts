@@ -16,8 +16,9 @@ import type { ClusterState, ControlPlane } from './cluster-state.js'
 import { type LocalCluster, type LocalContext, openCluster } from './context.js'
 import { apiUrl, contextName } from './credentials.js'
 import { type MemberHealth, memberHealth } from './etcd-health.js'
+import { pausedWorkers } from './fleet-nodes.js'
 import { machinePods, manifestFaults } from './machine-access.js'
-import { fleetProcess, processNames, storeProcess } from './process-specs.js'
+import { balancerProcess, fleetProcess, processNames, storeProcess } from './process-specs.js'
 import { isReady } from './ready.js'
 import { componentNames } from './targets.js'
 
@@ -44,6 +45,8 @@ export interface NodeStatus {
   readonly address: string
   /** Whether the machine is on. */
   readonly machine: 'on' | 'off'
+  /** Set while the node is paused. Its machine is still on. */
+  readonly paused?: true
   /** The Ready condition; undefined when the API does not tell. */
   readonly ready?: boolean
 }
@@ -51,7 +54,7 @@ export interface NodeStatus {
 export interface ComponentStatus {
   readonly name: string
   readonly node: string
-  /** The container's state ("Running", "CrashLoopBackOff", "Error"); "Off" with its machine. */
+  /** The container's state ("Running", "CrashLoopBackOff", "Error"); "Off" or "Paused" with its machine. */
   readonly state: string
   readonly ready: boolean
   readonly restarts: number
@@ -63,6 +66,8 @@ export interface ComponentStatus {
 export interface ProcessStatus {
   readonly name: string
   readonly pid?: number
+  /** Set while the process is paused. */
+  readonly paused?: true
 }
 
 export interface StoreStatus {
@@ -84,27 +89,41 @@ export async function clusterStatus(context: LocalContext, name: string): Promis
   const { state, processes } = cluster
   const running = processNames(state).map((process) => ({ name: process, record: processes.running(process) }))
   const isOn = (process: string) => running.some((each) => each.name === process && each.record !== undefined)
+  const paused = new Set(processNames(state).filter((process) => processes.isPaused(process)))
+  const isActive = (process: string) => isOn(process) && !paused.has(process)
   const [seen, readyServers, members, components] = await Promise.all([
-    ask(context, cluster),
-    Promise.all(state.controlPlanes.map(async (each) => isOn(each.name) && serves(cluster, each))),
-    storeMembers(context, cluster, isOn),
+    paused.has(balancerProcess) ? undefined : ask(context, cluster),
+    Promise.all(state.controlPlanes.map(async (each) => isActive(each.name) && serves(cluster, each))),
+    storeMembers(context, cluster, isActive),
     Promise.all(state.controlPlanes.map((each) => componentsOf(context, cluster, { controlPlane: each, on: isOn(each.name) }))),
   ])
   const leaders = leadersOf(seen?.leases ?? [])
   const store: StoreStatus = { kind: state.store, members, quorum: quorumOf(members.length) }
   const up = running.filter(({ record }) => record !== undefined).length
+  const pausedNodes = new Set([
+    ...paused,
+    ...(paused.has(fleetProcess) ? state.workers.map((each) => each.name) : pausedWorkers(cluster.paths)),
+  ])
   return {
     name,
-    state: up === 0 ? 'Down' : up === running.length && seen ? 'Running' : 'Degraded',
+    state: up === 0 ? 'Down' : up === running.length && paused.size === 0 && seen ? 'Running' : 'Degraded',
     server: apiUrl(state),
     context: contextName(name),
     apiAnswers: seen !== undefined,
-    nodes: nodeStatuses(state, seen?.nodes, isOn),
+    nodes: nodeStatuses(state, seen?.nodes, isOn).map((node) =>
+      node.machine === 'on' && pausedNodes.has(node.name) ? { ...node, paused: true } : node,
+    ),
     components: components.flat().map((each) => ({ ...each, leads: leaders[each.name] === each.node && each.state === 'Running' })),
-    processes: running.map(({ name: process, record }) => ({ name: process, ...(record ? { pid: record.pid } : {}) })),
+    processes: running.map(({ name: process, record }) => ({
+      name: process,
+      ...(record ? { pid: record.pid } : {}),
+      ...(paused.has(process) ? { paused: true } : {}),
+    })),
     leaders,
     store,
-    survives: survival(store, readyServers.filter(Boolean).length),
+    survives: paused.has(storeProcess)
+      ? { losses: 0, because: 'the embedded store is paused' }
+      : survival(store, readyServers.filter(Boolean).length),
   }
 }
 
@@ -207,6 +226,8 @@ async function componentsOf(
   cluster: LocalCluster,
   { controlPlane: { name: node }, on }: { controlPlane: ControlPlane; on: boolean },
 ): Promise<Omit<ComponentStatus, 'leads'>[]> {
+  if (cluster.processes.isPaused(node))
+    return componentNames(cluster.state).map((name) => ({ name, node, state: 'Paused', ready: false, restarts: 0 }))
   const asked = on
     ? await Promise.all([machinePods(context, cluster, node, timeoutMs), manifestFaults(context, cluster, node, timeoutMs)]).catch(
         () => undefined,

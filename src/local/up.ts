@@ -11,6 +11,7 @@ import { deleteFiles } from './delete.js'
 import { busy, startMissing } from './launch.js'
 import { selectContext } from './kubeconfig-merge.js'
 import { clusterPaths } from './paths.js'
+import { resumeAll } from './pause.js'
 import { type BlockClaim, claimFreeBlock, isPortFree } from './port-allotment.js'
 import { finishMove, securePorts } from './port-move.js'
 import type { StartedProcess } from './process-table.js'
@@ -96,6 +97,8 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
     const ownsDirectory = !existsSync(clusterPaths(context.home, options.name).dir)
     return { cluster: await create(context, options, claims), created: true, ownsDirectory, hasMoved: false, renewed: [] }
   }
+  const resumed = resumeAll(existing)
+  if (resumed.length > 0) progress.done(`Resumed ${resumed.join(', ')}`)
   const secured = await securePorts(context, existing, Boolean(options.apiPort))
   if (secured.claim) claims.push(secured.claim)
   const { cluster, messages } = await finishMove(context, secured.cluster)

@@ -1,6 +1,7 @@
 /** The acts below the API that drills are given, on one cluster of `quorate up`. */
 import type { Machines } from '../../drills/drill.js'
 import { type LocalContext, openCluster } from '../../local/context.js'
+import { pausedWorkers } from '../../local/fleet-nodes.js'
 import { hostsOf } from '../../local/hosts.js'
 import { killTarget, startTarget } from '../../local/power.js'
 import { processNames } from '../../local/process-specs.js'
@@ -15,6 +16,7 @@ export function machinesOf(context: LocalContext, cluster: string): Machines {
     root: (node) => paths.node(node),
     isOn(target) {
       const worker = openCluster(context, cluster).state.workers.find(({ name }) => name === target)
+      if (processes.isPaused(target) || pausedWorkers(paths).includes(target)) return false
       return worker ? !worker.stopped : processes.running(target) !== undefined
     },
     kill: async (target) => void (await killTarget(context, cluster, target)),

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import type { LocalContext } from '../../local/context.js'
+import { pauseTarget, resumeTarget } from '../../local/pause.js'
 import { killTarget, startTarget, stopTarget } from '../../local/power.js'
 import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
@@ -59,4 +60,19 @@ export function addPower(program: Command): void {
     act: startTarget,
   })
   withExamples(start, [['quorate start cp-1', 'Start cp-1 again with its existing data']])
+  const pause = addTargetCommand(program, 'pause', {
+    description: 'Freeze a node or process to simulate a hang',
+    targets: nodeOrProcess,
+    act: pauseTarget,
+  })
+  withExamples(pause, [
+    ['quorate pause cp-1', 'Freeze cp-1, which keeps its connections open but stops responding'],
+    ['quorate pause worker-1', 'Make a worker stop sending heartbeats without losing its pods'],
+  ])
+  const resume = addTargetCommand(program, 'resume', {
+    description: 'Resume a node or process that was paused',
+    targets: nodeOrProcess,
+    act: resumeTarget,
+  })
+  withExamples(resume, [['quorate resume cp-1', 'Let cp-1 continue from where it was paused']])
 }

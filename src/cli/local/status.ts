@@ -29,6 +29,7 @@ function statusText(status: ClusterStatus): string {
   const { name, state, server, context, apiAnswers, nodes, components, processes, store, survives } = status
   const workers = nodes.filter(({ role }) => role === 'worker')
   const shown = workers.length > workersShown ? nodes.filter(({ role }) => role !== 'worker') : nodes
+  const pausedCount = workers.filter(({ paused }) => paused).length
   const api = `The API is ${apiAnswers ? 'available' : 'not responding'} at ${server} (context ${context}).`
   const parts = [
     `Cluster "${name}" is ${state}. ${state === 'Down' ? `Run \`quorate up ${name}\` to start it.` : api}`,
@@ -36,7 +37,7 @@ function statusText(status: ClusterStatus): string {
   ]
   if (shown.length < nodes.length)
     parts.push(
-      `${workers.length} workers are not listed: ${workers.filter(({ ready }) => ready).length} Ready, ${workers.filter(({ machine }) => machine === 'off').length} powered off.`,
+      `${workers.length} workers are not listed: ${workers.filter(({ ready }) => ready).length} Ready, ${workers.filter(({ machine }) => machine === 'off').length} powered off${pausedCount > 0 ? `, ${pausedCount} paused` : ''}.`,
     )
   parts.push(
     table([
@@ -53,7 +54,13 @@ function statusText(status: ClusterStatus): string {
   for (const { name: component, node, message } of components.filter((each) => each.message))
     parts.push(escapeLine(`${component}/${node}: ${message}`))
   parts.push(
-    table([['PROCESS', 'PID'], ...processes.map(({ name: process, pid }) => [process, pid === undefined ? 'not running' : String(pid)])]),
+    table([
+      ['PROCESS', 'PID'],
+      ...processes.map(({ name: process, pid, paused }) => [
+        process,
+        pid === undefined ? 'not running' : `${pid}${paused ? ' (paused)' : ''}`,
+      ]),
+    ]),
   )
   if (store.kind !== 'embedded')
     parts.push(
@@ -66,6 +73,6 @@ function statusText(status: ClusterStatus): string {
   return parts.join('\n\n')
 }
 
-function nodeRow({ name, role, machine, ready, address }: NodeStatus): string[] {
-  return [name, role, machine, ready === undefined ? 'Unknown' : ready ? 'Ready' : 'NotReady', address]
+function nodeRow({ name, role, machine, paused, ready, address }: NodeStatus): string[] {
+  return [name, role, paused ? 'paused' : machine, ready === undefined ? 'Unknown' : ready ? 'Ready' : 'NotReady', address]
 }
