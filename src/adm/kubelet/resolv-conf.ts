@@ -2,9 +2,9 @@
  * With systemd-resolved, /etc/resolv.conf names a resolver on the loopback address. In a pod, that address is the pod itself, so CoreDNS
  * would forward queries to itself. Like kubeadm, each node gives its kubelet the file that lists the upstream servers instead.
  */
-import { spawnSync } from 'node:child_process'
 import type { NodeFiles } from '../machine/node-files.js'
 import { hasSystemd } from '../service/choose.js'
+import { isServiceActive } from '../service/is-active.js'
 
 type Configuration = Readonly<Record<string, unknown>>
 
@@ -18,8 +18,4 @@ export function withResolvConf(
 ): Configuration {
   if (typeof configuration.resolvConf === 'string' || !hasSystemd(files) || !isActive('systemd-resolved')) return configuration
   return { ...configuration, resolvConf: upstreamServersPath }
-}
-
-function isServiceActive(name: string): boolean {
-  return spawnSync('systemctl', ['is-active', '--quiet', name], { stdio: 'ignore' }).status === 0
 }

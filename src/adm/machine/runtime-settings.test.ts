@@ -33,8 +33,12 @@ it.each([
   })
 })
 
+it.each([true, false])('reads restrict_oom_score_adj = %s', (value) => {
+  expect(settingsOf({ config: `{"restrictOOMScoreAdj":${value}}` }).restrictsOomScore).toBe(value)
+})
+
 it('assumes nothing about a runtime that reports no configuration', () => {
-  expect(settingsOf({})).toMatchObject({ cniDirectories: undefined, sandboxImage: undefined })
+  expect(settingsOf({})).toMatchObject({ cniDirectories: undefined, sandboxImage: undefined, restrictsOomScore: undefined })
 })
 
 it("takes containerd 2's sandbox image from its configuration, but only for the same socket", () => {

@@ -13,6 +13,8 @@ export interface RuntimeSettings {
   /** Whether the runtime sets up a pod's loopback interface without the loopback plugin. */
   readonly hasInternalLoopback: boolean
   readonly sandboxImage: string | undefined
+  /** Whether the runtime never gives a container a lower OOM score than its own. */
+  readonly restrictsOomScore: boolean | undefined
 }
 
 export interface InspectedRuntime extends RuntimeSettings {
@@ -22,6 +24,7 @@ export interface InspectedRuntime extends RuntimeSettings {
 interface ContainerdConfig {
   readonly cni?: { readonly binDir?: string; readonly binDirs?: readonly string[] | null; readonly useInternalLoopback?: boolean }
   readonly sandboxImage?: string
+  readonly restrictOOMScoreAdj?: boolean
 }
 
 const run = promisify(execFile)
@@ -42,13 +45,14 @@ export async function inspectRuntime(socket: string): Promise<InspectedRuntime> 
 
 /** Returns the settings in the verbose info of a CRI Status response. containerd 2.1 replaced binDir with binDirs. */
 export function settingsOf(info: Readonly<Record<string, string>>): RuntimeSettings {
-  const { cni, sandboxImage } = (JSON.parse(info.config ?? '{}') ?? {}) as ContainerdConfig
+  const { cni, sandboxImage, restrictOOMScoreAdj } = (JSON.parse(info.config ?? '{}') ?? {}) as ContainerdConfig
   const directories = cni?.binDir ? [cni.binDir] : (cni?.binDirs ?? [])
   return {
     cniDirectories: directories.length > 0 ? directories : undefined,
     cniKey: cni?.binDirs?.length ? 'bin_dirs' : 'bin_dir',
     hasInternalLoopback: cni?.useInternalLoopback === true,
     sandboxImage: sandboxImage || undefined,
+    restrictsOomScore: restrictOOMScoreAdj,
   }
 }
 

@@ -9,7 +9,7 @@ import { type Check, fail, type Finding, warn } from './check.js'
 import { etcdHostChecks } from './etcd-checks.js'
 import { kubeletDropInCheck } from './kubelet-drop-in.js'
 import type { CheckedMachine } from './machine.js'
-import { cniPluginsCheck, cniVersionCheck, sandboxImageCheck } from './runtime-checks.js'
+import { cniPluginsCheck, cniVersionCheck, oomScoreCheck, sandboxImageCheck } from './runtime-checks.js'
 
 export interface PreflightContext {
   readonly machine: CheckedMachine
@@ -81,6 +81,7 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
   cniPluginsCheck,
   cniVersionCheck,
   sandboxImageCheck,
+  oomScoreCheck,
   kubeletDropInCheck,
   forwarding('IPv4', 'net/ipv4/ip_forward'),
   forwarding('IPv6', 'net/ipv6/conf/default/forwarding'),

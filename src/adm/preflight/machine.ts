@@ -16,6 +16,7 @@ import type { ExternalEtcd } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { type InspectedRuntime, inspectRuntime } from '../machine/runtime-settings.js'
 import { hasSystemd } from '../service/choose.js'
+import { isServiceActive } from '../service/is-active.js'
 
 export interface CheckedMachine {
   readonly files: NodeFiles
@@ -33,6 +34,8 @@ export interface CheckedMachine {
   runtime(socket: string): Promise<InspectedRuntime>
   /** Returns the versions of the CNI specification that a plugin supports, or undefined if it does not report them. */
   cniVersions(plugin: string): Promise<readonly string[] | undefined>
+  /** Returns whether a process may take the OOM score adjustment that the runtime gives a pod's sandbox. */
+  canLowerOomScore(): Promise<boolean>
   /** Whether another machine of the network has an address. */
   isAddressTaken(address: string): Promise<boolean>
   /** By systemd; false where there is none. */
@@ -72,6 +75,7 @@ export function thisMachine(files: NodeFiles): CheckedMachine {
       return runtime
     },
     cniVersions: (plugin) => cniVersions(files.locate(plugin)),
+    canLowerOomScore,
     isAddressTaken,
     isServiceActive: async (name) => hasSystemd(files) && isServiceActive(name),
     isServiceEnabled: async (name) => hasSystemd(files) && isServiceEnabled(name),
@@ -120,8 +124,9 @@ async function isAddressTaken(address: string): Promise<boolean> {
   }
 }
 
-function isServiceActive(name: string): Promise<boolean> {
-  return run('systemctl', ['is-active', '--quiet', name]).then(
+/** Tries it in a child process, because capabilities do not show the limits of a user namespace. */
+function canLowerOomScore(): Promise<boolean> {
+  return run('/bin/sh', ['-c', 'echo -998 > /proc/self/oom_score_adj']).then(
     () => true,
     () => false,
   )

@@ -25,6 +25,7 @@ interface Fake {
   readonly enabled?: readonly string[]
   readonly runtime?: Partial<InspectedRuntime>
   readonly cniVersions?: readonly string[] | 'unknown'
+  readonly fixedOomScore?: true
   readonly etcdAt?: string
   readonly network?: 'other' | 'unknown'
 }
@@ -67,9 +68,10 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
       async runtime() {
         if (fake.runtimeFault) throw new Error(fake.runtimeFault)
         const cni = { cniDirectories: ['/usr/lib/cni'], cniKey: 'bin_dir', hasInternalLoopback: false } as const
-        return { ...cni, sandboxImage: 'registry.k8s.io/pause:3.10', hasSandboxImage: true, ...fake.runtime }
+        return { ...cni, sandboxImage: 'registry.k8s.io/pause:3.10', hasSandboxImage: true, restrictsOomScore: false, ...fake.runtime }
       },
       cniVersions: async () => (fake.cniVersions === 'unknown' ? undefined : (fake.cniVersions ?? ['0.4.0', '1.0.0'])),
+      canLowerOomScore: async () => !fake.fixedOomScore && fake.root !== false,
       isServiceEnabled: async (name) => fake.enabled?.includes(name) ?? false,
       runtimeFault: async () => fake.runtimeFault,
       freeBytes: () => fake.freeBytes ?? 2 ** 34,
@@ -172,6 +174,7 @@ describe('preflight', () => {
     ['CNIPlugins', { runtime: ubuntuRuntime }, /Set bin_dir = "\/usr\/lib\/cni"/],
     ['CNIPlugins', { runtime: { ...ubuntuRuntime, cniKey: 'bin_dirs' } }, /Set bin_dirs = \["\/usr\/lib\/cni"\]/],
     ['CNIVersion', { cniVersions: ['0.3.1', '0.4.0'] }, /version 1\.0 or later .* into \/usr\/lib\/cni/],
+    ['OOMScore', { fixedOomScore: true }, /restrict_oom_score_adj = true.* && systemctl restart containerd$/],
     ['KubeletDropIn', { files: kubeadmDropIn }, /mv \/usr\/lib\/\S+10-kubeadm\.conf /],
   ])('%s fails on a stock host and names the fix', async (id, fake, fix) => {
     await expect(runChecks(all, context(fake), [])).rejects.toThrow(`[ERROR ${id}]`)
@@ -183,6 +186,8 @@ describe('preflight', () => {
     ['an etcd service when etcd is external', { services: ['etcd'], config: external, files: etcdFiles }],
     ['missing plugins when the cluster uses another pod network', { runtime: ubuntuRuntime, network: 'other' }],
     ['an absent sandbox image whose registry resolves', { runtime: { hasSandboxImage: false } }],
+    ['a fixed OOM score that containerd respects', { fixedOomScore: true, runtime: { restrictsOomScore: true } }],
+    ['a fixed OOM score with another runtime', { fixedOomScore: true, runtime: { restrictsOomScore: undefined } }],
     ['a kubeadm drop-in that a file in /etc hides', { files: { ...kubeadmDropIn, [`/etc/${dropIn}`]: '' } }],
     ['a drop-in that keeps ExecStart', { files: { ...systemd, [`/etc/${dropIn}`]: '[Service]\nEnvironment=A=b\n' } }],
   ])('accepts %s', async (_, fake) => {

@@ -85,6 +85,27 @@ export const sandboxImageCheck: Check<PreflightContext> = {
   },
 }
 
+/** Editing the effective configuration works whether or not the file has the key, and in every version of the file's format. */
+export const restrictOomScoreCommands: readonly string[] = [
+  "containerd config dump | sed 's/restrict_oom_score_adj = false/restrict_oom_score_adj = true/' > /etc/containerd/config.new",
+  'mv /etc/containerd/config.new /etc/containerd/config.toml',
+  'systemctl restart containerd',
+]
+
+export const oomScoreCheck: Check<PreflightContext> = {
+  id: 'OOMScore',
+  async run(context) {
+    const runtime = await runtimeOf(context)
+    // Other checks report a runtime that does not respond and a user who is not root. Only containerd reports this setting.
+    if (typeof runtime === 'string' || runtime.restrictsOomScore !== false || !context.machine.isRoot()) return undefined
+    if (await context.machine.canLowerOomScore()) return undefined
+    return fail(
+      'this host does not allow lowering OOM scores (it lacks CAP_SYS_RESOURCE, as in an unprivileged container), so containerd cannot start pods',
+      `Set restrict_oom_score_adj in containerd's configuration: ${restrictOomScoreCommands.join(' && ')}`,
+    )
+  },
+}
+
 /** Returns the runtime's settings, or the reason why they are unavailable. */
 function runtimeOf({ machine, node }: PreflightContext): Promise<InspectedRuntime | string> {
   return machine.runtime(socketPath(node.criSocket)).catch(messageOf)

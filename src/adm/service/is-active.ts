@@ -1,0 +1,6 @@
+import { spawnSync } from 'node:child_process'
+
+/** Returns whether systemd reports the service as running. It is false on a host without systemctl. */
+export function isServiceActive(name: string): boolean {
+  return spawnSync('systemctl', ['is-active', '--quiet', name], { stdio: 'ignore' }).status === 0
+}
