@@ -112,7 +112,7 @@ export function programPath(path = ''): string {
   )
 }
 
-const cniDirectories = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni']
+export const cniDirectories = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni']
 
 export function cniDirectory(): string | undefined {
   return cniDirectories.find((dir) => ['bridge', 'host-local', 'loopback'].every((plugin) => existsSync(join(dir, plugin))))

@@ -7,3 +7,6 @@ export const nativeTag = gitVersion.replace('+', '_')
 export function nativeImage(component: string): string {
   return `quorate/${component}:${nativeTag}`
 }
+
+/** The demo image that the nodes of `--runtime hosts` have from the start. No registry serves it, so a kubelet must never delete it. */
+export const demoImage = 'localhost/quorate-demo:1'

@@ -82,8 +82,14 @@ interface Abilities {
   readonly ownScore: boolean
 }
 
+interface ConfigOptions extends Pick<ContainerdOptions, 'socket' | 'cniDir' | 'cgroups' | 'rootless'> {
+  /** Lets containers that do not run as root listen on ports below 1024, which is the default only from containerd 2.0. */
+  readonly unprivilegedPorts?: boolean
+}
+
+/** Returns a configuration in version 2 of the format, which containerd 1.6, 1.7 and 2.x all read. */
 export function containerdConfig(
-  { socket, cniDir, cgroups, rootless }: Pick<ContainerdOptions, 'socket' | 'cniDir' | 'cgroups' | 'rootless'>,
+  { socket, cniDir, cgroups, rootless, unprivilegedPorts }: ConfigOptions,
   { overlay, ownScore }: Abilities,
 ): string {
   const unused = ['btrfs', 'zfs', 'aufs', 'devmapper'].map((name) => `"io.containerd.snapshotter.v1.${name}"`)
@@ -100,7 +106,7 @@ disabled_plugins = [${unused.join(', ')}]
   disable_cgroup = ${!cgroups}
   disable_apparmor = ${rootless}
   restrict_oom_score_adj = ${!ownScore}
-  [plugins."io.containerd.grpc.v1.cri".containerd]
+${unprivilegedPorts ? '  enable_unprivileged_ports = true\n' : ''}  [plugins."io.containerd.grpc.v1.cri".containerd]
     snapshotter = "${overlay ? 'overlayfs' : 'native'}"
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = ${JSON.stringify(cniDir)}
@@ -108,8 +114,8 @@ disabled_plugins = [${unused.join(', ')}]
 ${cgroups ? '' : wrapped}`
 }
 
-/** CAP_SYS_RESOURCE of the machine itself: without it no process may be made less likely to be killed than its parent. */
-function canLowerScores(): boolean {
+/** Returns whether this process can lower OOM scores, which needs CAP_SYS_RESOURCE in the initial user namespace. */
+export function canLowerScores(): boolean {
   const isMachines = readFileSync('/proc/self/uid_map', 'utf8').trim().split(/\s+/)[2] === '4294967295'
   const capabilities = /CapEff:\s*([0-9a-f]+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0'
   return isMachines && ((BigInt(`0x${capabilities}`) >> 24n) & 1n) === 1n

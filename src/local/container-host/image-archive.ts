@@ -58,7 +58,7 @@ function descriptor(mediaType: string, content: Uint8Array | string) {
 }
 
 /** A ustar archive. A path that ends with a slash is a directory. */
-function tar(files: readonly ImageFile[]): Uint8Array {
+export function tar(files: readonly ImageFile[]): Uint8Array {
   const parts: Uint8Array[] = []
   for (const { path, content = '', mode, target } of files) {
     const bytes = Buffer.from(content)

@@ -1,3 +1,4 @@
+import { demoImage } from '../../../manifests/images.js'
 import type { ImageStore } from '../../garbage/image-gc.js'
 import type { CriClient } from './api/client.js'
 
@@ -17,8 +18,8 @@ export function criImageStore({ client, fileSystem }: CriImageStoreOptions): Ima
       const ids = new Map(
         images.flatMap(({ id, repoTags = [], repoDigests = [] }) => [id, ...repoTags, ...repoDigests].map((name) => [name, id])),
       )
-      // Older runtimes do not pin what every pod needs.
-      const used = [sandboxImage, ...containers.flatMap(({ image, imageRef }) => [image?.image, imageRef])]
+      // Older runtimes cannot pin images, so keep the sandbox image, and the demo image, which no registry serves.
+      const used = [sandboxImage, demoImage, ...containers.flatMap(({ image, imageRef }) => [image?.image, imageRef])]
       return new Set(used.flatMap((name) => (name === undefined ? [] : (ids.get(name) ?? name))))
     },
     remove: (id) => client.removeImage(id),

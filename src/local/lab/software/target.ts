@@ -1,0 +1,8 @@
+import type { Readable } from 'node:stream'
+
+/** The part of a running host that installing software needs. */
+export interface Target {
+  readonly name: string
+  /** Runs a program as root and returns its standard output. Rejects with its standard error if it fails. */
+  must(argv: readonly string[], options?: { stdin?: Uint8Array | Readable; timeoutMs?: number }): Promise<string>
+}
