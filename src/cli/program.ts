@@ -8,6 +8,7 @@ import { gitVersion, packageVersion, platformName } from '../api/version.js'
 import { componentPurposes } from '../node/components/mains.js'
 import { addCerts } from './adm/certs.js'
 import { addConfig } from './adm/config.js'
+import { addCrictl } from './adm/crictl/crictl.js'
 import { addEtcd } from './adm/etcd.js'
 import { addInit } from './adm/init.js'
 import { addJoin } from './adm/join.js'
@@ -50,7 +51,7 @@ const local = [
   addEnvtest,
   addMachine,
 ]
-const real = [addInit, addJoin, addReset, addUpgrade, addEtcd, addCerts, addToken, addConfig, addProvider, addSupervise]
+const real = [addInit, addJoin, addReset, addUpgrade, addEtcd, addCerts, addToken, addConfig, addCrictl, addProvider, addSupervise]
 
 /** Returns the root command. Parsing throws a CommanderError instead of exiting, so the caller chooses the exit code. */
 export function createProgram(): Command {

@@ -2,7 +2,7 @@
 import type { Clock } from '../../../../base/clock.js'
 import { GrpcClient } from '../../../../base/node/grpc/client.js'
 import { GrpcError, grpcCode } from '../../../../base/node/grpc/status.js'
-import type { Message } from '../../../../base/proto-messages.js'
+import type { Decoded, Message } from '../../../../base/proto-messages.js'
 import type { CgroupDriver } from '../../../cgroups/names.js'
 import * as cri from './messages.js'
 import type {
@@ -33,6 +33,11 @@ export interface CriClientOptions {
 
 /** The request and response messages of a method. */
 type Messages<In, Out> = readonly [Message<unknown, In>, Message<Out>]
+
+interface Inspected<Status> {
+  readonly status: Status
+  readonly info: Readonly<Record<string, string>>
+}
 
 interface ExecResult {
   readonly stdout: Uint8Array
@@ -87,8 +92,13 @@ export class CriClient {
   }
 
   async version(): Promise<{ readonly runtimeName: string; readonly runtimeVersion: string }> {
-    const answer = await this.#call('Version', [cri.versionRequest, cri.versionResponse], { version: '0.1.0' }, listTimeoutMs)
+    const answer = await this.versionInfo()
     return { runtimeName: answer.runtimeName ?? '', runtimeVersion: answer.runtimeVersion ?? '' }
+  }
+
+  /** Returns the whole response of the Version call. */
+  versionInfo(): Promise<Decoded<typeof cri.versionResponse>> {
+    return this.#call('Version', [cri.versionRequest, cri.versionResponse], { version: '0.1.0' }, listTimeoutMs)
   }
 
   async status(): Promise<RuntimeStatus> {
@@ -152,11 +162,16 @@ export class CriClient {
     return answer.status as PodSandboxStatus
   }
 
+  /** Returns a sandbox's status with the runtime's verbose information, whose values are JSON. */
+  async inspectPodSandbox(podSandboxId: string): Promise<Inspected<PodSandboxStatus>> {
+    const request = { podSandboxId, verbose: true }
+    const { status, info = {} } = await this.#call('PodSandboxStatus', [cri.podSandboxStatusRequest, cri.podSandboxStatusResponse], request)
+    return { status: status as PodSandboxStatus, info }
+  }
+
   /** The process that holds the namespaces of a sandbox, where the runtime tells (containerd's verbose info). */
   async sandboxPid(podSandboxId: string): Promise<number | undefined> {
-    const request = { podSandboxId, verbose: true }
-    const answer = await this.#call('PodSandboxStatus', [cri.podSandboxStatusRequest, cri.podSandboxStatusResponse], request)
-    const text = answer.info?.info
+    const text = (await this.inspectPodSandbox(podSandboxId)).info.info
     const pid = text ? (JSON.parse(text) as { pid?: number }).pid : undefined
     return pid !== undefined && pid > 0 ? pid : undefined
   }
@@ -192,6 +207,13 @@ export class CriClient {
   async containerStatus(containerId: string): Promise<CriContainerStatus> {
     const answer = await this.#call('ContainerStatus', [cri.containerStatusRequest, cri.containerStatusResponse], { containerId })
     return answer.status as CriContainerStatus
+  }
+
+  /** Returns a container's status with the runtime's verbose information, whose values are JSON. */
+  async inspectContainer(containerId: string): Promise<Inspected<CriContainerStatus>> {
+    const request = { containerId, verbose: true }
+    const { status, info = {} } = await this.#call('ContainerStatus', [cri.containerStatusRequest, cri.containerStatusResponse], request)
+    return { status: status as CriContainerStatus, info }
   }
 
   async updateContainerResources(containerId: string, linux: Resources): Promise<void> {

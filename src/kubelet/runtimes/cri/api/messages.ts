@@ -117,6 +117,7 @@ const podSandbox = sparseMessage({
   createdAt: int(4),
   labels: stringMap(5),
   annotations: stringMap(6),
+  runtimeHandler: string(7),
 })
 export const listPodSandboxResponse = sparseMessage({ items: repeated(1, podSandbox) })
 

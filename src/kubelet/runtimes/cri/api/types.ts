@@ -102,6 +102,7 @@ export interface PodSandbox {
   readonly createdAt?: number
   readonly labels?: Readonly<Record<string, string>>
   readonly annotations?: Readonly<Record<string, string>>
+  readonly runtimeHandler?: string
 }
 
 export interface PodSandboxStatus extends PodSandbox {
