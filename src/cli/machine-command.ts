@@ -10,12 +10,15 @@ import type { ComponentDeps, RunningComponent } from '../base/component.js'
 import type { ContainerHostConfig } from '../local/container-host/config.js'
 import { startContainerHost } from '../local/container-host/host.js'
 import { startGuest } from '../local/container-host/guest.js'
+import { type InnerGatewayConfig, type OuterGatewayConfig, startInnerGateway, startOuterGateway } from '../local/lab/gateway.js'
 import { type MachineConfig, startMachine } from '../local/node-process/machine.js'
 import { runInForeground } from './foreground.js'
 
 type Config =
   | ({ readonly kind?: undefined } & MachineConfig)
   | ContainerHostConfig
+  | OuterGatewayConfig
+  | InnerGatewayConfig
   | (Omit<ContainerHostConfig, 'kind'> & { readonly kind: 'guest' })
 
 /** `quorate machine --config FILE`: one machine of a cluster on this machine, until it is told to end (hidden). */
@@ -39,5 +42,7 @@ async function runMachine(file: string): Promise<void> {
 function start(config: Config, deps: ComponentDeps, write: LossyWrite): RunningComponent {
   if (config.kind === 'containers') return startContainerHost(config, deps, write)
   if (config.kind === 'guest') return startGuest({ ...config, kind: 'containers' }, deps)
+  if (config.kind === 'outer-gateway') return startOuterGateway(config, deps, write)
+  if (config.kind === 'inner-gateway') return startInnerGateway(config)
   return startMachine(config, deps)
 }

@@ -27,6 +27,7 @@ import { addSupervise } from './supervise-command.js'
 import { withExamples } from './local/cluster-option.js'
 import { addDelete, addDown } from './local/down.js'
 import { addEnvtest } from './local/envtest.js'
+import { addHostCommands } from './local/hosts.js'
 import { addKubeconfig } from './local/kubeconfig.js'
 import { addList } from './local/list.js'
 import { addLoad } from './local/load.js'
@@ -43,6 +44,7 @@ const local = [
   addList,
   addStatus,
   addPower,
+  addHostCommands,
   addLogs,
   addLoad,
   addNode,

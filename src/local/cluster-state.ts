@@ -13,15 +13,21 @@ export type StoreKind = (typeof storeKinds)[number]
 export const runtimeKinds = ['sim', 'cri', 'process'] as const
 export type RuntimeKind = (typeof runtimeKinds)[number]
 
-export interface ClusterState {
-  readonly version: 1
+/** The fields that the state of every runtime has. lab/lab-state.ts has the state of `--runtime hosts`. */
+export interface CommonState {
   readonly name: string
   readonly createdAt: string
-  readonly store: StoreKind
-  /** Where the load balancer listens. */
+  /** The port of the API on 127.0.0.1. */
   readonly apiPort: number
   /** The first port of the cluster's block; see port-allotment.ts. */
   readonly portBlock: number
+  /** The kubeconfigs that the cluster's context was merged into. */
+  readonly mergedInto: readonly string[]
+}
+
+export interface ClusterState extends CommonState {
+  readonly version: 1
+  readonly store: StoreKind
   /** The previous block, until every file of the cluster has the new ports; see port-move.ts. */
   readonly movedFrom?: number
   readonly controlPlanes: readonly ControlPlane[]
@@ -33,8 +39,6 @@ export interface ClusterState {
   /** Of the real etcd that the cluster was made with. */
   readonly etcdVersion?: EtcdVersion
   readonly fleetPort: number
-  /** The kubeconfigs that the cluster's context was merged into. */
-  readonly mergedInto: readonly string[]
 }
 
 export interface ControlPlane {
@@ -87,15 +91,28 @@ export function checkClusterName(name: string): void {
 
 const stateVersion = 1
 
-/** Returns undefined if the cluster does not exist. Throws QuorateError: StateDamaged, or StateTooNew for a later format. */
+/** Format 2 is used only by `--runtime hosts`, so that older releases can still open every other cluster. */
+export function hasLabFormat(state: unknown): boolean {
+  const { version, runtime } = (state ?? {}) as { version?: unknown; runtime?: unknown }
+  return version === 2 && runtime === 'hosts'
+}
+
+/**
+ * Returns undefined if the cluster does not exist. Throws QuorateError: StateDamaged, StateTooNew for a later format, or NotSupported for
+ * a cluster of `--runtime hosts`.
+ */
 export function readState(paths: ClusterPaths): ClusterState | undefined {
   const state = parseState(paths)
   if (state === undefined) return undefined
+  if (hasLabFormat(state))
+    throw new QuorateError('NotSupported', `this command cannot act on cluster "${state?.name}", whose nodes are hosts`, {
+      remedy: `Open a shell with \`quorate ssh cp-1 -c ${state?.name}\`, and run the command there without naming the cluster.`,
+    })
   const version: unknown = state?.version
   if (typeof version === 'number' && version > stateVersion)
     throw new QuorateError(
       'StateTooNew',
-      `${paths.state} has format version ${version}, and this release supports version ${stateVersion}: upgrade Quorate to use the cluster`,
+      `${paths.state} has format version ${version}, which this release cannot read: upgrade Quorate to use the cluster`,
       { remedy: 'A newer release of Quorate wrote the file. The cluster has not been changed.' },
     )
   if (!state || version !== stateVersion) throw damaged(paths, `its version is ${JSON.stringify(version)}, but must be ${stateVersion}`)
@@ -104,19 +121,19 @@ export function readState(paths: ClusterPaths): ClusterState | undefined {
 }
 
 /** Returns the file's JSON without validating it. */
-function parseState(paths: ClusterPaths): ClusterState | null | undefined {
+export function parseState(paths: ClusterPaths, remedy?: string): ClusterState | null | undefined {
   try {
     const text = readTextFileIfPresent(paths.state)
     return text === undefined ? undefined : (JSON.parse(text) as ClusterState | null)
   } catch (error) {
     if (error instanceof QuorateError && error.code === 'FileUnreadable') throw error
-    throw damaged(paths, messageOf(error))
+    throw damaged(paths, messageOf(error), remedy)
   }
 }
 
-function damaged(paths: ClusterPaths, why: string): QuorateError {
+function damaged(paths: ClusterPaths, why: string, remedy?: string): QuorateError {
   return new QuorateError('StateDamaged', `the cluster state file ${paths.state} is damaged: ${why}`, {
-    remedy: `Restore the file, or delete the cluster by removing ${paths.dir}. Its processes then exit automatically.`,
+    remedy: remedy ?? `Restore the file, or delete the cluster by removing ${paths.dir}. Its processes then exit automatically.`,
   })
 }
 
@@ -143,7 +160,7 @@ export function reservedBlocks(home: string): number[] {
   return reservedPorts(home).flatMap(({ portBlock }) => portBlock ?? [])
 }
 
-export function writeState(paths: ClusterPaths, state: ClusterState): void {
+export function writeState<State extends CommonState>(paths: ClusterPaths, state: State): void {
   writeFileWhole(paths.state, `${JSON.stringify(state, null, 2)}\n`, { durable: true })
 }
 

@@ -12,7 +12,7 @@ import {
   sharedFiles,
 } from '../pki/cluster-pki.js'
 import { createKubeconfig, type Kubeconfig, kubeconfigText } from '../pki/kubeconfig.js'
-import type { ClusterState, ControlPlane, EtcdMember, RealNode } from './cluster-state.js'
+import type { ClusterState, CommonState, ControlPlane, EtcdMember, RealNode } from './cluster-state.js'
 import { makeDirectory, writeFileWhole } from '../base/node/files.js'
 import { fleetFiles } from './fleet-nodes.js'
 import { serviceIp } from './manifests.js'
@@ -45,7 +45,7 @@ export function readAuthorities({ pki: dir }: ClusterPaths): ClusterPki {
 }
 
 /** Where people and the fleet reach the API: the load balancer. */
-export function apiUrl({ apiPort }: ClusterState): string {
+export function apiUrl({ apiPort }: CommonState): string {
   return `https://127.0.0.1:${apiPort}`
 }
 

@@ -29,10 +29,14 @@ interface StatusAnswer {
 }
 
 export async function memberHealth({ name, clientPort, pki }: MemberAccess, timeoutMs: number): Promise<MemberHealth> {
-  const endpoint = `https://127.0.0.1:${clientPort}`
+  const query = async (): Promise<string> => post(clientPort, tlsOf(pki), '/v3/maintenance/status', timeoutMs)
+  return healthOfStatus(name, `https://127.0.0.1:${clientPort}`, await query().catch(() => undefined))
+}
+
+/** `response` is the body from /v3/maintenance/status, or undefined if the request failed. */
+export function healthOfStatus(name: string, endpoint: string, response: string | undefined): MemberHealth {
   try {
-    const answer = await post(clientPort, tlsOf(pki), '/v3/maintenance/status', timeoutMs)
-    const { header, leader = '0', version, dbSize } = JSON.parse(answer) as StatusAnswer
+    const { header, leader = '0', version, dbSize } = JSON.parse(response ?? '{}') as StatusAnswer
     return {
       name,
       endpoint,

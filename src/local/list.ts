@@ -3,6 +3,9 @@ import { QuorateError } from '../base/errors.js'
 import { type ClusterState, listClusterNames, readState } from './cluster-state.js'
 import { type LocalContext, processesOf } from './context.js'
 import { apiUrl } from './credentials.js'
+import { Lab } from './lab/lab.js'
+import { isLab, readLabState, withRole } from './lab/lab-state.js'
+import { gatewayProcess } from './lab/network.js'
 import { clusterPaths } from './paths.js'
 import { processNames } from './process-specs.js'
 
@@ -22,29 +25,47 @@ interface SoundCluster {
 
 export function listClusters(context: LocalContext): ListedCluster[] {
   return listClusterNames(context.home).map((name) => {
-    const state = stateOf(context.home, name)
-    if (typeof state === 'string') return { name, state }
-    const processes = processesOf(context, clusterPaths(context.home, name))
-    const all = processNames(state)
-    const running = all.filter((process) => processes.running(process)).length
-    return {
-      name,
-      state:
-        running === 0 ? 'Down' : running === all.length && !all.some((process) => processes.isPaused(process)) ? 'Running' : 'Degraded',
-      controlPlanes: state.controlPlanes.length,
-      workers: state.workers.length,
-      store: state.store,
-      server: apiUrl(state),
+    try {
+      return isLab(clusterPaths(context.home, name)) ? listedLab(context, name) : listedCluster(context, name)
+    } catch (error) {
+      if (error instanceof QuorateError && error.code === 'StateTooNew') return { name, state: 'NeedsUpgrade' }
+      if (error instanceof QuorateError && error.code === 'StateDamaged') return { name, state: 'Damaged' }
+      throw error
     }
   })
 }
 
-function stateOf(home: string, name: string): ClusterState | Unusable {
-  try {
-    return readState(clusterPaths(home, name)) ?? 'Damaged'
-  } catch (error) {
-    if (error instanceof QuorateError && error.code === 'StateTooNew') return 'NeedsUpgrade'
-    if (error instanceof QuorateError && error.code === 'StateDamaged') return 'Damaged'
-    throw error
+function listedCluster(context: LocalContext, name: string): ListedCluster {
+  const paths = clusterPaths(context.home, name)
+  const state = readState(paths)
+  if (!state) return { name, state: 'Damaged' }
+  const processes = processesOf(context, paths)
+  return {
+    name,
+    state: overallState(
+      processNames(state).map((each) => ({ running: processes.running(each) !== undefined, paused: processes.isPaused(each) })),
+    ),
+    controlPlanes: state.controlPlanes.length,
+    workers: state.workers.length,
+    store: state.store,
+    server: apiUrl(state),
   }
+}
+
+function listedLab(context: LocalContext, name: string): ListedCluster {
+  const lab = new Lab(context, readLabState(clusterPaths(context.home, name), name))
+  const { state, processes } = lab
+  return {
+    name,
+    state: overallState([{ running: processes.running(gatewayProcess) !== undefined, paused: false }, ...lab.hosts()]),
+    controlPlanes: withRole(state.hosts, 'control-plane').length,
+    workers: withRole(state.hosts, 'worker').length,
+    store: state.store,
+    server: apiUrl(state),
+  }
+}
+
+function overallState(parts: readonly { readonly running: boolean; readonly paused: boolean }[]): SoundCluster['state'] {
+  if (!parts.some(({ running }) => running)) return 'Down'
+  return parts.every(({ running, paused }) => running && !paused) ? 'Running' : 'Degraded'
 }

@@ -21,7 +21,12 @@ export async function loadImages(context: LocalContext, name: string, archive: s
     })
   checkNotPaused(cluster, node.name)
   const socket = join(paths.node(node.name), 'run', socketNames.containerd)
-  const images = await importImages(socket, archive === '-' ? '-' : resolve(archive)).catch((error: unknown) => {
+  return checkedImport(archive, () => importImages(socket, archive === '-' ? '-' : resolve(archive)))
+}
+
+/** Runs an import, and throws QuorateError if it fails or finds no named image. */
+export async function checkedImport(archive: string, runImport: () => Promise<string[]>): Promise<string[]> {
+  const images = await runImport().catch((error: unknown) => {
     throw new QuorateError('LoadFailed', `cannot load images from ${archive}: ${messageOf(error)}`, {
       remedy: "Specify an archive created by `docker save`, with images for this machine's architecture.",
     })

@@ -23,12 +23,14 @@ export interface LogsOptions {
 const pollMs = 200
 
 export async function showLogs(cluster: LocalCluster, clock: Clock, options: LogsOptions): Promise<void> {
-  const target = parseTarget(cluster.state, options.target)
-  const source = sourceOf(cluster, target)
+  await printLog(cluster.state.name, sourceOf(cluster, parseTarget(cluster.state, options.target)), clock, options)
+}
+
+export async function printLog(cluster: string, source: LogSource, clock: Clock, options: LogsOptions): Promise<void> {
   const file = source.file()
   if (file === undefined)
     throw new QuorateError('NoLog', `${options.target} has not written any logs yet`, {
-      remedy: `Run \`quorate status ${cluster.state.name}\` to check whether it is running.`,
+      remedy: `Run \`quorate status ${cluster}\` to check whether it is running.`,
     })
   let reader = new LogReader(file, source.plain)
   const lines = [...readWhole(rotatedLogPath(file), source.plain), ...reader.read()]
@@ -70,20 +72,25 @@ function sourceOf({ state, paths }: LocalCluster, target: Target): LogSource {
     throw new QuorateError('BadUsage', `${target.name} is a simulated node and has no logs of its own`, {
       remedy: `Run \`${commandOn(state.name, 'logs fleet')}\` for the process that simulates it, or \`kubectl logs\` for its pods.`,
     })
-  if (target.kind !== 'component') {
-    const file = paths.log(target.name)
-    return { file: () => (modifiedMs(file) === undefined ? undefined : file), plain: (line) => line }
-  }
-  const pods = join(paths.node(target.node), 'var/log/pods')
-  const prefix = `kube-system_${target.component}-${target.node}_`
-  return { file: () => newestLog(pods, prefix, target.component), plain: withoutCriHead }
+  if (target.kind !== 'component') return fileSource(paths.log(target.name))
+  return podSource(join(paths.node(target.node), 'var/log/pods'), `kube-system_${target.component}-${target.node}_`, target.component)
+}
+
+export function fileSource(file: string): LogSource {
+  return { file: () => (modifiedMs(file) === undefined ? undefined : file), plain: (line) => line }
+}
+
+/** The log of a pod whose directory in `pods` starts with `prefix`. Without `container`, any of its containers qualifies. */
+export function podSource(pods: string, prefix: string, container?: string): LogSource {
+  return { file: () => newestLog(pods, prefix, container), plain: withoutCriHead }
 }
 
 /** The newest file of the newest pod: every change of a manifest is a pod of its own. */
-function newestLog(pods: string, prefix: string, container: string): string | undefined {
+function newestLog(pods: string, prefix: string, container: string | undefined): string | undefined {
   const files = entries(pods)
     .filter((dir) => dir.startsWith(prefix))
-    .flatMap((dir) => entries(join(pods, dir, container)).map((file) => join(pods, dir, container, file)))
+    .flatMap((dir) => (container ? [container] : entries(join(pods, dir))).map((name) => join(pods, dir, name)))
+    .flatMap((dir) => entries(dir).map((file) => join(dir, file)))
     .filter((file) => file.endsWith('.log'))
   return files.map((file) => ({ file, at: modifiedMs(file) ?? 0 })).toSorted((a, b) => b.at - a.at)[0]?.file
 }

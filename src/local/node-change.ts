@@ -3,6 +3,7 @@ import { QuorateError } from '../base/errors.js'
 import { quorumOf, toleratedLosses } from '../base/quorum.js'
 import { hasReason } from '../api/status.js'
 import type { Node } from '../api/types/core-v1.js'
+import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { connectAsSuperAdmin } from './api-access.js'
 import { type ClusterState, type ControlPlane, nodeNames, type Worker, writeState } from './cluster-state.js'
@@ -20,12 +21,15 @@ import { controlPlanesMax } from './quorum.js'
 import { nodesReady } from './ready.js'
 import { checkCas, dueCertificates } from './renewal.js'
 import { failure, untilListening } from './started.js'
+import type { Progress } from './up.js'
 
 export interface NodeAddition {
   readonly role: 'control-plane' | 'worker'
   readonly count: number
   /** Bounds the wait for Ready; 0: do not wait. */
   readonly waitMs: number
+  /** Receives the steps of an addition that takes long. */
+  readonly progress: Progress
 }
 
 /** The names of the new nodes. */
@@ -160,7 +164,7 @@ export async function removeNode(context: LocalContext, name: string, node: stri
       resumeIfPaused(after, { kind: 'worker', name: node })
       writeFleetNodes(after)
     }
-    if (processes.running(balancerProcess)) await deleteNodeObject(context, after, node)
+    if (processes.running(balancerProcess)) await deleteNodeObject(connectAsSuperAdmin(context, after), node)
   })
 }
 
@@ -178,8 +182,8 @@ function checkRemoval({ name: cluster, store, controlPlanes }: ClusterState, { n
     )
 }
 
-async function deleteNodeObject(context: LocalContext, cluster: LocalCluster, node: string): Promise<void> {
-  const client = connectAsSuperAdmin(context, cluster)
+/** Closes the client. */
+export async function deleteNodeObject(client: Client, node: string): Promise<void> {
   try {
     await client
       .resource<Node>(resources.nodes)

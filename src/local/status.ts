@@ -41,12 +41,14 @@ export interface ClusterStatus {
 
 export interface NodeStatus {
   readonly name: string
-  readonly role: 'control-plane' | 'worker'
+  readonly role: 'control-plane' | 'worker' | 'etcd'
   readonly address: string
   /** Whether the machine is on. */
   readonly machine: 'on' | 'off'
   /** Set while the node is paused. Its machine is still on. */
   readonly paused?: true
+  /** Set while the node is isolated. Nodes with the same number reach each other. */
+  readonly partition?: number
   /** The Ready condition; undefined when the API does not tell. */
   readonly ready?: boolean
 }
@@ -92,7 +94,7 @@ export async function clusterStatus(context: LocalContext, name: string): Promis
   const paused = new Set(processNames(state).filter((process) => processes.isPaused(process)))
   const isActive = (process: string) => isOn(process) && !paused.has(process)
   const [seen, readyServers, members, components] = await Promise.all([
-    paused.has(balancerProcess) ? undefined : ask(context, cluster),
+    paused.has(balancerProcess) ? undefined : queryApi(connectAsSuperAdmin(context, cluster)),
     Promise.all(state.controlPlanes.map(async (each) => isActive(each.name) && serves(cluster, each))),
     storeMembers(context, cluster, isActive),
     Promise.all(state.controlPlanes.map((each) => componentsOf(context, cluster, { controlPlane: each, on: isOn(each.name) }))),
@@ -127,14 +129,13 @@ export async function clusterStatus(context: LocalContext, name: string): Promis
   }
 }
 
-interface Seen {
+export interface Seen {
   readonly nodes: readonly Node[]
   readonly leases: readonly Lease[]
 }
 
-/** undefined when the API does not answer in time. */
-async function ask(context: LocalContext, cluster: LocalCluster): Promise<Seen | undefined> {
-  const client = connectAsSuperAdmin(context, cluster)
+/** Returns undefined if the API does not respond in time. Closes the client. */
+export async function queryApi(client: Client): Promise<Seen | undefined> {
   const signal = AbortSignal.timeout(timeoutMs)
   try {
     const [nodes, leases] = await Promise.all([

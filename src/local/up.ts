@@ -219,12 +219,15 @@ function checkUnchanged({ state }: LocalCluster, options: UpOptions): void {
   compare('etcd', options.store, state.store)
   compare('runtime', options.runtime, state.realNode?.runtime ?? 'sim')
   if (options.apiPort) compare('api-port', options.apiPort, state.apiPort)
-  if (differences.length > 0)
-    throw new QuorateError('ClusterDiffers', `cluster "${state.name}" already exists with different settings: ${differences.join('; ')}`, {
-      remedy:
-        'To start it unchanged, omit these flags. To resize it, use `quorate node add` or `quorate node remove`.\n' +
-        `For other settings, create a second cluster with \`quorate up NAME\`, or run \`quorate delete ${state.name}\` first.`,
-    })
+  if (differences.length > 0) throw clusterDiffers(state.name, differences)
+}
+
+export function clusterDiffers(name: string, differences: readonly string[]): QuorateError {
+  return new QuorateError('ClusterDiffers', `cluster "${name}" already exists with different settings: ${differences.join('; ')}`, {
+    remedy:
+      'To start it unchanged, omit these flags. To resize it, use `quorate node add` or `quorate node remove`.\n' +
+      `For other settings, create a second cluster with \`quorate up NAME\`, or run \`quorate delete ${name}\` first.`,
+  })
 }
 
 async function undo(context: LocalContext, { cluster, ownsDirectory, started, written }: Launched): Promise<void> {

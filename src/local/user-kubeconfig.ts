@@ -3,10 +3,17 @@ import { resolve } from 'node:path'
 import { entryNamed, kubeconfigData } from '../client/kubeconfig/config.js'
 import { loadKubeconfig } from '../client/kubeconfig/files.js'
 import type { Kubeconfig } from '../pki/kubeconfig.js'
-import { writeState } from './cluster-state.js'
-import type { LocalCluster, LocalContext } from './context.js'
+import { type CommonState, writeState } from './cluster-state.js'
+import type { LocalContext } from './context.js'
 import { readIfPresent } from '../base/node/files.js'
 import { fileForContext, kubeconfigFiles, mergeKubeconfig, selectContext } from './kubeconfig-merge.js'
+import type { ClusterPaths } from './paths.js'
+
+/** A cluster of any runtime. */
+export interface ClusterFiles {
+  readonly state: CommonState
+  readonly paths: ClusterPaths
+}
 
 function userKubeconfigs({ platform, kubeconfigVariable }: LocalContext, given: string | undefined): string[] {
   return kubeconfigFiles({ given, variable: kubeconfigVariable, listSeparator: platform.listSeparator, home: platform.home() })
@@ -29,7 +36,7 @@ export interface WrittenContext {
 /** As with `kubectl config`, existing entries are updated in the file that defines them. */
 export async function writeContext(
   context: LocalContext,
-  { state, paths }: LocalCluster,
+  { state, paths }: ClusterFiles,
   given: string | undefined,
 ): Promise<WrittenContext> {
   const added = kubeconfigData(readIfPresent(paths.kubeconfig) ?? '', paths.kubeconfig) as unknown as Kubeconfig

@@ -10,7 +10,8 @@ import { checks } from '../../doctor/checks/checks.js'
 import { examineCluster, type Patient } from '../../doctor/doctor.js'
 import { hostChecks } from '../../doctor/host/checks.js'
 import { surveyThisMachine } from '../../doctor/host/this-machine.js'
-import { type LocalContext, openCluster } from '../../local/context.js'
+import type { LocalContext } from '../../local/context.js'
+import { operationsFor } from '../../local/operations.js'
 import { contextName } from '../../local/credentials.js'
 import { listClusterNames } from '../../local/cluster-state.js'
 import { hostsOf } from '../../local/hosts.js'
@@ -53,7 +54,7 @@ export function addDoctor(program: Command): void {
     .action(async (flags: Flags) => {
       if (flags.list) return printChecks(flags)
       const context = localContext()
-      const access = accessOf(context, flags)
+      const access = await accessOf(context, flags)
       const patient = await patientOf(context, access)
       try {
         const options = { nowMs: context.clock.now(), ...(flags.namespace ? { namespace: flags.namespace } : {}) }
@@ -81,9 +82,9 @@ function printChecks({ output }: Flags): void {
   else console.log(table([['CHECK', 'AREA', 'DETECTS'], ...all.map(({ id, area, title }) => [id, area, title])]))
 }
 
-function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen }: Flags): ContextAccess {
+async function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen }: Flags): Promise<ContextAccess> {
   const asIs = (path: string) => path
-  if (cluster !== undefined) return readKubeconfig(openCluster(context, cluster).paths.kubeconfig, asIs)
+  if (cluster !== undefined) return readKubeconfig((await operationsFor(context, cluster).files(context, cluster)).paths.kubeconfig, asIs)
   const { platform, kubeconfigVariable } = context
   const files = kubeconfigFiles({
     given: kubeconfig,

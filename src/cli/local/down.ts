@@ -1,6 +1,5 @@
 import type { Command } from 'commander'
-import { deleteCluster } from '../../local/delete.js'
-import { down } from '../../local/down.js'
+import { operationsFor } from '../../local/operations.js'
 import { clusterArgument, clusterOf, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 
@@ -12,7 +11,7 @@ export function addDown(program: Command): void {
     .action(async (given: string | undefined) => {
       const context = localContext()
       const name = clusterOf(context, given)
-      const stopped = await down(context, name)
+      const stopped = await operationsFor(context, name).down(context, name)
       console.log(
         stopped.length > 0
           ? `Stopped cluster "${name}". Run \`quorate up ${name}\` to start it again.`
@@ -33,7 +32,8 @@ export function addDelete(program: Command): void {
     .action(async (given: string | undefined) => {
       const context = localContext()
       const name = clusterOf(context, given)
-      console.log((await deleteCluster(context, name)) ? `Deleted cluster "${name}".` : `Cluster "${name}" does not exist.`)
+      const existed = await operationsFor(context, name).delete(context, name)
+      console.log(existed ? `Deleted cluster "${name}".` : `Cluster "${name}" does not exist.`)
     })
   withExamples(command, [['quorate delete dev', 'Stop the cluster "dev" and delete it, without a confirmation prompt']])
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { writeContext } from '../../local/user-kubeconfig.js'
-import { openCluster } from '../../local/context.js'
+import { operationsFor } from '../../local/operations.js'
 import { readIfPresent } from '../../base/node/files.js'
 import { addKubeconfigUser } from '../adm/kubeconfig-user.js'
 import { clusterArgument, clusterOf, withExamples } from './cluster-option.js'
@@ -15,7 +15,8 @@ export function addKubeconfig(program: Command): void {
     .option('--kubeconfig <file>', 'Merge into this file and switch to the context')
     .action(async (given: string | undefined, { merge, kubeconfig }: { merge?: true; kubeconfig?: string }) => {
       const context = localContext()
-      const cluster = openCluster(context, clusterOf(context, given))
+      const name = clusterOf(context, given)
+      const cluster = await operationsFor(context, name).files(context, name)
       if (merge || kubeconfig !== undefined)
         console.log(`Merged the kubeconfig into ${(await writeContext(context, cluster, kubeconfig)).entriesFile}.`)
       else process.stdout.write(readIfPresent(cluster.paths.kubeconfig) ?? '')

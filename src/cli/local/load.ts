@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { escapeLine } from '../../base/terminal-text.js'
-import { loadImages } from '../../local/load-images.js'
+import { operationsFor } from '../../local/operations.js'
 import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
@@ -8,14 +8,14 @@ import { outputOption } from './output.js'
 export function addLoad(program: Command): void {
   const load = program
     .command('load')
-    .description('Load container images into a local cluster created with `--runtime cri`')
+    .description('Load container images into a local cluster created with `--runtime cri` or `--runtime hosts`')
     .argument('<archive>', 'Image archive from `docker save`, or - for standard input')
     .addOption(clusterOption())
     .addOption(outputOption())
     .action(async (archive: string, { cluster, output }: { cluster?: string; output?: 'json' }) => {
       const context = localContext()
       const of = clusterOf(context, cluster)
-      const images = await loadImages(context, of, archive)
+      const images = await operationsFor(context, of).load(context, of, archive)
       console.log(output === 'json' ? JSON.stringify({ cluster: of, images }) : `Loaded ${escapeLine(images.join(', '))}.`)
     })
   withExamples(load, [

@@ -1,7 +1,6 @@
 import type { Command } from 'commander'
 import { escapeText } from '../../base/terminal-text.js'
-import { openCluster } from '../../local/context.js'
-import { showLogs } from '../../local/logs.js'
+import { operationsFor } from '../../local/operations.js'
 import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 import { wholeNumber } from './values.js'
@@ -25,7 +24,8 @@ export function addLogs(program: Command): void {
       const context = localContext()
       const ending = new AbortController()
       process.on('SIGINT', () => ending.abort())
-      await showLogs(openCluster(context, clusterOf(context, cluster)), context.clock, {
+      const name = clusterOf(context, cluster)
+      await operationsFor(context, name).logs(context, name, {
         target,
         follow: follow ?? false,
         tail,

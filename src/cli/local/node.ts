@@ -1,8 +1,9 @@
 import type { Command } from 'commander'
-import { addNodes, removeNode } from '../../local/node-change.js'
+import { operationsFor } from '../../local/operations.js'
 import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
+import { terminalProgress } from './progress.js'
 import { countingNumber, waitOption } from './values.js'
 
 interface AddFlags {
@@ -17,7 +18,7 @@ export function addNode(program: Command): void {
   const node = program.command('node').description('Add or remove nodes in a local cluster')
   const add = node
     .command('add')
-    .description('Add simulated workers or control plane nodes to a local cluster')
+    .description('Add workers or control plane nodes to a local cluster')
     .option('--control-plane', 'Add control plane nodes instead of workers')
     .option('--count <number>', 'Number of nodes to add', countingNumber, 1)
     .addOption(waitOption('Maximum time to wait for the new nodes to be Ready, or 0 to skip the wait'))
@@ -26,11 +27,11 @@ export function addNode(program: Command): void {
     .action(async (flags: AddFlags) => {
       const context = localContext()
       const name = clusterOf(context, flags.cluster)
-      const added = await addNodes(context, name, {
-        role: flags.controlPlane ? 'control-plane' : 'worker',
-        count: flags.count,
-        waitMs: flags.wait,
-      })
+      const progress = terminalProgress(context.clock, process.stderr)
+      const role = flags.controlPlane ? 'control-plane' : 'worker'
+      const added = await operationsFor(context, name)
+        .addNodes(context, name, { role, count: flags.count, waitMs: flags.wait, progress })
+        .finally(progress.end)
       console.log(flags.output === 'json' ? JSON.stringify({ cluster: name, added }) : `Added ${shortList(added)}.`)
     })
   withExamples(add, [
@@ -47,7 +48,7 @@ export function addNode(program: Command): void {
     .action(async (removed: string, { cluster, output }: { cluster?: string; output?: 'json' }) => {
       const context = localContext()
       const name = clusterOf(context, cluster)
-      await removeNode(context, name, removed)
+      await operationsFor(context, name).removeNode(context, name, removed)
       console.log(output === 'json' ? JSON.stringify({ cluster: name, removed }) : `Removed ${removed}.`)
     })
   withExamples(remove, [['quorate node remove worker-2', 'Remove a worker (controllers recreate its pods on other nodes)']])

@@ -1,18 +1,13 @@
 import type { Command } from 'commander'
-import type { LocalContext } from '../../local/context.js'
-import { pauseTarget, resumeTarget } from '../../local/pause.js'
-import { killTarget, startTarget, stopTarget } from '../../local/power.js'
+import { operationsFor, type PowerVerb } from '../../local/operations.js'
 import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
-
-type Act = (context: LocalContext, cluster: string, target: string) => Promise<string>
 
 interface TargetCommand {
   readonly description: string
   /** The help text of the target argument. */
   readonly targets: string
-  readonly act: Act
 }
 
 const nodeOrProcess = 'Node (cp-1, worker-2) or process (store, lb, fleet)'
@@ -20,7 +15,7 @@ const processesNote = `
 The process "store" is the embedded store, "lb" is the API load balancer, and
 "fleet" runs all simulated workers. \`quorate status\` lists the processes.`
 
-function addTargetCommand(program: Command, name: string, { description, targets, act }: TargetCommand): Command {
+function addTargetCommand(program: Command, name: PowerVerb, { description, targets }: TargetCommand): Command {
   return program
     .command(name)
     .description(description)
@@ -31,7 +26,7 @@ function addTargetCommand(program: Command, name: string, { description, targets
     .action(async (target: string, { cluster, output }: { cluster?: string; output?: 'json' }) => {
       const context = localContext()
       const of = clusterOf(context, cluster)
-      const text = await act(context, of, target)
+      const text = await operationsFor(context, of)[name](context, of, target)
       console.log(output === 'json' ? JSON.stringify({ cluster: of, target, message: text }) : text)
     })
 }
@@ -40,7 +35,6 @@ export function addPower(program: Command): void {
   const kill = addTargetCommand(program, 'kill', {
     description: 'Kill a node, component or process to simulate a crash',
     targets: 'Node (cp-1, worker-2), component on a node (kube-scheduler/cp-1) or process (store, lb, fleet)',
-    act: killTarget,
   })
   withExamples(kill, [
     ['quorate kill cp-1', 'Simulate a power failure on cp-1, which stays down until you start it'],
@@ -51,19 +45,16 @@ export function addPower(program: Command): void {
   const stop = addTargetCommand(program, 'stop', {
     description: 'Stop a node or process gracefully',
     targets: nodeOrProcess,
-    act: stopTarget,
   })
   withExamples(stop, [['quorate stop cp-1', 'Stop cp-1 after it finishes its requests and releases its leases']])
   const start = addTargetCommand(program, 'start', {
     description: 'Start a node or process that was stopped or killed',
     targets: nodeOrProcess,
-    act: startTarget,
   })
   withExamples(start, [['quorate start cp-1', 'Start cp-1 again with its existing data']])
   const pause = addTargetCommand(program, 'pause', {
     description: 'Freeze a node or process to simulate a hang',
     targets: nodeOrProcess,
-    act: pauseTarget,
   })
   withExamples(pause, [
     ['quorate pause cp-1', 'Freeze cp-1, which keeps its connections open but stops responding'],
@@ -72,7 +63,6 @@ export function addPower(program: Command): void {
   const resume = addTargetCommand(program, 'resume', {
     description: 'Resume a node or process that was paused',
     targets: nodeOrProcess,
-    act: resumeTarget,
   })
   withExamples(resume, [['quorate resume cp-1', 'Let cp-1 continue from where it was paused']])
 }

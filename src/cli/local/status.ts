@@ -1,6 +1,8 @@
 import type { Command } from 'commander'
 import { escapeLine } from '../../base/terminal-text.js'
-import { type ClusterStatus, clusterStatus, type NodeStatus } from '../../local/status.js'
+import { commandOn } from '../../local/context.js'
+import { operationsFor } from '../../local/operations.js'
+import type { ClusterStatus, NodeStatus } from '../../local/status.js'
 import { clusterArgument, clusterOf, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption, table } from './output.js'
@@ -13,7 +15,8 @@ export function addStatus(program: Command): void {
     .addOption(outputOption())
     .action(async (given: string | undefined, { output }: { output?: 'json' }) => {
       const context = localContext()
-      const status = await clusterStatus(context, clusterOf(context, given))
+      const name = clusterOf(context, given)
+      const status = await operationsFor(context, name).status(context, name)
       console.log(output === 'json' ? JSON.stringify(status) : statusText(status))
     })
   withExamples(command, [
@@ -39,6 +42,10 @@ function statusText(status: ClusterStatus): string {
     parts.push(
       `${workers.length} workers are not listed: ${workers.filter(({ ready }) => ready).length} Ready, ${workers.filter(({ machine }) => machine === 'off').length} powered off${pausedCount > 0 ? `, ${pausedCount} paused` : ''}.`,
     )
+  for (const number of new Set(nodes.flatMap(({ partition }) => partition ?? []))) {
+    const isolated = nodes.filter(({ partition }) => partition === number).map((node) => node.name)
+    parts.push(`A network partition isolates ${isolated.join(', ')}. Run \`${commandOn(name, 'heal')}\` to repair it.`)
+  }
   parts.push(
     table([
       ['COMPONENT', 'STATE', 'READY', 'RESTARTS', 'LEADER'],
@@ -74,5 +81,11 @@ function statusText(status: ClusterStatus): string {
 }
 
 function nodeRow({ name, role, machine, paused, ready, address }: NodeStatus): string[] {
-  return [name, role, paused ? 'paused' : machine, ready === undefined ? 'Unknown' : ready ? 'Ready' : 'NotReady', address]
+  return [name, role, paused ? 'paused' : machine, conditionText(role, ready), address]
+}
+
+function conditionText(role: NodeStatus['role'], ready: boolean | undefined): string {
+  if (role === 'etcd') return '-'
+  if (ready === undefined) return 'Unknown'
+  return ready ? 'Ready' : 'NotReady'
 }

@@ -1,4 +1,8 @@
 import type { ClusterState } from '../../local/cluster-state.js'
+import type { Lab } from '../../local/lab/lab.js'
+import { virtualIp } from '../../local/lab/lab-state.js'
+import { demoImage } from '../../local/lab/software/demo-image.js'
+import { table } from './output.js'
 
 /** Returns the line with which `quorate up` ends: the parts of this cluster that are simulated or not replicated, and the flags to change that. */
 export function limitsNote(state: ClusterState, os: NodeJS.Platform): string {
@@ -17,4 +21,26 @@ function podsPhrase({ realNode, workers }: ClusterState): string {
   if (!realNode) return 'pods are simulated'
   const how = realNode.runtime === 'cri' ? 'real containers' : 'local processes'
   return `pods run as ${how} on ${realNode.name}${workers.length > 0 ? ' but are simulated on the other workers' : ''}`
+}
+
+/** Returns the line with which `quorate up --runtime hosts` ends. */
+export function labNote(lab: Lab): string {
+  const shell = `Run \`${lab.command('ssh cp-1')}\` for a root shell on a node.`
+  return lab.isStock ? shell : `${shell} The image ${demoImage} runs without a pull.`
+}
+
+/** Returns the addresses and the next steps for a lab in which the user has yet to run `init`. */
+export function emptyLabNote(lab: Lab): string {
+  const hosts = table([['HOST', 'ADDRESS'], ...lab.hosts().map(({ name, ip }) => [name, ip])])
+  const prepare = lab.isStock ? 'Prepare each host as the deployment guide describes.\n' : ''
+  return `
+The hosts of cluster "${lab.state.name}" are running, and have no cluster yet.
+
+${hosts}
+
+${prepare}Run \`${lab.command('ssh cp-1')}\`, and create the cluster there:
+
+  quorate init --virtual-ip ${virtualIp} --upload-certs --pod-network-cidr 10.244.0.0/16
+
+Then run \`quorate kubeconfig ${lab.state.name} --merge\` on this machine to use it with kubectl.`
 }

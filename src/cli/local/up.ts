@@ -1,21 +1,28 @@
 import { type Command, Option } from 'commander'
+import { QuorateError } from '../../base/errors.js'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { type RuntimeKind, runtimeKinds, type StoreKind, storeKinds } from '../../local/cluster-state.js'
-import { defaultClusterName } from '../../local/context.js'
+import { defaultClusterName, type LocalContext } from '../../local/context.js'
 import { apiUrl, contextName } from '../../local/credentials.js'
-import { up } from '../../local/up.js'
+import { upLab } from '../../local/lab/up.js'
+import { usesHosts } from '../../local/operations.js'
+import { type UpOptions, up } from '../../local/up.js'
+import type { ClusterFiles } from '../../local/user-kubeconfig.js'
 import { withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
 import { terminalProgress } from './progress.js'
-import { limitsNote } from './up-note.js'
+import { emptyLabNote, labNote, limitsNote } from './up-note.js'
 import { portNumber, waitOption, wholeNumber } from './values.js'
 
 interface UpFlags {
   readonly controlPlanes?: number
   readonly workers?: number
   readonly etcd?: StoreKind
-  readonly runtime?: RuntimeKind
+  readonly runtime?: RuntimeKind | 'hosts'
+  readonly offline?: true
+  readonly init: boolean
+  readonly hostRoot?: string
   readonly apiPort?: number
   readonly kubeconfig?: string
   readonly wait: number
@@ -24,7 +31,8 @@ interface UpFlags {
 
 const details = `
 If the cluster already exists, this command starts any stopped processes and
-renews certificates that have expired or expire within 30 days.`
+renews certificates that have expired or expire within 30 days. With --runtime
+hosts, renew certificates on the nodes, as in a cluster on real hosts.`
 
 export function addUp(program: Command): void {
   const command = program
@@ -32,21 +40,29 @@ export function addUp(program: Command): void {
     .description('Create or start a local cluster')
     .argument('[cluster]', 'Name of the cluster', defaultClusterName)
     .option('--control-planes <count>', 'Number of control plane nodes: 1, 3, 5, 7 or 9 (default: 3)', wholeNumber)
-    .option('--workers <count>', 'Number of simulated workers (default: 2, or 0 if --runtime is cri or process)', wholeNumber)
+    .option(
+      '--workers <count>',
+      'Number of workers, which are simulated unless --runtime is hosts (default: 2, or 0 if --runtime is cri or process)',
+      wholeNumber,
+    )
     .addOption(
       new Option(
         '--etcd <kind>',
         'Store for cluster data. "embedded" is Quorate\'s single-process store, "stacked" runs an etcd member on each control plane node, ' +
-          'and "external" runs three separate etcd members. The last two need etcd on your PATH (default: embedded)',
+          'and "external" runs three separate etcd members. The last two need etcd on your PATH (default: embedded, or stacked if --runtime is hosts)',
       ).choices([...storeKinds]),
     )
     .addOption(
       new Option(
         '--runtime <kind>',
         'Runtime for pods. "sim" simulates them, "cri" adds a node that runs real containers with containerd (Linux only, root is optional), ' +
-          'and "process" adds a node that runs each container\'s command as a local process (default: sim)',
-      ).choices([...runtimeKinds]),
+          '"process" adds a node that runs each container\'s command as a local process, ' +
+          'and "hosts" makes every node a host with systemd and containerd, built by init and join (Linux only, needs root) (default: sim)',
+      ).choices([...runtimeKinds, 'hosts']),
     )
+    .option('--no-init', 'With --runtime hosts, leave the hosts prepared but empty, so that you can run init and join yourself')
+    .option('--offline', 'With --runtime hosts, give the hosts no outbound network access, not even to pull images')
+    .option('--host-root <dir>', "With --runtime hosts and --no-init, boot the hosts from this Linux distribution's root directory")
     .option('--api-port <port>', 'Port of the Kubernetes API on 127.0.0.1, or 0 to choose a free port (default: 0)', portNumber)
     .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
     .addOption(waitOption('Maximum time to wait for all nodes to be Ready, or 0 to wait only for the control plane'))
@@ -59,6 +75,7 @@ export function addUp(program: Command): void {
     ['quorate up big --workers 1000', 'Simulate 1,000 workers'],
     ['quorate up --etcd stacked', 'Replicate the data with an etcd member on each control plane node'],
     ['quorate up --runtime cri', 'Run real containers'],
+    ['quorate up lab --runtime hosts', 'As root, build a kubeadm-style cluster whose nodes are hosts with systemd'],
     ['quorate up --api-port 6443 -o json', 'Use a fixed API port and print the result as JSON'],
   ])
 }
@@ -74,45 +91,76 @@ async function runUp(name: string, flags: UpFlags): Promise<void> {
   process.on('SIGTERM', interrupt)
   const progress = terminalProgress(context.clock, flags.output === 'json' ? process.stderr : process.stdout)
   try {
-    const { cluster, created, started, renewed } = await up(context, {
+    const options = {
       name,
       controlPlanes: flags.controlPlanes,
       workers: flags.workers,
       store: flags.etcd,
-      runtime: flags.runtime,
       apiPort: flags.apiPort,
       kubeconfig: flags.kubeconfig,
       waitMs: flags.wait,
       progress,
       signal: interrupted.signal,
-    })
-    const { state, paths } = cluster
-    if (flags.output === 'json')
-      console.log(
-        JSON.stringify({
-          name,
-          created,
-          started,
-          renewed,
-          server: apiUrl(state),
-          context: contextName(name),
-          kubeconfig: paths.kubeconfig,
-          directory: paths.dir,
-          nodes: [...state.controlPlanes, ...state.workers].map((node) => node.name),
-        }),
-      )
-    else {
-      // Without the flag kubectl reads the file that the context is in.
-      const kubectl = flags.kubeconfig === undefined ? 'kubectl' : sh`kubectl --kubeconfig ${pathArgument(flags.kubeconfig)}`
-      console.log(`\nCluster "${name}" is up (context ${contextName(name)}). Try \`${kubectl} get nodes\` or \`${statusCommand(name)}\`.`)
-      console.log(limitsNote(state, context.platform.os))
     }
+    const { runtime } = flags
+    const outcome = await (runtime === 'hosts' || usesHosts(context, name)
+      ? upHosts(context, options, flags)
+      : upProcesses(context, { ...options, runtime }, flags))
+    console.log(flags.output === 'json' ? outcomeJson(outcome) : outcome.text)
   } finally {
     progress.end()
     process.off('SIGINT', interrupt)
     process.off('SIGTERM', interrupt)
     if (interrupted.signal.aborted) process.exitCode = 130
   }
+}
+
+interface Outcome {
+  readonly cluster: ClusterFiles
+  readonly created: boolean
+  readonly started: readonly string[]
+  readonly renewed: readonly string[]
+  readonly nodes: readonly { readonly name: string }[]
+  readonly text: string
+}
+
+async function upProcesses(context: LocalContext, options: UpOptions, flags: UpFlags): Promise<Outcome> {
+  const misplaced = (flags.offline && '--offline') || (!flags.init && '--no-init') || (flags.hostRoot !== undefined && '--host-root')
+  if (misplaced)
+    throw new QuorateError('BadUsage', `${misplaced} works only with --runtime hosts`, {
+      remedy: `Add --runtime hosts, or omit ${misplaced}.`,
+    })
+  const report = await up(context, options)
+  const { state } = report.cluster
+  const text = `${readyText(state.name, flags)}\n${limitsNote(state, context.platform.os)}`
+  return { ...report, nodes: [...state.controlPlanes, ...state.workers], text }
+}
+
+async function upHosts(context: LocalContext, options: Omit<UpOptions, 'runtime'>, flags: UpFlags): Promise<Outcome> {
+  const { runtime, offline = false, init, hostRoot } = flags
+  const { lab, created, started, hasKubeconfig } = await upLab(context, { ...options, runtime, offline, init, hostRoot })
+  const text = hasKubeconfig ? `${readyText(options.name, flags)}\n${labNote(lab)}` : emptyLabNote(lab)
+  return { cluster: lab, created, started, renewed: [], nodes: lab.state.hosts, text }
+}
+
+function outcomeJson({ cluster: { state, paths }, created, started, renewed, nodes }: Outcome): string {
+  return JSON.stringify({
+    name: state.name,
+    created,
+    started,
+    renewed,
+    server: apiUrl(state),
+    context: contextName(state.name),
+    kubeconfig: paths.kubeconfig,
+    directory: paths.dir,
+    nodes: nodes.map((node) => node.name),
+  })
+}
+
+function readyText(name: string, { kubeconfig }: UpFlags): string {
+  // Without the flag kubectl reads the file that the context is in.
+  const kubectl = kubeconfig === undefined ? 'kubectl' : sh`kubectl --kubeconfig ${pathArgument(kubeconfig)}`
+  return `\nCluster "${name}" is up (context ${contextName(name)}). Try \`${kubectl} get nodes\` or \`${statusCommand(name)}\`.`
 }
 
 /** Commands without a name mean the default cluster, whatever kubectl's context is. */

@@ -29,6 +29,7 @@ export const peersScript = String.raw`kept=$(grep -sv '${peersMark}$' /etc/hosts
 /** Connects eth0 to the fabric, whose network namespace is open as descriptor 3. */
 const network = `fabric() { nsenter --net=/proc/self/fd/3 "$@"; }
 # The kernel removes the link of the previous boot some time after that boot ends.
+[ ! -s bridge ] || BRIDGE=$(cat bridge)
 fabric ip link delete "$PORT" 2> /dev/null || true
 fabric ip -batch - << END
 link add $PORT type veth peer name eth0 address $MAC netns 1

@@ -176,6 +176,18 @@ export class Host {
     rmSync(this.#dir, { recursive: true, force: true })
   }
 
+  /** The bridge that the host is connected to instead of its segment's. */
+  get otherBridge(): string | undefined {
+    return readIfPresent(this.#file('bridge'))
+  }
+
+  /** Connects the host to another bridge of the fabric, also after a reboot. Without a bridge, it returns to its segment. */
+  async moveTo(bridge?: string): Promise<void> {
+    if (bridge === undefined) rmSync(this.#file('bridge'), { force: true })
+    else writeFileSync(this.#file('bridge'), bridge, { mode: 0o600 })
+    if (this.running) await this.#fabric.ip([`link set ${this.port} master ${bridge ?? `seg${this.#segment}`}`])
+  }
+
   /** Sets the other hosts in /etc/hosts. A host that is off or paused gets them at its next boot. */
   async setPeers(peers: readonly Peer[]): Promise<void> {
     const invalid = peers.find(({ name, ip }) => !hostName.test(name) || isIP(ip) === 0)
@@ -210,6 +222,16 @@ export class Host {
   /** Returns the standard output of a program that must succeed. */
   async must(argv: readonly string[], options: RunOptions = {}): Promise<string> {
     return outputOf(`${argv.map(shellWord).join(' ').slice(0, 300)} on host ${this.name}`, await this.exec(argv, options))
+  }
+
+  /** Returns where this machine finds a socket or file of the running host. Symbolic links resolve on the machine. */
+  path(inside: string): string {
+    return `/proc/${this.#runningPid()}/root${inside}`
+  }
+
+  /** Returns where this machine can read a file that the host wrote to its root file system, also while the host is off. */
+  diskPath(inside: string): string {
+    return join(this.#file('upper'), inside)
   }
 
   /** The path is resolved in the host, so a symbolic link there cannot lead to a file of the machine. */

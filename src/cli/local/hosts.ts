@@ -1,0 +1,93 @@
+/** The commands that only a cluster with `--runtime hosts` has. */
+import type { Command } from 'commander'
+import { QuorateError } from '../../base/errors.js'
+import { commandOn, type LocalContext, openCluster } from '../../local/context.js'
+import { openLab } from '../../local/lab/lab.js'
+import { heal, partition } from '../../local/lab/partition.js'
+import { runShell } from '../../local/lab/shell.js'
+import { usesHosts } from '../../local/operations.js'
+import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
+import { localContext } from './context.js'
+import { outputOption } from './output.js'
+
+interface Flags {
+  readonly cluster?: string
+  readonly output?: 'json'
+}
+
+export function addHostCommands(program: Command): void {
+  addSsh(program)
+  addPartition(program)
+  addHeal(program)
+}
+
+const sshDetails = `
+The node needs no SSH server. A command that is one word runs in a shell on the
+node. A command of several words runs as it is, without a shell. The exit code
+is the command's.`
+
+function addSsh(program: Command): void {
+  const command = program
+    .command('ssh')
+    .description('Open a root shell on a node of a cluster created with `--runtime hosts`')
+    .argument('<node>', 'Name of the node')
+    .argument('[command...]', 'Command to run instead of a shell, after --')
+    .addOption(clusterOption())
+    .addHelpText('after', sshDetails)
+    .action(async (node: string, words: string[], { cluster }: Flags) => {
+      const context = localContext()
+      process.exitCode = await runShell(openLab(context, labName(context, cluster, 'ssh')), node, words)
+    })
+  withExamples(command, [
+    ['quorate ssh cp-1', 'Open a shell on cp-1'],
+    ['quorate ssh worker-1 -c lab -- journalctl -u kubelet', 'Run one command on a node of the cluster "lab"'],
+    ["quorate ssh cp-1 -- 'ss -plant | grep etcd'", 'Run a pipeline on the node'],
+  ])
+}
+
+function addPartition(program: Command): void {
+  const command = program
+    .command('partition')
+    .description('Isolate nodes from the network of a cluster created with `--runtime hosts`')
+    .argument('<node...>', 'Nodes to isolate. They still reach each other, and `quorate ssh` still works')
+    .addOption(clusterOption())
+    .addOption(outputOption())
+    .action(async (given: string[], { cluster, output }: Flags) => {
+      const context = localContext()
+      const name = labName(context, cluster, 'partition')
+      const nodes = [...new Set(given)]
+      await partition(context, name, nodes)
+      const text = `Isolated ${nodes.join(', ')}. Run \`${commandOn(name, 'heal')}\` to repair the network.`
+      console.log(output === 'json' ? JSON.stringify({ cluster: name, partitioned: nodes }) : text)
+    })
+  withExamples(command, [
+    ['quorate partition cp-1', 'Cut cp-1 off from all other nodes'],
+    ['quorate partition cp-3 worker-2 -c lab', 'Split the cluster "lab" in two'],
+  ])
+}
+
+function addHeal(program: Command): void {
+  const command = program
+    .command('heal')
+    .description('Undo all network partitions of a cluster created with `--runtime hosts`')
+    .addOption(clusterOption())
+    .addOption(outputOption())
+    .action(async ({ cluster, output }: Flags) => {
+      const context = localContext()
+      const name = labName(context, cluster, 'heal')
+      const healed = await heal(context, name)
+      const text = healed.length > 0 ? `Reconnected ${healed.join(', ')}.` : 'No node is partitioned.'
+      console.log(output === 'json' ? JSON.stringify({ cluster: name, healed }) : text)
+    })
+  withExamples(command, [['quorate heal', 'Reconnect all nodes']])
+}
+
+/** Throws QuorateError if the cluster does not exist or has another runtime. */
+function labName(context: LocalContext, given: string | undefined, command: string): string {
+  const name = clusterOf(context, given)
+  if (usesHosts(context, name)) return name
+  openCluster(context, name)
+  throw new QuorateError('NotSupported', `\`quorate ${command}\` needs nodes that are hosts, and cluster "${name}" has none`, {
+    remedy: 'As root on Linux, run `quorate up NAME --runtime hosts` to create such a cluster.',
+  })
+}

@@ -1,0 +1,86 @@
+/** The operations on an existing local cluster. A lab (`--runtime hosts`) and the other runtimes each implement all of them. */
+import { checkClusterName } from './cluster-state.js'
+import { type LocalContext, openCluster } from './context.js'
+import { deleteCluster } from './delete.js'
+import { down } from './down.js'
+import { requireKubeconfig } from './lab/kubeconfig.js'
+import { openLab } from './lab/lab.js'
+import { isLab } from './lab/lab-state.js'
+import { loadLabImages } from './lab/load.js'
+import { showLabLogs } from './lab/logs.js'
+import * as labNodes from './lab/nodes.js'
+import * as labPower from './lab/power.js'
+import { labStatus } from './lab/status.js'
+import { deleteLab, downLab } from './lab/teardown.js'
+import { loadImages } from './load-images.js'
+import { type LogsOptions, showLogs } from './logs.js'
+import { addNodes, type NodeAddition, removeNode } from './node-change.js'
+import { clusterPaths } from './paths.js'
+import { pauseTarget, resumeTarget } from './pause.js'
+import { killTarget, startTarget, stopTarget } from './power.js'
+import { type ClusterStatus, clusterStatus } from './status.js'
+import type { ClusterFiles } from './user-kubeconfig.js'
+
+type Operation<Args extends readonly unknown[], Result> = (context: LocalContext, name: string, ...args: Args) => Promise<Result>
+
+export type PowerVerb = 'kill' | 'stop' | 'start' | 'pause' | 'resume'
+
+/** Each power operation returns a sentence that reports its outcome. */
+export interface ClusterOperations extends Readonly<Record<PowerVerb, Operation<[target: string], string>>> {
+  /** Returns the names of the processes and hosts that were running. */
+  readonly down: Operation<[], string[]>
+  /** Returns false if the cluster does not exist. */
+  readonly delete: Operation<[], boolean>
+  readonly status: Operation<[], ClusterStatus>
+  readonly logs: Operation<[LogsOptions], void>
+  readonly load: Operation<[archive: string], string[]>
+  readonly addNodes: Operation<[NodeAddition], string[]>
+  readonly removeNode: Operation<[node: string], void>
+  /** Returns the cluster's files, among them an up-to-date kubeconfig. */
+  readonly files: Operation<[], ClusterFiles>
+}
+
+const ofProcesses: ClusterOperations = {
+  kill: killTarget,
+  stop: stopTarget,
+  start: startTarget,
+  pause: pauseTarget,
+  resume: resumeTarget,
+  down,
+  delete: deleteCluster,
+  status: clusterStatus,
+  logs: (context, name, options) => showLogs(openCluster(context, name), context.clock, options),
+  load: loadImages,
+  addNodes,
+  removeNode,
+  files: async (context, name) => openCluster(context, name),
+}
+
+const ofHosts: ClusterOperations = {
+  kill: labPower.killTarget,
+  stop: labPower.stopTarget,
+  start: labPower.startTarget,
+  pause: labPower.pauseTarget,
+  resume: labPower.resumeTarget,
+  down: downLab,
+  delete: deleteLab,
+  status: labStatus,
+  logs: showLabLogs,
+  load: loadLabImages,
+  addNodes: labNodes.addNodes,
+  removeNode: labNodes.removeNode,
+  async files(context, name) {
+    const lab = openLab(context, name)
+    await requireKubeconfig(lab)
+    return lab
+  },
+}
+
+export function usesHosts({ home }: LocalContext, name: string): boolean {
+  checkClusterName(name)
+  return isLab(clusterPaths(home, name))
+}
+
+export function operationsFor(context: LocalContext, name: string): ClusterOperations {
+  return usesHosts(context, name) ? ofHosts : ofProcesses
+}
