@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // The one entry of the command. It loads the bundle through V8's code cache, which halves the start-up time;
 // the cache is made on first use and dropped when the bundle or Node changes.
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -117,6 +117,8 @@ function readIfThere(path) {
 
 function writeCache(cacheFile, script) {
   try {
+    // Creating the data takes CPU time and memory, which a component with a read-only mount of the package must not spend.
+    accessSync(dist, constants.W_OK)
     const temporary = `${cacheFile}.${process.pid}`
     writeFileSync(
       temporary,

@@ -54,3 +54,6 @@ export const kubeletEndpointAnnotation = 'quorate.dev/kubelet-endpoint'
 
 /** Prefix of the annotations that script a simulated pod (docs/simulation.md). */
 export const simulationPrefix = 'sim.quorate.dev/'
+
+/** With the value "container", a static pod of a Quorate component runs in the container runtime instead of the kubelet's process. */
+export const runAsAnnotation = 'quorate.dev/run-as'

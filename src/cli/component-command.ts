@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { klogLogger } from '../base/node/klog-logger.js'
 import { stderrWriter } from '../base/node/process-log.js'
@@ -6,6 +7,8 @@ import { realClock } from '../base/real-clock.js'
 import { escapeLine } from '../base/terminal-text.js'
 import type { ComponentMain } from '../node/components/component.js'
 import { componentMain } from '../node/components/mains.js'
+import { importImages } from '../local/container-host/ctr.js'
+import { pauseImage } from '../local/container-host/pause-image.js'
 import { byAddress } from '../local/node-process/by-address.js'
 import { runInForeground } from './foreground.js'
 
@@ -20,6 +23,7 @@ export async function runComponent(name: string, argv: readonly string[]): Promi
     process.stdout.write(`${main.version}\n`)
     return
   }
+  nameProcess(name)
   const clock = realClock(hostname())
   const write = stderrWriter()
   const logger = klogLogger({ clock, name, write, verbosity: verbosityOf(argv) })
@@ -29,11 +33,22 @@ export async function runComponent(name: string, argv: readonly string[]): Promi
     logger,
     resolvePath: (path) => path,
     output: (line) => write(`${escapeLine(line)}\n`),
-    // A kubelet runs the control plane of its machine in this process.
+    // A kubelet can run the control plane of its node in this process.
     hostedApiServers: byAddress(),
     hostedHealth: byAddress(),
+    importPauseImage: async (socket, image) => void (await importImages(socket, pauseImage(image))),
   })
   await runInForeground(component, clock)
+}
+
+/** Sets the name that ps, top, pgrep and ss show on Linux. `process.title` would also erase the flags from the command line. */
+function nameProcess(name: string): void {
+  if (process.platform !== 'linux') return
+  try {
+    writeFileSync('/proc/self/comm', name)
+  } catch {
+    // The component works without its name, for example where /proc is not mounted.
+  }
 }
 
 /** klog's --v=N, -v=N and -v N. */

@@ -14,6 +14,7 @@ import { addInit } from './adm/init.js'
 import { addJoin } from './adm/join.js'
 import { addProvider } from './adm/provider.js'
 import { addReset } from './adm/reset.js'
+import { addRestartComponents } from './adm/restart-components.js'
 import { addToken } from './adm/token.js'
 import { addUpgrade } from './adm/upgrade.js'
 import { addCompletion } from './completion/completion.js'
@@ -53,7 +54,20 @@ const local = [
   addEnvtest,
   addMachine,
 ]
-const real = [addInit, addJoin, addReset, addUpgrade, addEtcd, addCerts, addToken, addConfig, addCrictl, addProvider, addSupervise]
+const real = [
+  addInit,
+  addJoin,
+  addReset,
+  addUpgrade,
+  addRestartComponents,
+  addEtcd,
+  addCerts,
+  addToken,
+  addConfig,
+  addCrictl,
+  addProvider,
+  addSupervise,
+]
 
 /** Returns the root command. Parsing throws a CommanderError instead of exiting, so the caller chooses the exit code. */
 export function createProgram(): Command {

@@ -1,4 +1,4 @@
-/** Images that are components of this package: the kubelet runs them without a container runtime. */
+/** Images that are components of this package: the kubelet runs them without pulling anything. */
 import { gitVersion } from '../api/version.js'
 
 /** Another version of this package is another image, so that what runs it is replaced. A tag has no "+" (kubeadm's rule). */

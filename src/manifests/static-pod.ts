@@ -32,6 +32,8 @@ export interface StaticPodOptions {
   readonly probes: Readonly<Record<string, unknown>>
   /** Where the probes go; undefined: it listens nowhere. */
   readonly port?: number
+  /** Linux capabilities in addition to the container runtime's defaults. */
+  readonly capabilities?: readonly string[]
   readonly requests: Readonly<Record<string, string>>
   readonly volumes: readonly HostPath[]
 }
@@ -67,6 +69,7 @@ export function staticPod(options: StaticPodOptions): StaticPod {
           ...(port === undefined ? {} : { ports: [{ containerPort: port, name: 'probe-port', protocol: 'TCP' }] }),
           ...options.probes,
           resources: { requests },
+          ...(options.capabilities ? { securityContext: { capabilities: { add: options.capabilities } } } : {}),
           volumeMounts: [
             ...volumes.map(([volume, path]) => mount(volume, path, !writable.has(volume))),
             ...extraVolumes.map((volume) => mount(volume.name, volume.mountPath, volume.readOnly === true)),

@@ -9,7 +9,10 @@ export const kubeletHeap = ['--max-semi-space-size=1', '--heap-growing-percent=2
 export const fewArenas = { MALLOC_ARENA_MAX: '2' } as const
 
 /**
- * Of a process whose own arguments are not ours to choose. NODE_OPTIONS takes few of V8's flags. The last is glibc's own default, which it
- * raises to megabytes once a piece as large as the bundle's text was freed: what compiling took would never be given back.
+ * The trim threshold is glibc's own default. Left unset, glibc raises it to megabytes after freeing a block as large as the bundle's
+ * text, and never returns the memory that compiling used.
  */
-export const smallEnvironment = { NODE_OPTIONS: '--max-semi-space-size=1', ...fewArenas, MALLOC_TRIM_THRESHOLD_: '131072' } as const
+export const smallAllocator = { ...fewArenas, MALLOC_TRIM_THRESHOLD_: '131072' } as const
+
+/** The environment of a process whose arguments Quorate does not choose. NODE_OPTIONS accepts few of V8's flags. */
+export const smallEnvironment = { NODE_OPTIONS: '--max-semi-space-size=1', ...smallAllocator } as const

@@ -4,6 +4,7 @@ import { packageDir, quorate } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
 import { asInstalled, difference, traces } from '../hosts/traces.js'
+import { checkComponents } from './component-checks.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl', 'systemctl')
 const slow = { timeout: 90_000, interval: 500 }
@@ -47,7 +48,7 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
     }, slow)
     await host.must(['rm', '/var/lib/etcd/others'])
     // What cannot write its last words any more is given seconds for each round of the shutdown.
-    await host.must(['systemctl', 'restart', 'kubelet'], { timeoutMs: 60_000 })
+    await done(host, 'restart-components')
     await vi.waitFor(async () => expect((await write('after')).stderr).toMatch(/^$|exists/), slow)
     const kept = await host.must(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'get', 'configmaps', '-o', 'name'])
     expect(acknowledged.filter((name) => !kept.includes(name))).toEqual([])
@@ -83,15 +84,27 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
     await host.powerCut()
   })
 
-  it('runs the kubelet as a unit of systemd, which starts with the machine', { timeout: 240_000 }, async () => {
+  it('runs the kubelet as a unit of systemd, which starts with the machine, and components that outlive it', {
+    timeout: 240_000,
+  }, async () => {
     const host = await fabric.addHost('unit', { init: 'systemd' })
     await host.must(['sysctl', '-w', 'net.ipv4.ip_forward=1'])
     await host.must(['mount', '-t', 'tmpfs', '-o', 'size=600m', 'tmpfs', '/var/lib/etcd'])
+    // The host has no registry to pull it from, so the kubelet must provide it.
+    await host.must([
+      'ctr',
+      '-n',
+      'k8s.io',
+      'images',
+      'rm',
+      ...(await host.must(['ctr', '-n', 'k8s.io', 'images', 'ls', '-q'])).trim().split('\n'),
+    ])
     await done(host, 'init', ...flags)
     await ready(host)
     expect(await host.must(['systemctl', 'status', 'kubelet'])).toContain('active (running)')
     expect(await host.must(['journalctl', '-u', 'kubelet', '--no-pager'])).toMatch(/quorate|kubelet/)
     expect(await host.must(['systemctl', 'is-enabled', 'kubelet'])).toBe('enabled\n')
+    await checkComponents(host)
     await surviveFullDisk(host)
     await done(host, 'reset', '--force')
     expect((await host.exec(['systemctl', 'cat', 'kubelet'])).code).not.toBe(0)

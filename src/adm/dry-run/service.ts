@@ -4,7 +4,6 @@ export function dryService(real: KubeletService, say: (line: string) => void): K
   const would = (what: string) => async () => say(`[dryrun] Would ${what} the kubelet`)
   return {
     logs: real.logs,
-    restart: real.restart,
     start: would('start'),
     stop: would('stop'),
     remove: would('stop and remove'),

@@ -2,7 +2,8 @@
 import { nativeImage } from '../../manifests/images.js'
 import { type StaticPod, staticPod } from '../../manifests/static-pod.js'
 import { kubeconfigPath } from '../kubeconfigs/kubeconfigs.js'
-import { kubeletKubeconfigPath } from '../service/kubelet-service.js'
+import { containerPod } from '../manifests/container-pod.js'
+import { kubeletCertificateDirectory, kubeletKubeconfigPath } from '../service/kubelet-service.js'
 import { loadBalancerAddress } from './configuration.js'
 
 /** What outlives a restart and belongs to no pod. */
@@ -12,7 +13,7 @@ const { host, port } = loadBalancerAddress
 
 /** `firstServer`: HOST:PORT by which the cluster is found until it has said which API servers it has. */
 export function loadBalancerPod({ caFile, firstServer }: { caFile: string; firstServer: string }): StaticPod {
-  return staticPod({
+  const pod = staticPod({
     name: 'quorate-lb',
     command: 'lb',
     image: nativeImage('lb'),
@@ -26,24 +27,29 @@ export function loadBalancerPod({ caFile, firstServer }: { caFile: string; first
       'servers-file': `${stateDirectory}/api-servers.json`,
     },
     probes: { livenessProbe: { tcpSocket: { host, port: 'probe-port' }, periodSeconds: 10, failureThreshold: 3 } },
-    requests: { cpu: '10m' },
+    requests: { cpu: '50m' },
     volumes: [
       ['kubeconfig', kubeletKubeconfigPath, 'FileOrCreate'],
+      // The kubeconfig names the kubelet's client certificate, which is replaced at each renewal.
+      ['kubelet-certs', kubeletCertificateDirectory, 'DirectoryOrCreate'],
       ['state', stateDirectory, 'DirectoryOrCreate'],
     ],
   })
+  return containerPod(pod)
 }
 
 export function virtualIpPod({ address, caFile, nodeName }: { address: string; caFile: string; nodeName: string }): StaticPod {
   // It may write the Lease, and speaks with this machine's own API server: who has none that works must not hold the address.
   const kubeconfig = kubeconfigPath('controller-manager')
-  return staticPod({
+  const pod = staticPod({
     name: 'quorate-virtual-ip',
     command: 'virtual-ip',
     image: nativeImage('virtual-ip'),
     flags: { address, 'ca-file': caFile, 'hostname-override': nodeName, kubeconfig },
     probes: {},
-    requests: { cpu: '10m' },
+    capabilities: ['NET_ADMIN'],
+    requests: { cpu: '50m' },
     volumes: [['kubeconfig', kubeconfig, 'FileOrCreate']],
   })
+  return containerPod(pod)
 }

@@ -1,5 +1,7 @@
 /** What runs the etcd member of this machine: its kubelet, or a service of its own where only etcd runs. */
+import type { Clock } from '../../base/clock.js'
 import { kubeletService, machineService } from '../service/choose.js'
+import { withComponents } from '../service/components.js'
 import type { Launcher, MachineService, ServiceSpec } from '../service/machine-service.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { memberServicePath, type OwnMember } from './own-member.js'
@@ -12,6 +14,6 @@ export const etcdSpec: ServiceSpec = {
   flags: { path: memberServicePath, variable: 'ETCD_ARGS' },
 }
 
-export function memberService({ runsAs }: OwnMember, files: NodeFiles, launcher: Launcher): MachineService {
-  return runsAs === 'pod' ? kubeletService(files, launcher) : machineService(etcdSpec, files, launcher)
+export function memberService({ runsAs }: OwnMember, files: NodeFiles, launcher: Launcher, clock: Clock): MachineService {
+  return runsAs === 'pod' ? withComponents(kubeletService(files, launcher), files, clock) : machineService(etcdSpec, files, launcher)
 }

@@ -10,5 +10,5 @@ export function ownDiskFault(files: NodeFiles): string | undefined {
   if (directory === undefined) return undefined
   const freeBytes = files.freeBytes(directory)
   if (freeBytes >= logFileBytes) return undefined
-  return `the disk that holds ${directory} is full (${Math.floor(freeBytes / 2 ** 20)} MiB free). Free up space, then restart the kubelet.`
+  return `the disk that holds ${directory} is full (${Math.floor(freeBytes / 2 ** 20)} MiB free). Free up space, then run "quorate restart-components".`
 }

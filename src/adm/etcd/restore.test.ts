@@ -64,7 +64,7 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
       'advertise-client-urls': clientUrl,
       'data-dir': cluster.dataDir(0),
     }
-    const service = { logs: '', restart: '', start: async () => cluster.start(0), stop: () => cluster.signal(0, 'SIGKILL') }
+    const service = { logs: '', start: async () => cluster.start(0), stop: () => cluster.signal(0, 'SIGKILL') }
     return {
       files: nodeFiles(),
       clock,

@@ -21,20 +21,22 @@ const endpointPattern = /kube-apiserver\.advertise-address\.endpoint["']?\s*:\s*
 
 /** Throws QuorateError NotANode when the machine has not joined a cluster. */
 export function installedNode(files: NodeFiles, hostname: string): InstalledNode {
-  const configuration = files.read(kubeletConfigPath)
-  if (configuration === undefined)
+  if (files.read(kubeletConfigPath) === undefined)
     throw new QuorateError('NotANode', `this host is not a cluster node: ${kubeletConfigPath} does not exist`, {
       remedy: 'Run this command on a host that was set up with "quorate init" or "quorate join".',
     })
   const override = serviceFlags(kubeletSpec, files.read(kubeletFlagsPath)).find((flag) => flag.startsWith('--hostname-override='))
-  const { containerRuntimeEndpoint = defaultCriSocket } = parseStoredConfig(configuration, kubeletConfigPath, 'KubeletConfiguration') as {
-    containerRuntimeEndpoint?: string
-  }
   const [, advertiseAddress, port] =
     endpointPattern.exec(withoutComments(files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? '')) ?? []
   return {
     name: override?.split('=')[1] ?? hostname.toLowerCase(),
-    criSocket: containerRuntimeEndpoint,
+    criSocket: installedCriSocket(files),
     ...(advertiseAddress ? { endpoint: { advertiseAddress, bindPort: Number(port) } } : {}),
   }
+}
+
+/** Returns the endpoint of the container runtime in the kubelet's configuration. */
+export function installedCriSocket(files: NodeFiles): string {
+  const configuration = parseStoredConfig(files.read(kubeletConfigPath) ?? '{}', kubeletConfigPath, 'KubeletConfiguration')
+  return (configuration as { containerRuntimeEndpoint?: string }).containerRuntimeEndpoint ?? defaultCriSocket
 }

@@ -7,6 +7,7 @@ import { parseDurationMs } from '../../base/duration.js'
 import type { ApiEndpoint, ClusterConfiguration, ControlPlaneComponent } from '../config/types.js'
 import { clusterDefaults } from '../config/defaults.js'
 import type { NodeFiles } from '../machine/node-files.js'
+import { containerPod } from './container-pod.js'
 
 export const manifestDirectory = '/etc/kubernetes/manifests'
 
@@ -36,7 +37,7 @@ export function componentPod(
   files: NodeFiles,
 ): StaticPod {
   const { networking, certificatesDir, clusterName } = cluster
-  return controlPlanePod(name, {
+  const pod = controlPlanePod(name, {
     advertiseAddress: endpoint.advertiseAddress,
     apiServerPort: endpoint.bindPort,
     certificatesDir,
@@ -54,6 +55,7 @@ export function componentPod(
       'kube-scheduler': extrasOf(cluster.scheduler),
     },
   })
+  return containerPod(pod)
 }
 
 export interface EtcdMember {
@@ -71,7 +73,7 @@ export function memberPod(
   const peerUrl = peerUrlOf(endpoint)
   const loopback = advertiseAddress.includes(':') ? '::1' : '127.0.0.1'
   const { local } = cluster.etcd
-  return etcdPod({
+  const pod = etcdPod({
     name: nodeName,
     clientUrl: url(advertiseAddress, etcdPorts.client),
     peerUrl,
@@ -85,6 +87,7 @@ export function memberPod(
     version,
     extra: extrasOf(local ?? {}),
   })
+  return containerPod(pod)
 }
 
 /** Where the other members reach the one of this endpoint's machine. */

@@ -6,8 +6,6 @@ export const servicePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/s
 export interface MachineService {
   /** How people see what it says: "journalctl -u kubelet". */
   readonly logs: string
-  /** How people restart it. */
-  readonly restart: string
   /** Makes what the system needs to run it, also after a reboot, and starts it anew. */
   start(): Promise<void>
   stop(): Promise<void>

@@ -37,7 +37,6 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
   }
   return {
     logs: sh`tail -n 50 ${logPath}`,
-    restart: `${initScriptPath(spec)} restart`,
     async start() {
       await stop()
       const places = { pidFile: files.locate(pidPath), logFile: files.locate(logPath) }

@@ -14,7 +14,6 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
   const systemctl = (...args: string[]) => runSystemctl(name, args)
   return {
     logs: `journalctl -xeu ${name}`,
-    restart: `systemctl restart ${name}`,
     async start() {
       files.write(unitPath, unitText(spec, launcher), 0o644)
       await systemctl('daemon-reload')

@@ -1,5 +1,4 @@
 /** `quorate certs`: when certificates run out, and new ones. */
-import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { realClock } from '../../base/real-clock.js'
 import { type Expiration, expirations } from '../../adm/certs/expiration.js'
@@ -9,7 +8,6 @@ import { clusterConfigurationText, readClusterConfiguration } from '../../adm/ob
 import { kubeconfigDirectory, kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { renew, renewableNames } from '../../adm/certs/renew.js'
 import { loadInit } from '../../adm/config/load.js'
-import { kubeletService } from '../../adm/service/choose.js'
 import { machineFacts } from '../../adm/machine/facts.js'
 import { type NodeFiles, nodeFiles } from '../../adm/machine/node-files.js'
 import { generateCertificateKey } from '../../adm/tokens/token.js'
@@ -160,8 +158,7 @@ async function renewCertificates(name: string, flags: CertsFlags): Promise<void>
     } else console.error(`MISSING! certificate ${each} does not exist`)
   }
   if (renewed === 0) return
-  const { restart } = kubeletService(files, { node: process.execPath, entry: resolve(process.argv[1] as string) })
   console.log(`
 Restart kube-apiserver, kube-controller-manager, kube-scheduler and etcd so that they use the new certificates.
-To restart them, restart the kubelet, on one control plane node at a time: ${restart}`)
+To restart them, run this command on one control plane node at a time: quorate restart-components`)
 }

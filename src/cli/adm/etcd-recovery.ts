@@ -63,7 +63,7 @@ export function thisMember(flags: EtcdAccessFlags): MemberMachine {
   const clock = realClock()
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
   const survey = { access: etcdAccess({ endpoints: [memberPlace(member).clientUrl], ...flags }, files), clock }
-  return { member, files, clock, survey, service: memberService(member, files, launcher), say: (line) => console.log(line) }
+  return { member, files, clock, survey, service: memberService(member, files, launcher, clock), say: (line) => console.log(line) }
 }
 
 async function runRestore(file: string, flags: { force?: true; skipHashCheck?: true; cluster?: string; dataDir?: string }): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * Starts `quorate kubelet`. A `quorate/NAME` image runs that component in this process, and `quorate/etcd-host` runs the host's etcd.
- * Other images run in the CRI runtime if one is configured, as host processes with the endpoint `process:`, and otherwise are simulated.
+ * Starts `quorate kubelet`. With a CRI runtime, all pods run in it, including those whose `quorate/NAME` images name Quorate's components.
+ * Otherwise those components run in this process, and other images run as host processes (the endpoint `process:`) or are simulated.
  */
 import { hostname, uptime } from 'node:os'
 import type { Metrics } from '../../base/metrics.js'
@@ -9,7 +9,7 @@ import type { Container, Pod } from '../../api/types/core-v1.js'
 import type { Client } from '../../client/client.js'
 import { ManifestDirectory } from '../../kubelet/files/manifest-directory.js'
 import { type Kubelet, startKubelet } from '../../kubelet/kubelet.js'
-import { configSourceAnnotation } from '../../api/well-known.js'
+import { configSourceAnnotation, runAsAnnotation } from '../../api/well-known.js'
 import { KubeletMetrics } from '../../kubelet/metrics/kubelet-metrics.js'
 import type { ProbeMetrics } from '../../kubelet/metrics/probe-metrics.js'
 import { statusOfNode } from '../../kubelet/nodes/node-object.js'
@@ -40,7 +40,7 @@ import { assertPortFree, type Serving } from '../../apiserver/component-server/s
 import { labelsOf } from './node-labels.js'
 import { sweepRegularly } from '../../kubelet/host/sweep.js'
 import { guardProcess } from '../../kubelet/runtimes/native/guard-process.js'
-import { nativeProgram, programOf } from '../../node/components/programs.js'
+import { containerComponents, programOf } from '../../node/components/programs.js'
 import { table } from './flags.js'
 import { componentMetrics } from '../../node/process-metrics.js'
 import { readFlagPath } from '../../node/flags/flag-files.js'
@@ -177,7 +177,8 @@ async function start(
   const node = real?.node ?? description
   const features = real?.features
   const simulation = real ? undefined : new SimRuntime({ clock, version: packageVersion })
-  const mixed = new MixedRuntime(runtime, real?.runtime ?? (simulation as SimRuntime), real ? isNativeOnHost : isNativePod)
+  const inProcess = hasMachine ? isUnmarkedControlPlane : real ? isNativeOnHost : isNativePod
+  const mixed = new MixedRuntime(runtime, real?.runtime ?? (simulation as SimRuntime), inProcess)
   const probe = containerProbe({ clock, runtime: mixed, network: (target) => probes.probe(target) })
   const kubelet = startKubelet({
     clock,
@@ -249,7 +250,7 @@ async function start(
 async function otherRuntime(endpoint: string | undefined, options: ProcessNodeOptions): Promise<OtherRuntime | undefined> {
   if (endpoint === undefined) return undefined
   if (endpoint === 'process:') return (await import('../../kubelet/host/process-node.js')).openProcessNode(options)
-  return (await import('../../kubelet/host/cri-node.js')).openCriNode({ ...options, endpoint, nativeProgram })
+  return (await import('../../kubelet/host/cri-node.js')).openCriNode({ ...options, endpoint, components: containerComponents() })
 }
 
 /**
@@ -259,6 +260,11 @@ async function otherRuntime(endpoint: string | undefined, options: ProcessNodeOp
 function isNativeOnHost(pod: Pod): boolean {
   const source = pod.metadata.annotations?.[configSourceAnnotation] ?? 'api'
   return isNativePod(pod) && pod.spec?.hostNetwork === true && source !== 'api'
+}
+
+/** Earlier releases wrote manifests without the annotation. They may lack mounts or capabilities, so they do not run in containers. */
+function isUnmarkedControlPlane(pod: Pod): boolean {
+  return isNativeOnHost(pod) && pod.metadata.annotations?.[runAsAnnotation] !== 'container'
 }
 
 interface Served {

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { quantityValue } from '../../api/quantity.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -15,38 +15,37 @@ import { resources } from '../../client/resources.js'
 import { NodeMetrics } from '../metrics/node-metrics.js'
 import { nodeImages } from '../nodes/node-images.js'
 import type { NodeState } from '../nodes/node-object.js'
-import { RuntimeError, type RuntimeHealth } from '../runtime.js'
+import type { RuntimeHealth } from '../runtime.js'
 import { CriClient } from '../runtimes/cri/api/client.js'
 import { chooseDriver, reportedDriver } from '../runtimes/cri/cgroup-driver.js'
+import type { ComponentOptions } from '../runtimes/cri/components/component-container.js'
 import { CriRuntime } from '../runtimes/cri/cri-runtime.js'
 import { parseResolvConf } from '../runtimes/cri/dns-config.js'
 import { imageFiles } from '../runtimes/cri/image-files.js'
 import { criImageStore } from '../runtimes/cri/image-store.js'
-import { NativeInSandbox } from '../runtimes/cri/native-in-sandbox.js'
 import { credentialFiles, nodeCredentials } from '../runtimes/cri/node-credentials.js'
 import { PullRecords } from '../runtimes/cri/pull-records/pull-records.js'
 import { recordFiles } from '../runtimes/cri/pull-records/record-files.js'
-import { sandboxedProcess } from '../runtimes/cri/sandboxed-process.js'
 import { idsOfPods } from '../runtimes/cri/user-namespaces/id-ranges.js'
 import { UserNamespaces } from '../runtimes/cri/user-namespaces/user-namespaces.js'
-import { NativeRuntime } from '../runtimes/native/native-runtime.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { type NodeFeatures, openNodeFeatures } from './node-features.js'
+import { openNodeFeatures } from './node-features.js'
 import type { OtherRuntime, OtherRuntimeOptions } from './other-runtime.js'
 import { pullSecrets } from '../runtimes/cri/pull-secrets.js'
 
 export interface CriNodeOptions extends OtherRuntimeOptions {
   readonly endpoint: string
-  /** Returns the command line that runs a Quorate component as a process. */
-  nativeProgram(name: string): readonly string[]
+  readonly components: ComponentOptions
 }
 
 const patienceMs = 60_000
 const retryMs = 1_000
+/** How long a graceful shutdown waits for containers that are starting. An image pull can take much longer. */
+const settleMs = 5_000
 
 export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime> {
   const { configuration, endpoint, client, deps, rootDir } = options
-  const { clock, logger, resolvePath } = deps
+  const { clock, logger, resolvePath, importPauseImage } = deps
   const { metrics, starts } = options
   const counted = new NodeMetrics(metrics, clock)
   const cri = new CriClient({
@@ -94,6 +93,8 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     version: runtimeVersion,
     resources: features.volumes,
     rootDir,
+    components: options.components,
+    ...(importPauseImage ? { importPauseImage: (name: string) => importPauseImage(resolvePath(socketOf(endpoint)), name) } : {}),
     sandbox: {
       logsDir: resolvePath(configuration.podLogsDir),
       cgroupParent: (pod) => features.cgroupParent(pod),
@@ -142,11 +143,10 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     },
   })
   await runtime.open()
-  const native = nativeInSandbox(options, runtime, { volumes: features.volumes, hostIps: () => ips })
   const images = criImageStore({ client: cri, fileSystem: async () => (imagesDir ? features.machine.fileSystem(imagesDir) : undefined) })
   let swept = false
   return {
-    runtime: native.runtime,
+    runtime,
     features,
     node: {
       ...description,
@@ -168,7 +168,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
       swept = true
     },
     async stop(how) {
-      await native.stop(how)
+      if (!how?.crash) await startsSettled(runtime, clock)
       runtime.stop()
       await features.stop()
       cri.close()
@@ -176,49 +176,17 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
   }
 }
 
+function startsSettled(runtime: CriRuntime, clock: HostedDeps['clock']): Promise<void> {
+  return new Promise((resolve) => {
+    const cancel = clock.timer(settleMs, resolve)
+    void runtime.startsSettled().then(cancel).then(resolve)
+  })
+}
+
 /** Where images lie, for the node's file systems; undefined while the runtime does not say. */
 async function imagesDirectory(cri: CriClient): Promise<string | undefined> {
   const usage = await cri.imageFsInfo().catch(() => [])
   return usage[0]?.fsId?.mountpoint
-}
-
-function nativeInSandbox(
-  { nativeProgram, deps, rootDir }: CriNodeOptions,
-  cri: CriRuntime,
-  { volumes, hostIps }: { readonly volumes: NodeFeatures['volumes']; hostIps(): readonly string[] },
-) {
-  const { clock, random, logger, resolvePath } = deps
-  const processes = new NativeRuntime({
-    clock,
-    random,
-    logger,
-    version: cri.version,
-    logsDir: resolvePath('/var/log/pods'),
-    async program(name, { pod, container }) {
-      const uid = pod.metadata.uid ?? ''
-      const sandboxPid = await cri.sandboxPid(uid)
-      if (sandboxPid === undefined) throw new RuntimeError('CreateContainerError', "cannot find the process ID of the pod's sandbox")
-      const ips = cri.pod(uid)?.ips ?? []
-      const [environment, mounts] = await Promise.all([
-        volumes.environment(pod, container, ips, hostIps()),
-        volumes.mounts(pod, container, ips),
-      ])
-      return sandboxedProcess({
-        name,
-        sandboxPid,
-        environment,
-        mounts,
-        command: nativeProgram(name),
-        directory: join(rootDir, 'pods', uid, 'native', container.name),
-        binds: [nativeProgram(name)[0] ?? '', dirname(dirname(nativeProgram(name)[1] ?? ''))],
-        resolver: cri.resolverOf(pod),
-      })
-    },
-  })
-  return {
-    runtime: new NativeInSandbox(cri, processes),
-    stop: (how?: { crash?: boolean }) => processes.stopAll(how),
-  }
 }
 
 /** "unix:///run/containerd/containerd.sock", or a path. */

@@ -1,14 +1,17 @@
-/** Turns components into the programs that the kubelet's native runtime runs for `quorate/NAME` images. */
+/** Turns components into the programs that the kubelet runs for `quorate/NAME` images. */
 import { realpathSync } from 'node:fs'
 import { klogLogger } from '../../base/node/klog-logger.js'
+import type { ComponentOptions } from '../../kubelet/runtimes/cri/components/component-container.js'
 import { hostProcess } from '../../kubelet/runtimes/native/host-process.js'
 import { componentProgram, type Program } from '../../kubelet/runtimes/native/program.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { componentMain } from './mains.js'
+import { kubeletHeap, smallAllocator } from '../small-memory.js'
+import { componentMain, componentPurposes } from './mains.js'
 
-/** Returns the command line that runs a component as a separate process. */
-export function nativeProgram(name: string): readonly string[] {
-  return [process.execPath, realpathSync(process.argv[1] ?? ''), name]
+/** Returns what the kubelet needs to run the components of this installation in containers. */
+export function containerComponents(): ComponentOptions {
+  const entry = realpathSync(process.argv[1] ?? '')
+  return { node: process.execPath, entry, names: Object.keys(componentPurposes), nodeFlags: kubeletHeap, environment: smallAllocator }
 }
 
 /** Returns the program that runs a component in this process, or undefined for an unknown name. `etcd-host` runs as a child process. */

@@ -15,6 +15,7 @@ import { clusterDataIn, packagedDataPath } from '../../etcd/data-directory.js'
 import { memberService } from '../../etcd/etcd-service.js'
 import { leaveMembers } from '../../etcd/membership.js'
 import { memberServicePath, ownMember } from '../../etcd/own-member.js'
+import { stopComponents } from '../../service/components.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Launcher } from '../../service/machine-service.js'
 import { departureFault } from './etcd-member.js'
@@ -159,17 +160,19 @@ export function deleteEtcdData({ files, say }: Pick<ResetContext, 'files' | 'say
 }
 
 /** Of a host that runs etcd and no kubelet. */
-async function removeEtcdService({ files, launcher, say }: ResetContext): Promise<void> {
+async function removeEtcdService({ files, launcher, clock, say }: ResetContext): Promise<void> {
   const member = ownMember(files)
   if (member?.runsAs !== 'service') return
   say('[reset] Stopping the etcd service')
-  await memberService(member, files, launcher).remove()
+  await memberService(member, files, launcher, clock).remove()
   files.remove(memberServicePath)
 }
 
 async function removePods({ reset, clock, say, files }: ResetContext): Promise<void> {
   if (files.kind(socketPath(reset.criSocket)) !== 'socket') return
   try {
+    // A graceful stop releases the virtual IP and the Leases.
+    await stopComponents(reset.criSocket, clock)
     const count = await removeSandboxes(reset.criSocket, clock)
     if (count > 0) say(`[reset] Removed ${count} pods from the container runtime`)
   } catch (error) {

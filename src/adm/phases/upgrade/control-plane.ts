@@ -12,6 +12,7 @@ import { moveLeader, saveSnapshot } from '../../etcd/operations.js'
 import { surveyMembers } from '../../etcd/survey.js'
 import { manifestDirectory, writePod } from '../../manifests/manifests.js'
 import { kubeletService } from '../../service/choose.js'
+import { withComponents } from '../../service/components.js'
 import { type ManifestChange, wantedManifests } from '../../upgrade/manifests.js'
 import { ownerOf, patched } from '../init/context.js'
 import { endpointPhase } from '../init/endpoint.js'
@@ -37,6 +38,8 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
     const before = await context.service.launched()
     say(`[upgrade/staticpods] Upgrading the control plane on this node to ${plan.target.text}`)
     try {
+      // Every component restarts, also if its manifest stays the same, and no old process can answer the health checks below.
+      await withComponents(context.service, files, clock).stop()
       for (const { pod } of changes) writePod(files, pod)
       await runPhases([endpointPhase], context)
       await context.service.start()
@@ -115,15 +118,15 @@ async function waitForPod({ clock, say, init }: UpgradeContext, { metadata: { na
 }
 
 async function rollBack(
-  { say, files, launcher, service }: UpgradeContext,
+  { say, files, clock, launcher, service }: UpgradeContext,
   changes: readonly ManifestChange[],
   before: UpgradeContext['launcher'] | undefined,
 ): Promise<void> {
   say('[upgrade/staticpods] A component failed to start. Restoring the previous manifests')
   for (const { path, before: text } of changes) files.write(path, text)
-  if (before && before.entry !== launcher.entry) return kubeletService(files, before).start()
+  if (before && before.entry !== launcher.entry) return withComponents(kubeletService(files, before), files, clock).start()
   say(
     '[upgrade/staticpods] Cannot switch back to the previous version of Quorate because this installation replaced it. If the control plane stays down, reinstall the previous version',
   )
-  await service.start()
+  await withComponents(service, files, clock).start()
 }

@@ -1,7 +1,12 @@
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
+import { loadBalancerPod } from '../../endpoint/manifests.js'
+import { flagIn } from '../../etcd/own-member.js'
 import { kubeletConfigurationText } from '../../kubelet/config.js'
+import type { NodeFiles } from '../../machine/node-files.js'
+import { manifestDirectory, writePod } from '../../manifests/manifests.js'
+import { withComponents } from '../../service/components.js'
 import { kubeletConfigPath } from '../../service/kubelet-service.js'
 import { patched } from '../init/context.js'
 import { onThisMachine } from '../init/kubelet.js'
@@ -12,7 +17,7 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
   name: 'kubelet-config',
   description: 'Upgrade the kubelet configuration for this node',
   async run(context) {
-    const { say, files, init, service, client, isControlPlane } = context
+    const { say, files, clock, init, service, client, isControlPlane } = context
     const { data } = await (await client()).resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
     const configuration = parseKubeletConfigMap(data)
     const own = onThisMachine(configuration, { files, node: init.nodeRegistration })
@@ -25,6 +30,20 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
     // That of a control plane has been started by this package already.
     if (isControlPlane && !isNew) return
     say('[upgrade/kubelet-config] Restarting the kubelet')
-    await service.start()
+    if (isControlPlane) return service.start()
+    await withComponents(service, files, clock).stop()
+    try {
+      upgradeLoadBalancer(files)
+    } finally {
+      await service.start()
+    }
   },
+}
+
+/** Rewrites the manifest of a worker's load balancer, if it has one, with the settings that `join` chose. */
+function upgradeLoadBalancer(files: NodeFiles): void {
+  const manifest = files.read(`${manifestDirectory}/quorate-lb.yaml`) ?? ''
+  const caFile = flagIn(manifest, 'ca-file')
+  const [, firstServer] = /^endpoint=([^,]+)$/.exec(flagIn(manifest, 'backends') ?? '') ?? []
+  if (caFile && firstServer) writePod(files, loadBalancerPod({ caFile, firstServer }))
 }

@@ -12,10 +12,13 @@ import type { DeviceGrant } from '../../devices/messages.js'
 import { type Notice, RuntimeError } from '../../runtime.js'
 import { podText } from '../../worker/pod-events.js'
 import type { PodResources } from '../../volumes/pod-resources.js'
+import { componentOf } from '../native/native-runtime.js'
 import type { CriClient } from './api/client.js'
 import type { CriImage, PodSandboxConfig } from './api/types.js'
 import { linkLog, removeLog, unlinkLog } from './container-logs.js'
-import type { Images } from './images.js'
+import { type ComponentImage, componentImage, type ComponentOptions, withComponent } from './components/component-container.js'
+import { rootImageOf } from './components/sandbox-image.js'
+import type { EnsuredImage, Images } from './images.js'
 import { runHook } from './lifecycle-hooks.js'
 import { type ContainerEntry, outdated, type PodCache, type PodEntry } from './pod-cache.js'
 import { containerConfigOf } from './pod-config.js'
@@ -36,6 +39,8 @@ export interface ContainerStartsOptions {
   readonly rootDir: string
   /** /var/log/containers */
   readonly logLinksDir: string
+  /** How `quorate/NAME` images run. If absent, they are pulled like other images. */
+  readonly components?: ComponentOptions
   hostIps(): readonly string[]
   /** What a container is to be given for its devices. Throws RuntimeError. */
   grantsOf?(pod: Pod, container: AnyContainer): Promise<readonly DeviceGrant[]>
@@ -93,22 +98,41 @@ export class ContainerStarts {
     if (entry.containers.some(({ view }) => view.name === container.name && view.attempt === attempt)) return
     const tell: Tell = (reason, message, warning) => this.#around.tell(uid, { container: container.name, reason, message, warning })
     const sandboxConfig = await this.#around.sandboxes.configOf(pod, sandbox.attempt)
-    const { image, message } = await untilAborted(this.#around.images.ensure(pod, container, sandboxConfig, tell), canceled)
+    const component = this.#componentOf(container)
+    const ensured = component ? this.#rootImage(container, sandbox.id) : this.#around.images.ensure(pod, container, sandboxConfig, tell)
+    const { image, message } = await untilAborted(ensured, canceled)
     tell('Pulled', message, false)
-    const criId = await this.#create(entry, sandbox.id, { pod, container, attempt, image, sandboxConfig })
+    const criId = await this.#create(entry, sandbox.id, { pod, container, attempt, image, sandboxConfig, component })
     tell('Created', 'Container created', false)
     await this.#start(entry, sandbox.id, criId, container)
     tell('Started', 'Container started', false)
     await untilAborted(this.#postStart(entry, criId, { pod, container }, tell), canceled)
   }
 
+  #componentOf({ image = '' }: AnyContainer): ComponentImage | undefined {
+    const { components } = this.#options
+    const name = componentOf(image)
+    return components && name !== undefined ? componentImage(name, components) : undefined
+  }
+
+  async #rootImage({ image }: AnyContainer, sandboxId: string): Promise<EnsuredImage> {
+    return { image: await rootImageOf(this.#options.client, sandboxId), message: `Container image "${image}" already present on machine` }
+  }
+
   async #create(
     entry: PodEntry,
     sandboxId: string,
-    what: { pod: Pod; container: AnyContainer; attempt: number; image: CriImage; sandboxConfig: PodSandboxConfig },
+    what: {
+      pod: Pod
+      container: AnyContainer
+      attempt: number
+      image: CriImage
+      sandboxConfig: PodSandboxConfig
+      component: ComponentImage | undefined
+    },
   ): Promise<string> {
     const { client, resources, node, security, hostIps } = this.#options
-    const { pod, container, attempt, image, sandboxConfig } = what
+    const { pod, container, attempt, image, sandboxConfig, component } = what
     const [environment, mounts, devices, grants = []] = await Promise.all([
       resources.environment(pod, container, entry.ips, hostIps()),
       resources.mounts(pod, container, entry.ips),
@@ -134,7 +158,7 @@ export class ContainerStarts {
       security: { ...security, ...(targetId === undefined ? {} : { targetId }) },
     })
     try {
-      return await client.createContainer(sandboxId, config, sandboxConfig)
+      return await client.createContainer(sandboxId, component ? withComponent(config, component) : config, sandboxConfig)
     } catch (error) {
       throw new RuntimeError('CreateContainerError', wordsOf(error), { cause: error })
     }

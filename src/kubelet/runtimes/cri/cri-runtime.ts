@@ -9,6 +9,7 @@ import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import type { NodeStatus, Pod, ResourceRequirements } from '../../../api/types/core-v1.js'
+import { configSourceAnnotation } from '../../../api/well-known.js'
 import {
   type ByteStream,
   type CommandResult,
@@ -31,7 +32,6 @@ import { logSize, namesIn, type Rotation } from './container-logs.js'
 import { ContainerStarts, type ContainerStartsOptions } from './container-starts.js'
 import { ContainerStops } from './container-stops.js'
 import type { Credential, PullSecrets } from './credentials.js'
-import { dnsConfigOf } from './dns-config.js'
 import { HealthWatch } from './health.js'
 import { Housekeeping } from './housekeeping.js'
 import { Images, type PullObserver } from './images.js'
@@ -82,6 +82,7 @@ export class CriRuntime implements Runtime {
   readonly #logs = new PodLogs(this.#cache)
   /** Pods as last seen: what is done for a container later needs its spec. */
   readonly #specs = new Map<string, Pod>()
+  readonly #starting = new Set<Promise<void>>()
   #handler: (uid: string) => void = () => undefined
   #notice: (uid: string, notice: Notice) => void = () => undefined
   #healthHandler: () => void = () => undefined
@@ -227,7 +228,27 @@ export class CriRuntime implements Runtime {
 
   runPod(pod: Pod, _sandbox: SandboxOptions): Promise<void> {
     this.#specs.set(pod.metadata.uid ?? '', pod)
-    return this.#sandboxes.run(pod)
+    return this.#tracked(this.#removeReplaced(pod).then(() => this.#sandboxes.run(pod)))
+  }
+
+  /**
+   * A manifest that changed while the kubelet was down leaves its previous pod running, with the ports that the new one needs. The
+   * regular cleanup waits for the API server, which may be that very pod.
+   */
+  async #removeReplaced({ metadata }: Pod): Promise<void> {
+    if (metadata.annotations?.[configSourceAnnotation] !== 'file') return
+    for (const { uid, namespace, name } of [...this.#cache.values()])
+      if (namespace === metadata.namespace && name === metadata.name && !this.#specs.has(uid)) await this.removePod(uid)
+  }
+
+  async #tracked(start: Promise<void>): Promise<void> {
+    this.#starting.add(start)
+    await start.finally(() => this.#starting.delete(start))
+  }
+
+  /** Resolves when the sandboxes and containers that are starting have started or failed. A start that is cut off leaves debris. */
+  async startsSettled(): Promise<void> {
+    await Promise.allSettled(this.#starting)
   }
 
   attemptsBefore({ metadata }: Pod, container: string): number {
@@ -239,7 +260,7 @@ export class CriRuntime implements Runtime {
 
   async startContainer(pod: Pod, container: AnyContainer, attempt: number): Promise<StartReport> {
     this.#specs.set(pod.metadata.uid ?? '', pod)
-    await this.#starts.start(pod, container, attempt)
+    await this.#tracked(this.#starts.start(pod, container, attempt))
     return { told: true }
   }
 
@@ -380,19 +401,6 @@ export class CriRuntime implements Runtime {
       names: [...repoDigests, ...repoTags],
       sizeBytes: size,
     }))
-  }
-
-  /** The resolver of a pod's containers, as resolv.conf(5) has it. */
-  resolverOf(pod: Pod): string {
-    const { servers, searches, options } = dnsConfigOf(pod, this.#options.sandbox.dns)
-    const lines = [...servers.map((server) => `nameserver ${server}`), `search ${searches.join(' ')}`, `options ${options.join(' ')}`]
-    return `${lines.filter((line) => line.trim().includes(' ')).join('\n')}\n`
-  }
-
-  /** The process whose namespaces are those of the pod. */
-  async sandboxPid(uid: string): Promise<number | undefined> {
-    const sandbox = this.#cache.get(uid)?.sandboxes[0]
-    return sandbox?.ready ? this.#options.client.sandboxPid(sandbox.id) : undefined
   }
 }
 

@@ -7,6 +7,8 @@ export const label = {
   podNamespace: 'io.kubernetes.pod.namespace',
   podUid: 'io.kubernetes.pod.uid',
   containerName: 'io.kubernetes.container.name',
+  /** The Quorate component that a container runs. */
+  component: 'quorate.dev/component',
 } as const
 
 export const annotation = {
@@ -16,6 +18,8 @@ export const annotation = {
   podGracePeriod: 'io.kubernetes.pod.terminationGracePeriod',
   preStop: 'io.kubernetes.container.preStopHandler',
   ports: 'io.kubernetes.container.ports',
+  /** The `quorate/NAME` image of a component. The runtime knows only the sandbox image that stands in for it. */
+  image: 'quorate.dev/image',
 } as const
 
 export function podLabels({ metadata }: Pod): Record<string, string> {

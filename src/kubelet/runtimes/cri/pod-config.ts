@@ -5,7 +5,7 @@ import { domainOf, hostnameOf } from '../../volumes/hosts-file.js'
 import { expand } from '../../environment/expansion.js'
 import type { Device, EnvironmentVariable, Mount } from '../../volumes/pod-resources.js'
 import type { DeviceGrant } from '../../devices/messages.js'
-import { type ContainerConfig, mountPropagation, type PodSandboxConfig, type UserNamespace } from './api/types.js'
+import { type ContainerConfig, type ContainerMount, mountPropagation, type PodSandboxConfig, type UserNamespace } from './api/types.js'
 import { type ClusterDns, dnsConfigOf } from './dns-config.js'
 import { containerAnnotations, containerLabels, podLabels, podLogDirectory } from './names.js'
 import { type NodeResources, podResourcesOf, resourcesOf } from './resources.js'
@@ -124,11 +124,11 @@ export function containerConfigOf(facts: ContainerFacts): ContainerConfig {
   }
 }
 
-function grantedMount({ containerPath, hostPath, readOnly }: DeviceGrant['mounts'][number]): object {
+function grantedMount({ containerPath, hostPath, readOnly }: DeviceGrant['mounts'][number]): ContainerMount {
   return { containerPath, hostPath, readonly: readOnly }
 }
 
-function criMount({ containerPath, hostPath, readOnly, recursiveReadOnly, propagation, selinuxRelabel }: Mount): object {
+function criMount({ containerPath, hostPath, readOnly, recursiveReadOnly, propagation, selinuxRelabel }: Mount): ContainerMount {
   return {
     containerPath,
     hostPath,
@@ -139,6 +139,6 @@ function criMount({ containerPath, hostPath, readOnly, recursiveReadOnly, propag
   }
 }
 
-function messageMount({ terminationMessagePath }: AnyContainer, hostPath: string): object[] {
+function messageMount({ terminationMessagePath }: AnyContainer, hostPath: string): ContainerMount[] {
   return terminationMessagePath && hostPath !== '' ? [{ containerPath: terminationMessagePath, hostPath, selinuxRelabel: true }] : []
 }

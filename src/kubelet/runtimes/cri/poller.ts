@@ -141,7 +141,7 @@ export class Poller {
     const view: RuntimeContainer = {
       name,
       id: `${runtimeName}://${id}`,
-      image: status.image?.image ?? '',
+      image: annotations[annotation.image] ?? status.image?.image ?? '',
       imageId: status.imageRef ?? '',
       attempt,
       state,

@@ -1,11 +1,14 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '../../../base/errors.js'
+import type { Logger } from '../../../base/logger.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { type Notice, RuntimeError } from '../../runtime.js'
 import type { PodResources } from '../../volumes/pod-resources.js'
+import { isNativePod } from '../native/native-runtime.js'
 import type { CriClient } from './api/client.js'
 import type { PodSandboxConfig, RuntimeStatus } from './api/types.js'
+import { withSandboxImage } from './components/sandbox-image.js'
 import { unlinkLog } from './container-logs.js'
 import { podLogDirectory } from './names.js'
 import type { PodCache } from './pod-cache.js'
@@ -19,6 +22,7 @@ import type { UserNamespaces } from './user-namespaces/user-namespaces.js'
  */
 export interface SandboxesOptions {
   readonly client: CriClient
+  readonly logger: Logger
   readonly cache: PodCache
   readonly resources: PodResources
   readonly sandbox: SandboxFacts
@@ -33,6 +37,8 @@ export interface SandboxesOptions {
   /** Makes the devices of the pod's claims ready. Throws RuntimeError. */
   claim?(pod: Pod): Promise<void>
   release?(uid: string): Promise<void>
+  /** Imports the built-in pause image under a name, so that Quorate's components start without a registry. */
+  readonly importPauseImage?: (name: string) => Promise<void>
 }
 
 interface Surroundings {
@@ -113,7 +119,7 @@ export class Sandboxes {
       const attempt = Math.max(-1, ...before.map((sandbox) => sandbox.attempt)) + 1
       const config = await this.configOf(pod, attempt)
       mkdirSync(config.logDirectory, { recursive: true, mode: 0o755 })
-      const id = await client.runPodSandbox(config, await this.#handlerOf(pod))
+      const id = await this.#create(pod, config)
       const { network, createdAt = 0 } = await client.podSandboxStatus(id)
       const entry = cache.make({ uid, namespace, name })
       entry.sandboxes = [{ id, ready: true, attempt, createdAt }, ...before.map((sandbox) => ({ ...sandbox, ready: false }))]
@@ -126,6 +132,13 @@ export class Sandboxes {
       release()
     }
     this.#around.changed(uid)
+  }
+
+  async #create(pod: Pod, config: PodSandboxConfig): Promise<string> {
+    const { client, importPauseImage, logger } = this.#options
+    const handler = await this.#handlerOf(pod)
+    const run = () => client.runPodSandbox(config, handler)
+    return importPauseImage && isNativePod(pod) ? withSandboxImage(run, importPauseImage, logger) : run()
   }
 
   async #end(uid: string): Promise<void> {

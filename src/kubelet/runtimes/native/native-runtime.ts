@@ -73,7 +73,8 @@ export function isNativePod({ spec }: Pod): boolean {
   return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].every(({ image }) => imagePattern.test(image ?? ''))
 }
 
-function componentOf(image: string): string | undefined {
+/** Returns NAME for the image `quorate/NAME:TAG`, and undefined for any other image. */
+export function componentOf(image: string): string | undefined {
   return imagePattern.exec(image)?.[1]
 }
 

@@ -169,11 +169,10 @@ export class CriClient {
     return { status: status as PodSandboxStatus, info }
   }
 
-  /** The process that holds the namespaces of a sandbox, where the runtime tells (containerd's verbose info). */
-  async sandboxPid(podSandboxId: string): Promise<number | undefined> {
-    const text = (await this.inspectPodSandbox(podSandboxId)).info.info
-    const pid = text ? (JSON.parse(text) as { pid?: number }).pid : undefined
-    return pid !== undefined && pid > 0 ? pid : undefined
+  /** Returns the name of a sandbox's image, if the runtime reports it in the verbose status, as containerd and CRI-O do. */
+  async imageOfSandbox(podSandboxId: string): Promise<string | undefined> {
+    const { info } = await this.inspectPodSandbox(podSandboxId)
+    return (JSON.parse(info.info || '{}') as { image?: string }).image || undefined
   }
 
   async listPodSandboxes(): Promise<readonly PodSandbox[]> {

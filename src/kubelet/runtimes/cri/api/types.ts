@@ -114,6 +114,11 @@ export interface ImageSpec {
   readonly userSpecifiedImage?: string
 }
 
+export interface ContainerMount {
+  readonly containerPath: string
+  readonly [field: string]: unknown
+}
+
 export interface ContainerConfig {
   readonly metadata: { readonly name: string; readonly attempt: number }
   readonly image: ImageSpec
@@ -121,7 +126,7 @@ export interface ContainerConfig {
   readonly args: readonly string[]
   readonly workingDir: string
   readonly envs: readonly { readonly key: string; readonly value: string }[]
-  readonly mounts: readonly object[]
+  readonly mounts: readonly ContainerMount[]
   readonly devices: readonly object[]
   readonly cdiDevices: readonly { readonly name: string }[]
   readonly labels: Readonly<Record<string, string>>

@@ -1,0 +1,49 @@
+/** Stops and restarts the containers of Quorate's components on this host, which keep running when only the kubelet stops. */
+import type { Clock } from '../../base/clock.js'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
+import { containerState } from '../../kubelet/runtimes/cri/api/types.js'
+import { label } from '../../kubelet/runtimes/cri/names.js'
+import { socketPath } from '../machine/cri-socket.js'
+import { installedCriSocket } from '../machine/installed.js'
+import type { NodeFiles } from '../machine/node-files.js'
+import type { KubeletService } from './kubelet-service.js'
+
+/** These stop last and in this order: the other components release their Leases through the API server, which writes to etcd. */
+const servers = ['lb', 'kube-apiserver', 'etcd-host']
+const graceSeconds = 5
+
+/** Returns a service that stops and restarts the components together with the kubelet. */
+export function withComponents(kubelet: KubeletService, files: NodeFiles, clock: Clock): KubeletService {
+  const stop = async () => {
+    const socket = installedCriSocket(files)
+    // The kubelet goes first, or it would restart each container.
+    await kubelet.stop()
+    try {
+      if (files.kind(socketPath(socket)) === 'socket') await stopComponents(socket, clock)
+    } catch (error) {
+      await kubelet.start()
+      throw new QuorateError('ServiceFailed', `cannot stop the containers of Quorate's components: ${messageOf(error)}`, {
+        remedy: `Check that the container runtime at ${socket} is running, then run the command again.`,
+        cause: error,
+      })
+    }
+  }
+  return { ...kubelet, stop, start: () => stop().then(() => kubelet.start()) }
+}
+
+/** Stops the containers gracefully. Throws if the runtime does not respond. */
+export async function stopComponents(criSocket: string, clock: Clock): Promise<void> {
+  const client = new CriClient({ clock, runtimeSocket: socketPath(criSocket) })
+  try {
+    const running = (await client.listContainers()).filter(({ state }) => state === containerState.running)
+    const ranked = running.flatMap(({ id, labels = {} }) => {
+      const name = labels[label.component]
+      return name === undefined ? [] : [{ id, rank: servers.indexOf(name) + 1 }]
+    })
+    for (let round = 0; round <= servers.length; round++)
+      await Promise.all(ranked.filter(({ rank }) => rank === round).map(({ id }) => client.stopContainer(id, graceSeconds)))
+  } finally {
+    client.close()
+  }
+}

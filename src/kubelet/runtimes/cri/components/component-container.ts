@@ -1,0 +1,65 @@
+/**
+ * Turns a container with the image `quorate/NAME` into one that a CRI runtime can run. No such image exists: the root file system is the
+ * runtime's sandbox image, and the programs are mounted from the host. Everything else in the pod's spec applies as for any image.
+ */
+import { basename } from 'node:path'
+import { RuntimeError } from '../../../runtime.js'
+import type { ContainerConfig } from '../api/types.js'
+import { annotation, label } from '../names.js'
+import { type Bind, containerEntry, hostBinds, hostEtcdPath, type Installation, isWithin } from './installation.js'
+
+export interface ComponentOptions extends Installation {
+  /** The names of Quorate's components. */
+  readonly names: readonly string[]
+  readonly nodeFlags: readonly string[]
+  /** Default environment variables. A container's own variables override them. */
+  readonly environment: Readonly<Record<string, string>>
+}
+
+/** What a `quorate/NAME` image consists of on this host. */
+export interface ComponentImage {
+  readonly name: string
+  /** The program that a manifest's command names, such as "kube-proxy". */
+  readonly command: string
+  /** The command line that replaces that program. */
+  readonly entrypoint: readonly string[]
+  readonly environment: Readonly<Record<string, string>>
+  readonly binds: readonly Bind[]
+}
+
+const searchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+
+/** Throws a RuntimeError if there is no such component, or if its program is not installed. */
+export function componentImage(name: string, options: ComponentOptions): ComponentImage {
+  const { node, names, nodeFlags } = options
+  if (!names.includes(name))
+    throw new RuntimeError('ErrImagePull', `image names that start with quorate/ are reserved, and "${name}" is not a Quorate component`)
+  const environment = { PATH: searchPath, ...options.environment }
+  if (name !== 'etcd-host')
+    return { name, command: name, entrypoint: [node, ...nodeFlags, containerEntry, name], environment, binds: hostBinds(node, options) }
+  const etcd = hostEtcdPath(process.env)
+  if (!etcd) throw new RuntimeError('CreateContainerError', "cannot find etcd in the kubelet's PATH. Install etcd on this host.")
+  return { name, command: 'etcd', entrypoint: [etcd], environment, binds: hostBinds(etcd, options) }
+}
+
+/** Returns the configuration with the component's command, environment and mounts. */
+export function withComponent(config: ContainerConfig, image: ComponentImage): ContainerConfig {
+  const [program = image.command, ...flags] = config.command
+  const defaults = Object.entries(image.environment).filter(([key]) => !config.envs.some((variable) => variable.key === key))
+  const volumes = config.mounts.map(({ containerPath }) => containerPath.replace(/\/+$/, ''))
+  const binds = image.binds.filter(({ containerPath }) => !volumes.some((volume) => isWithin(containerPath, volume)))
+  return {
+    ...config,
+    // The runtime looks up any other program, and reports a misspelled one as it would for a real image.
+    command: basename(program) === image.command ? [...image.entrypoint, ...flags] : config.command,
+    envs: [...defaults.map(([key, value]) => ({ key, value })), ...config.envs],
+    mounts: [...binds.map((bind) => ({ ...bind, readonly: true })), ...config.mounts],
+    labels: { ...config.labels, [label.component]: image.name },
+    annotations: {
+      ...config.annotations,
+      [annotation.image]: config.image.userSpecifiedImage ?? '',
+      // A component writes no termination message, so the pod's status shows the error from its log.
+      [annotation.terminationMessagePolicy]: 'FallbackToLogsOnError',
+    },
+  }
+}
