@@ -31,10 +31,11 @@ async function procFile(host: Host, name: string, file: string): Promise<string>
 async function haveNamesAndLimits(host: Host): Promise<void> {
   await vi.waitFor(async () => expect(await host.must(['ss', '-plant'])).toMatch(/:10256 .*"kube-proxy"/), soon)
   expect(await procFile(host, 'kube-apiserver', 'cmdline')).toContain('--etcd-servers=')
-  // Without CAP_SYS_RESOURCE, containerd cannot give a container a lower score than its own.
-  const capabilities = BigInt(`0x${/CapEff:\s*(\w+)/.exec(await procFile(host, 'containerd', 'status'))?.[1]}`)
+  const mayLower = (await host.exec(['sh', '-c', 'echo -999 > /proc/self/oom_score_adj'])).code === 0
+  expect(await procFile(host, 'kubelet', 'oom_score_adj')).toBe(mayLower ? '-999\n' : await host.must(['cat', '/proc/1/oom_score_adj']))
+  // With this setting, which a host without CAP_SYS_RESOURCE needs, no container gets a lower score than containerd.
   const restricts = (await host.must(['cat', '/etc/containerd/config.toml'])).includes('restrict_oom_score_adj = true')
-  const floor = restricts || ((capabilities >> 24n) & 1n) === 0n ? Number(await procFile(host, 'containerd', 'oom_score_adj')) : -1000
+  const floor = restricts ? Number(await procFile(host, 'containerd', 'oom_score_adj')) : -1000
   for (const name of ['etcd', 'kube-apiserver', 'kube-proxy'])
     expect(Number(await procFile(host, name, 'oom_score_adj')), name).toBe(Math.max(-997, floor))
   expect(Number(await procFile(host, 'coredns', 'oom_score_adj'))).toBeGreaterThan(900)

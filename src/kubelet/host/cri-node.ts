@@ -2,7 +2,7 @@
  * Sets up a node whose pods run in a CRI runtime. It waits until the runtime responds, because the kubelet cannot report on any pod
  * before it knows which containers exist.
  */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
@@ -47,6 +47,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
   const { configuration, endpoint, client, deps, rootDir } = options
   const { clock, logger, resolvePath, importPauseImage } = deps
   const { metrics, starts } = options
+  setOomScore(configuration.oomScoreAdj, deps)
   const counted = new NodeMetrics(metrics, clock)
   const cri = new CriClient({
     clock,
@@ -173,6 +174,15 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
       await features.stop()
       cri.close()
     },
+  }
+}
+
+/** Lowering the score needs CAP_SYS_RESOURCE, which a host that is itself a container may lack. */
+function setOomScore(score: number, { logger }: HostedDeps): void {
+  try {
+    writeFileSync('/proc/self/oom_score_adj', String(score))
+  } catch (error) {
+    logger.info("Cannot set the kubelet's OOM score", { score, error: messageOf(error) })
   }
 }
 
