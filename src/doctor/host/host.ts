@@ -2,7 +2,7 @@
  * A control plane's machine by its files, for when the API does not answer or cannot say. Nodes of `quorate up` have the same files below
  * a folder of their own.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
 export interface Host {
@@ -51,7 +51,11 @@ const logHead = /^\S+ (stdout|stderr) [FP] /
 /** The last lines that a static pod of this machine has written; empty when it never ran. */
 export function lastLinesOn({ root }: Host, component: string): readonly string[] {
   const pods = join(root ?? '', 'var/log/pods')
-  const [folder] = namesIn(pods).filter((name) => name.startsWith(`kube-system_${component}-`))
+  const changedMs = (name: string) => statSync(join(pods, name, component), { throwIfNoEntry: false })?.mtimeMs ?? 0
+  // The logs of a pod that an upgrade replaced can still exist.
+  const [folder] = namesIn(pods)
+    .filter((name) => name.startsWith(`kube-system_${component}-`))
+    .sort((a, b) => changedMs(b) - changedMs(a))
   if (folder === undefined) return []
   const directory = join(pods, folder, component)
   // One file a run: 0.log, 1.log ...; what is rotated has a longer name.

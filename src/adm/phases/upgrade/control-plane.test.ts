@@ -35,7 +35,12 @@ function context(files: NodeFiles, clock: VirtualClock, started: string[]): Upgr
   // Nobody answers there.
   const init = { ...loaded.init, localAPIEndpoint: { advertiseAddress: '127.0.0.1', bindPort: 1 } }
   const version = parseVersion('v1.36.0') as Version
-  const service = { logs: '', launched: async () => undefined, start: async () => void started.push(files.read(manifest) ?? '') }
+  const service = {
+    logs: '',
+    launched: async () => undefined,
+    stop: async () => undefined,
+    start: async () => void started.push(files.read(manifest) ?? ''),
+  }
   return {
     init,
     cluster: loaded.cluster,
