@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -40,6 +40,9 @@ beforeAll(async () => {
   const log = 'var/log/pods/kube-system_etcd-cp-1_0123/etcd'
   write(`${log}/3.log`, '2026-01-01T00:00:00Z stderr F older\n')
   write(`${log}/12.log`, '2026-01-02T00:00:00Z stderr F no space left on device\n')
+  const replaced = 'var/log/pods/kube-system_etcd-cp-1_0000/etcd'
+  write(`${replaced}/0.log`, '2025-01-01T00:00:00Z stderr F error in the pod before the upgrade\n')
+  utimesSync(join(root, replaced), 0, 0)
 })
 afterAll(() => {
   healthy.close()
