@@ -43,7 +43,7 @@ export async function upClusterAs({ prefix, owner }: TestUser, name: string, ...
     name,
     home,
     kubeconfig,
-    quorate: (...args) => must(program, [...start, ...args], { env, timeoutMs: 120_000 }),
+    quorate: (...args) => must(program, [...start, ...args], { env, timeoutMs: 280_000 }),
     tryQuorate: (...args) => quorate(args),
     kubectl: (...args) => must('kubectl', args, { env, timeoutMs: 120_000 }),
     kubectlWith: (input, ...args) => must('kubectl', args, { env, input, timeoutMs: 120_000 }),

@@ -13,7 +13,9 @@ interface TargetCommand {
 const nodeOrProcess = 'Node (cp-1, worker-2) or process (store, lb, fleet)'
 const processesNote = `
 The process "store" is the embedded store, "lb" is the API load balancer, and
-"fleet" runs all simulated workers. \`quorate status\` lists the processes.`
+"fleet" runs all simulated workers. With --runtime hosts, the only process is
+"gateway", which connects the hosts with this machine. \`quorate status\` lists
+the processes.`
 
 function addTargetCommand(program: Command, name: PowerVerb, { description, targets }: TargetCommand): Command {
   return program
