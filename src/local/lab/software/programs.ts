@@ -2,6 +2,7 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, delimiter, isAbsolute, join, resolve } from 'node:path'
+import { cniDirectory } from '../../container-needs.js'
 
 /** Each program with the Debian package that contains it. A program that is not on the PATH has an absolute path. */
 export const hostPrograms: readonly { readonly program: string; readonly package: string }[] = Object.entries({
@@ -10,7 +11,7 @@ export const hostPrograms: readonly { readonly program: string; readonly package
   containerd: 'containerd',
   ctr: 'containerd',
   runc: 'runc',
-  '/usr/lib/cni/host-local': 'containernetworking-plugins',
+  [`${cniDirectory() ?? '/usr/lib/cni'}/host-local`]: 'containernetworking-plugins',
   nft: 'nftables',
   conntrack: 'conntrack',
   iptables: 'iptables',
