@@ -20,7 +20,7 @@ export function addExec(crictl: Command): void {
     .argument('<id>', 'ID or ID prefix of the container')
     .argument('<command...>', 'Command and its arguments')
     .option('-i, --interactive', 'Pass standard input to the command')
-    .option('-t, --tty', 'Give the command a terminal')
+    .option('-t, --tty', 'Allocate a terminal for the command')
     .passThroughOptions()
     .action((prefix: string, words: string[], flags: ExecFlags) =>
       withRuntime(exec, (client) => runExec(client, prefix, words[0] === '--' ? words.slice(1) : words, flags)),
