@@ -1,12 +1,13 @@
 /** One host of a fabric: see hosts.ts. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
-import { hierarchies, makeCgroups, processesOf } from './cgroups.js'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { Host as NamespaceHost } from '../../src/local/namespaces/host.js'
+import { raiseCpuWeight } from './cgroups.js'
 import type { Fabric } from './hosts.js'
 import { pauseImage, pauseName } from './images.js'
 import { Service, type ServiceOptions } from './service.js'
-import { mustRun, run, type RunOptions, type RunResult, start, until } from './shell.js'
+import { mustRun, run, type RunOptions, type RunResult, start } from './shell.js'
 
 export interface HostOptions {
   /** Which segment of the fabric its cable goes to. Default 0. */
@@ -28,7 +29,10 @@ interface Place {
   readonly options: HostOptions
 }
 
-const boot = join(import.meta.dirname, 'boot.sh')
+const nodeDirectories = ['/etc/kubernetes', '/etc/cni/net.d', '/var/lib/cni', '/var/log/pods', '/var/log/containers']
+/** A version manager installs Node.js in a home directory, which hosts do not see. */
+const nodePrefix = join(process.execPath, '../..')
+const nodeBinds = /^\/(usr|opt|nix|$)/.test(nodePrefix) ? [] : [{ source: nodePrefix, target: nodePrefix, readOnly: true }]
 export const containerdSocket = '/run/containerd/containerd.sock'
 
 export class Host {
@@ -41,34 +45,46 @@ export class Host {
   readonly #place: Place
   readonly #dir: string
   readonly #services = new Map<string, Service>()
-  #outer: ChildProcessWithoutNullStreams | undefined
-  #pid = 0
-  #groups: readonly string[] = []
+  readonly #host: NamespaceHost
 
   constructor(fabric: Fabric, place: Place) {
     const { name, segment, number, options } = place
-    this.name = name
-    this.ip = `10.89.${segment}.${9 + number}`
-    this.ipv6 = `fd89:${segment}::${9 + number}`
-    this.port = `s${segment}h${number}`
     this.#fabric = fabric
     this.#place = place
     this.#dir = join(fabric.dir, 'hosts', name)
+    const binds = [
+      { source: this.share, target: '/share' },
+      { source: join(this.#dir, 'etcd'), target: '/var/lib/etcd' },
+    ]
+    for (const { source } of binds) mkdirSync(source, { recursive: true })
+    const shared = (fabric.options.binds ?? []).map((path) => ({ source: path, target: path }))
+    this.#host = new NamespaceHost(fabric.network, {
+      name,
+      dir: this.#dir,
+      segment,
+      number,
+      init: options.init ?? 'reaper',
+      binds: [...nodeBinds, ...[...binds, ...shared].map((bind) => ({ ...bind, readOnly: false }))],
+    })
+    this.name = name
+    this.ip = this.#host.ip
+    this.ipv6 = this.#host.ipv6
+    this.port = this.#host.port
     if (options.containerd !== false) this.service({ name: 'containerd', argv: ['containerd'], ready: () => this.#containerdReady() })
   }
 
   /** PID 1 of the host as the machine counts; 0 when it is off. */
   get pid(): number {
-    return this.#pid
+    return this.#host.pid ?? 0
   }
 
   get running(): boolean {
-    return this.#pid !== 0
+    return this.#host.running
   }
 
   /** Where this process finds a path of the running host. */
   path(inside: string): string {
-    return `/proc/${this.#pid}/root${inside}`
+    return `/proc/${this.pid}/root${inside}`
   }
 
   /** A directory that the host has at /share and that outlives it. */
@@ -76,39 +92,19 @@ export class Host {
     return join(this.#dir, 'share')
   }
 
+  /** Its group in each cgroup hierarchy. */
+  get cgroups(): readonly string[] {
+    return this.#host.cgroups.paths
+  }
+
   async boot(): Promise<void> {
     if (this.running) return
-    this.#prepareFiles()
-    this.#groups = makeCgroups(`${basename(this.#fabric.dir)}-${this.name}`)
-    const enter = this.#groups.map((group) => `echo $$ > ${group}/cgroup.procs`).join('; ')
-    const unshare = 'exec setpriv --pdeathsig KILL unshare -m -p -u -i -n -C --fork --kill-child=KILL bash --norc'
-    const outer = start(['sh', '-ec', `${enter}; ${unshare} "$@"`, 'host', boot, this.#dir, this.name], {
-      env: { BINDS: (this.#fabric.options.binds ?? []).join('\n'), PATH: searchPath, INIT: this.#place.options.init ?? '' },
-    })
-    let words = ''
-    outer.stderr.setEncoding('utf8').on('data', (text: string) => (words = (words + text).slice(-4000)))
-    outer.stdout.resume()
-    this.#outer = outer
-    outer.once('exit', () => {
-      if (this.#outer === outer) [this.#outer, this.#pid] = [undefined, 0]
-    })
-    await until(
-      `${this.name} to boot`,
-      () => (this.#pid = hostIn(outer.pid ?? 0)) !== 0,
-      () => words,
-    )
-    for (const { mount } of hierarchies()) writeFileSync(join(mount, 'cgroup.procs'), String(outer.pid))
-    await this.#plugIn()
-    writeFileSync(join(this.#dir, 'go'), '')
-    await until(
-      `${this.name} to boot`,
-      () => existsSync(join(this.share, '.booted')),
-      () => words,
-    )
-    if (this.#place.options.init === 'systemd')
-      await until(`systemd of ${this.name}`, async () =>
-        /running|degraded/.test((await this.exec(['systemctl', 'is-system-running'])).stdout),
-      )
+    const isNew = !existsSync(join(this.#dir, 'upper'))
+    const hosts = [this, ...this.#fabric.hosts]
+    await this.#host.setPeers(hosts.flatMap(({ name, ip, ipv6 }) => [ip, ipv6].map((address) => ({ name, ip: address }))))
+    await this.#host.boot()
+    raiseCpuWeight(this.cgroups)
+    if (isNew) for (const dir of nodeDirectories) mkdirSync(this.path(dir), { recursive: true })
     await this.#configure()
     await Promise.all([...this.#services.values()].filter(({ wanted }) => wanted).map((service) => service.start()))
     if (this.#services.get('containerd')?.wanted && !existsSync(join(this.#dir, 'pause'))) {
@@ -117,45 +113,10 @@ export class Host {
     }
   }
 
-  #prepareFiles(): void {
-    for (const each of ['upper', 'work', 'root', 'share', 'data']) mkdirSync(join(this.#dir, each), { recursive: true })
-    for (const each of ['go', 'share/.booted']) rmSync(join(this.#dir, each), { force: true })
-    writeFileSync(join(this.#dir, 'mounts'), readFileSync('/proc/self/mounts'))
-    const names = [this, ...this.#fabric.hosts].map((host) => `${host.ip} ${host.name}\n${host.ipv6} ${host.name}\n`)
-    writeFileSync(join(this.#dir, 'hosts'), `127.0.0.1 localhost\n::1 localhost ip6-localhost\n${[...new Set(names)].join('')}`)
-    writeFileSync(join(this.#dir, 'resolv.conf'), `nameserver 10.89.${this.#place.segment}.1\n`)
-  }
-
-  async #plugIn(): Promise<void> {
-    const { segment } = this.#place
-    // After a power cut the kernel takes the old cable away when it finds the time.
-    await this.#fabric.exec(['ip', 'link', 'delete', this.port])
-    await this.#fabric.ip([
-      `link add ${this.port} type veth peer name eth0 netns ${this.#pid}`,
-      `link set ${this.port} master seg${segment} up`,
-    ])
-    const lines = [
-      'link set lo up',
-      `addr add ${this.ip}/24 dev eth0`,
-      `addr add ${this.ipv6}/64 dev eth0 nodad`,
-      'link set eth0 up',
-      `route add default via 10.89.${segment}.1`,
-      `-6 route add default via fd89:${segment}::1`,
-    ]
-    const batch = (family: readonly string[], stdin: string) =>
-      mustRun(['nsenter', '-t', String(this.#pid), '-n', 'ip', ...family, '-batch', '-'], { stdin })
-    await batch([], `${lines.filter((line) => !line.startsWith('-6')).join('\n')}\n`)
-    await batch(
-      ['-6'],
-      `${lines
-        .filter((line) => line.startsWith('-6'))
-        .map((line) => line.slice(3))
-        .join('\n')}\n`,
-    )
-  }
-
   async #configure(): Promise<void> {
     const { options } = this.#place
+    // The harness runs containerd as a Service, so no unit may start a second one.
+    if (options.init === 'systemd') await this.must(['ln', '-sf', '/dev/null', '/etc/systemd/system/containerd.service'])
     this.write('/etc/containerd/config.toml', containerdConfig(options.containerdConfig ?? ''))
     if (options.bridgeCni) this.write('/etc/cni/net.d/10-bridge.conflist', bridgeConfig(options.bridgeCni))
   }
@@ -187,24 +148,17 @@ export class Host {
   }
 
   exec(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
-    return run(this.#inside(argv), withPath(options))
+    return run(this.#host.enter(argv), withPath(options))
   }
 
   /** Standard output of a program that must succeed. */
   must(argv: readonly string[], options: RunOptions = {}): Promise<string> {
-    return mustRun(this.#inside(argv), withPath(options))
+    return mustRun(this.#host.enter(argv), withPath(options))
   }
 
   /** A program of the host whose streams stay open. End it by what it does, or by `host.exec(['kill', ...])`. */
   spawn(argv: readonly string[], options: Pick<RunOptions, 'env'> = {}): ChildProcessWithoutNullStreams {
-    return start(this.#inside(argv), withPath(options))
-  }
-
-  #inside(argv: readonly string[]): string[] {
-    if (!this.running) throw new Error(`${this.name} is off`)
-    const enter = this.#groups.map((group) => `echo $$ > ${leafOf(group)}/cgroup.procs`).join('; ')
-    const nsenter = `exec nsenter -t ${this.#pid} -m -u -i -n -p -C --root --wd`
-    return ['sh', '-ec', `${enter}; ${nsenter} "$@"`, 'inside', ...argv]
+    return start(this.#host.enter(argv), withPath(options))
   }
 
   /** Loads image archives (images.ts) into the host's containerd. */
@@ -214,7 +168,7 @@ export class Host {
 
   /** Lets the host have so many processes and threads more than it has now. */
   leaveProcesses(count: number): void {
-    for (const group of this.#groups) {
+    for (const group of this.cgroups) {
       const current = join(group, 'pids.current')
       if (existsSync(current)) writeFileSync(join(group, 'pids.max'), String(Number(readFileSync(current, 'utf8')) + count))
     }
@@ -222,7 +176,7 @@ export class Host {
 
   /** Processor time that everything on the host has taken since it was switched on. */
   get cpuSeconds(): number {
-    for (const group of this.#groups) {
+    for (const group of this.cgroups) {
       const [v1, v2] = [join(group, 'cpuacct.usage'), join(group, 'cpu.stat')]
       if (existsSync(v1)) return Number(readFileSync(v1, 'utf8')) / 1e9
       const [, usec] = (existsSync(v2) && /^usage_usec (\d+)/m.exec(readFileSync(v2, 'utf8'))) || []
@@ -241,19 +195,8 @@ export class Host {
   }
 
   /** Takes the power away: every process is gone at once, disks stay. */
-  async powerCut(): Promise<void> {
-    const outer = this.#outer
-    if (!outer) return
-    const gone = new Promise((resolve) => outer.once('exit', resolve))
-    if (this.#pid > 0) process.kill(this.#pid, 'SIGKILL')
-    else outer.kill('SIGKILL')
-    await gone
-    const id = `${basename(this.#fabric.dir)}-${this.name}`
-    await until(
-      `${this.name} to end`,
-      () => processesOf(id).length === 0,
-      () => processesOf(id).join(' '),
-    )
+  powerCut(): Promise<void> {
+    return this.#host.powerCut()
   }
 
   /** An orderly reboot: services end first, the last begun first. */
@@ -268,25 +211,6 @@ const searchPath = `${process.env.PATH ?? ''}:/usr/local/sbin:/usr/sbin:/sbin:/u
 
 function withPath<T extends Pick<RunOptions, 'env'>>(options: T): T {
   return { ...options, env: { PATH: searchPath, ...options.env } }
-}
-
-/** Groups of v2 with controllers hold processes only in leaves. */
-function leafOf(group: string): string {
-  if (!existsSync(join(group, 'init'))) return group
-  const leaf = join(group, 'exec')
-  mkdirSync(leaf, { recursive: true })
-  return leaf
-}
-
-/** The child that is in namespaces of its own. */
-function hostIn(outer: number): number {
-  try {
-    const pid = Number(readFileSync(`/proc/${outer}/task/${outer}/children`, 'utf8').trim().split(' ')[0])
-    const isOwn = ['net', 'mnt', 'pid'].every((kind) => readlinkSync(`/proc/${pid}/ns/${kind}`) !== readlinkSync(`/proc/self/ns/${kind}`))
-    return isOwn ? pid : 0
-  } catch {
-    return 0
-  }
 }
 
 function containerdConfig(more: string): string {

@@ -1,7 +1,6 @@
 /**
- * Hosts for system tests: each is network, mount, PID, UTS, IPC and cgroup namespaces of this machine with an own root (an overlay over the
- * machine's), an own /etc/kubernetes and /var/lib/{containerd,kubelet,etcd} on the machine's file system, its own containerd, and a cable to
- * a fabric: a network namespace with a bridge a segment, which routes between segments. Nothing of the machine itself changes.
+ * Hosts for system tests: the namespace hosts of src/local/namespaces, with what tests add to them. Each has its own containerd, services
+ * that need no systemd, and synchronous access to its files. The hosts end with the test's process, and the machine does not change.
  *
  *     const why = missingForHosts()                       // why it cannot be done here; undefined: it can
  *     const fabric = await openFabric({ binds: [repo] })  // also clears what a test that crashed has left
@@ -19,20 +18,24 @@
  * Addresses: host N of segment S is 10.89.S.(9+N) and fd89:S::(9+N); the fabric is .1 of each. A host's name server is the fabric: a test
  * may run one there. Unix sockets of a host are reachable at host.path('/run/...') without entering it; TCP only from inside.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { processesOf, removeCgroups } from './cgroups.js'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { realClock } from '../../src/base/real-clock.js'
+import { Cgroups } from '../../src/local/namespaces/cgroups.js'
+import { Fabric as NamespaceFabric } from '../../src/local/namespaces/fabric.js'
+import { missingForHosts as missingOnMachine } from '../../src/local/namespaces/needs.js'
+import { recordedProcess, recordProcess } from '../../src/local/namespaces/process-record.js'
 import { Host, type HostOptions } from './host.js'
 import { mustRun, run, type RunOptions, type RunResult, start } from './shell.js'
 
 const base = '/var/tmp/quorate-hosts'
-const programs = ['unshare', 'nsenter', 'setpriv', 'ip', 'containerd', 'runc', 'ctr', 'busybox']
+const clock = realClock()
+const programs = ['containerd', 'runc', 'ctr', 'busybox']
 
 /** Why hosts cannot be made on this machine, for the name of a test that is skipped. */
 export function missingForHosts(...more: readonly string[]): string | undefined {
-  if (process.platform !== 'linux') return 'needs Linux'
-  if (process.getuid?.() !== 0) return 'needs root'
+  const [need] = missingOnMachine()
+  if (need) return need.cause
   const path = [...(process.env.PATH ?? '').split(':'), '/usr/sbin', '/sbin']
   const absent = [...programs, ...more].filter((program) => !path.some((dir) => existsSync(join(dir, program))))
   if (absent.length > 0) return `needs ${absent.join(', ')}`
@@ -50,12 +53,10 @@ export async function openFabric(options: FabricOptions = {}): Promise<Fabric> {
   mkdirSync(base, { recursive: true })
   await sweep()
   const dir = mkdtempSync(join(base, 'f-'))
-  writeFileSync(join(dir, 'owner'), identityOf(process.pid) ?? '')
-  // Ends with this process, however that ends.
-  const holder = start(['setpriv', '--pdeathsig', 'KILL', 'unshare', '-n', 'sleep', 'infinity'])
-  const fabric = new Fabric(dir, holder.pid ?? 0, options)
+  recordProcess(join(dir, 'owner.pid'), process.pid)
+  const fabric = new Fabric(dir, options)
   try {
-    await fabric.prepare()
+    await fabric.network.start()
   } catch (error) {
     await fabric.close()
     throw error
@@ -65,15 +66,14 @@ export async function openFabric(options: FabricOptions = {}): Promise<Fabric> {
 
 export class Fabric {
   readonly dir: string
-  /** A process in the fabric's network namespace. */
-  readonly pid: number
+  readonly network: NamespaceFabric
   readonly options: FabricOptions
   readonly #hosts = new Map<string, Host>()
   readonly #counts: number[] = []
 
-  constructor(dir: string, pid: number, options: FabricOptions) {
+  constructor(dir: string, options: FabricOptions) {
     this.dir = dir
-    this.pid = pid
+    this.network = new NamespaceFabric({ dir, clock, segments: options.segments ?? 1, bound: true })
     this.options = options
   }
 
@@ -81,18 +81,9 @@ export class Fabric {
     return [...this.#hosts.values()]
   }
 
-  async prepare(): Promise<void> {
-    await namespaceMade(this.pid)
-    const lines = ['link set lo up']
-    for (let segment = 0; segment < (this.options.segments ?? 1); segment++)
-      lines.push(
-        `link add seg${segment} type bridge`,
-        `addr add 10.89.${segment}.1/24 dev seg${segment}`,
-        `addr add fd89:${segment}::1/64 dev seg${segment} nodad`,
-        `link set seg${segment} up`,
-      )
-    await this.ip(lines)
-    await this.must(['sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward; echo 1 > /proc/sys/net/ipv6/conf/all/forwarding'])
+  /** A process in the fabric's network namespace. */
+  get pid(): number {
+    return this.network.pid ?? 0
   }
 
   async addHost(name: string, options: HostOptions = {}): Promise<Host> {
@@ -106,79 +97,40 @@ export class Fabric {
   }
 
   /** Configures links of the fabric: lines of `ip -batch`. */
-  async ip(lines: readonly string[]): Promise<void> {
-    await mustRun(['nsenter', '-t', String(this.pid), '-n', 'ip', '-batch', '-'], { stdin: `${lines.join('\n')}\n` })
+  ip(lines: readonly string[]): Promise<void> {
+    return this.network.ip(lines)
   }
 
   exec(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
-    return run(['nsenter', '-t', String(this.pid), '-n', ...argv], options)
+    return run(this.network.command(argv), options)
   }
 
   must(argv: readonly string[], options: RunOptions = {}): Promise<string> {
-    return mustRun(['nsenter', '-t', String(this.pid), '-n', ...argv], options)
+    return mustRun(this.network.command(argv), options)
   }
 
   spawn(argv: readonly string[], options: Pick<RunOptions, 'env'> = {}) {
-    return start(['nsenter', '-t', String(this.pid), '-n', ...argv], options)
+    return start(this.network.command(argv), options)
   }
 
   /** Ends every host and removes all that was made. */
   async close(): Promise<void> {
     await Promise.all(this.hosts.map((host) => host.powerCut()))
-    kill(this.pid)
     await clear(this.dir)
   }
 }
 
-/** unshare(1) has done its work when the process's namespace is no longer this one's. */
-async function namespaceMade(pid: number): Promise<void> {
-  const own = readlinkSync('/proc/self/ns/net')
-  for (let turn = 0; turn < 500; turn++) {
-    try {
-      if (readlinkSync(`/proc/${pid}/ns/net`) !== own) return
-    } catch {
-      // Not there yet.
-    }
-    await sleep(10)
-  }
-  throw new Error('the network namespace of the fabric was not made')
-}
-
-/** A process and when it began, so that another one with its number is not taken for it. */
-function identityOf(pid: number): string | undefined {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    return `${pid} ${stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]}`
-  } catch {
-    return undefined
-  }
-}
-
-/** Clears what tests that are no more have left. */
+/** Removes what crashed tests left behind. */
 async function sweep(): Promise<void> {
   for (const name of readdirSync(base)) {
-    const dir = join(base, name)
-    const owner = existsSync(join(dir, 'owner')) ? readFileSync(join(dir, 'owner'), 'utf8') : ''
-    if (owner === '' || identityOf(Number(owner.split(' ')[0])) === owner) continue
-    await clear(dir)
+    const owner = join(base, name, 'owner.pid')
+    if (existsSync(owner) && recordedProcess(owner) === undefined) await clear(join(base, name))
   }
 }
 
 async function clear(dir: string): Promise<void> {
+  await new NamespaceFabric({ dir, clock }).stop()
   const hosts = existsSync(join(dir, 'hosts')) ? readdirSync(join(dir, 'hosts')) : []
-  const ids = hosts.map((host) => `${basename(dir)}-${host}`)
-  for (let turn = 0; turn < 200; turn++) {
-    for (const id of ids) for (const pid of processesOf(id)) kill(pid)
-    if (ids.map(removeCgroups).every(Boolean)) break
-    await sleep(50)
-  }
+  for (const name of hosts) await new Cgroups(join(dir, 'hosts', name)).remove(clock)
   rmSync(dir, { recursive: true, force: true })
-}
-
-function kill(pid: number): void {
-  try {
-    if (pid > 0) process.kill(pid, 'SIGKILL')
-  } catch {
-    // It has ended.
-  }
 }

@@ -1,8 +1,6 @@
 /** The harness of namespace hosts itself: what later tests rely on, and that nothing is left behind. */
-import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { existsSync, readFileSync, readlinkSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { hierarchies } from '../hosts/cgroups.js'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
 import type { Host } from '../hosts/host.js'
 import { busyboxImage } from '../hosts/images.js'
@@ -15,7 +13,6 @@ describe.skipIf(why !== undefined)(`namespace hosts (skipped: ${why ?? 'no'})`, 
   let one: Host
   let two: Host
   const links = () => mustRun(['ip', '-o', 'link'])
-  const childrenOf = (path: string, prefix: string) => (existsSync(path) ? readdirSync(path).filter((name) => name.startsWith(prefix)) : [])
   beforeAll(async () => {
     fabric = await openFabric({ segments: 2 })
     ;[one, two] = await Promise.all([fabric.addHost('one', { bridgeCni: '10.244.1.0/24' }), fabric.addHost('two', { segment: 1 })])
@@ -24,8 +21,7 @@ describe.skipIf(why !== undefined)(`namespace hosts (skipped: ${why ?? 'no'})`, 
     const dir = fabric?.dir
     await fabric?.close()
     expect(existsSync(dir)).toBe(false)
-    // Other tests may have hosts of their own at the same time.
-    for (const { mount } of hierarchies()) expect(childrenOf(join(mount, 'quorate-hosts'), basename(dir))).toEqual([])
+    expect([...one.cgroups, ...two.cgroups].filter((group) => existsSync(group))).toEqual([])
     expect(await links()).not.toMatch(/\b(seg\d|s\dh\d)\b/)
   })
 

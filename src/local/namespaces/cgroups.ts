@@ -109,7 +109,8 @@ export class Cgroups {
   }
 }
 
-function hierarchies(): string[] {
+/** Returns the mount points of the machine's cgroup hierarchies. */
+export function hierarchies(): string[] {
   const mounts = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8'))
   const found = mounts.filter(({ path, type }) => /^cgroup2?$/.test(type) && [path, dirname(path)].includes(cgroupRoot))
   return [...new Set(found.map(({ path }) => path))]

@@ -1,12 +1,13 @@
 /** A file that names one process as "BOOT_ID PID START_TIME". It never matches a later process that reuses the ID, even after a reboot. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { readIfPresent } from '../../base/node/files.js'
 import { processStart } from '../../base/node/process-start.js'
 
 const bootId = (): string => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
 
 export function recordProcess(file: string, pid: number): void {
-  writeFileSync(file, `${bootId()} ${pid} ${processStart(pid) ?? ''}\n`, { mode: 0o600 })
+  writeFileSync(`${file}.new`, `${bootId()} ${pid} ${processStart(pid) ?? ''}\n`, { mode: 0o600 })
+  renameSync(`${file}.new`, file)
 }
 
 /** Returns the ID of the recorded process if it still runs. */
