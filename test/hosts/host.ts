@@ -3,7 +3,6 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Host as NamespaceHost } from '../../src/local/namespaces/host.js'
-import { raiseCpuWeight } from './cgroups.js'
 import type { Fabric } from './hosts.js'
 import { pauseImage, pauseName } from './images.js'
 import { Service, type ServiceOptions } from './service.js'
@@ -103,7 +102,6 @@ export class Host {
     const hosts = [this, ...this.#fabric.hosts]
     await this.#host.setPeers(hosts.flatMap(({ name, ip, ipv6 }) => [ip, ipv6].map((address) => ({ name, ip: address }))))
     await this.#host.boot()
-    raiseCpuWeight(this.cgroups)
     if (isNew) for (const dir of nodeDirectories) mkdirSync(this.path(dir), { recursive: true })
     await this.#configure()
     await Promise.all([...this.#services.values()].filter(({ wanted }) => wanted).map((service) => service.start()))
