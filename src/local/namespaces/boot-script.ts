@@ -1,29 +1,29 @@
 /**
  * The shell scripts that boot a host. They are constants, so they ship in the bundle, and they take every value as an argument or as an
- * environment variable. They follow https://systemd.io/CONTAINER_INTERFACE/.
+ * environment variable. The mounts are those that https://systemd.io/CONTAINER_INTERFACE/ asks for.
  */
 
 /**
  * Runs the host, and runs it again after a reboot for as long as the file `on` exists. It stays outside the host's cgroups, in the fabric's
  * network namespace. Arguments: the host's directory, its cgroups, `--` and the command that starts the host.
  */
-export const supervisorScript = String.raw`cd "$1" || exit; shift
+export const supervisorScript = `cd "$1" || exit; shift
 groups=()
 while [ "$1" != -- ]; do groups+=("$1"); shift; done; shift
 while [ -e on ]; do
   "$@" 3< /proc/self/ns/net
   # reboot(2) in a PID namespace ends its first process with SIGHUP. A power-off uses SIGINT.
   [ $? = 129 ] || exit 0
-  find "${'$'}{groups[@]}" -mindepth 1 -depth -type d -delete
+  find "\${groups[@]}" -mindepth 1 -depth -type d -delete
   # In cgroup v2, the next first process cannot join a group that passes controllers to its children.
-  for group in "${'$'}{groups[@]}"; do
+  for group in "\${groups[@]}"; do
     [ -e "$group/cgroup.subtree_control" ] || continue
     for controller in $(< "$group/cgroup.subtree_control"); do echo "-$controller" > "$group/cgroup.subtree_control"; done
   done
 done`
 
-/** Replaces the marked lines of /etc/hosts with standard input, and keeps the lines that the user added. */
 export const peersMark = ' # quorate'
+/** Replaces the marked lines of /etc/hosts with standard input, and keeps the lines that the user added. */
 export const peersScript = String.raw`kept=$(grep -sv '${peersMark}$' /etc/hosts || true); { printf '%s\n' "$kept"; cat; } > /etc/hosts`
 
 /** Connects eth0 to the fabric, whose network namespace is open as descriptor 3. */

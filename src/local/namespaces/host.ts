@@ -296,7 +296,9 @@ cat > "$new"; chmod "$2" -- "$new"; mv -fT -- "$new" "$1"`
     for (const dir of [upper, ...this.#ownBinds.map(({ source }) => source)]) if (mkdirSync(dir, { recursive: true })) chmodSync(dir, 0o755)
     if (!existsSync(this.#file('peers'))) await this.setPeers([])
     if (STOCK) return
-    const more = [this.#fabric.dir, this.#dir, ...(this.#spec.hide ?? [])].filter((dir) => existsSync(dir)).map((dir) => realpathSync(dir))
+    const more = [this.#fabric.dir, this.#dir, ...(this.#spec.hide ?? [])].map((dir) =>
+      existsSync(dir) ? realpathSync(dir) : resolve(dir),
+    )
     const layers = { lower: LAYER ? [LAYER, '/'] : ['/'], upper, skeleton: this.#file('skeleton') }
     await hidePrivateData(layers, more, this.#fabric.clock)
   }

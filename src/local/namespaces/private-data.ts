@@ -5,8 +5,20 @@
  * Each hidden path gets a whiteout in the upper layer, which costs the same whatever is below it. A directory that must exist is also put
  * in a skeleton, which the boot script copies into the mounted root. Overlayfs makes a directory opaque when it replaces a whiteout.
  */
-import { chmodSync, chownSync, existsSync, linkSync, lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync } from 'node:fs'
-import { rmSync, type Stats, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  type Stats,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { outputOf, run, systemPath } from './run.js'
@@ -51,7 +63,7 @@ export interface Layers {
 /** Hides what is not hidden yet. Call it only while the overlay is not mounted. `more` names further directories to hide. */
 export async function hidePrivateData(layers: Layers, more: readonly string[], clock: Clock): Promise<void> {
   const { lower, upper, skeleton } = layers
-  const found = [...new Set([...lower.flatMap(privatePaths), ...more])].sort()
+  const found = [...new Set([...lower.flatMap(privatePaths), ...more.filter((path) => statIn(lower, path))])].sort()
   const outermost = found.filter((path) => !found.some((other) => path.startsWith(`${other}/`)))
   const paths = outermost.filter((path) => showsThrough(upper, path))
   if (paths.length === 0) return
