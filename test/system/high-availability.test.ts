@@ -1,5 +1,6 @@
 /** Any one control plane may die: clients go on through the load balancer, another leader takes over, and the dead one heals. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import type { ClusterStatus } from '../../src/local/status.js'
 import { type TestCluster, upCluster } from '../cluster.js'
 import { isOnPath } from '../programs.js'
 
@@ -36,6 +37,30 @@ describe.skipIf(!isOnPath('kubectl'))('a control plane that dies (skipped withou
     const status = JSON.parse(await cluster.quorate('status', 'ha', '-o', 'json')) as { nodes: { name: string; ready: boolean }[] }
     expect(status.nodes.filter(({ ready }) => ready)).toHaveLength(4)
   }, 90_000)
+
+  it.skipIf(process.platform === 'win32')(
+    'loses its lease while it is paused, and does not lead after it resumes',
+    async () => {
+      const status = async () => JSON.parse(await cluster.quorate('status', 'ha', '-o', 'json')) as ClusterStatus
+      const manager = async (node: string) =>
+        (await status()).components.find((each) => each.name === 'kube-controller-manager' && each.node === node)
+      const leader = await holder('kube-controller-manager')
+      const { restarts = 0 } = (await manager(leader)) ?? {}
+      await cluster.quorate('pause', leader)
+      const paused = await status()
+      expect(paused.state).toBe('Degraded')
+      expect(paused.nodes.filter((node) => node.paused).map(({ name }) => name)).toEqual([leader])
+      // Unlike kubectl, the status gives up on a request that the load balancer has sent to the paused node.
+      const leaderNow = async () => (await status()).leaders['kube-controller-manager'] ?? leader
+      await vi.waitFor(async () => expect(await leaderNow()).not.toBe(leader), { timeout: 40_000, interval: 1_000 })
+      const successor = await holder('kube-controller-manager')
+      await cluster.quorate('resume', leader)
+      await vi.waitFor(async () => expect(await manager(leader)).toMatchObject({ restarts: restarts + 1, leads: false }), takeOver)
+      expect(await cluster.quorate('logs', `kube-controller-manager/${leader}`)).toContain('leader election lost')
+      expect(await holder('kube-controller-manager')).toBe(successor)
+    },
+    90_000,
+  )
 
   it('may be a component alone: another one leads, and the kubelet starts it again', async () => {
     for (const component of ['kube-controller-manager', 'kube-scheduler']) {

@@ -92,6 +92,14 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       await vi.waitFor(async () => expect(await ask()).toBe('web\n'), soon)
     })
 
+    it('freezes its containers while it is paused', async () => {
+      const isStopped = (pid: string) => readFileSync(`/proc/${pid}/stat`, 'utf8').includes('(httpd) T')
+      await cluster.quorate('pause', 'node-1')
+      await vi.waitFor(() => expect(processesOf(cluster.home).some(isStopped)).toBe(true), soon)
+      await cluster.quorate('resume', 'node-1')
+      expect(await cluster.kubectl('exec', 'web', '--', 'wget', '-qO-', 'http://127.0.0.1:8080')).toBe('web\n')
+    })
+
     it('comes back with its pods when its power was cut', async () => {
       await cluster.quorate('kill', 'node-1')
       await vi.waitFor(() => expect(processesOf(cluster.home)).toEqual([]), soon)
@@ -103,6 +111,7 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
     })
 
     it('leaves nothing', async () => {
+      await cluster.quorate('pause', 'node-1')
       await cluster.quorate('delete', name)
       expect(existsSync(join(cluster.home, 'clusters', name))).toBe(false)
       expect(processesOf(cluster.home)).toEqual([])

@@ -251,6 +251,27 @@ test('a machine that is switched off stops its heartbeats; what it ran starts an
   expect(pod.status?.containerStatuses?.[0]?.restartCount).toBe(1)
 })
 
+test('a node that is left out for a while does nothing, and then continues with the same containers', async () => {
+  const { clock, client } = await start([{ name: 'worker-1' }])
+  const pods = client.resource<Pod>(resources.pods)
+  await pods.create(podOn('worker-1'))
+  await turns(clock)
+  await clock.advance(15_000)
+  await turns(clock)
+  const before = await pods.get('default', 'web')
+  fleet.setNodes([])
+  writes.length = 0
+  await clock.advance(60_000)
+  await turns(clock)
+  expect(writes).toEqual([])
+  fleet.setNodes([{ name: 'worker-1' }])
+  await turns(clock)
+  await clock.advance(1_000)
+  await turns(clock)
+  expect(writes.some((write) => write.includes('/leases'))).toBe(true)
+  expect((await pods.get('default', 'web')).status).toEqual(before.status)
+})
+
 test('another process takes the nodes over: what ran goes on, and nothing is written about it', async () => {
   const { clock, client } = await start([{ name: 'worker-1' }])
   const pods = client.resource<Pod>(resources.pods)
