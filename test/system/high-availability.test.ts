@@ -56,7 +56,8 @@ describe.skipIf(!isOnPath('kubectl'))('a control plane that dies (skipped withou
       const successor = await holder('kube-controller-manager')
       await cluster.quorate('resume', leader)
       await vi.waitFor(async () => expect(await manager(leader)).toMatchObject({ restarts: restarts + 1, leads: false }), takeOver)
-      expect(await cluster.quorate('logs', `kube-controller-manager/${leader}`)).toContain('leader election lost')
+      const log = () => cluster.quorate('logs', `kube-controller-manager/${leader}`)
+      await vi.waitFor(async () => expect(await log()).toContain(`"Observed a new leader" leader="${successor}_`), takeOver)
       expect(await holder('kube-controller-manager')).toBe(successor)
     },
     90_000,
