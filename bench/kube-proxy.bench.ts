@@ -127,6 +127,7 @@ function proxierOf(transport: ByteTransport, network: TestNetwork): Proxier {
     clock,
     random: realRandom(),
     logger: silentLogger,
+    canConnect: async () => true,
     nodeName: 'here',
     families: ['IPv4'],
     rules: {

@@ -1,6 +1,6 @@
 /** The controllers of v1.36 by upstream's names, as `--controllers` takes them. */
 
-/** Every controller that upstream's kube-controller-manager knows, whether it is here or not. */
+/** Every controller that upstream's kube-controller-manager knows, whether it is here or not, and then Quorate's own. */
 export const controllerNames: readonly string[] = [
   'serviceaccount-token-controller',
   'endpoints-controller',
@@ -54,6 +54,7 @@ export const controllerNames: readonly string[] = [
   'volumeattributesclass-protection-controller',
   'podgroup-protection-controller',
   'resourcepoolstatusrequest-controller',
+  'coredns-spread-controller',
 ]
 
 /** Those that `*` leaves out. */

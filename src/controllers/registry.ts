@@ -16,6 +16,7 @@ import { ObjectMonitors } from './common/object-monitors.js'
 import { garbageCollector } from './garbage-collector/garbage-collector.js'
 import { clusterRoleAggregationController } from './clusterrole-aggregation/clusterrole-aggregation.js'
 import type { Controller } from './controller.js'
+import { corednsSpreadController } from './coredns-spread/coredns-spread.js'
 import { deviceTaintEvictionController } from './device-taint-eviction/device-taint-eviction.js'
 import { disruptionController } from './disruption/disruption.js'
 import { hostPathProvisioner } from './host-path-provisioner/host-path-provisioner.js'
@@ -135,6 +136,7 @@ export const controllerMakers: Readonly<Record<string, ControllerMaker>> = {
   'disruption-controller': () => disruptionController(),
   'cronjob-controller': () => cronJobController(),
   'ttl-after-finished-controller': () => ttlAfterFinishedController(),
+  'coredns-spread-controller': () => corednsSpreadController(),
 }
 
 /** The controllers of these names that there are, in upstream's order. */

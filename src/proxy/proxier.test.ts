@@ -25,6 +25,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
   let metrics: Metrics
   let serviceHealth: ServiceHealth
   const failures: string[] = []
+  const unreachable = new Set<string>()
   const clock = realClock()
   beforeAll(async () => {
     network = await TestNetwork.create('proxier', ['a', 'b', 'c'])
@@ -61,6 +62,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
       minSyncMs: 20,
       syncMs: 300,
       start: network.startOnNode,
+      canConnect: async (host) => !unreachable.has(host),
       health,
       serviceHealth,
       metrics: proxyMetrics(metrics, ['IPv4', 'IPv6']),
@@ -151,6 +153,22 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     await setEndpoints('dns', [c], 'UDP')
     await vi.waitFor(async () => expect(await ask()).toBe('c 10.244.0.2'), soon)
     expect(metrics.text()).toMatch(/kubeproxy_conntrack_reconciler_deleted_entries_total{ip_family="IPv4"} [1-9]/)
+  })
+
+  it('sends the retry of a DNS query to another replica when the first is unreachable', async () => {
+    const spec = { selector: { app: 'dns' }, ports: [{ name: 'dns', port: 53, protocol: 'UDP' as const }] }
+    const made = await services().create({ metadata: { name: 'kube-dns', namespace: 'kube-system' }, spec })
+    const { metadata, ports = [], ...rest } = slice('kube-dns', [b, c], { protocol: 'UDP', portName: 'dns' })
+    await slices().create({
+      ...rest,
+      metadata: { ...metadata, namespace: 'kube-system' },
+      ports: [...ports, { name: 'dns-tcp', port: 53 }],
+    })
+    const ask = () => from('a').udp(made.spec?.clusterIP ?? '', 53, { sourcePort: 5_558 })
+    await vi.waitFor(async () => expect(await ask()).toMatch(/^[bc] /), soon)
+    const first = await ask()
+    unreachable.add(first.startsWith('b') ? b.address : c.address)
+    await vi.waitFor(async () => expect(await ask()).toMatch(first.startsWith('b') ? /^c / : /^b /), soon)
   })
 
   it('sends UDP clients that came before the first endpoint to it', async () => {

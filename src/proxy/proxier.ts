@@ -17,6 +17,7 @@ import type { Informer } from '../client/informer.js'
 import { informerFactory } from '../client/informers/informers.js'
 import { resources } from '../client/resources.js'
 import { deleteStaleFlows } from './conntrack/conntrack.js'
+import { type CanConnect, DnsProbes, dnsServiceKey } from './dns-probes.js'
 import { FamilyRules } from './family-rules.js'
 import type { ProxyHealth } from './health/proxy-health.js'
 import type { ServiceHealth } from './health/service-health.js'
@@ -40,6 +41,7 @@ export interface ProxierOptions {
   readonly minSyncMs: number
   readonly syncMs: number
   readonly start: StartProgram
+  readonly canConnect: CanConnect
   readonly metrics: ProxyMetrics
   readonly health: ProxyHealth
   readonly serviceHealth: ServiceHealth
@@ -60,6 +62,7 @@ export class Proxier {
   readonly #startedMs: number
   readonly #run: RunProgram
   readonly #nft: StartedAhead
+  readonly #dnsProbes: DnsProbes
   #rules: readonly FamilyRules[] = []
   #replace = true
   #runner: SyncRunner | undefined
@@ -81,6 +84,17 @@ export class Proxier {
     this.#slices = factory.informer<EndpointSlice>(resources.endpointSlices, { labelSelector })
     this.#nodes = factory.informer<Node>(resources.nodes, { fieldSelector: `metadata.name=${nodeName}` })
     this.#slices.addIndex('service', (slice) => [serviceKeyOf(slice) ?? ''])
+    this.#dnsProbes = new DnsProbes({
+      clock,
+      logger,
+      signal: this.#ending.signal,
+      canConnect: options.canConnect,
+      slices: () => this.#slices.lister.by('service', dnsServiceKey),
+      onChange: () => {
+        this.#pending.addAll([dnsServiceKey])
+        this.#changed()
+      },
+    })
     this.#listen()
     factory.start()
     void factory.synced().then(
@@ -126,6 +140,7 @@ export class Proxier {
     const { clock, logger, minSyncMs, syncMs } = this.#options
     const runner = { clock, logger, minPeriodMs: minSyncMs, maxPeriodMs: syncMs, sync: () => this.#sync(), idle: () => this.#check() }
     this.#runner = new SyncRunner(runner)
+    void this.#dnsProbes.run()
     this.#changed()
   }
 
@@ -206,7 +221,8 @@ export class Proxier {
     let turnFromMs = clock.monotonic()
     for (const key of keys) {
       const service = this.#services.lister.get(key)
-      const slices = this.#slices.lister.by('service', key)
+      const listed = this.#slices.lister.by('service', key)
+      const slices = key === dnsServiceKey ? listed.map((slice) => this.#dnsProbes.reachable(slice)) : listed
       local.set(key, Math.max(0, ...this.#rules.map((each) => each.put(key, service, slices, topology))))
       if (clock.monotonic() - turnFromMs < turnMs) continue
       await nextTurn()

@@ -116,6 +116,15 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     expect((await worker.exec(['ls', '/etc/kubernetes/bootstrap-kubelet.conf'])).code).not.toBe(0)
   })
 
+  const untilDnsIsSpread = async (host: Host) => {
+    const path = 'jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].nodeName}'
+    const serving = () =>
+      kubectl(host, 'get', 'endpointslices', '-n', 'kube-system', '-l', 'kubernetes.io/service-name=kube-dns', '-o', path)
+    await vi.waitFor(async () => expect(new Set((await serving()).split(' ')).size).toBe(2), { timeout: 90_000, interval: 500 })
+  }
+
+  it('moves a CoreDNS replica to the worker', { timeout: 120_000 }, () => untilDnsIsSpread(first))
+
   it('runs DNS, Services and the pod network: a pod finds the API by name', { timeout: 180_000 }, async () => {
     for (const workload of ['daemonset/kube-proxy', 'daemonset/quorate-network', 'deployment/coredns'])
       await kubectl(first, 'rollout', 'status', '-n', 'kube-system', workload, '--timeout=120s')
@@ -125,7 +134,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     await kubectl(first, 'wait', '--for=jsonpath={.status.phase}=Succeeded', 'pod/asks', '--timeout=60s')
     expect(await kubectl(first, 'logs', 'asks')).toContain('10.96.0.1')
     expect(await kubectl(first, 'get', 'pod', 'asks', '-o', 'jsonpath={.spec.nodeName}')).toBe('worker-1')
-    // The query went to CoreDNS on cp-1 through the overlay, although both hosts are on one link.
+    // Pods on cp-1 are reached through the overlay, although both hosts are on one link.
     expect(await worker.must(['ip', 'route'])).toContain('10.244.0.0/24 via 10.244.0.0 dev quorate.1')
   })
 
@@ -148,12 +157,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     expect(nodes.trim().split('\n')).toEqual(['node/cp-1', 'node/cp-2', 'node/cp-3'])
   })
 
-  it('has CoreDNS on two nodes after control plane nodes have joined', { timeout: 120_000 }, async () => {
-    const path = 'jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].nodeName}'
-    const serving = () =>
-      kubectl(second, 'get', 'endpointslices', '-n', 'kube-system', '-l', 'kubernetes.io/service-name=kube-dns', '-o', path)
-    await vi.waitFor(async () => expect(new Set((await serving()).split(' ')).size).toBe(2), { timeout: 90_000, interval: 500 })
-  })
+  it('has CoreDNS on two nodes after control plane nodes have joined', { timeout: 120_000 }, () => untilDnsIsSpread(second))
 
   it('lets a control plane go by reset, with its etcd member, and takes it in again', { timeout: 240_000 }, async () => {
     await done(third, 'reset', '--force')

@@ -3,6 +3,7 @@ import { hostname } from 'node:os'
 import { splitKey } from '../../api/object.js'
 import type { RunningComponent } from '../../base/component.js'
 import { eventRecorder } from '../../client/event-recorder/recorder.js'
+import { canConnect } from '../../proxy/dns-probes.js'
 import { ProxyHealth } from '../../proxy/health/proxy-health.js'
 import { ServiceHealth } from '../../proxy/health/service-health.js'
 import { healthCheckAddresses } from '../../proxy/node-view.js'
@@ -86,6 +87,7 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
     minSyncMs,
     syncMs,
     start: startProgram(),
+    canConnect,
     health,
     serviceHealth,
     metrics: own,

@@ -51,6 +51,8 @@ const accountOf: Readonly<Record<string, string>> = {
   'root-ca-certificate-publisher-controller': 'root-ca-cert-publisher',
   'resourceclaim-controller': 'resource-claim-controller',
   'legacy-serviceaccount-token-cleaner-controller': 'legacy-service-account-token-cleaner',
+  // Upstream's roles have no account for it. This one already deletes the pods of ReplicaSets.
+  'coredns-spread-controller': 'replicaset-controller',
   'service-cidr-controller': 'service-cidrs-controller',
 }
 

@@ -1,6 +1,7 @@
 /**
  * Moves one CoreDNS replica off the first control plane node. `init` starts all replicas there, and their anti-affinity acts only when
- * a pod is scheduled. A worker that joins has no permission to do this, so only control plane nodes do.
+ * a pod is scheduled. The coredns-spread-controller does the same for any node, but the leading controller manager may be from a
+ * release that lacks it. A worker that joins has no permission to delete pods, so only control plane nodes run this phase.
  */
 import { hasReason } from '../../../api/status.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
