@@ -3,10 +3,10 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test test-unit docs conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-unit test-runtimes docs conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: node_modules/.installed ## Install the npm packages
 
@@ -40,6 +40,10 @@ docs: build ## Regenerate docs/cli.md and docs/component-flags.md
 conformance: build packages ## Run the Kubernetes conformance tests as root (FOCUS=regex of test names, PROCS=parallel tests)
 	@node scripts/bundle.mjs test/conformance/main.ts .conformance/main.cjs
 	@node .conformance/main.cjs
+
+test-runtimes: build packages ## Test --runtime cri with containerd 1.6, 1.7 and 2.x, as root on Debian (downloads packages)
+	@node scripts/bundle.mjs test/runtimes/main.ts node_modules/.cache/quorate/runtimes.cjs
+	@node node_modules/.cache/quorate/runtimes.cjs
 
 soak: build ## Check histories under faults (MINUTES=20, SEED=number, STORE=embedded|etcd|both, QUORATE=another bin/quorate.js)
 	@node scripts/bundle.mjs test/history/soak.ts node_modules/.cache/quorate/soak.cjs

@@ -70,6 +70,12 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       if ('close' in user) (user as ReturnType<typeof plainUser>).close()
     })
 
+    it('runs the containerd that is on the PATH', async () => {
+      const [version] = /\d+\.\d+\.\d+/.exec((await run('containerd', ['--version'])).stdout) ?? ['no version']
+      const nodeInfo = await cluster.kubectl('get', 'node', 'node-1', '-o', 'jsonpath={.status.nodeInfo.containerRuntimeVersion}')
+      expect(nodeInfo).toContain(version)
+    })
+
     it('answers to logs, exec, cp and port-forward', async () => {
       expect(await cluster.kubectl('logs', 'web')).toBe('begun\n')
       expect(await cluster.kubectl('exec', 'web', '--', 'id', '-u')).toBe('0\n')
