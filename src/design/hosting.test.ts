@@ -25,3 +25,13 @@ test.each(cases)('%s with %j gets %s', (purpose, given, id, reason) => {
   expect(recommendation.reasons).toContainEqual(expect.stringContaining(reason))
   expect(recommendation.reasons.includes(productionWarning)).toBe(purpose === 'production')
 })
+
+test.each<[Purpose, boolean]>([
+  ['learning', true],
+  ['development', true],
+  ['production', false],
+])('the advice for %s mentions --runtime hosts and its need for root: %s', (purpose, isMentioned) => {
+  const { recommendation, options } = adviseHosting(purpose, designCluster(defaultRequirements))
+  expect(recommendation.otherwise.some((text) => text.includes('--runtime hosts') && text.includes('root'))).toBe(isMentioned)
+  expect(options.map(({ id }) => id)).toContain('quorate-up-hosts')
+})

@@ -29,8 +29,11 @@ export const productionWarning =
   'and does not confine users who can create pods (SECURITY.md).'
 
 const realContainers = 'To run real containers on Linux without Docker, use "quorate up --runtime cri".'
+const realHosts =
+  'If you have root on Linux, "quorate up --runtime hosts" runs several nodes with real systemd, containerd and networking on your machine. ' +
+  'Add --no-init to run "quorate init" and "quorate join" yourself (docs/hosts-runtime.md).'
 const hostPractice =
-  'To practice installing and upgrading on hosts, use kubeadm on VMs. "quorate provider vagrant" and "quorate provider ssh" set up a similar lab with Quorate.'
+  'To practice installing and upgrading upstream Kubernetes, use kubeadm on VMs. "quorate provider vagrant" and "quorate provider ssh" set up a similar lab with Quorate.'
 
 /** Returns the comparison of all options, and the one that fits the purpose and the design best. */
 export function adviseHosting(purpose: Purpose, design: Design): Hosting {
@@ -47,7 +50,7 @@ function forLearning(design: Design): Recommendation {
         'With --survive none, you do not need failover, so a simple cluster is enough.',
         'minikube runs upstream Kubernetes and real containers, so you can reach the applications that you deploy.',
       ],
-      otherwise: ['To practice troubleshooting, use "quorate up" and "quorate drill start".', hostPractice],
+      otherwise: ['To practice troubleshooting, use "quorate up" and "quorate drill start".', realHosts, hostPractice],
     }
   return {
     id: 'quorate-up',
@@ -55,7 +58,7 @@ function forLearning(design: Design): Recommendation {
       ...simulation(design),
       'You can fail a node with "quorate kill cp-1", and practice troubleshooting with "quorate drill start".',
     ],
-    otherwise: ['To learn how to deploy and reach real applications, use minikube.', hostPractice],
+    otherwise: ['To learn how to deploy and reach real applications, use minikube.', realHosts, hostPractice],
   }
 }
 
@@ -79,6 +82,7 @@ function forDevelopment(design: Design): Recommendation {
     otherwise: [
       'For fast tests of controllers and manifests, use "quorate up". To debug an operator as a local process, use "quorate up --runtime process".',
       realContainers,
+      'To test real containers under node failures and network partitions, use "quorate up --runtime hosts". It needs Linux and root.',
     ],
   }
 }

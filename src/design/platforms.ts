@@ -36,6 +36,13 @@ export const platforms = [
     drawback: 'one real node, no isolation',
   },
   {
+    id: 'quorate-up-hosts',
+    name: 'quorate up --runtime hosts',
+    category: 'local',
+    strength: 'real systemd, containerd, init and join; no VMs',
+    drawback: 'needs Linux and root; the hosts share a kernel',
+  },
+  {
     id: 'kind',
     name: 'kind',
     category: 'local',

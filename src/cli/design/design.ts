@@ -6,6 +6,7 @@ import { adviseHosting, type Purpose, productionWarning, purposes } from '../../
 import { defaultRequirements, etcdChoices, type Requirements, survivals } from '../../design/requirements.js'
 import { withExamples } from '../local/cluster-option.js'
 import { wholeNumber } from '../local/values.js'
+import { askPurpose } from './ask-purpose.js'
 import { designText } from './text.js'
 
 type Flags = Requirements & { readonly purpose?: Purpose; readonly output?: 'json' | 'config'; readonly explain?: true }
@@ -39,7 +40,8 @@ export function addDesign(program: Command): void {
         'Output format: json for the full design, or config for a file to pass to `quorate init --config`',
       ).choices(['json', 'config']),
     )
-    .action(({ purpose, output, explain, ...requirements }: Flags) => {
+    .action(async ({ purpose: given, output, explain, ...requirements }: Flags, self: Command) => {
+      const purpose = shouldAsk(self) ? await askPurpose(process.stdin, process.stdout) : given
       const design = designCluster(requirements)
       const hosting = purpose && adviseHosting(purpose, design)
       if (output === 'json') return console.log(JSON.stringify({ ...design, hosting }))
@@ -53,6 +55,12 @@ export function addDesign(program: Command): void {
     ['quorate design --endpoint 10.0.0.5 --explain', 'Use a virtual IP and print all details'],
     ['quorate design --endpoint 10.0.0.5 -o config > cluster.yaml', 'Write a file for `quorate init --config cluster.yaml --upload-certs`'],
   ])
+}
+
+/** A script passes flags, redirects a stream or runs in CI, and must never wait for an answer. */
+function shouldAsk(command: Command): boolean {
+  const hasFlags = command.options.some((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
+  return !hasFlags && process.stdin.isTTY && process.stdout.isTTY && !process.env.CI
 }
 
 /** The file alone goes to standard output. */

@@ -1,8 +1,11 @@
+import { PassThrough } from 'node:stream'
 import { afterEach, expect, test, vi } from 'vitest'
 import { createProgram } from '../program.js'
+import { askPurpose } from './ask-purpose.js'
 
 afterEach(() => {
   vi.restoreAllMocks()
+  vi.unstubAllEnvs()
 })
 
 async function run(args: string): Promise<{ out: string; err: string }> {
@@ -44,4 +47,29 @@ test('--purpose leaves the configuration file unchanged, and production adds a w
     out,
     err: expect.stringContaining('not recommended for production'),
   })
+})
+
+test.each([
+  ['1\n', 'learning'],
+  [' Production \n', 'production'],
+  ['4\nfun\n2\n', 'development'],
+  ['\n3\n', undefined],
+  ['', undefined],
+])('the answer %j selects the purpose %s', async (typed, purpose) => {
+  expect(await askPurpose(new PassThrough().end(typed), new PassThrough())).toBe(purpose)
+})
+
+test('the command asks for the purpose only in a terminal, without flags and outside CI', async () => {
+  const asks = async (args: string, { input = true, output = true, ci = '' } = {}): Promise<boolean> => {
+    vi.stubEnv('CI', ci)
+    const stream = (isTTY: boolean) => Object.assign(new PassThrough(), { isTTY })
+    vi.spyOn(process, 'stdin', 'get').mockReturnValue(stream(input).end('3\n') as never)
+    vi.spyOn(process, 'stdout', 'get').mockReturnValue(stream(output) as never)
+    return (await run(args)).out.includes('Recommended for production')
+  }
+  expect(await asks('')).toBe(true)
+  expect(await asks('--workers 3')).toBe(false)
+  expect(await asks('', { input: false })).toBe(false)
+  expect(await asks('', { output: false })).toBe(false)
+  expect(await asks('', { ci: 'true' })).toBe(false)
 })
