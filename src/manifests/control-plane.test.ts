@@ -52,6 +52,12 @@ describe('what an administrator adds to a component', () => {
     expect(containerOf(pod).command.slice(-3)).toEqual(['--kubeconfig=/etc/kubernetes/scheduler.conf', '--leader-elect=false', '--v=4'])
   })
 
+  it('replaces the default authorization modes if it is an authorization configuration', () => {
+    const extras = { 'kube-apiserver': { args: [{ name: 'authorization-config', value: '/authorization.yaml' }] } }
+    const { command } = containerOf(controlPlanePod('kube-apiserver', { ...options, extras }))
+    expect(command.filter((flag) => flag.startsWith('--authorization-'))).toEqual(['--authorization-config=/authorization.yaml'])
+  })
+
   it('is mounted and set beside its own', () => {
     expect(containerOf(pod).env).toEqual([{ name: 'TZ', value: 'UTC' }])
     expect(containerOf(pod).volumeMounts.map(({ name }) => name)).toEqual(['kubeconfig', 'policy'])

@@ -40,6 +40,8 @@ export function controlPlanePod(name: ControlPlaneComponentName, options: Contro
 function apiServer(options: ControlPlaneOptions): StaticPod {
   const { advertiseAddress: host, apiServerPort: port, bindAddress, etcd, certificatesDir: pki, startTimeoutMs } = options
   const probe = (path: string) => ({ host, path, port: 'probe-port', scheme: 'HTTPS' })
+  // The API server rejects the two flags together.
+  const hasAuthorizationConfig = options.extras?.['kube-apiserver']?.args?.some(({ name }) => name === 'authorization-config')
   return staticPod({
     name: 'kube-apiserver',
     image: options.image('kube-apiserver'),
@@ -47,7 +49,7 @@ function apiServer(options: ControlPlaneOptions): StaticPod {
     flags: {
       'advertise-address': host,
       'allow-privileged': 'true',
-      'authorization-mode': 'Node,RBAC',
+      ...(hasAuthorizationConfig ? {} : { 'authorization-mode': 'Node,RBAC' }),
       ...(bindAddress ? { 'bind-address': bindAddress } : {}),
       'client-ca-file': `${pki}/ca.crt`,
       'enable-admission-plugins': 'NodeRestriction',

@@ -1,7 +1,9 @@
+import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { controlPlaneComponents } from '../../manifests/control-plane.js'
 import { componentMain } from '../../node/components/mains.js'
 import { componentFaults, type Scope, validateComponents } from './components.js'
+import { etcdArgErrors } from './etcd-args.js'
 import { loadInit } from './load.js'
 import { componentKinds, defaultsOf } from './print.js'
 
@@ -47,6 +49,33 @@ describe('settings that a component would reject', () => {
         /^KubeProxyConfiguration: bindAddress: Invalid value: "nowhere"/,
       ].map((pattern) => expect.stringMatching(pattern)),
     )
+  })
+
+  it.each<[string, Record<string, string>, string]>([
+    ['apiServer', { 'authorization-mode': 'Node,RBCA' }, 'RBCA'],
+    ['apiServer', { 'authorization-mode': 'Node,Webhook' }, '--authorization-webhook-config-file is required'],
+    ['apiServer', { 'authorization-mode': 'RBAC', 'authorization-config': '/missing' }, 'cannot be combined'],
+    ['apiServer', { 'oidc-issuer-url': 'http://example.com', 'oidc-client-id': 'k8s' }, 'URL scheme must be https'],
+    ['apiServer', { 'authentication-token-webhook-config-file': '/missing', 'authentication-token-webhook-version': 'v2' }, '"v2"'],
+    ['apiServer', { 'audit-log-path': '-', 'audit-log-format': 'xml' }, 'invalid audit log format'],
+    ['apiServer', { 'audit-webhook-config-file': '/missing', 'audit-webhook-mode': 'fast' }, 'invalid audit webhook mode'],
+    ['scheduler', { 'leader-elect-lease-duration': '5s' }, 'must be greater than --leader-elect-renew-deadline'],
+  ])('include %s with %j', async (section, flags, error) => {
+    expect(await faultsOf(cluster({ [section]: { extraArgs: args(flags) } }))).toEqual([expect.stringContaining(error)])
+  })
+
+  it.skipIf(spawnSync('etcd', ['--version']).error)('include the flags of etcd (skipped without etcd)', async () => {
+    const extraArgs = args({ nonsense: '1', 'snapshot-count': 'many', 'quota-backend-bytes': '8589934592' })
+    const text = cluster({ etcd: { local: { extraArgs } } })
+    expect(await faultsOf(text)).toEqual([
+      expect.stringMatching(/^ClusterConfiguration: etcd.local.extraArgs: .*--nonsense: flag provided but not defined/),
+      expect.stringMatching(/--snapshot-count: invalid value "many"/),
+    ])
+    expect(await faultsOf(text, { skipPhases: ['etcd'] })).toEqual([])
+  })
+
+  it('are unknown for etcd if it is not installed', () => {
+    expect(etcdArgErrors(args({ nonsense: '1' }), 'no-such-etcd')).toBeUndefined()
   })
 
   it('include the kubelet flags of a JoinConfiguration', async () => {

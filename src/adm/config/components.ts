@@ -1,7 +1,7 @@
 /**
  * Finds the settings that Quorate's own components would reject when they start, by running their flag tables and validators. It does
- * not check the files that flags name, or the flags of etcd, which is the host's own program. Never apply it to the stored
- * configuration of a cluster: `join` and `upgrade` must accept whatever the cluster runs with.
+ * not check the files that flags name. Never apply it to the stored configuration of a cluster: `join` and `upgrade` must accept
+ * whatever the cluster runs with.
  */
 import { shaped } from '../../api/codec/config-shape.js'
 import { kubernetesVersion } from '../../api/version.js'
@@ -17,7 +17,8 @@ import { kubeletConfiguration } from '../kubelet/config.js'
 import { imageOf } from '../manifests/manifests.js'
 import { defaultCluster, defaultInit, defaultJoin, type MachineFacts } from './defaults.js'
 import { badConfig, faultText, readDocuments } from './documents.js'
-import type { Arg, ClusterConfiguration, InitConfiguration } from './types.js'
+import { etcdArgErrors } from './etcd-args.js'
+import type { Arg, ClusterConfiguration, InitConfiguration, JoinConfiguration } from './types.js'
 
 type Document = Readonly<Record<string, unknown>>
 
@@ -56,6 +57,9 @@ export async function componentFaults(settings: ComponentSettings, scope: Scope)
     if (image(component) !== nativeImage(component)) continue
     faults.push(...(await checkArgs(component, extraArgs, `ClusterConfiguration: ${section}.extraArgs`)).faults)
   }
+  if (runs('etcd/local'))
+    for (const error of etcdArgErrors(cluster.etcd.local?.extraArgs ?? []) ?? [])
+      faults.push(`ClusterConfiguration: etcd.local.extraArgs: ${error}`)
   if (runs('kubelet-start') || runs('upload-config/kubelet')) faults.push(...(await kubeletFaults(settings)))
   if (kubeProxy && cluster.proxy.disabled !== true && runs('addon/kube-proxy')) faults.push(...kubeProxyFaults(kubeProxy))
   return faults
@@ -67,13 +71,22 @@ export async function validateComponents(text: string, name: string, facts: Mach
   const init = defaultInit(kubeadm.InitConfiguration ?? {}, facts)
   const cluster = defaultCluster(kubeadm.ClusterConfiguration ?? {})
   const faults = await componentFaults({ ...documents, init, cluster }, { skipPhases: init.skipPhases ?? [] })
-  if (kubeadm.JoinConfiguration) {
-    // A node that joins gets its KubeletConfiguration from the cluster, so its flags are checked on their own.
-    const { kubeletExtraArgs = [] } = defaultJoin(kubeadm.JoinConfiguration, facts).nodeRegistration
-    faults.push(...(await checkArgs('kubelet', kubeletExtraArgs, 'JoinConfiguration: nodeRegistration.kubeletExtraArgs')).faults)
-  }
+  if (kubeadm.JoinConfiguration) faults.push(...(await joinFaults(defaultJoin(kubeadm.JoinConfiguration, facts))))
   if (faults.length > 0) throw badConfig(name, faults)
-  return { warnings: versionWarnings(cluster) }
+  return { warnings: [...versionWarnings(cluster), ...etcdWarnings(cluster)] }
+}
+
+/** Returns one line for each kubelet flag that would be rejected. The node's KubeletConfiguration comes from the cluster. */
+export async function joinFaults({ nodeRegistration: { kubeletExtraArgs = [] } }: JoinConfiguration): Promise<string[]> {
+  if (kubeletExtraArgs.length === 0) return []
+  return (await checkArgs('kubelet', kubeletExtraArgs, 'JoinConfiguration: nodeRegistration.kubeletExtraArgs')).faults
+}
+
+function etcdWarnings({ etcd }: ClusterConfiguration): string[] {
+  const canRunEtcd = etcdArgErrors(etcd.local?.extraArgs?.slice(0, 1) ?? []) !== undefined
+  return canRunEtcd
+    ? []
+    : ['etcd.local.extraArgs was not checked, because etcd cannot be run on this host. Validate the file on a host with etcd.']
 }
 
 /** Returns a warning if the built-in control plane serves another version than the configuration asks for. */

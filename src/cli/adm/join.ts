@@ -23,6 +23,8 @@ import { nodeFiles } from '../../adm/machine/node-files.js'
 import type { ClusterConfiguration } from '../../adm/config/types.js'
 import { readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
 import type { JoinContext } from '../../adm/phases/join/context.js'
+import { joinFaults } from '../../adm/config/components.js'
+import { badConfig } from '../../adm/config/documents.js'
 import { joinedText } from '../../adm/phases/join/joined.js'
 import { joinPhases } from '../../adm/phases/join/join.js'
 import { findPhase, runPhases } from '../../adm/phases/phase.js'
@@ -128,8 +130,13 @@ function withFlags(command: Command): Command {
 }
 
 async function run(path: string | undefined, address: string | undefined, flags: JoinFlags): Promise<void> {
-  const { join, warnings } = loadJoin(configSource(flags.config, { join: overridesOf(address, flags) }), machineFacts())
+  const source = configSource(flags.config, { join: overridesOf(address, flags) })
+  const { join, warnings } = loadJoin(source, machineFacts())
   for (const warning of warnings) console.error(`warning: ${warning}`)
+  const skipped = [...(join.skipPhases ?? []), ...(flags.skipPhases ?? [])]
+  const startsKubelet = path === undefined ? !skipped.includes('kubelet-start') : path === 'kubelet-start'
+  const faults = startsKubelet ? await joinFaults(join) : []
+  if (faults.length > 0) throw badConfig(source.name, faults)
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || join.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }

@@ -42,6 +42,22 @@ const mebibyte = 2 ** 20
 const dayMs = 24 * 3600_000
 const webhookTimeoutMs = 30_000
 
+/** Throws for invalid flag values. It reads no file, and ignores the mode and format of a backend that is off. */
+export function checkAuditFlags(flags: Flags): void {
+  const isOn = { log: flags.string('audit-log-path') !== '', webhook: flags.string('audit-webhook-config-file') !== '' }
+  for (const name of ['log', 'webhook'] as const) {
+    const version = flags.string(`audit-${name}-version`)
+    if (version !== 'audit.k8s.io/v1')
+      throw new FlagError(`--audit-${name}-version: unknown version ${version}`, 'Specify audit.k8s.io/v1.')
+    const mode = flags.string(`audit-${name}-mode`)
+    if (isOn[name] && !['batch', 'blocking', 'blocking-strict'].includes(mode))
+      throw new FlagError(`invalid audit ${name} mode ${mode}, allowed modes are "batch,blocking,blocking-strict"`)
+  }
+  const format = flags.string('audit-log-format')
+  if (isOn.log && format !== 'json' && format !== 'legacy')
+    throw new FlagError(`invalid audit log format ${format}, allowed formats are "legacy,json"`)
+}
+
 /** undefined without a policy or without a place for events: then requests are not looked at. */
 export function auditOptions(flags: Flags, deps: HostedDeps, metrics: Metrics): AuditOptions | undefined {
   const policy = readFlagFile(flags, 'audit-policy-file', deps.resolvePath)
@@ -50,11 +66,7 @@ export function auditOptions(flags: Flags, deps: HostedDeps, metrics: Metrics): 
     errors.inc([plugin], count)
     deps.logger.error('Failed to record audit events', { plugin, count, why })
   }
-  for (const name of ['log', 'webhook']) {
-    const version = flags.string(`audit-${name}-version`)
-    if (version !== 'audit.k8s.io/v1')
-      throw new FlagError(`--audit-${name}-version: unknown version ${version}`, 'Specify audit.k8s.io/v1.')
-  }
+  checkAuditFlags(flags)
   const sinks = [
     ...(flags.string('audit-log-path') ? [logSink(flags, deps, lost('log'))] : []),
     ...(flags.string('audit-webhook-config-file') ? [webhookSink(flags, deps, lost('webhook'))] : []),
@@ -73,7 +85,6 @@ type Lost = AuditBackend['lost']
 function logSink(flags: Flags, deps: HostedDeps, lost: Lost): AuditSink {
   const path = flags.string('audit-log-path')
   const format = flags.string('audit-log-format')
-  if (format !== 'json' && format !== 'legacy') throw new FlagError(`invalid audit log format ${format}, allowed formats are "legacy,json"`)
   const lineOf = format === 'json' ? (event: AuditEvent) => stringifyJson(event) : legacyLine
   const { clock } = deps
   const file =
@@ -112,8 +123,6 @@ interface Backend extends AuditBackend {
 function sinkOf(name: 'log' | 'webhook', flags: Flags, { clock }: HostedDeps, { lost, send, append, close }: Backend): AuditSink {
   const flag = (of: string) => `audit-${name}-${of}`
   const mode = flags.string(flag('mode'))
-  if (!['batch', 'blocking', 'blocking-strict'].includes(mode))
-    throw new FlagError(`invalid audit ${name} mode ${mode}, allowed modes are "batch,blocking,blocking-strict"`)
   const sink =
     mode === 'batch' ? batched(name, flags, clock, { lost, send }) : blockingSink(mode === 'blocking-strict', { lost, send, append })
   const whole: AuditSink = {

@@ -44,13 +44,21 @@ export interface RemoteAuthentication extends Pick<AuthenticationOptions, 'anony
   close(): void
 }
 
+/** Throws for invalid flag values and for flags that contradict each other. It reads no file. */
+export function checkAuthenticationFlags(flags: Flags): void {
+  const usesOidc = oidcConfiguration(flags, () => undefined) !== undefined
+  if (flags.string('authentication-config') !== '' && (usesOidc || oidc.some((name) => flags.has(`oidc-${name}`))))
+    throw new FlagError('authentication-config file and oidc-* flags are mutually exclusive')
+  if (usesOidc) algorithmsOf(flags)
+  if (flags.string('authentication-token-webhook-config-file') !== '') webhookVersionOf(flags)
+}
+
 /** `issuers`: --service-account-issuer. Throws for flags that contradict each other and files that are wrong. */
 export function remoteAuthentication(flags: Flags, deps: HostedDeps, metrics: Metrics, issuers: readonly string[]): RemoteAuthentication {
+  checkAuthenticationFlags(flags)
   const flag = 'authentication-config'
   const text = readFlagFile(flags, flag, deps.resolvePath)
-  const legacy = oidcConfiguration(flags, deps)
-  if (text !== undefined && (legacy || oidc.some((name) => flags.has(`oidc-${name}`))))
-    throw new FlagError('authentication-config file and oidc-* flags are mutually exclusive')
+  const legacy = oidcConfiguration(flags, () => readFlagFile(flags, 'oidc-ca-file', deps.resolvePath))
   const source = `--${flag} ${flags.string(flag)}`
   const read = (from: string) => readAuthenticationConfiguration(from, source, issuers)
   const configuration = text === undefined ? undefined : read(text)
@@ -106,13 +114,17 @@ function cached(all: readonly TokenAuthenticator[], { clock }: HostedDeps): Toke
 function webhookAuthenticator(flags: Flags, deps: HostedDeps): TokenAuthenticator | undefined {
   const file = flags.string('authentication-token-webhook-config-file')
   if (file === '') return undefined
-  const version = flags.string('authentication-token-webhook-version')
-  if (version !== 'v1' && version !== 'v1beta1')
-    throw new FlagError(`unsupported webhook authenticator version ${JSON.stringify(version)}, supported versions are "v1", "v1beta1"`)
+  const version = webhookVersionOf(flags)
   const { clock, logger, resolvePath, route } = deps
   const ask = remoteOf({ file, timeoutMs: webhookTimeoutMs, clock, resolvePath, call: webhookCaller(route) })
   const ttlMs = flags.durationMs('authentication-token-webhook-cache-ttl')
   return cachedTokens(webhookTokens({ version, logger, ask }), { clock, successMs: ttlMs, failureMs: ttlMs })
+}
+
+function webhookVersionOf(flags: Flags): 'v1' | 'v1beta1' {
+  const version = flags.string('authentication-token-webhook-version')
+  if (version === 'v1' || version === 'v1beta1') return version
+  throw new FlagError(`unsupported webhook authenticator version ${JSON.stringify(version)}, supported versions are "v1", "v1beta1"`)
 }
 
 function algorithmsOf(flags: Flags): string[] {
@@ -124,7 +136,7 @@ function algorithmsOf(flags: Flags): string[] {
 }
 
 /** The flags as the file would say it. */
-function oidcConfiguration(flags: Flags, { resolvePath }: HostedDeps): JwtConfiguration | undefined {
+function oidcConfiguration(flags: Flags, readCa: () => string | undefined): JwtConfiguration | undefined {
   const of = (name: string) => flags.string(`oidc-${name}`)
   const [url, clientId] = [of('issuer-url'), of('client-id')]
   if (url === '' && clientId === '') return undefined
@@ -150,7 +162,7 @@ function oidcConfiguration(flags: Flags, { resolvePath }: HostedDeps): JwtConfig
       audiences: [clientId],
       audienceMatchPolicy: '',
       egressSelectorType: '',
-      certificateAuthority: readFlagFile(flags, 'oidc-ca-file', resolvePath) ?? '',
+      certificateAuthority: readCa() ?? '',
     },
     claimValidationRules: rules,
     claimMappings: {

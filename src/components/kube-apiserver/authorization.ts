@@ -10,6 +10,7 @@ import type { Authorizer } from '../../apiserver/authz/authorizer.js'
 import { webhookAuthorizer } from '../../apiserver/authz/webhook/webhook.js'
 import { type AuthorizerChoice, choicesOf } from '../../apiserver/defaults.js'
 import { webhookCaller } from '../../apiserver/webhooks/webhook-caller.js'
+import { QuorateError } from '../../base/errors.js'
 import type { Counter, Metrics } from '../../base/metrics.js'
 import { FlagError, type Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -17,6 +18,7 @@ import { readFlagFile } from '../../node/flags/flag-files.js'
 import { remoteOf } from '../../apiserver/webhooks/remote.js'
 import { watchFile } from '../../base/node/watched-file.js'
 
+const knownModes = ['Node', 'RBAC', 'ABAC', 'Webhook', 'AlwaysAllow', 'AlwaysDeny']
 const ofModes = [
   'authorization-mode',
   'authorization-policy-file',
@@ -30,8 +32,38 @@ export interface Authorization {
   watch(apply: (authorizers: readonly AuthorizerChoice[]) => void): () => void
 }
 
+/** Throws for invalid flag values and for flags that contradict each other. It reads no file. */
+export function checkAuthorizationFlags(flags: Flags): void {
+  if (flags.string('authorization-config') !== '') {
+    const other = ofModes.find((name) => flags.has(name))
+    if (other)
+      throw new FlagError(
+        `--${other} cannot be combined with --authorization-config`,
+        'Remove the flag, and put the setting in the configuration file.',
+      )
+    return
+  }
+  const modes = authorizationModes(flags)
+  const mustGoTogether = (mode: string, flag: string): void => {
+    const isGiven = flags.string(flag) !== ''
+    if (modes.includes(mode) && !isGiven) throw new FlagError(`--${flag} is required with --authorization-mode=${mode}`)
+    if (!modes.includes(mode) && isGiven) throw new FlagError(`cannot specify --${flag} without mode ${mode}`)
+  }
+  mustGoTogether('ABAC', 'authorization-policy-file')
+  mustGoTogether('Webhook', 'authorization-webhook-config-file')
+  const repeated = modes.find((mode, index) => modes.indexOf(mode) !== index)
+  if (repeated) throw new FlagError(`authorization-mode ${JSON.stringify(modes)} has mode specified more than once`)
+  const unknown = modes.find((mode) => !knownModes.includes(mode))
+  if (unknown !== undefined)
+    throw new QuorateError('AuthorizationModeUnknown', `the authorization mode ${JSON.stringify(unknown)} is unknown`, {
+      remedy: `Specify one or more of these modes: ${knownModes.join(', ')}.`,
+    })
+  if (modes.includes('Webhook')) versionOf(flags)
+}
+
 /** Throws for flags that contradict each other and files that are wrong. */
 export function authorizationOf(flags: Flags, deps: HostedDeps, metrics: Metrics): Authorization {
+  checkAuthorizationFlags(flags)
   const flag = 'authorization-config'
   const text = readFlagFile(flags, flag, deps.resolvePath)
   const evaluations = metrics.counter(
@@ -40,12 +72,6 @@ export function authorizationOf(flags: Flags, deps: HostedDeps, metrics: Metrics
     ['name', 'result'],
   )
   if (text === undefined) return { authorizers: ofFlags(flags, deps, evaluations), watch: () => () => undefined }
-  const other = ofModes.find((name) => flags.has(name))
-  if (other)
-    throw new FlagError(
-      `--${other} cannot be combined with --authorization-config`,
-      'Remove the flag, and put the setting in the configuration file.',
-    )
   const source = `--${flag} ${flags.string(flag)}`
   const abac = (): Authorizer => {
     throw new FlagError(
@@ -90,14 +116,6 @@ function ofFlags(flags: Flags, deps: HostedDeps, evaluations: Counter): Authoriz
   const modes = authorizationModes(flags)
   const policy = readFlagFile(flags, 'authorization-policy-file', deps.resolvePath)
   const file = flags.string('authorization-webhook-config-file')
-  const mustGoTogether = (mode: string, flag: string, isGiven: boolean) => {
-    if (modes.includes(mode) && !isGiven) throw new FlagError(`--${flag} is required with --authorization-mode=${mode}`)
-    if (!modes.includes(mode) && isGiven) throw new FlagError(`cannot specify --${flag} without mode ${mode}`)
-  }
-  mustGoTogether('ABAC', 'authorization-policy-file', policy !== undefined)
-  mustGoTogether('Webhook', 'authorization-webhook-config-file', file !== '')
-  const repeated = modes.find((mode, index) => modes.indexOf(mode) !== index)
-  if (repeated) throw new FlagError(`authorization-mode ${JSON.stringify(modes)} has mode specified more than once`)
   return choicesOf(modes).map((choice) => {
     if (choice.type === 'ABAC')
       return {

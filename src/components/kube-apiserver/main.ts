@@ -13,7 +13,9 @@ import { featuresOf } from '../../node/features/feature-gates.js'
 import { FlagError, type Flags, parseFlags } from '../../node/flags/flags.js'
 import { versionLine } from '../../api/version.js'
 import { allowedOrigins, namedCertificates, tlsLimits } from './serving-options.js'
-import { authorizationOf } from './authorization.js'
+import { checkAuditFlags } from './audit.js'
+import { checkAuthenticationFlags } from './authentication.js'
+import { authorizationOf, checkAuthorizationFlags } from './authorization.js'
 import { componentProbes } from '../../apiserver/virtual/component-probes.js'
 import { openEncryption } from './encryption.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
@@ -39,6 +41,9 @@ export const kubeApiserver: ComponentMain = {
     allowedOrigins,
     reportedVersion,
     tlsLimits,
+    checkAuthenticationFlags,
+    checkAuthorizationFlags,
+    checkAuditFlags,
     (flags) => runtimeConfig(flags.list('runtime-config')),
     (flags) => checkPluginNames(flags.list('enable-admission-plugins'), flags.list('disable-admission-plugins')),
   ],

@@ -54,7 +54,7 @@ export const kubeScheduler: ComponentMain = {
   name,
   version: versionLine,
   flags: table,
-  flagChecks: [(flags) => featuresOf(flags, { component: name, logger: silentLogger })],
+  flagChecks: [(flags) => featuresOf(flags, { component: name, logger: silentLogger }), checkElectionFlags],
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
@@ -70,7 +70,8 @@ export const kubeScheduler: ComponentMain = {
 async function startScheduler(flags: Flags, deps: HostedDeps, fail: (error: Error) => void) {
   const { clock, random, logger } = deps
   const config = readConfig(flags, deps)
-  const election = electionOf(flags, config, deps)
+  const settings = electionOf(flags, config)
+  const election = settings && { ...settings, identity: `${deps.hostname ?? hostname()}_${random.uuid()}` }
   const kubeconfig = config.kubeconfig || flags.string('kubeconfig')
   if (kubeconfig === '')
     throw new QuorateError('FlagMissing', 'a kubeconfig file is required', {
@@ -132,15 +133,19 @@ function readConfig(flags: Flags, { resolvePath, logger }: HostedDeps): Schedule
   return { ...schedulerConfigOf(document), unschedulableMsMax }
 }
 
+/** A configuration file may supply the durations that the flags leave out, so the flags can be checked only without one. */
+function checkElectionFlags(flags: Flags): void {
+  if (flags.string('config') === '') electionOf(flags, defaultConfig)
+}
+
 /** Flags that were given go before the configuration. undefined: no election. */
-function electionOf(flags: Flags, { leaderElection: config }: SchedulerConfig, { random, hostname: machine = hostname() }: HostedDeps) {
+function electionOf(flags: Flags, { leaderElection: config }: SchedulerConfig) {
   const text = (flag: string, configured: string | undefined) => (flags.has(flag) ? flags.string(flag) : configured || flags.string(flag))
   const elects = flags.has('leader-elect') ? flags.bool('leader-elect') : (config.leaderElect ?? true)
   if (!elects) return undefined
   const election = {
     namespace: unquoted(text('leader-elect-resource-namespace', config.resourceNamespace)),
     name: unquoted(text('leader-elect-resource-name', config.resourceName)),
-    identity: `${machine}_${random.uuid()}`,
     leaseDurationMs: durationMs(text('leader-elect-lease-duration', config.leaseDuration)),
     renewDeadlineMs: durationMs(text('leader-elect-renew-deadline', config.renewDeadline)),
     retryPeriodMs: durationMs(text('leader-elect-retry-period', config.retryPeriod)),
