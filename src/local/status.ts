@@ -137,6 +137,8 @@ export interface Seen {
 /** Returns undefined if the API does not respond in time. Closes the client. */
 export async function queryApi(client: Client): Promise<Seen | undefined> {
   const signal = AbortSignal.timeout(timeoutMs)
+  // The signal alone does not end the TLS handshake with a paused API server.
+  signal.addEventListener('abort', () => void client.close())
   try {
     const [nodes, leases] = await Promise.all([
       list<Node>(client, 'nodes', { signal }),

@@ -26,6 +26,8 @@ export interface Route {
   readonly proxy?: URL
   readonly tls: TlsOptions
   readonly clock: Clock
+  /** Ends a TLS handshake that is in progress. */
+  readonly signal?: AbortSignal
 }
 
 /** The proxy could not be reached or did not open a tunnel. The message never contains the proxy's credentials. */
@@ -51,14 +53,20 @@ export function forwardingProxy({ url, proxy }: Route): URL | undefined {
 
 /** Throws if the client certificate or key is unusable. */
 export function dialer(route: Route): Dial {
-  const { url, proxy, tls, clock } = route
+  const { url, proxy, tls, clock, signal } = route
   const { host, port } = addressOf(url)
   const target = { host: route.dialHost ?? host, port }
   const context = url.protocol === 'https:' ? secureContext(tls) : undefined
   return async (protocols) => {
     const socket = proxy ? await connectByProxy(route, proxy, target) : await connect(target, clock)
     if (!context) return socket
-    return handshake(socket, { name: tls.serverName ?? host, context, protocols, verify: !tls.insecureSkipVerify }, clock)
+    const abort = () => socket.destroy()
+    signal?.addEventListener('abort', abort)
+    try {
+      return await handshake(socket, { name: tls.serverName ?? host, context, protocols, verify: !tls.insecureSkipVerify }, clock)
+    } finally {
+      signal?.removeEventListener('abort', abort)
+    }
   }
 }
 

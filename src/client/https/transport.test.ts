@@ -1,3 +1,5 @@
+import { once } from 'node:events'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import { realClock } from '../../base/real-clock.js'
@@ -32,6 +34,19 @@ describe('HTTPS transport', () => {
   }
   const mapsOf = (transport: Transport) => restClient(transport).resource<ConfigMap>(resources.configMaps)
   const next = async (events: AsyncIterator<WatchEvent<ConfigMap>>) => (await events.next()).value as WatchEvent<ConfigMap>
+
+  it('ends a handshake with a server that hangs when it is closed', async () => {
+    const server = createServer().listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const transport = transportOf({ url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, clock: new VirtualClock() })
+    const failed = expect(mapsOf(transport).get('default', 'one')).rejects.toThrow('the connection was closed')
+    const [socket] = (await once(server, 'connection')) as [Socket]
+    await once(socket, 'data')
+    await transport.close()
+    await failed
+    socket.destroy()
+    server.close()
+  })
 
   it('carries requests, refusals and watches over one connection, as the holder of the client certificate', async () => {
     const maps = mapsOf(transportOf())

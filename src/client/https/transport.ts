@@ -4,6 +4,7 @@
  * What is under way on a session that is lost ends with a ConnectionError. A request is sent a second time, on
  * a fresh session, only when that cannot do harm: a GET, or one that the server is known not to have taken up.
  */
+import { setMaxListeners } from 'node:events'
 import type { OutgoingHttpHeaders } from 'node:http'
 import type { TLSSocket } from 'node:tls'
 import type { Clock } from '../../base/clock.js'
@@ -44,10 +45,12 @@ class HttpsTransport implements Transport {
   #session: Promise<Session> | undefined
   /** What the session was opened with. */
   #tls: TlsOptions | undefined
-  #closed = false
+  readonly #closing = new AbortController()
 
   constructor(options: HttpsTransportOptions) {
     this.#options = options
+    // Over HTTP/1.1, every concurrent request has a handshake that listens to the signal.
+    setMaxListeners(0, this.#closing.signal)
     this.#url = new URL(options.url)
     if (!['https:', 'http:'].includes(this.#url.protocol)) throw new TypeError(`${options.url}: only https and http servers are supported`)
   }
@@ -61,7 +64,7 @@ class HttpsTransport implements Transport {
   }
 
   async close(): Promise<void> {
-    this.#closed = true
+    this.#closing.abort()
     const session = this.#session
     this.#session = undefined
     await session?.then(
@@ -76,7 +79,7 @@ class HttpsTransport implements Transport {
       return await send(session)
     } catch (error) {
       const harmless = error instanceof NotSent || (error instanceof ConnectionError && request.method === 'GET')
-      if (!harmless || this.#closed || request.signal?.aborted) throw error
+      if (!harmless || this.#closing.signal.aborted || request.signal?.aborted) throw error
       if (!session.recover()) this.#drop(session)
     }
     return send(await this.#connected(request.signal))
@@ -92,7 +95,7 @@ class HttpsTransport implements Transport {
   async #connected(signal: AbortSignal | undefined): Promise<Session> {
     for (;;) {
       signal?.throwIfAborted()
-      if (this.#closed) throw new ConnectionError('the client has been closed')
+      if (this.#closing.signal.aborted) throw new ConnectionError('the client has been closed')
       const { tls = defaultTls } = this.#options
       const wanted = typeof tls === 'function' ? tls() : tls
       if (wanted !== this.#tls) this.#retire(wanted)
@@ -108,7 +111,8 @@ class HttpsTransport implements Transport {
     const forget = () => {
       if (this.#session === opening) this.#session = undefined
     }
-    const opening = openSession({ url: this.#url, dialHost, proxy, tls: this.#tls ?? defaultTls, clock }, forget).catch((error: Error) => {
+    const route = { url: this.#url, dialHost, proxy, tls: this.#tls ?? defaultTls, clock, signal: this.#closing.signal }
+    const opening = openSession(route, forget).catch((error: Error) => {
       forget()
       throw new NotSent(`${this.#url.origin}: ${error.message}`)
     })
