@@ -23,7 +23,8 @@ describe.skipIf(missing !== undefined)(`the API endpoint that is built in${missi
     await host.must(['sysctl', '-w', 'net.ipv4.ip_forward=1'])
     host.write('/usr/local/bin/quorate', `#!/bin/sh\nexec ${quorate().join(' ')} "$@"\n`)
     host.write('/root/.ssh/authorized_keys', readFileSync(join(dir, 'key.pub')))
-    await host.must(['sh', '-c', 'chmod 755 /usr/local/bin/quorate; chmod 700 /root /root/.ssh; mkdir -p /run/sshd; ssh-keygen -A'])
+    await host.must(['sh', '-c', 'chmod 755 /usr/local/bin/quorate; chmod 700 /root /root/.ssh; mkdir -p /run/sshd'])
+    await host.must(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', '/etc/ssh/ssh_host_ed25519_key'])
     await host.service({ name: 'sshd', argv: ['/usr/sbin/sshd', '-D', '-e'] }).start()
     return host
   }

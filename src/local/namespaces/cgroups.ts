@@ -1,6 +1,7 @@
 /**
  * The cgroups of a host or a fabric: one group in each hierarchy of the machine, whether it uses cgroup v1, v2 or both. The groups are
  * outside the caller's, so systemd does not end their processes when it stops the scope of a terminal or an SSH session.
+ * They are at the top of the tree, like those of a runtime with the cgroupfs driver, because the machine may not run systemd at all.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmdirSync, writeFileSync } from 'node:fs'
