@@ -325,12 +325,10 @@ cat > "$new"; chmod "$2" -- "$new"; mv -fT -- "$new" "$1"`
     writeFileSync(this.#file('boot.sh'), bootScript, { mode: 0o600 })
     writeFileSync(this.#file('supervisor.sh'), supervisorScript, { mode: 0o600 })
     const { paths } = this.cgroups
-    const host = [
-      ...[...endsWithParent, 'unshare', '--mount', '--pid', '--uts', '--ipc', '--net', '--fork', '--kill-child'],
-      // The cgroup namespace comes last, because its root is the group that the process is in at that moment.
-      ...[...inCgroups(paths), 'unshare', '--cgroup'],
-      ...[...withoutMachineCapabilities(), 'env', ...variables, 'bash', 'boot.sh', ...binds],
-    ]
+    const namespaces = [...endsWithParent, 'unshare', '--mount', '--pid', '--uts', '--ipc', '--net', '--fork', '--kill-child']
+    // The cgroup namespace comes last, because its root is the group that the process is in at that moment.
+    const cgroupNamespace = [...inCgroups(paths), 'unshare', '--cgroup']
+    const host = [...namespaces, ...cgroupNamespace, ...withoutMachineCapabilities(), 'env', ...variables, 'bash', 'boot.sh', ...binds]
     const supervisor = this.#fabric.command(['bash', this.#file('supervisor.sh'), this.#dir, ...paths, '--', ...host])
     this.cgroups.create()
     writeFileSync(this.#file('on'), '')
