@@ -1,6 +1,7 @@
 /** Checks that the components of a systemd host from `quorate init` behave as under kubeadm. The checks share one host to save time. */
 import { expect, vi } from 'vitest'
 import type { Pod } from '../../src/api/types/core-v1.js'
+import { quorate } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
 
 const soon = { timeout: 90_000, interval: 250 }
@@ -13,6 +14,7 @@ export async function checkComponents(host: Host): Promise<void> {
   await haveNamesAndLimits(host)
   await outliveTheKubelet(host)
   await followTheirManifests(host)
+  await restartInAnUpgrade(host)
 }
 
 function kubectl(host: Host, ...args: string[]): Promise<string> {
@@ -99,4 +101,12 @@ async function followTheirManifests(host: Host): Promise<void> {
 
   await write(manifest)
   await vi.waitFor(async () => expect(await listener()).toBe('kube-scheduler'), soon)
+}
+
+/** The version stays the same, so no manifest or DaemonSet changes. */
+async function restartInAnUpgrade(host: Host): Promise<void> {
+  const processes = async () => (await Promise.all(names.map((name) => pidsOf(host, name)))).flat()
+  const before = await processes()
+  await host.must(quorate('upgrade', 'apply', '--yes', '--certificate-renewal=false'), { timeoutMs: 120_000 })
+  expect((await processes()).filter((pid) => before.includes(pid))).toEqual([])
 }

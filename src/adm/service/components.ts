@@ -4,6 +4,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
 import { containerState } from '../../kubelet/runtimes/cri/api/types.js'
 import { label } from '../../kubelet/runtimes/cri/names.js'
+import { terminationMessage } from '../../kubelet/runtimes/cri/termination-message.js'
 import { socketPath } from '../machine/cri-socket.js'
 import { installedCriSocket } from '../machine/installed.js'
 import type { NodeFiles } from '../machine/node-files.js'
@@ -43,6 +44,21 @@ export async function stopComponents(criSocket: string, clock: Clock): Promise<v
     })
     for (let round = 0; round <= servers.length; round++)
       await Promise.all(ranked.filter(({ rank }) => rank === round).map(({ id }) => client.stopContainer(id, graceSeconds)))
+  } finally {
+    client.close()
+  }
+}
+
+/** Returns the end of the log of the newest container with this name if that container failed, and otherwise undefined. */
+export async function failureOutput(container: string, criSocket: string, clock: Clock): Promise<string | undefined> {
+  const client = new CriClient({ clock, runtimeSocket: socketPath(criSocket) })
+  try {
+    const [newest] = (await client.listContainers())
+      .filter(({ labels = {} }) => label.component in labels && labels[label.containerName] === container)
+      .toSorted((a, b) => (b.createdAt ?? 0) - (a.createdAt ?? 0))
+    if (!newest) return undefined
+    const status = await client.containerStatus(newest.id)
+    return terminationMessage(status, status.logPath ?? '')?.trim()
   } finally {
     client.close()
   }

@@ -10,9 +10,10 @@ import { etcdAccess } from '../../etcd/access.js'
 import { clusterStateOf } from '../../etcd/cluster-state.js'
 import { moveLeader, saveSnapshot } from '../../etcd/operations.js'
 import { surveyMembers } from '../../etcd/survey.js'
+import { socketPath } from '../../machine/cri-socket.js'
 import { manifestDirectory, writePod } from '../../manifests/manifests.js'
 import { kubeletService } from '../../service/choose.js'
-import { withComponents } from '../../service/components.js'
+import { failureOutput, withComponents } from '../../service/components.js'
 import { type ManifestChange, wantedManifests } from '../../upgrade/manifests.js'
 import { ownerOf, patched } from '../init/context.js'
 import { endpointPhase } from '../init/endpoint.js'
@@ -97,7 +98,7 @@ async function leaveLeadership(context: UpgradeContext, changes: readonly Manife
 }
 
 /** By the probe that its kubelet asks too. */
-async function waitForPod({ clock, say, init }: UpgradeContext, { metadata: { name }, spec }: StaticPod): Promise<void> {
+async function waitForPod({ clock, say, init, files }: UpgradeContext, { metadata: { name }, spec }: StaticPod): Promise<void> {
   const timeout = init.timeouts.upgradeManifests
   const [container] = (spec as { containers: [Container] }).containers
   const probe = container.readinessProbe ?? container.livenessProbe ?? {}
@@ -114,6 +115,11 @@ async function waitForPod({ clock, say, init }: UpgradeContext, { metadata: { na
   } finally {
     network.close()
   }
+  // The rollback replaces the pod, which deletes its log.
+  const { criSocket } = init.nodeRegistration
+  const hasRuntime = files.kind(socketPath(criSocket)) === 'socket'
+  const output = hasRuntime ? await failureOutput(container.name, criSocket, clock).catch(() => undefined) : undefined
+  if (output) say(`[upgrade/staticpods] The log of "${name}" ends with:\n${output}`)
   throw new QuorateError('ComponentDown', `${name} did not become healthy within ${timeout}: ${last}`)
 }
 
