@@ -14,9 +14,9 @@ const parts: Readonly<Record<string, string>> = {
   routes: 'ip route show table all | grep -v fe80; ip rule',
   links: 'ip -o link | cut -d: -f2 | cut -d@ -f1; ip -o address | grep -v fe80 | sed "s/valid_lft.*//"',
   mounts: 'cut -d" " -f5 /proc/self/mountinfo | sort',
-  // The lock of iptables is everybody's.
+  // Every use of iptables creates its lock file, and every use of mount(8) creates /run/mount.
   files:
-    'find /etc /run /var/lib /var/lib/kubelet /var/lib/etcd /var/log /opt /usr/local/bin -xdev -not -path "/var/lib/containerd*" -not -path "/run/containerd*" -not -path /run/xtables.lock | sort',
+    'find /etc /run /var/lib /var/lib/kubelet /var/lib/etcd /var/log /opt /usr/local/bin -xdev -not -path "/var/lib/containerd*" -not -path "/run/containerd*" -not -path /run/xtables.lock -not -path /run/mount | sort',
   cgroups: 'find /sys/fs/cgroup -type d | sort',
   // Whole before it is sorted: else the look would find its own programs, some of them not yet under their names.
   processes: 'all=$(ps -eo args=); echo "$all" | grep -v -e "^ps " -e "^sh -" -e "^sleep" -e "<defunct>" | sort -u',
