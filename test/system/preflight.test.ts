@@ -76,6 +76,13 @@ describe.skipIf(missing !== undefined)(`a machine that is no good${missing ? ` (
     expect(difference(before, await traces(host))).toEqual([])
   })
 
+  it('accepts a virtual IP that only the neighbor cache remembers', { timeout: 60_000 }, async () => {
+    await host.must(['ip', 'neighbor', 'replace', '10.89.0.5', 'lladdr', '02:00:00:00:00:05', 'dev', 'eth0', 'nud', 'stale'])
+    const found = complaints((await host.exec(quorate('init', 'phase', 'preflight', '--virtual-ip=10.89.0.5'))).stderr)
+    expect(found).toContain('ERROR CRI')
+    expect(found).not.toContain('ERROR VirtualIP')
+  })
+
   it('lists the sandbox image only where a runtime responds', { timeout: 60_000 }, async () => {
     const without = await host.exec(quorate('config', 'images', 'list'))
     expect(without).toMatchObject({ code: 0, stderr: expect.stringContaining('the sandbox (pause) image is not included') })

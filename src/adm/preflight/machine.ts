@@ -112,6 +112,8 @@ async function runtimeFault(files: NodeFiles, socket: string): Promise<string | 
 async function isAddressTaken(address: string): Promise<boolean> {
   const socket = createSocket('udp4')
   try {
+    // The kernel would keep the entry of a host that no longer has the address, such as a node of a cluster that was reset.
+    await run('ip', ['neighbour', 'flush', 'to', address])
     await new Promise<void>((resolve) => socket.send(new Uint8Array(1), discardPort, address, () => resolve()))
     await realClock().sleep(neighbourMs)
     const { stdout } = await run('ip', ['-j', 'neighbour', 'show', 'to', address])

@@ -79,8 +79,8 @@ export const sandboxImageCheck: Check<PreflightContext> = {
       )
     if (runtime.hasSandboxImage || (await seemsPullable(context, runtime.sandboxImage))) return undefined
     return warn(
-      `the sandbox image ${runtime.sandboxImage} is not on this host, and its registry may be unreachable. Containers cannot start without it`,
-      'Pull it with "quorate config images pull", or import it with "ctr -n k8s.io images import FILE".',
+      `the sandbox image ${runtime.sandboxImage} is not on this host, and its registry may be unreachable`,
+      'On x86-64, the kubelet imports a built-in one if the pull fails. On other hosts, no pod starts until you import it: ctr -n k8s.io images import FILE',
     )
   },
 }
