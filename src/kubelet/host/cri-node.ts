@@ -19,6 +19,7 @@ import type { RuntimeHealth } from '../runtime.js'
 import { CriClient } from '../runtimes/cri/api/client.js'
 import { chooseDriver, reportedDriver } from '../runtimes/cri/cgroup-driver.js'
 import type { ComponentOptions } from '../runtimes/cri/components/component-container.js'
+import { sharedImport } from '../runtimes/cri/components/sandbox-image.js'
 import { CriRuntime } from '../runtimes/cri/cri-runtime.js'
 import { parseResolvConf } from '../runtimes/cri/dns-config.js'
 import { imageFiles } from '../runtimes/cri/image-files.js'
@@ -95,7 +96,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     resources: features.volumes,
     rootDir,
     components: options.components,
-    ...(importPauseImage ? { importPauseImage: (name: string) => importPauseImage(resolvePath(socketOf(endpoint)), name) } : {}),
+    ...(importPauseImage ? { importPauseImage: sharedImport((name) => importPauseImage(resolvePath(socketOf(endpoint)), name)) } : {}),
     sandbox: {
       logsDir: resolvePath(configuration.podLogsDir),
       cgroupParent: (pod) => features.cgroupParent(pod),

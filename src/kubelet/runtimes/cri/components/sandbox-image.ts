@@ -29,3 +29,14 @@ export async function withSandboxImage<T>(run: () => Promise<T>, importImage: (n
     return run()
   }
 }
+
+/** Lets pods that start together share one import. Concurrent imports wait for each other's locks in containerd, for seconds each. */
+export function sharedImport(importImage: (name: string) => Promise<void>): (name: string) => Promise<void> {
+  let running: Promise<void> | undefined
+  return (name) => {
+    running ??= importImage(name).finally(() => {
+      running = undefined
+    })
+    return running
+  }
+}
