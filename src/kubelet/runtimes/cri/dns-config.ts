@@ -66,8 +66,8 @@ export function parseResolvConf(text: string): DnsConfig {
   for (const line of text.split('\n')) {
     const [keyword, ...values] = line.trim().split(/\s+/)
     if (keyword === 'nameserver' && values[0]) servers.push(values[0])
-    // The last one counts. A lone dot is the root, which is searched anyhow.
-    else if (keyword === 'search') searches = values.map((value) => (value === '.' ? value : value.replace(/\.$/, '')))
+    // The last one counts. systemd-resolved writes a lone dot when it has no search domain, which pods must not inherit.
+    else if (keyword === 'search') searches = values.filter((value) => value !== '.').map((value) => value.replace(/\.$/, ''))
     else if (keyword === 'options') options = values
   }
   return { servers, searches, options }

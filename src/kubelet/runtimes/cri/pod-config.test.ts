@@ -18,6 +18,9 @@ const podWith = (spec: Partial<NonNullable<Pod['spec']>>): Pod => ({
 describe('the resolver of a pod (dnsPolicy)', () => {
   const host = parseResolvConf('nameserver 192.0.2.1\nsearch old\nsearch corp.example.\noptions timeout:2\n')
   const cluster = { servers: ['10.96.0.10'], domain: 'cluster.local', host }
+  it('drops the lone dot that systemd-resolved writes as its search path', () => {
+    expect(parseResolvConf('nameserver 192.0.2.1\nsearch .\n').searches).toEqual([])
+  })
   it("ClusterFirst asks the cluster, with its search path before the node's", () => {
     expect(dnsConfigOf(podWith({}), cluster)).toEqual({
       servers: ['10.96.0.10'],
