@@ -11,7 +11,7 @@ export interface Run {
 
 export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>
-  readonly input?: string
+  readonly input?: string | Uint8Array
   readonly cwd?: string
   /** The program is killed after it. Default 60 s. */
   readonly timeoutMs?: number
