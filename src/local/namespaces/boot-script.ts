@@ -28,14 +28,16 @@ export const peersScript = String.raw`kept=$(grep -sv '${peersMark}$' /etc/hosts
 
 /** Connects eth0 to the fabric, whose network namespace is open as descriptor 3. */
 const network = `fabric() { nsenter --net=/proc/self/fd/3 "$@"; }
-# The kernel removes the link of the previous boot some time after that boot ends.
 [ ! -s bridge ] || BRIDGE=$(cat bridge)
+# The kernel removes the link of the previous boot some time after that boot ends.
 fabric ip link delete "$PORT" 2> /dev/null || true
+# A process ID would be ambiguous: newer versions of ip look it up in /proc, which is still the machine's.
+exec 5< /proc/self/ns/net
 fabric ip -batch - << END
-link add $PORT type veth peer name eth0 address $MAC netns 1
+link add $PORT type veth peer name eth0 address $MAC netns /proc/self/fd/5
 link set $PORT master $BRIDGE up
 END
-exec 3<&-
+exec 3<&- 5<&-
 ip -batch - << END
 link set lo up
 addr add $IP/24 dev eth0
@@ -207,7 +209,8 @@ systemd_arguments=
 read -r -a stat < /proc/self/stat
 record="$(< /proc/sys/kernel/random/boot_id) \${stat[0]} \${stat[21]}"
 exec 4> init.pid
-echo "$NAME" > /proc/sys/kernel/hostname
+# /proc/sys is read-only if the machine is itself a container.
+echo "$NAME" 2> /dev/null > /proc/sys/kernel/hostname || hostname "$NAME"
 ${network}
 ${mountRoot}
 ${mountKernelFileSystems}
