@@ -41,7 +41,7 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
   }
 }
 
-export function unitText({ description, component, args, flags, extraFlags }: ServiceSpec, { node, entry }: Launcher): string {
+export function unitText({ name, description, component, args, flags, extraFlags }: ServiceSpec, { node, entry }: Launcher): string {
   const files = [flags, ...(extraFlags ? [extraFlags] : [])]
   return `[Unit]
 Description=${description}
@@ -54,6 +54,7 @@ ${Object.entries(smallEnvironment)
   .join('\n')}
 ${files.map(({ path }) => `EnvironmentFile=-${path}`).join('\n')}
 ExecStart=${node} ${entry} ${[component, ...args, ...files.map(({ variable }) => `$${variable}`)].join(' ')}
+SyslogIdentifier=${name}
 Restart=always
 StartLimitInterval=0
 RestartSec=10
