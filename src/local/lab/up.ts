@@ -22,6 +22,8 @@ export interface LabReport {
   readonly lab: Lab
   readonly created: boolean
   readonly started: readonly string[]
+  /** Whether this command ran `init` or `join`. */
+  readonly bootstrapped: boolean
   /** False until the user has run `init` in a lab that was created with `--no-init`. */
   readonly hasKubeconfig: boolean
 }
@@ -31,10 +33,10 @@ export async function upLab(context: LocalContext, options: LabOptions): Promise
   if (options.controlPlanes !== undefined) checkControlPlanes(options.controlPlanes)
   checkMachine(context, options)
   const report = await withClusterLock(context, name, () => openAndStart(context, options))
-  const { lab, created } = report
+  const { lab, bootstrapped } = report
   if (!lab.state.init || waitMs === 0) return report
   const nodes = lab.hosts('control-plane', 'worker').filter((host) => partitionOf(host) === undefined)
-  await untilReady(lab, { nodes, systemPods: created, waitMs, progress, signal }).catch((error: unknown) => {
+  await untilReady(lab, { nodes, systemPods: bootstrapped, waitMs, progress, signal }).catch((error: unknown) => {
     if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
     throw error
   })
@@ -71,7 +73,7 @@ async function openAndStart(context: LocalContext, options: LabOptions): Promise
   }
 }
 
-async function start(lab: Lab, options: LabOptions): Promise<Pick<LabReport, 'started' | 'hasKubeconfig'>> {
+async function start(lab: Lab, options: LabOptions): Promise<Omit<LabReport, 'lab' | 'created'>> {
   const { progress, signal } = options
   progress.working('Starting the hosts')
   const startedGateway = await startNetwork(lab)
@@ -79,10 +81,11 @@ async function start(lab: Lab, options: LabOptions): Promise<Pick<LabReport, 'st
   await bootHosts(lab, lab.hosts())
   progress.done(booted.length === 0 ? 'All hosts are already running' : `Started hosts: ${booted.join(', ')}`)
   signal.throwIfAborted()
-  if (lab.state.init) await bootstrap(lab, options)
+  const bootstrapped = lab.state.init && lab.state.hosts.some(({ setup }) => setup !== 'done')
+  if (bootstrapped) await bootstrap(lab, options)
   const hasKubeconfig = await refreshKubeconfig(lab)
   if (hasKubeconfig) await writeContext(lab.context, lab, options.kubeconfig)
-  return { started: [...(startedGateway ? [gatewayProcess] : []), ...booted], hasKubeconfig }
+  return { started: [...(startedGateway ? [gatewayProcess] : []), ...booted], bootstrapped, hasKubeconfig }
 }
 
 function checkUnchanged({ state }: Lab, options: LabOptions): void {
