@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { silentLogger } from '../../src/base/logger.js'
 import { realClock } from '../../src/base/real-clock.js'
 import type { Pod } from '../../src/api/types/core-v1.js'
@@ -106,6 +106,21 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
     }
   }
   runtimeContract('cri', make)
+
+  it('removes a container that was created but never started, when it is told to stop it', async () => {
+    const { runtime, client } = await open()
+    const pod = podOf('unstarted', 'sleep 100')
+    const uid = pod.metadata.uid as string
+    vi.spyOn(client, 'startContainer').mockResolvedValue()
+    await runtime.runPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'node' })
+    await runtime.startContainer(pod, pod.spec?.containers[0] as never, 0)
+    expect(runtime.pod(uid)?.containers).toMatchObject([{ state: 'created' }])
+    runtime.stopContainer(uid, 'main', 30_000)
+    await vi.waitFor(() => expect(runtime.pod(uid)?.containers).toEqual([]), { timeout: 15_000 })
+    await runtime.removePod(uid)
+    runtime.stop()
+    client.close()
+  })
 
   it('is taken over by the next process as it is', async () => {
     const first = await open()

@@ -4,7 +4,7 @@ import { keyOf } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import { Agenda } from '../agenda.js'
-import { isActive, isTerminalPhase } from '../pods/containers.js'
+import { currentAttempt, isActive, isTerminalPhase } from '../pods/containers.js'
 import { shareOf } from '../pods/node-usage.js'
 import { type ContainerStart, type ContainerStop, type PodPlan, type PodView, type ProbeResults, planRun, planStop } from '../pods/plan.js'
 import { RestartBackoff } from '../pods/restart-backoff.js'
@@ -483,6 +483,8 @@ export class PodWorkers {
 
   #stopContainer(record: PodRecord, container: Container, why: StopReason): void {
     const { name } = container
+    // A runtime ignores the stop of a container that it is still starting. The pod is synced again when the start ends.
+    if (record.busy?.has(name) && currentAttempt(this.#options.runtime.pod(record.uid), name)?.state === 'created') return
     const graceMs = graceMsOf(record, container, why)
     const asked = record.stopping?.get(name)
     if (asked !== undefined && asked <= graceMs) return

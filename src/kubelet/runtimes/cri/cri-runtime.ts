@@ -134,7 +134,7 @@ export class CriRuntime implements Runtime {
       find: (uid, name) => this.#current(uid, name),
       specOf: (uid, name) => containerIn(this.#specs.get(uid), name),
       podIp: (uid) => cache.get(uid)?.ips[0] ?? '',
-      stopped: (uid, entry) => this.#lookAgain(uid, entry),
+      stopped: (uid, entry) => this.#afterStop(uid, entry),
     })
     this.#stats = new StatsCollector({ client })
     this.#housekeeping = new Housekeeping({
@@ -314,6 +314,15 @@ export class CriRuntime implements Runtime {
 
   stopContainer(uid: string, container: string, graceMs: number): void {
     this.#stops.stop(uid, container, graceMs)
+  }
+
+  /** A kubelet that crashed can leave a container that was created but never started. Stopping it does not make it exit. */
+  async #afterStop(uid: string, entry: ContainerEntry): Promise<void> {
+    await this.#lookAgain(uid, entry)
+    const current = this.#current(uid, entry.view.name)
+    if (current?.criId !== entry.criId || current.view.state !== 'created') return
+    await this.forgetContainers(uid, [entry.view.name])
+    this.#changed(uid)
   }
 
   /** What became of a container is known sooner than the next list. */
