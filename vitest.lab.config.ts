@@ -1,0 +1,4 @@
+import { defineConfig } from 'vitest/config'
+
+// A lab of five hosts uses both cores for minutes, so these tests run alone and not in `make test`.
+export default defineConfig({ test: { include: ['test/lab/*.test.ts'], reporters: ['verbose'] } })
