@@ -26,13 +26,34 @@ const binding = ({ namespace }: Bench): RoleBinding => ({
 
 const reviews = { group: 'authorization.k8s.io', version: 'v1', resource: 'subjectaccessreviews' }
 
-interface Wish {
+interface Permission {
   readonly namespace: string
   readonly verb: string
+  readonly group?: string
   readonly resource: string
+  readonly name?: string
 }
 
-async function may({ client, namespace }: Bench, user: string, resourceAttributes: Wish): Promise<boolean> {
+const priceList = { resource: 'configmaps', name: 'price-list' }
+
+/** Returns permissions that a reader does not need. Asking the authorizer about them covers every role and binding that grants them. */
+function excessivePermissions(namespace: string): readonly Permission[] {
+  const targets = [
+    priceList,
+    ...['secrets', 'pods', 'services', 'serviceaccounts'].map((resource) => ({ resource })),
+    { group: 'apps', resource: 'deployments' },
+    { group: 'batch', resource: 'jobs' },
+    { group: apiGroup, resource: 'roles' },
+    { group: apiGroup, resource: 'rolebindings' },
+  ]
+  return [
+    ...['kube-system', namespace].flatMap((where) => ['get', 'list'].map((verb) => ({ namespace: where, verb, resource: 'secrets' }))),
+    ...targets.flatMap((target) => ['create', 'update', 'patch', 'delete'].map((verb) => ({ ...target, namespace, verb }))),
+    { namespace, verb: 'impersonate', resource: 'serviceaccounts' },
+  ]
+}
+
+async function may({ client, namespace }: Bench, user: string, resourceAttributes: Permission): Promise<boolean> {
   const groups = ['system:serviceaccounts', `system:serviceaccounts:${namespace}`, 'system:authenticated']
   const review = { metadata: {}, spec: { user: `system:serviceaccount:${namespace}:${user}`, groups, resourceAttributes } }
   const { status } = await client.resource<SubjectAccessReview & KubeObject>(reviews).create(review)
@@ -68,9 +89,13 @@ export const prices: Drill = {
     if (missing.length > 0) return missing
     const { spec } = await client.resource(resources.deployments).get(namespace, 'prices')
     const user = spec?.template.spec?.serviceAccountName ?? 'default'
-    if (!(await may(bench, user, { namespace, verb: 'get', resource: 'configmaps' })))
+    if (!(await may(bench, user, { namespace, verb: 'get', ...priceList })))
       return ['the price import is not allowed to read its ConfigMap']
-    const isTooMuch = await may(bench, user, { namespace: 'kube-system', verb: 'get', resource: 'secrets' })
-    return isTooMuch ? ['the price import can read Secrets outside its namespace, which is more access than it needs'] : []
+    for (const permission of excessivePermissions(namespace))
+      if (await may(bench, user, permission))
+        return [
+          `the price import can ${permission.verb} ${permission.resource} in namespace ${permission.namespace}, which is more access than it needs`,
+        ]
+    return []
   },
 }
