@@ -7,11 +7,12 @@ import { DrillRecord } from '../../drills/record.js'
 import { checkDrill, endDrill, namespaceOf, nextHint, type Place, startDrill } from '../../drills/session.js'
 import { connectAsSuperAdmin } from '../../local/api-access.js'
 import { commandOn, findCluster, openCluster } from '../../local/context.js'
-import { clusterOf, clusterOption, withExamples } from '../local/cluster-option.js'
+import { clusterOption, withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
 import { wholeNumber } from '../local/values.js'
 import { machinesOf } from './machines.js'
+import { practiceClusterName } from './practice-cluster.js'
 import { complaintText, durationText, listText, notYetText, solutionText } from './text.js'
 
 interface Flags {
@@ -53,7 +54,7 @@ function addListing(parent: Command): void {
     // `quorate drill cart` comes here too.
     if (list.args.length > 0) parent.error(`error: unknown command '${list.args[0]}'`)
     const context = localContext()
-    const found = findCluster(context, clusterOf(context, cluster))
+    const found = findCluster(context, practiceClusterName(context, cluster))
     const done = found ? new DrillRecord(found.paths.dir).done() : {}
     const rows = drills.map(({ id, area, level, title }) => ({ id, area, level, title, done: id in done }))
     console.log(output === 'json' ? JSON.stringify(rows) : listText(drills, done))
@@ -94,7 +95,7 @@ function addStart(parent: Command): void {
 function addHint(parent: Command): void {
   const command = subcommand(parent, 'hint', 'Show the next hint for the running drill').action(({ cluster, output }: Flags) => {
     const context = localContext()
-    const { paths, state } = openCluster(context, clusterOf(context, cluster))
+    const { paths, state } = openCluster(context, practiceClusterName(context, cluster))
     const hint = nextHint({ record: new DrillRecord(paths.dir) })
     if (output === 'json') console.log(JSON.stringify({ hint: hint ?? null }))
     else console.log(hint ?? `There are no more hints. Run \`${commandOn(state.name, 'drill end')}\` to see the solution.`)
@@ -143,7 +144,7 @@ function addEnd(parent: Command): void {
 /** `suffix`: what the next command must say to mean the same cluster. */
 async function inPlace(flags: Flags, act: (place: Place, suffix: string) => Promise<string>): Promise<void> {
   const context = localContext()
-  const name = clusterOf(context, flags.cluster)
+  const name = practiceClusterName(context, flags.cluster)
   const cluster = openCluster(context, name)
   const client = connectAsSuperAdmin(context, cluster)
   const place = { client, clock: context.clock, machines: machinesOf(context, name), record: new DrillRecord(cluster.paths.dir) }
