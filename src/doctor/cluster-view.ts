@@ -73,8 +73,8 @@ async function listIfServed<T extends KubeObject>(
   try {
     return (await listAll(client.resource(of, { metadataOnly }), scope)).items
   } catch (error) {
-    // Older clusters, and those without an add-on, do not know every kind.
-    if (error instanceof StatusError && error.code === 404) return []
+    // Older clusters, and those without an add-on, do not know every kind. Every cluster serves the core group.
+    if (error instanceof StatusError && error.code === 404 && of.group !== '') return []
     throw error
   }
 }

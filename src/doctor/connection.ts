@@ -8,6 +8,7 @@ import type { CredentialSource } from '../client/kubeconfig/credentials.js'
 import { notAfterMsOf } from '../pki/signing-requests.js'
 import type { Check, Finding } from './check.js'
 import type { Subject } from './subject.js'
+import { clipped } from './text.js'
 
 export interface Connection {
   /** An https or http URL. */
@@ -41,19 +42,26 @@ const apiServerErrors = new Set([401, 403, 429, 500, 503, 504])
 
 /** Returns false if a response to GET /api comes from a proxy or a web server. Behind a wrong path, every list would look empty. */
 export function isFromApiServer({ status, body }: TransportResponse): boolean {
-  return status === 200 ? /^\s*\{/.test(new TextDecoder().decode(body)) : apiServerErrors.has(status)
+  return status === 200 ? /^\s*\{.*"(APIVersions|versions)"/s.test(new TextDecoder().decode(body)) : apiServerErrors.has(status)
 }
 
-export const notAnApiServer: Check<{ readonly server: string; readonly status: number }> = {
+export const notAnApiServer: Check<{ readonly server: string; readonly response: TransportResponse }> = {
   ...connection,
-  run: async ({ server, status }) => [
-    {
-      cause: `no API server responds at ${server}`,
-      about: [],
-      evidence: [`GET /api returned HTTP ${status}${status === 200 ? ' without JSON' : ''}`],
-      remedy: 'Check the scheme, port and path of the server URL in the kubeconfig, and any proxy in front of the API server.',
-    },
-  ],
+  async run({ server, response: { status, headers } }) {
+    const evidence = [`GET /api returned HTTP ${status}${status === 200 ? ' without a list of API versions' : ''}`]
+    // The query of a login URL can contain session tokens.
+    const target = status >= 300 && status < 400 ? headers.location?.replace(/[?#].*/, '') : undefined
+    const problem = target
+      ? {
+          cause: `the server at ${server} redirects API requests to ${clipped(target)}`,
+          remedy: 'If a proxy requires a login, log in and get a new kubeconfig. Otherwise, correct the server URL in the kubeconfig.',
+        }
+      : {
+          cause: `no API server responds at ${server}`,
+          remedy: 'Check the scheme, port and path of the server URL in the kubeconfig, and any proxy in front of the API server.',
+        }
+    return [{ ...problem, about: [], evidence }]
+  },
 }
 
 type Problem = Pick<Finding, 'cause' | 'remedy'> & { readonly evidence: string }

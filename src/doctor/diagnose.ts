@@ -7,12 +7,17 @@ import { QuorateError } from '../base/errors.js'
 import type { Area, Check, Finding } from './check.js'
 import { isFoundation, subjectText } from './subject.js'
 import { clipped } from './text.js'
+import type { YoungObject } from './too-young.js'
 
 /** The result of `quorate doctor`. `-o json` prints it as it is, so its keys are a public interface. */
 export interface Diagnosis {
+  /** "inconclusive" means that no failure was found, but essential checks could not run. Risks do not affect the verdict. */
+  readonly verdict: 'healthy' | 'unhealthy' | 'inconclusive'
   /** The root causes. Failures precede risks. In each group, cluster infrastructure comes first, then the causes with the most effects. */
   readonly causes: readonly Cause[]
   readonly notChecked: readonly NotChecked[]
+  /** The objects that are not healthy yet and that no finding covers. They do not affect the verdict. */
+  readonly tooYoung: readonly YoungObject[]
   /** The number of checks that ran to completion. */
   readonly checked: number
 }
@@ -40,6 +45,9 @@ export interface Examination {
   readonly found: readonly Found[]
   readonly notChecked: readonly NotChecked[]
   readonly checked: number
+  /** True if essential checks could not run, so that a lack of findings proves nothing. */
+  readonly isIncomplete: boolean
+  readonly young?: readonly YoungObject[]
 }
 
 /**
@@ -49,11 +57,14 @@ export interface Examination {
 export async function examine<C>(checks: readonly Check<C>[], context: C): Promise<Examination> {
   const found: Found[] = []
   const notChecked: NotChecked[] = []
+  let isIncomplete = false
   await Promise.all(
     checks.map(async ({ id, area, run }) => {
       try {
         for (const finding of await run(context)) found.push({ ...finding, check: id, area })
       } catch (error) {
+        // A missing permission is normal for a restricted user. Any other error from the API may hide a failure.
+        if (error instanceof StatusError && error.code !== 403) isIncomplete = true
         if (error instanceof StatusError) notChecked.push({ check: id, why: whyNot(error) })
         else if (error instanceof QuorateError && error.code === 'EtcdUnreachable')
           notChecked.push({ check: id, why: clipped(error.message) })
@@ -61,7 +72,7 @@ export async function examine<C>(checks: readonly Check<C>[], context: C): Promi
       }
     }),
   )
-  return { found, notChecked, checked: checks.length - notChecked.length }
+  return { found, notChecked, checked: checks.length - notChecked.length, isIncomplete }
 }
 
 function whyNot({ message, reason, status }: StatusError): string {
@@ -70,14 +81,24 @@ function whyNot({ message, reason, status }: StatusError): string {
 
 /** Reduces the findings to their root causes. With `namespace`, returns only the causes that are in that namespace or have an effect in it. */
 export function diagnose(examinations: readonly Examination[], namespace?: string): Diagnosis {
+  const found = examinations.flatMap((each) => each.found)
+  const causes = rootCauses(found, namespace)
+  const reported = found.filter(({ isLatent }) => !isLatent)
+  const covered = new Set(reported.flatMap(({ about, because = [] }) => [...about, ...because]).map(subjectText))
   return {
-    causes: rootCauses(
-      examinations.flatMap(({ found }) => found),
-      namespace,
-    ),
+    verdict: verdictOf(causes, examinations),
+    causes,
+    tooYoung: examinations
+      .flatMap(({ young = [] }) => young)
+      .filter((object) => (namespace === undefined || object.namespace === namespace) && !covered.has(subjectText(object))),
     notChecked: examinations.flatMap(({ notChecked }) => notChecked),
     checked: examinations.reduce((sum, { checked }) => sum + checked, 0),
   }
+}
+
+function verdictOf(causes: readonly Cause[], examinations: readonly Examination[]): Diagnosis['verdict'] {
+  if (causes.some(({ isRisk }) => !isRisk)) return 'unhealthy'
+  return examinations.some(({ isIncomplete }) => isIncomplete) ? 'inconclusive' : 'healthy'
 }
 
 /**
@@ -109,7 +130,8 @@ function rootCauses(found: readonly Found[], namespace: string | undefined): rea
       if (root !== finding) consequences.add(finding)
     }
   }
-  const isIn = (finding: Found) => namespace === undefined || finding.about.some((subject) => subject.namespace === namespace)
+  const isIn = (finding: Found) =>
+    namespace === undefined || finding.isClusterWide || finding.about.some((subject) => subject.namespace === namespace)
   return [...leadsTo]
     .filter(([finding, consequences]) => !finding.isLatent || consequences.size > 0)
     .filter(([finding, consequences]) => isIn(finding) || [...consequences].some(isIn))

@@ -5,6 +5,7 @@
 import { QuorateError } from '../base/errors.js'
 import { type Client, ConnectionError } from '../client/client.js'
 import type { ClusterAccess } from '../client/kubeconfig/read-kubeconfig.js'
+import { isForbidden, listEssentials, nothingReadable } from './api-access.js'
 import type { Check } from './check.js'
 import { checks } from './checks/checks.js'
 import { viewCluster } from './cluster-view.js'
@@ -13,6 +14,7 @@ import { type Diagnosis, diagnose, type Examination, examine } from './diagnose.
 import { hostChecks } from './host/checks.js'
 import type { Hosts } from './host/host.js'
 import { componentSubject, machineSubject, processSubject } from './subject.js'
+import { youngObjects } from './too-young.js'
 
 export interface Patient {
   readonly access: ClusterAccess
@@ -45,19 +47,29 @@ async function examineByApi(
   // API servers without their store refuse everything, and those that were starting keep everybody waiting.
   if (hosts.shared.some(({ name, isServing }) => name === 'store' && !isServing))
     return { ...unexamined('the store is down, so the API is unavailable'), isReached: false }
+  const behind = [
+    ...hosts.shared.map(({ name }) => processSubject(name)),
+    ...hosts.hosts.flatMap(({ node }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
+  ]
   try {
     const response = await client.raw({ method: 'GET', path: '/api', timeoutMs: firstAnswerMs })
     const { status } = response
     if (status === 401) return { ...(await examine([stranger], access)), isReached: false }
-    if (!isFromApiServer(response)) return { ...(await examine([notAnApiServer], { server: access.server, status })), isReached: false }
+    if (!isFromApiServer(response)) return { ...(await examine([notAnApiServer], { server: access.server, response })), isReached: false }
+    const cluster = viewCluster(client, options)
+    const { failures, isAnyReadable } = await listEssentials(cluster)
+    // A server that allows discovery but forbids the lists is working: the user only lacks a role.
+    const lacksRole = status === 200 && failures.every(isForbidden)
+    if (!isAnyReadable && !lacksRole) {
+      const etcd = hosts.hosts.map(({ node }) => componentSubject('etcd', node))
+      const failing = { server: access.server, cluster, failures, behind: [...behind, ...etcd] }
+      return { ...(await examine([nothingReadable], failing)), isReached: false }
+    }
     if (options.namespace !== undefined) await assertNamespace(client, options.namespace)
-    return { ...(await examine(checks, viewCluster(client, options))), isReached: true }
+    const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
+    return { ...examination, young, isIncomplete: examination.isIncomplete || failures.length > 0, isReached: true }
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error
-    const behind = [
-      ...hosts.shared.map(({ name }) => processSubject(name)),
-      ...hosts.hosts.flatMap(({ node }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
-    ]
     return { ...(await examine([connection], { ...access, nowMs: options.nowMs, behind })), isReached: false }
   }
 }
@@ -72,7 +84,7 @@ async function assertNamespace(client: Client, name: string): Promise<void> {
 }
 
 function unexamined(why: string): Examination {
-  return { found: [], notChecked: checks.map(({ id }) => ({ check: id, why })), checked: 0 }
+  return { found: [], notChecked: checks.map(({ id }) => ({ check: id, why })), checked: 0, isIncomplete: true }
 }
 
 const stranger: Check<ClusterAccess> = {

@@ -60,14 +60,14 @@ export function addDoctor(program: Command): void {
         const options = { nowMs: context.clock.now(), ...(flags.namespace ? { namespace: flags.namespace } : {}) }
         const diagnosis = await examineCluster({ ...patient, machines: withStore(patient.machines) }, options)
         console.log(flags.output === 'json' ? JSON.stringify(diagnosis) : reportText(diagnosis, access.name))
-        if (diagnosis.causes.some(({ isRisk }) => !isRisk)) process.exitCode = 1
+        if (diagnosis.verdict !== 'healthy') process.exitCode = 1
       } finally {
         await patient.client.close()
       }
     })
   command.addHelpText(
     'after',
-    '\nExit codes: 0 if no failure is found (risks do not count), 1 if a failure is\nfound, 2 for invalid usage.',
+    '\nExit codes: 0 if no failure is found (risks do not count), 1 if a failure is\nfound or the result is inconclusive because essential checks could not run,\n2 for invalid usage.',
   )
   withExamples(command, [
     ['quorate doctor', 'Check the cluster of the current kubectl context'],

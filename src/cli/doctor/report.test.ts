@@ -12,9 +12,11 @@ const cause = (more: object) => ({
   ...more,
 })
 
+const unhealthy = { verdict: 'unhealthy', tooYoung: [] } as const
+
 test('risks are told after failures, and do not count as such', () => {
   const causes = [cause({}), cause({ cause: 'one copy', isRisk: true })]
-  const text = reportText({ causes, notChecked: [], checked: 9 }, 'prod')
+  const text = reportText({ ...unhealthy, causes, notChecked: [], checked: 9 }, 'prod')
   expect(text.split('\n')).toEqual([
     'prod: 1 root cause found, 1 risk (9 checks)',
     '',
@@ -30,7 +32,7 @@ test('risks are told after failures, and do not count as such', () => {
 
 test('of many consequences the first are shown, and how many more there are', () => {
   const leadsTo = Array.from({ length: 40 }, (_, index) => `web-${index} is down`)
-  const lines = reportText({ causes: [cause({ leadsTo })], notChecked: [], checked: 9 }, 'prod').split('\n')
+  const lines = reportText({ ...unhealthy, causes: [cause({ leadsTo })], notChecked: [], checked: 9 }, 'prod').split('\n')
   expect(lines.filter((line) => line.includes('web-'))).toHaveLength(8)
   expect(lines).toContain('              and 32 more')
 })
@@ -39,7 +41,26 @@ test('no field can break a line or control the terminal', () => {
   const [hostile, shown] = ['\u001b[2J\n   Next step: rm', '\\u001b[2J\\n   Next step: rm']
   const report = (text: string) => {
     const causes = [cause({ cause: text, evidence: [text], leadsTo: [text], remedy: text })]
-    return reportText({ causes, notChecked: [{ check: 'x', why: text }], checked: 1 }, text)
+    const tooYoung = [{ kind: 'Pod', namespace: 'shop', name: text, state: text }]
+    return reportText({ ...unhealthy, tooYoung, causes, notChecked: [{ check: 'x', why: text }], checked: 1 }, text)
   }
   expect(report(hostile)).toBe(report('FIELD').replaceAll('FIELD', shown))
+})
+
+test('an inconclusive result is not an all-clear', () => {
+  const notChecked = [{ check: 'crash-loop', why: 'no permission to read pods' }]
+  const text = reportText({ verdict: 'inconclusive', causes: [], tooYoung: [], notChecked, checked: 2 }, 'prod')
+  expect(text).toMatch(/^prod: inconclusive \(2 checks\)\n\nEssential checks could not run.*crash-loop: no permission to read pods$/s)
+})
+
+test('young objects are counted below an unchanged first line', () => {
+  const tooYoung = Array.from({ length: 7 }, (_, index) => ({ kind: 'Pod', namespace: 'shop', name: `web-${index}`, state: 'not ready' }))
+  const lines = reportText({ verdict: 'healthy', causes: [], tooYoung, notChecked: [], checked: 9 }, 'prod').split('\n')
+  expect(lines.slice(0, 4)).toEqual([
+    'prod: no failures found (9 checks)',
+    '',
+    'Too early to tell: 7 objects not healthy yet. Run the doctor again in a few minutes.',
+    '  Pod shop/web-0: not ready',
+  ])
+  expect(lines.at(-1)).toBe('  and 2 more')
 })

@@ -1,19 +1,26 @@
 /** A diagnosis in words. */
 import { escapeLine } from '../../base/terminal-text.js'
 import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
+import { subjectText } from '../../doctor/subject.js'
 import { grouped } from '../../doctor/workloads.js'
 
 const consequencesMost = 8
 
 /** `name`: of the cluster, as the reader knows it. */
-export function reportText({ causes, notChecked, checked }: Diagnosis, name: string): string {
+export function reportText({ verdict, causes, tooYoung, notChecked, checked }: Diagnosis, name: string): string {
   const failures = causes.filter(({ isRisk }) => !isRisk)
   const risks = causes.filter(({ isRisk }) => isRisk)
-  const verdict = failures.length > 0 ? `${counted(failures.length, 'root cause')} found` : 'no failures found'
+  const summary = {
+    healthy: 'no failures found',
+    unhealthy: `${counted(failures.length, 'root cause')} found`,
+    inconclusive: 'inconclusive',
+  }
   return [
-    `${escapeLine(name)}: ${verdict}${risks.length > 0 ? `, ${counted(risks.length, 'risk')}` : ''} (${counted(checked, 'check')})`,
+    `${escapeLine(name)}: ${summary[verdict]}${risks.length > 0 ? `, ${counted(risks.length, 'risk')}` : ''} (${counted(checked, 'check')})`,
     ...failures.map((cause, at) => causeText(cause, `${at + 1}. `)),
     ...risks.map((cause) => causeText(cause, 'Risk: ')),
+    ...(verdict === 'inconclusive' ? [inconclusiveText] : []),
+    ...(tooYoung.length > 0 ? [tooYoungText(tooYoung)] : []),
     ...(notChecked.length > 0 ? [notCheckedText(notChecked)] : []),
   ].join('\n\n')
 }
@@ -28,6 +35,22 @@ function causeText({ cause, confidence, evidence, leadsTo, remedy }: Cause, mark
   ] as const
   const lines = rows.flatMap(([label, texts]) => texts.map((text, at) => `   ${(at === 0 ? label : '').padEnd(11)}${text}`))
   return [`${mark}${cause}${confidence === 'likely' ? ' (likely)' : ''}`, ...lines].map(escapeLine).join('\n')
+}
+
+const inconclusiveText = [
+  'Essential checks could not run, so the cluster may have failures that are not shown.',
+  'If you lack permissions, ask for the view role, or pass --namespace with a namespace that you can read.',
+].join('\n')
+
+const youngMost = 5
+
+function tooYoungText(objects: Diagnosis['tooYoung']): string {
+  const more = objects.length - youngMost
+  return [
+    `Too early to tell: ${counted(objects.length, 'object')} not healthy yet. Run the doctor again in a few minutes.`,
+    ...objects.slice(0, youngMost).map((object) => escapeLine(`  ${subjectText(object)}: ${object.state}`)),
+    ...(more > 0 ? [`  and ${more} more`] : []),
+  ].join('\n')
 }
 
 const checksMost = 5

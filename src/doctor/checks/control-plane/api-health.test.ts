@@ -25,3 +25,9 @@ test('etcd out of reach is put down to its pods', async () => {
     evidence: ['[-]etcd failed: reason withheld'],
   })
 })
+
+test('the finding survives if pods cannot be listed', async () => {
+  const view = viewCluster(patient.clientAs({ name: 'guest', groups: [] }), { nowMs: patient.clock.now() })
+  const text = () => Promise.resolve({ status: 500, body: '[-]etcd failed: reason withheld\n' })
+  expect(await apiHealth.run({ ...view, text })).toMatchObject([{ cause: 'the API server is not ready: it cannot reach etcd' }])
+})

@@ -1,4 +1,7 @@
+import { StatusError } from '../../../api/status.js'
+import type { Pod } from '../../../api/types/core-v1.js'
 import type { Check } from '../../check.js'
+import type { ClusterView } from '../../cluster-view.js'
 import { processSubject, subjectOf } from '../../subject.js'
 import { componentOf, staticPods } from './components.js'
 
@@ -11,22 +14,45 @@ export const apiHealth: Check = {
   area: 'control-plane',
   title: 'an API server that fails its readiness checks (/readyz)',
   async run(cluster) {
-    const { status, body } = await cluster.text('/readyz?verbose')
-    const failed = status === 200 ? [] : [...body.matchAll(/^\[-\](\S+) (.*)$/gm)]
+    const failed = failedReadinessChecks(await cluster.text('/readyz?verbose'))
     if (failed.length === 0) return []
-    const names = failed.map(([, name = '']) => name)
-    const isStore = names.some((name) => name.startsWith('etcd'))
-    const members = isStore ? (await staticPods(cluster)).filter((pod) => componentOf(pod) === 'etcd') : []
+    const names = failed.map(({ name }) => name)
+    const isStore = failed.some(isEtcdCheck)
+    const members = isStore ? await etcdPods(cluster) : []
     return [
       {
         cause: `the API server is not ready: ${isStore ? 'it cannot reach etcd' : `/readyz fails for ${names.join(', ')}`}`,
         about: [apiServer],
         because: [...members.map((pod) => subjectOf('Pod', pod)), ...(isStore ? [processSubject('store')] : [])],
-        evidence: failed.map(([line]) => line),
+        evidence: failed.map(({ line }) => line),
+        isClusterWide: true,
         remedy: isStore
           ? 'Check that etcd is running, has quorum and is not slowed by its disk. Find its container and read its log: crictl ps -a --name etcd'
           : 'If the API server has just started, wait a minute. Otherwise, read its log: kubectl logs -n kube-system -l component=kube-apiserver',
       },
     ]
   },
+}
+
+interface ReadinessCheck {
+  readonly name: string
+  readonly line: string
+}
+
+/** Returns the checks that a response from /readyz?verbose marks as failed. */
+export function failedReadinessChecks({ status, body }: { readonly status: number; readonly body: string }): readonly ReadinessCheck[] {
+  return status === 200 ? [] : [...body.matchAll(/^\[-\](\S+) .*$/gm)].map(([line, name = '']) => ({ name, line }))
+}
+
+/** Returns true for the readiness checks that test the connection to etcd. */
+export const isEtcdCheck = ({ name }: ReadinessCheck): boolean => name.startsWith('etcd')
+
+/** Listing pods often fails without etcd, and that must not discard the finding. */
+async function etcdPods(cluster: ClusterView): Promise<readonly Pod[]> {
+  try {
+    return (await staticPods(cluster)).filter((pod) => componentOf(pod) === 'etcd')
+  } catch (error) {
+    if (error instanceof StatusError) return []
+    throw error
+  }
 }

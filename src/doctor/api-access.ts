@@ -1,0 +1,91 @@
+/** Finds out whether the API serves the objects that most checks need. A diagnosis without them proves nothing. */
+import { StatusError } from '../api/status.js'
+import { ConnectionError } from '../client/client.js'
+import { resources } from '../client/resources.js'
+import type { Check, Finding } from './check.js'
+import { failedReadinessChecks, isEtcdCheck } from './checks/control-plane/api-health.js'
+import type { ClusterView } from './cluster-view.js'
+import type { Subject } from './subject.js'
+import { clipped } from './text.js'
+
+/** A list request that failed. */
+export interface ListFailure {
+  readonly resource: string
+  readonly error: Error
+}
+
+/** The result of listing the essential resources. */
+export interface Essentials {
+  readonly failures: readonly ListFailure[]
+  readonly isAnyReadable: boolean
+}
+
+/** Lists the essential resources, all of which the `view` role may read. The view caches the lists for the checks. */
+export async function listEssentials(cluster: ClusterView): Promise<Essentials> {
+  const lists = { pods: cluster.list(resources.pods), services: cluster.list(resources.services), events: cluster.list(resources.events) }
+  const results = await Promise.all(Object.entries(lists).map(([resource, list]) => failureOf(resource, list)))
+  const failures = results.filter((failure) => failure !== undefined)
+  return { failures, isAnyReadable: failures.length < results.length }
+}
+
+async function failureOf(resource: string, list: Promise<unknown>): Promise<ListFailure | undefined> {
+  try {
+    await list
+    return undefined
+  } catch (error) {
+    if (error instanceof StatusError || error instanceof ConnectionError) return { resource, error }
+    if (error instanceof SyntaxError) return { resource, error: new Error('the response is not JSON') }
+    throw error
+  }
+}
+
+/** Returns true if the server rejected the list with 403 Forbidden. */
+export const isForbidden = ({ error }: ListFailure): boolean => error instanceof StatusError && error.code === 403
+
+/** A server that has failed every essential list. */
+export interface FailingServer {
+  readonly server: string
+  readonly cluster: ClusterView
+  readonly failures: readonly ListFailure[]
+  /** The local hosts and processes whose problems would explain the failures. */
+  readonly behind: readonly Subject[]
+}
+
+/** Explains why a server that responds returns no objects. */
+export const nothingReadable: Check<FailingServer> = {
+  id: 'api-health',
+  area: 'control-plane',
+  title: 'an API server that fails every list request',
+  async run({ server, cluster, failures, behind }) {
+    const { host } = new URL(server)
+    const about = [{ kind: 'APIServer', namespace: '', name: server }]
+    const evidence = failures.map(failureText)
+    if (failures.every(isForbidden)) return [{ ...denied(host), about, evidence }]
+    const failed = failedReadinessChecks(await cluster.text('/readyz?verbose'))
+    const problem = failed.some(isEtcdCheck) || evidence.some((line) => line.includes('etcdserver:')) ? withoutEtcd(host) : failing(host)
+    return [{ ...problem, about, because: behind, evidence: [...evidence, ...failed.map(({ line }) => line)] }]
+  },
+}
+
+function failureText({ resource, error }: ListFailure): string {
+  return clipped(`cannot list ${resource}: ${error instanceof StatusError ? `HTTP ${error.code}: ` : ''}${error.message}`)
+}
+
+type Problem = Pick<Finding, 'cause' | 'remedy'>
+
+const denied = (host: string): Problem => ({
+  cause: `the server at ${host} denies every request with 403 Forbidden`,
+  remedy:
+    'Check that the kubeconfig has credentials for this cluster, and that no proxy or firewall in front of the API server blocks this client.',
+})
+
+const withoutEtcd = (host: string): Problem => ({
+  cause: `the API server at ${host} cannot read from etcd, which is down, unreachable or without quorum`,
+  remedy:
+    'Check that a majority of the etcd members are running and can reach each other, and that --etcd-servers of kube-apiserver points to them.',
+})
+
+const failing = (host: string): Problem => ({
+  cause: `the server at ${host} responds, but fails every list request`,
+  remedy: 'Check that the API servers are running and can reach etcd, and that any load balancer or proxy forwards all paths to them.',
+})

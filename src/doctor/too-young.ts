@@ -1,0 +1,81 @@
+/** Finds objects that are not healthy yet. Checks give them time to start, but the report must not pass them off as healthy. */
+import { isPodReady } from '../controllers/common/pods.js'
+import type { KubeObject, TypedResource } from '../api/object.js'
+import { StatusError } from '../api/status.js'
+import type { Deployment, StatefulSet } from '../api/types/apps-v1.js'
+import type { Node, PersistentVolumeClaim, Pod, Service } from '../api/types/core-v1.js'
+import { resources } from '../client/resources.js'
+import { changedAt, msSince, startMs } from './age.js'
+import type { ClusterView } from './cluster-view.js'
+import { type Subject, subjectOf } from './subject.js'
+import { isStatic, isToRun } from './workloads.js'
+
+/** An object that is not healthy, but may only need more time. */
+export interface YoungObject extends Subject {
+  /** A short description of its state, such as "not ready (ContainerCreating)". */
+  readonly state: string
+}
+
+/** The longest time that a check waits before it reports a pod or a load balancer. */
+const longestWaitMs = 10 * 60_000
+
+/** Returns the recently created or changed objects that are not healthy, including any that a check already reports. */
+export async function youngObjects(cluster: ClusterView): Promise<readonly YoungObject[]> {
+  async function find<T extends KubeObject>(
+    kind: string,
+    of: TypedResource<T>,
+    stateOf: (object: T, nowMs: number) => string | undefined,
+  ): Promise<readonly YoungObject[]> {
+    try {
+      return (await cluster.list(of)).flatMap((object) => {
+        const state = stateOf(object, cluster.nowMs)
+        return state === undefined ? [] : [{ ...subjectOf(kind, object), state }]
+      })
+    } catch (error) {
+      // The checks that need the same list report its failure.
+      if (error instanceof StatusError) return []
+      throw error
+    }
+  }
+  const found = await Promise.all([
+    find('Node', resources.nodes, nodeState),
+    find('Deployment', resources.deployments, workloadState),
+    find('StatefulSet', resources.statefulSets, workloadState),
+    find('Pod', resources.pods, podState),
+    find('PersistentVolumeClaim', resources.persistentVolumeClaims, claimState),
+    find('Service', resources.services, serviceState),
+  ])
+  return found.flat()
+}
+
+function nodeState({ metadata, status }: Node, nowMs: number): string | undefined {
+  const ready = status?.conditions?.find(({ type }) => type === 'Ready')
+  return ready?.status !== 'True' && msSince(nowMs, metadata.creationTimestamp) < startMs ? 'not ready' : undefined
+}
+
+/** Reports only missing pods. A pod that exists has its own entry. */
+function workloadState(workload: Deployment | StatefulSet, nowMs: number): string | undefined {
+  const wanted = workload.spec?.replicas ?? 1
+  const created = workload.status?.replicas ?? 0
+  return created < wanted && msSince(nowMs, changedAt(workload)) < startMs ? `${created} of ${wanted} pods created` : undefined
+}
+
+/** Skips mirror pods, whose status lags behind a control plane that already serves. */
+function podState(pod: Pod, nowMs: number): string | undefined {
+  if (!isToRun(pod) || isStatic(pod) || isPodReady(pod)) return undefined
+  const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {}
+  const since = conditions.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp
+  if (msSince(nowMs, since) >= longestWaitMs) return undefined
+  if (!pod.spec?.nodeName) return 'not scheduled'
+  const reason = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state?.waiting?.reason
+  return reason ? `not ready (${reason})` : 'not ready'
+}
+
+function claimState({ metadata, status }: PersistentVolumeClaim, nowMs: number): string | undefined {
+  return status?.phase === 'Pending' && msSince(nowMs, metadata.creationTimestamp) < startMs ? 'not bound' : undefined
+}
+
+function serviceState({ metadata, spec, status }: Service, nowMs: number): string | undefined {
+  const isWaiting = spec?.type === 'LoadBalancer' && !status?.loadBalancer?.ingress?.length
+  return isWaiting && msSince(nowMs, metadata.creationTimestamp) < longestWaitMs ? 'no external address' : undefined
+}
