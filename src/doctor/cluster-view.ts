@@ -20,6 +20,8 @@ export interface ClusterView {
   list<T extends KubeObject>(of: TypedResource<T>): Promise<readonly T[]>
   /** "namespace/name" of the same, read without their contents. */
   names(of: TypedResource<KubeObject>): Promise<ReadonlySet<string>>
+  /** The objects of a kind that are being deleted, with only their names, finalizers and deletion times. */
+  terminating(of: TypedResource<KubeObject>): Promise<readonly KubeObject[]>
   /** Newest first. */
   eventsOf(subject: Subject): Promise<readonly Event[]>
   /** The last lines that a container has written; empty when they cannot be had. `previous`: of the run before this one. */
@@ -48,6 +50,10 @@ export function viewCluster(client: Client, { nowMs, namespace }: ClusterViewOpt
     nowMs,
     list: (of) => once(of, false),
     names: async (of) => new Set((await once(of, true)).map(keyOf)),
+    terminating: async (of) =>
+      (await once(of, true)).flatMap(({ metadata: { namespace = '', name = '', finalizers = [], deletionTimestamp } }) =>
+        deletionTimestamp ? [{ metadata: { namespace, name, finalizers, deletionTimestamp } }] : [],
+      ),
     eventsOf: async (subject) => {
       events ??= once(resources.events, false).then(bySubject)
       return (await events).get(subjectKey(subject)) ?? []

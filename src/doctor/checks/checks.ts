@@ -18,15 +18,19 @@ import { redundancy } from './control-plane/redundancy.js'
 import { signingRequests } from './control-plane/signing-requests.js'
 import { staticPodCrashes } from './control-plane/static-pods.js'
 import { terminatingNamespaces } from './control-plane/terminating-namespaces.js'
+import { terminatingObjects } from './control-plane/terminating-objects.js'
 import { webhooks } from './control-plane/webhooks.js'
 import { dns } from './network/dns.js'
+import { gatewayRoutes } from './network/gateway-routes.js'
 import { ingressBackend } from './network/ingress-backend.js'
 import { ingressClass } from './network/ingress-class.js'
 import { ingressTls } from './network/ingress-tls.js'
 import { loadBalancer } from './network/load-balancer.js'
 import { networkPolicy } from './network/network-policy.js'
 import { networkPolicyDns } from './network/network-policy-dns.js'
+import { networkPolicyPeers } from './network/network-policy-peers.js'
 import { nodeNetwork } from './network/node-network.js'
+import { serviceForeignPods } from './network/service-foreign-pods.js'
 import { serviceNoEndpoints } from './network/service-no-endpoints.js'
 import { servicePorts } from './network/service-ports.js'
 import { serviceSelector } from './network/service-selector.js'
@@ -63,13 +67,16 @@ export const checks: readonly Check[] = [
   mountFailed,
   serviceSelector,
   servicePorts,
+  serviceForeignPods,
   serviceNoEndpoints,
   dns,
   networkPolicy,
   networkPolicyDns,
+  networkPolicyPeers,
   ingressBackend,
   ingressTls,
   ingressClass,
+  gatewayRoutes,
   loadBalancer,
   nodeNetwork,
   nodeNotReady,
@@ -84,6 +91,7 @@ export const checks: readonly Check[] = [
   unavailableApis,
   definitions,
   terminatingNamespaces,
+  terminatingObjects,
   controllers,
   signingRequests,
 ]

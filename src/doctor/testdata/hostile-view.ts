@@ -36,6 +36,7 @@ function hostileView(view: ClusterView, prefix: string, suffix: string): Cluster
     nowMs: view.nowMs,
     list: async (of) => marked(await view.list(of), mark),
     names: async (of) => new Set([...(await view.names(of))].map(markKey)),
+    terminating: async (of) => marked(await view.terminating(plainCopy(of)), mark),
     eventsOf: async (subject) => marked(await view.eventsOf(plainCopy(subject)), mark),
     lastLines: async (pod, container, options) => (await view.lastLines(plainCopy(pod), plain(container), options)).map((line) => line + suffix),
     text: (path) => view.text(plain(path.replaceAll(encodeURIComponent(suffix), '').replaceAll(encodeURIComponent(prefix), ''))),

@@ -1,11 +1,10 @@
 /** The Service that the API server itself calls: behind webhooks and aggregated APIs. */
 import { selectorOfLabels } from '../../../api/selectors/label.js'
-import { StatusError } from '../../../api/status.js'
 import type { Service } from '../../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../../api/types/discovery-v1.js'
-import type { Status } from '../../../api/types/meta-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { readObject } from '../../read-object.js'
 import { type Subject, subjectOf } from '../../subject.js'
 
 export interface BackendName {
@@ -27,7 +26,7 @@ export async function backendOf(cluster: ClusterView, { namespace, name, port }:
   const subject = { kind: 'Service', namespace, name }
   // The API server does not validate the Service reference of a webhook as a name.
   const scope = `namespaces/${encodeURIComponent(namespace)}`
-  const service = await read<Service>(cluster, `/api/v1/${scope}/services/${encodeURIComponent(name)}`)
+  const service = await readObject<Service>(cluster, `/api/v1/${scope}/services/${encodeURIComponent(name)}`)
   if (!service) return { fault: `${called} does not exist`, because: [subject] }
   const { type, ports = [], selector = {} } = service.spec ?? {}
   if (type === 'ExternalName') return { fault: undefined, because: [subject] }
@@ -35,16 +34,9 @@ export async function backendOf(cluster: ClusterView, { namespace, name, port }:
   if (!ports.some((each) => each.port === port)) return { fault: `${called} has no port ${port}`, because }
   const query = `labelSelector=${encodeURIComponent(`kubernetes.io/service-name=${name}`)}`
   const path = `/apis/discovery.k8s.io/v1/${scope}/endpointslices?${query}`
-  const slices = await read<{ readonly items?: readonly EndpointSlice[] }>(cluster, path)
+  const slices = await readObject<{ readonly items?: readonly EndpointSlice[] }>(cluster, path)
   const isServed = slices?.items?.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false))
   return { fault: isServed ? undefined : `${called} has no ready pods`, because }
-}
-
-async function read<T>(cluster: ClusterView, path: string): Promise<T | undefined> {
-  const { status, body } = await cluster.text(path)
-  if (status === 404) return undefined
-  if (status !== 200) throw new StatusError(JSON.parse(body) as Status)
-  return JSON.parse(body) as T
 }
 
 async function behind(cluster: ClusterView, namespace: string, labels: Readonly<Record<string, string>>): Promise<readonly Subject[]> {
@@ -55,7 +47,7 @@ async function behind(cluster: ClusterView, namespace: string, labels: Readonly<
   return [
     ...pods.filter((pod) => isHere(pod) && selector.matches(pod.metadata.labels ?? {})).map((pod) => subjectOf('Pod', pod)),
     ...deployments
-      .filter((each) => isHere(each) && selector.matches(each.spec?.template.metadata?.labels ?? {}))
+      .filter((each) => isHere(each) && each.spec?.replicas !== 0 && selector.matches(each.spec?.template.metadata?.labels ?? {}))
       .map((each) => subjectOf('Deployment', each)),
   ]
 }

@@ -41,6 +41,22 @@ export function guardsItself(webhook: Webhook, home: Namespace | undefined): boo
   return judgesPods && home !== undefined && matchConditions.length === 0 && isEmpty(objectSelector) && selects(namespaceSelector, home)
 }
 
+/** Returns a strategic merge patch that exempts a namespace from the webhooks. */
+export function exemptionPatch(webhooks: readonly Webhook[], namespace: string | undefined): string {
+  const exemption = { key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: [namespace] }
+  return JSON.stringify({
+    webhooks: webhooks.map(({ name, namespaceSelector }) => ({
+      name,
+      namespaceSelector: { matchExpressions: [...(namespaceSelector?.matchExpressions ?? []), exemption] },
+    })),
+  })
+}
+
+/** Returns the rule entries that match every subresource, which is easily written by mistake for "every resource". */
+export const subresourceWildcards = (webhooks: readonly Webhook[]): readonly string[] => [
+  ...new Set(webhooks.flatMap(({ rules = [] }) => rules.flatMap(({ resources = [] }) => resources.filter((each) => each.endsWith('/*'))))),
+]
+
 const isEmpty = (selector: LabelSelector | undefined) => labelSelectorOf(selector ?? {}).empty
 const selects = (selector: LabelSelector | undefined, { metadata }: Namespace) =>
   labelSelectorOf(selector ?? {}).matches(metadata.labels ?? {})

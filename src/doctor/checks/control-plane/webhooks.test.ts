@@ -2,7 +2,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { ValidatingWebhook } from '../../../api/types/admissionregistration-v1.js'
 import type { Service } from '../../../api/types/core-v1.js'
 import { createAuthority } from '../../../pki/certificates.js'
-import { type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
+import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
+import { checks } from '../checks.js'
 import { webhooks } from './webhooks.js'
 
 const settledMs = 180_000
@@ -79,4 +80,36 @@ test('a caBundle that is empty or has expired is named', async () => {
   expect(empty.findings[0]?.cause).toContain('its caBundle is empty')
   const expired = await found(webhookOf('server', { clientConfig: { service, caBundle: await authority(patient.clock.now() - yearMs) } }))
   expect(expired.findings[0]?.cause).toMatch(/its caBundle expired on \d{4}-\d\d-\d\d$/)
+})
+
+test('a wildcard for subresources is pointed out', async () => {
+  const rules = [{ apiGroups: ['batch'], apiVersions: ['v1'], operations: ['UPDATE' as const], resources: ['cronjobs/*'] }]
+  const { findings } = await found(webhookOf('gone', { rules }))
+  expect(findings[0]?.evidence[1]).toContain('cronjobs/* also matches subresources')
+})
+
+test('a stale caBundle is read from a failed call, and counts only while something fails because of it', async () => {
+  const configurations = patient.client.resource(resources.validatingWebhookConfigurations)
+  await configurations.create({ metadata: { name: 'stale' }, webhooks: [webhookOf('server', { name: 'stale.example.com' })] })
+  await patient.client.resource(resources.events).create({
+    metadata: { name: 'failed', namespace: 'default' },
+    involvedObject: { kind: 'ReplicaSet', namespace: 'default', name: 'web' },
+    message: 'failed calling webhook "stale.example.com": failed to call webhook: x509: certificate signed by unknown authority',
+  })
+  expect(await patient.findings(webhooks)).toMatchObject([{ cause: expect.stringContaining('its caBundle does not contain the CA') }])
+  expect((await patient.diagnosis([webhooks])).causes).toEqual([])
+  await configurations.delete('', 'stale')
+})
+
+test('a webhook that blocks its own Deployment is the only root cause', async () => {
+  await patient.client.resource(resources.services).create(serviceOf('gate'))
+  const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE' as const], resources: ['pods'] }]
+  const configuration = { metadata: { name: 'doorman' }, webhooks: [webhookOf('gate', { rules })] }
+  await patient.client.resource(resources.validatingWebhookConfigurations).create(configuration)
+  await patient.clock.advance(2_000)
+  for (const name of ['gate', 'hello']) await patient.client.resource(resources.deployments).create(deploymentOf(name, 1))
+  await patient.clock.advance(70_000)
+  expect((await patient.diagnosis(checks, 'default')).causes.filter(({ isRisk }) => !isRisk)).toMatchObject([
+    { cause: expect.stringMatching(/doorman .* blocks the creation of its own pods$/), remedy: expect.stringContaining('"NotIn"') },
+  ])
 })

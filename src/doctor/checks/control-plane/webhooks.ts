@@ -1,27 +1,37 @@
-import type { KubeObject } from '../../../api/object.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
+import { ageMs, changedAt } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
+import { clipped } from '../../text.js'
 import { grouped } from '../../workloads.js'
 import { authorityFault } from './authority.js'
 import { type Backend, backendOf } from './backend.js'
-import { guardsItself, matchedText, namespacesText, type Webhook } from './webhook-rules.js'
+import { certificateProblem, type FailedCall, failedCalls } from './webhook-calls.js'
+import { exemptionPatch, guardsItself, matchedText, namespacesText, subresourceWildcards, type Webhook } from './webhook-rules.js'
 
 const defaultPort = 443
 /** An add-on that was just installed is still starting its server. */
 const youngMs = 120_000
 const evidenceMost = 4
+const caBundleRemedy =
+  "Set clientConfig.caBundle to the current CA of the webhook's serving certificate, or repair the controller that injects it."
 
 interface Configured {
   readonly configuration: Subject
   readonly webhook: Webhook
+  /** The latest failed call since the configuration was changed. */
+  readonly call: FailedCall | undefined
+  readonly isYoung: boolean
 }
 
 interface Ill extends Configured {
   readonly fault: string
   readonly because: readonly Subject[]
+  readonly remedy?: string
+  /** Set if only an event shows the problem. An event outlives a repair. */
+  readonly isFromEvent?: true
 }
 
 /** One that nobody answers refuses everything that it is asked about, often every new pod of the cluster; nothing else shows why. */
@@ -41,23 +51,35 @@ async function configured(cluster: ClusterView): Promise<readonly Configured[]> 
     cluster.list(resources.validatingWebhookConfigurations),
     cluster.list(resources.mutatingWebhookConfigurations),
   ])
-  const isSettled = ({ metadata }: KubeObject) => cluster.nowMs - Date.parse(metadata.creationTimestamp ?? '') > youngMs
-  return [
-    ...validating
-      .filter(isSettled)
-      .map((each) => ({ configuration: subjectOf('ValidatingWebhookConfiguration', each), webhooks: each.webhooks })),
-    ...mutating
-      .filter(isSettled)
-      .map((each) => ({ configuration: subjectOf('MutatingWebhookConfiguration', each), webhooks: each.webhooks })),
-  ].flatMap(({ configuration, webhooks: each = [] }) => each.map((webhook) => ({ configuration, webhook })))
+  const all = [
+    ...validating.map((object) => ({ kind: 'ValidatingWebhookConfiguration', object })),
+    ...mutating.map((object) => ({ kind: 'MutatingWebhookConfiguration', object })),
+  ]
+  if (all.length === 0) return []
+  const calls = await failedCalls(cluster)
+  return all
+    .flatMap(({ kind, object }) =>
+      (object.webhooks ?? []).map((webhook: Webhook) => {
+        const last = calls.get(webhook.name)
+        const call = last && last.at >= (changedAt(object) ?? '') ? last : undefined
+        return { configuration: subjectOf(kind, object), webhook, call, isYoung: ageMs(cluster.nowMs, object) <= youngMs }
+      }),
+    )
+    .filter(({ isYoung, call }) => !isYoung || call)
+}
+
+function rejectedCertificate(each: Configured): readonly Ill[] {
+  const problem = each.call && certificateProblem(each.call.error)
+  return problem ? [{ ...each, ...problem, because: [], isFromEvent: true }] : []
 }
 
 async function illOf(cluster: ClusterView, all: readonly Configured[]): Promise<readonly Ill[]> {
   const backends = new Map<string, Promise<Backend>>()
   const ill = all.map(async (each): Promise<readonly Ill[]> => {
     const { service, caBundle } = each.webhook.clientConfig
+    if (!each.webhook.rules?.length) return []
     // What is behind a URL is out of sight.
-    if (!service || !each.webhook.rules?.length) return []
+    if (!service) return rejectedCertificate(each)
     const { namespace, name, port = defaultPort } = service
     const key = `${namespace}/${name}:${port}`
     const asked = backends.get(key) ?? backendOf(cluster, { namespace, name, port })
@@ -65,22 +87,27 @@ async function illOf(cluster: ClusterView, all: readonly Configured[]): Promise<
     const backend = await asked
     if (backend.fault) return [{ ...each, fault: backend.fault, because: backend.because }]
     const fault = authorityFault(caBundle, cluster.nowMs)
-    return fault ? [{ ...each, fault, because: [] }] : []
+    return fault ? [{ ...each, fault, because: [], remedy: caBundleRemedy }] : rejectedCertificate(each)
   })
   return (await Promise.all(ill)).flat()
 }
 
 async function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]]): Promise<Finding> {
-  const [{ configuration, webhook, fault, because }] = group
+  const [{ configuration, webhook, fault, because, remedy, call, isYoung, isFromEvent }] = group
   const namespaces = await cluster.list(resources.namespaces)
   const home = namespaces.find(({ metadata }) => metadata.name === webhook.clientConfig.service?.namespace)
   const isIgnored = webhook.failurePolicy === 'Ignore'
   const isLocked = !isIgnored && group.some((each) => guardsItself(each.webhook, home))
-  const matched = matchedText(group.map((each) => each.webhook))
+  // The webhook's Deployment then fails because of the webhook, not the other way around.
+  const isDeadlock = isLocked && because.some(({ kind }) => kind === 'Deployment') && !because.some(({ kind }) => kind === 'Pod')
+  const all = group.map((each) => each.webhook)
+  const matched = matchedText(all)
+  const wildcards = subresourceWildcards(all)
+  const target = [configuration.kind.toLowerCase(), configuration.name]
   return {
-    cause: `${subjectText(configuration)} ${isIgnored ? 'is skipped for' : 'rejects'} ${matched}: ${fault}`,
+    cause: `${subjectText(configuration)} ${isIgnored ? 'is skipped for' : 'rejects'} ${matched}: ${fault}${isDeadlock ? ', and the webhook blocks the creation of its own pods' : ''}`,
     about: [configuration],
-    because,
+    because: because.filter(({ kind }) => !isDeadlock || kind !== 'Deployment'),
     evidence: [
       ...group
         .slice(0, evidenceMost)
@@ -89,8 +116,13 @@ async function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]]):
             `webhook ${each.name} (failurePolicy ${each.failurePolicy ?? 'Fail'}): ${matchedText([each])} ${namespacesText(each)}`,
         ),
       ...(isLocked ? [`it also intercepts new pods in its own namespace ${home?.metadata.name}, so its own pods cannot be recreated`] : []),
+      ...(wildcards.length > 0 ? [`${wildcards.join(', ')} also matches subresources, such as status, binding, eviction and exec`] : []),
+      ...(call ? [clipped(`last failed call: ${call.error}`)] : []),
     ],
-    remedy: sh`Restore the webhook server. If you cannot wait, delete the configuration so that these requests are admitted unchecked: kubectl delete ${configuration.kind.toLowerCase()} ${configuration.name}`,
+    remedy: isDeadlock
+      ? sh`Exempt the webhook's own namespace, so that its pods can start: kubectl patch ${target} -p ${exemptionPatch(all, home?.metadata.name)}`
+      : `${remedy ?? 'Restore the webhook server.'} ${sh`If you cannot wait, delete the configuration so that these requests are admitted unchecked: kubectl delete ${target}`}`,
+    ...(isFromEvent || isYoung ? { isLatent: true as const } : {}),
     ...(isIgnored ? { isRisk: true as const } : {}),
   }
 }

@@ -41,3 +41,17 @@ test('ports need not be declared', async () => {
   expect(await found('argument', { port: 8443 }, [{ containerPort: 9443 }], { args: ['--metrics-bind-address=:8443'] })).toBeUndefined()
   expect(await found('metrics', { port: 80 }, [{ name: 'metrics', containerPort: 9090 }])).toBeUndefined()
 })
+
+test('a TCP port for a UDP server is wrong, unless the server may speak both', async () => {
+  const udp = { containerPort: 8125, protocol: 'UDP' } as const
+  expect((await found('udp', { port: 8125 }, [udp]))?.cause).toBe(
+    'port 8125 of Service default/udp forwards TCP, but its pods declare port 8125 as UDP',
+  )
+  expect(await found('both', { port: 8125 }, [udp, { containerPort: 8125 }])).toBeUndefined()
+  expect(await found('defaulted', { port: 8125, protocol: 'UDP' }, [{ containerPort: 8125 }])).toBeUndefined()
+})
+
+test('a metrics port is compared with the container port of the same name', async () => {
+  const finding = await found('scraped', { name: 'metrics', port: 9091 }, [{ name: 'metrics', containerPort: 9090 }])
+  expect(finding?.cause).toContain('targets port 9091, but its pods declare 9090')
+})

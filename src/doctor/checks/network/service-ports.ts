@@ -1,10 +1,11 @@
 import { keyOf } from '../../../api/object.js'
-import type { Container, ContainerPort, Pod, ServicePort } from '../../../api/types/core-v1.js'
+import type { ContainerPort, Pod, ServicePort } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { isHeadless, targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
+import { containersOf, declared, mentions, numberOf, portsText } from './container-ports.js'
 import { type ServiceSeen, servicesWithPods } from './services.js'
 
 /**
@@ -19,42 +20,56 @@ export const servicePorts: Check = {
     // Clients of a headless Service choose the port themselves.
     const seen = (await servicesWithPods(cluster)).filter(({ service }) => !isHeadless(service))
     const served = new Set(seen.flatMap(portsServed))
+    const carried = new Set(seen.flatMap(protocolsServed))
     return seen.flatMap((each) =>
       (each.service.spec?.ports ?? []).flatMap((port) => {
         if (typeof port.targetPort === 'string') return each.pods.some((pod) => targetPort(pod, port)) ? [] : [unknownName(each, port)]
-        const spare = each.pods.some((pod) => mayListen(pod, numberOf(port))) ? [] : declared(each.pods[0]).filter(isSpare(each, served))
+        const protocol = otherProtocol(each, port, carried)
+        if (protocol) return [wrongProtocol(each, port, protocol)]
+        const spare = each.pods.some((pod) => mayListen(pod, numberOf(port)))
+          ? []
+          : declared(each.pods[0]).filter(isSpare(each, port, served))
         return spare.length > 0 ? [doubtfulNumber(each, port, spare)] : []
       }),
     )
   },
 }
 
-const numberOf = ({ port, targetPort: target }: ServicePort) => (typeof target === 'number' && target !== 0 ? target : port)
-
 const portsServed = ({ service, pods }: ServiceSeen) =>
   (service.spec?.ports ?? []).flatMap((port) => pods.map((pod) => `${keyOf(pod)} ${targetPort(pod, port)}`))
 
-/** With sidecars, which are init containers that stay. */
-const containersOf = ({ spec }: Pod): readonly Container[] => [
-  ...(spec?.containers ?? []),
-  ...(spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always'),
-]
+const protocolsServed = ({ service, pods }: ServiceSeen): readonly string[] =>
+  (service.spec?.ports ?? []).flatMap((port) => pods.map((pod) => `${keyOf(pod)} ${targetPort(pod, port)}/${port.protocol ?? 'TCP'}`))
 
-const declared = (pod: Pod) => containersOf(pod).flatMap(({ ports = [] }) => ports)
+/** Returns the only protocol with which the pods declare the target. A server that is also exposed with that protocol may speak both. */
+function otherProtocol({ pods }: ServiceSeen, port: ServicePort, carried: ReadonlySet<string>): string | undefined {
+  const target = numberOf(port)
+  const protocols = pods.flatMap(declared).flatMap(({ containerPort, protocol = 'TCP' }) => (containerPort === target ? [protocol] : []))
+  // A container port without a protocol defaults to TCP, so TCP is no evidence against a Service that asks for UDP.
+  if (protocols.includes('TCP') || protocols.includes(port.protocol ?? 'TCP')) return undefined
+  return protocols.find((protocol) => !carried.has(`${keyOf(pods[0])} ${target}/${protocol}`))
+}
 
-/** Ports for metrics and health often have no Service. */
+/** Ports for metrics and health often have no Service, unless the Service has a port of the same name. */
 const isSpare =
-  ({ pods }: ServiceSeen, served: ReadonlySet<string>) =>
+  ({ pods }: ServiceSeen, port: ServicePort, served: ReadonlySet<string>) =>
   ({ name = '', containerPort }: ContainerPort) =>
-    !served.has(`${keyOf(pods[0])} ${containerPort}`) && !/metric|prom|health|probe|live|ready|admin|debug|status/.test(name)
+    !served.has(`${keyOf(pods[0])} ${containerPort}`) &&
+    (name === port.name || !/metric|prom|health|probe|live|ready|admin|debug|status/.test(name))
 
-/** A container without declared ports may listen on any; others say so in their arguments, variables or probes. */
-function mayListen(pod: Pod, port: number): boolean {
-  const mention = new RegExp(`(?<!\\d)${port}(?!\\d)`)
-  return containersOf(pod).some(({ ports = [], command, args, env, readinessProbe, livenessProbe, startupProbe }) => {
-    const said = JSON.stringify([ports, command, args, env, readinessProbe, livenessProbe, startupProbe])
-    return ports.length === 0 || mention.test(said)
-  })
+/** A container without declared ports may listen on any. */
+const mayListen = (pod: Pod, port: number): boolean =>
+  containersOf(pod).some((container) => !container.ports?.length || mentions(container, port))
+
+function wrongProtocol({ service, pods }: ServiceSeen, port: ServicePort, protocol: string): Finding {
+  const { namespace, name } = service.metadata
+  const patch = [{ op: 'replace', path: `/spec/ports/${service.spec?.ports?.indexOf(port)}/protocol`, value: protocol }]
+  return {
+    cause: `port ${port.port} of Service ${namespace}/${name} forwards ${port.protocol ?? 'TCP'}, but its pods declare port ${numberOf(port)} as ${protocol}`,
+    about: [subjectOf('Service', service)],
+    evidence: [`${podsText(pods)}: ${portsText(declared(pods[0]))}`],
+    remedy: sh`Correct the protocol: kubectl patch service ${name} -n ${namespace} --type=json -p ${JSON.stringify(patch)}`,
+  }
 }
 
 function unknownName({ service, pods }: ServiceSeen, port: ServicePort): Finding {
@@ -78,8 +93,3 @@ function doubtfulNumber({ service, pods }: ServiceSeen, port: ServicePort, spare
     confidence: 'likely',
   }
 }
-
-const portsText = (ports: readonly ContainerPort[]) =>
-  ports.length === 0
-    ? 'no declared ports'
-    : `declared ports: ${ports.map(({ name, containerPort, protocol = 'TCP' }) => `${name ? `${name} ` : ''}${containerPort}/${protocol}`).join(', ')}`

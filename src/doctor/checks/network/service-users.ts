@@ -3,15 +3,17 @@ import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf } from '../../subject.js'
 import { visible } from '../../visible.js'
+import { routesOf, serviceBackendsOf } from './gateway-api.js'
 import { backendsOf } from './ingresses.js'
 
 /** By "namespace/name" of the Service. */
 export async function serviceUsers(cluster: ClusterView): Promise<ReadonlyMap<string, readonly Subject[]>> {
-  const [ingresses, validators, mutators, apis] = await Promise.all([
+  const [ingresses, validators, mutators, apis, routes] = await Promise.all([
     cluster.list(resources.ingresses),
     visible(cluster, resources.validatingWebhookConfigurations),
     visible(cluster, resources.mutatingWebhookConfigurations),
     visible(cluster, resources.apiServices),
+    routesOf((of) => visible(cluster, of)),
   ])
   const users = new Map<string, readonly Subject[]>()
   const add = (user: Subject, { namespace = '', name = '' }: { readonly namespace?: string; readonly name?: string }) => {
@@ -22,6 +24,7 @@ export async function serviceUsers(cluster: ClusterView): Promise<ReadonlyMap<st
     const { namespace = '' } = ingress.metadata
     for (const { name } of backendsOf(ingress)) add(subjectOf('Ingress', ingress), { namespace, name })
   }
+  for (const route of routes) for (const backend of serviceBackendsOf(route)) add(route.subject, backend)
   for (const [kind, configurations] of [
     ['ValidatingWebhookConfiguration', validators],
     ['MutatingWebhookConfiguration', mutators],

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec, PersistentVolumeSpec } from '../../../api/types/core-v1.js'
 import type { StorageClass } from '../../../api/types/storage-v1.js'
-import { type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
+import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
+import { checks } from '../checks.js'
 import { claimPending } from './claim-pending.js'
 
 let patient: Patient
@@ -102,4 +103,37 @@ test('a lost claim and a failed volume are named', async () => {
   const causes = (await patient.findings(claimPending)).map(({ cause }) => cause)
   expect(causes).toContain('PersistentVolumeClaim default/lost has lost its volume away')
   expect(causes).toContain('PersistentVolume broken has failed: its storage could not be reclaimed')
+})
+
+test('a volume that differs only in its class is named, with the values that fit it', async () => {
+  await volumeOf('classless', '20Gi')
+  await claims().create(claimOf('defaulted', '20Gi', { volumeName: 'classless' }))
+  await claims().create(claimOf('classed', '20Gi', { storageClassName: 'local' }))
+  await patient.clock.advance(60_000)
+  const findings = await patient.findings(claimPending)
+  for (const name of ['defaulted', 'classed'])
+    expect(findings.find(({ about }) => about[0]?.name === name)).toMatchObject({
+      cause: expect.stringContaining('PersistentVolume classless has StorageClass ""'),
+      remedy: expect.stringContaining('Recreate the PVC with storageClassName ""'),
+    })
+})
+
+test('a Released volume is named for the PVC that replaces its former one', async () => {
+  const storageClassName = 'archive'
+  await volumeOf('kept', '5Gi', { storageClassName, persistentVolumeReclaimPolicy: 'Retain' })
+  expect(await whyNot('files', { storageClassName })).toBeUndefined()
+  await patient.clock.advance(30_000)
+  const released = 'PersistentVolume kept is Released: its claimRef still has the UID of the deleted PVC default/files'
+  expect(await whyNot('files', { storageClassName, volumeName: 'kept' })).toBe(released)
+  await patient.clock.advance(30_000)
+  expect(await whyNot('files', { storageClassName })).toContain(released)
+})
+
+test('a PVC that cannot bind to its volume is the root cause for its Deployment', async () => {
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'defaulted' } }]
+  await patient.client.resource(resources.deployments).create(deploymentOf('serve', 1, { spec: { volumes } }))
+  await patient.clock.advance(200_000)
+  const { causes } = await patient.diagnosis(checks, 'default')
+  const related = causes.filter(({ cause, leadsTo }) => [cause, ...leadsTo].some((text) => text.includes('default/serve')))
+  expect(related).toMatchObject([{ cause: expect.stringContaining('PersistentVolume classless') }])
 })

@@ -1,3 +1,4 @@
+import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../api/types/core-v1.js'
 import type { StorageClass } from '../../../api/types/storage-v1.js'
 import { sh } from '../../../base/shell-word.js'
@@ -49,6 +50,8 @@ export async function claimProblem(cluster: ClusterView, claim: PersistentVolume
   if (!storageClass || storageClass.provisioner === byHand) {
     const why = noVolumeText(claim, volumes)
     if (!why) return undefined
+    const near = nearVolumeProblem(claim, volumes)
+    if (near) return { ...near, why: `${why}; ${near.why}` }
     if (name !== undefined)
       return { claim, why, remedy: 'Create a PersistentVolume that matches the PVC, or specify a StorageClass with dynamic provisioning.' }
     // From v1.28 on the default class is filled in as soon as there is one.
@@ -69,6 +72,7 @@ function chosenVolumeProblem(claim: PersistentVolumeClaim, volumes: readonly Per
   const volume = volumes.find(({ metadata }) => metadata.name === volumeName)
   if (!volume) return { claim, why: `PersistentVolume ${volumeName} does not exist`, remedy: 'Correct volumeName, or create the volume.' }
   const { claimRef } = volume.spec ?? {}
+  if (isRetained(volume)) return releasedProblem(claim, volume)
   if (!isFor(claimRef, claim)) {
     const why = `PersistentVolume ${volumeName} is reserved for PVC ${claimRef?.namespace}/${claimRef?.name}`
     return {
@@ -77,8 +81,50 @@ function chosenVolumeProblem(claim: PersistentVolumeClaim, volumes: readonly Per
       remedy: sh`Choose another volume. If that PVC was deleted, remove claimRef from this volume: kubectl edit pv ${volumeName}`,
     }
   }
-  const why = misfitText(claim, volume)
-  return why ? { claim, why: `PersistentVolume ${volumeName} ${why}`, remedy: 'Change the PVC to match the volume.' } : undefined
+  return misfitProblem(claim, volume)
+}
+
+const isRetained = ({ spec, status }: PersistentVolume): boolean =>
+  status?.phase === 'Released' && spec?.persistentVolumeReclaimPolicy === 'Retain'
+
+/** Finds a volume that would fit if it were not Released, or if it had the PVC's class. */
+function nearVolumeProblem(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]): Problem | undefined {
+  const storageClassName = claim.spec?.storageClassName ?? ''
+  const selector = labelSelectorOf(claim.spec?.selector ?? {})
+  const selected = volumes.filter(({ metadata }) => selector.matches(metadata.labels))
+  const released = selected.filter((volume) => isRetained(volume) && !misfitText(claim, volume))
+  const own = released.find(
+    ({ spec }) => spec?.claimRef?.name === claim.metadata.name && spec?.claimRef?.namespace === claim.metadata.namespace,
+  )
+  // Another PVC's data is not offered.
+  if (own) return releasedProblem(claim, own)
+  const ofOtherClass = selected.find(
+    (volume) =>
+      volume.status?.phase === 'Available' &&
+      isFor(volume.spec?.claimRef, claim) &&
+      !misfitText(claim, { ...volume, spec: { ...volume.spec, storageClassName } }),
+  )
+  return ofOtherClass && misfitProblem(claim, ofOtherClass)
+}
+
+function releasedProblem(claim: PersistentVolumeClaim, { metadata, spec }: PersistentVolume): Problem {
+  const { namespace, name } = claim.metadata
+  const patch = JSON.stringify({ spec: { claimRef: { namespace, name, uid: null, resourceVersion: null } } })
+  return {
+    claim,
+    why: `PersistentVolume ${metadata.name} is Released: its claimRef still has the UID of the deleted PVC ${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`,
+    remedy: sh`To give the volume and the data on it to this PVC, run: kubectl patch pv ${metadata.name} --type=merge -p ${patch}`,
+  }
+}
+
+function misfitProblem(claim: PersistentVolumeClaim, volume: PersistentVolume): Problem | undefined {
+  const misfit = misfitText(claim, volume)
+  if (!misfit) return undefined
+  const { name } = volume.metadata
+  const { storageClassName = '', accessModes = [], volumeMode = 'Filesystem', capacity } = volume.spec ?? {}
+  const fields = `storageClassName "${storageClassName}", accessModes ${accessModes.join(' or ')}, volumeMode ${volumeMode} and at most ${capacity?.storage}`
+  const note = storageClassName === '' && claim.spec?.storageClassName ? ' A PVC that omits storageClassName gets the default class.' : ''
+  return { claim, why: `PersistentVolume ${name} ${misfit}`, remedy: `Recreate the PVC with ${fields}.${note}` }
 }
 
 async function provisionerProblem(

@@ -1,0 +1,139 @@
+import type { GroupVersionResource } from '../../../api/object.js'
+import { podReferences } from '../../../api/pods/references.js'
+import { builtinResources } from '../../../api/registry.js'
+import { StatusError } from '../../../api/status.js'
+import { humanDuration } from '../../../api/tables/human-duration.js'
+import { sh } from '../../../base/shell-word.js'
+import { resources } from '../../../client/resources.js'
+import { msSince } from '../../age.js'
+import type { Check, Finding } from '../../check.js'
+import type { ClusterView } from '../../cluster-view.js'
+import { type Subject, subjectOf, subjectText } from '../../subject.js'
+import { visible } from '../../visible.js'
+import { grouped } from '../../workloads.js'
+
+/** Controllers that delete cloud resources need a few minutes. */
+const usualMs = 180_000
+/** These kinds have a check of their own, or are numerous and have no finalizers in practice. */
+const skipped: ReadonlySet<string> = new Set([
+  'Pod',
+  'Namespace',
+  'CustomResourceDefinition',
+  'Event',
+  'Lease',
+  'Endpoints',
+  'ComponentStatus',
+])
+
+interface Kind extends GroupVersionResource {
+  readonly kind: string
+}
+
+interface Held {
+  readonly of: Kind
+  readonly subject: Subject
+  readonly finalizers: readonly string[]
+  readonly waitedMs: number
+}
+
+/** Finds objects of any kind that were deleted and that a finalizer still holds. */
+export const terminatingObjects: Check = {
+  id: 'terminating-objects',
+  area: 'control-plane',
+  title: 'deleted objects that a finalizer still holds',
+  async run(cluster) {
+    const held = (await Promise.all((await kindsOf(cluster)).map((kind) => heldOf(cluster, kind)))).flat()
+    const groups = grouped(held, ({ subject, finalizers }) =>
+      // Each protected volume has its own user.
+      finalizers.some(isProtection) ? subjectText(subject) : `${subject.namespace} ${finalizers.join()}`,
+    )
+    return Promise.all(groups.map((group) => findingOf(cluster, group)))
+  },
+}
+
+async function kindsOf(cluster: ClusterView): Promise<readonly Kind[]> {
+  const builtin = builtinResources().filter(
+    ({ kind, version, verbs }) => /^v\d+$/.test(version) && verbs.includes('list') && !skipped.has(kind),
+  )
+  // The storage version can be listed without a conversion webhook.
+  const custom = (await visible(cluster, resources.customResourceDefinitions)).flatMap(({ spec: { group, names, versions } }) =>
+    versions
+      .filter(({ served, storage }) => served && storage)
+      .map(({ name }) => ({ group, version: name, resource: names.plural, kind: names.kind })),
+  )
+  return grouped<Kind>([...builtin, ...custom], resourceName).map(([first]) => first)
+}
+
+const resourceName = ({ group, resource }: Kind): string => (group ? `${resource}.${group}` : resource)
+const isProtection = (finalizer: string): boolean => /^kubernetes\.io\/pvc?-protection$/.test(finalizer)
+
+async function heldOf(cluster: ClusterView, of: Kind): Promise<readonly Held[]> {
+  // One kind that cannot be listed must not hide the findings for the others.
+  const objects = await cluster.terminating(of).catch((error: unknown) => {
+    if (error instanceof StatusError) return []
+    throw error
+  })
+  return objects.flatMap((object) => {
+    // Foreground deletion waits for a dependent, which is reported itself.
+    const finalizers = (object.metadata.finalizers ?? []).filter((each) => each !== 'foregroundDeletion')
+    const waitedMs = msSince(cluster.nowMs, object.metadata.deletionTimestamp)
+    return finalizers.length > 0 && waitedMs > usualMs ? [{ of, subject: subjectOf(of.kind, object), finalizers, waitedMs }] : []
+  })
+}
+
+async function findingOf(cluster: ClusterView, group: readonly [Held, ...Held[]]): Promise<Finding> {
+  const [held] = group
+  const { of, subject, finalizers, waitedMs } = held
+  const { why, remedy, because } = (await userOf(cluster, held)) ?? abandoned(held)
+  return {
+    cause: `${subjectText(subject)}${group.length > 1 ? ` and ${group.length - 1} more` : ''} cannot be deleted: ${why}`,
+    about: group.map((each) => each.subject),
+    because: [
+      ...because,
+      { kind: 'Namespace', namespace: '', name: subject.namespace },
+      { kind: 'CustomResourceDefinition', namespace: '', name: resourceName(of) },
+    ],
+    evidence: [`terminating for ${humanDuration(waitedMs)}, with finalizers: ${finalizers.join(', ')}`],
+    remedy,
+  }
+}
+
+interface Obstacle {
+  readonly why: string
+  readonly remedy: string
+  readonly because: readonly Subject[]
+}
+
+function abandoned({ of, subject: { namespace, name }, finalizers }: Held): Obstacle {
+  const patch = namespace ? sh`kubectl patch ${resourceName(of)} ${name} -n ${namespace}` : sh`kubectl patch ${resourceName(of)} ${name}`
+  return {
+    why: `no controller has removed the ${finalizers.length > 1 ? 'finalizers' : 'finalizer'} ${finalizers.join(', ')}`,
+    remedy: `Check the controller that owns the finalizer. If it was uninstalled, skip its cleanup and remove the finalizer yourself: ${patch} --type=merge -p '{"metadata":{"finalizers":null}}'`,
+    because: [],
+  }
+}
+
+/** Finds the user of a protected volume or PVC. Removing the finalizer instead could destroy data that is in use. */
+async function userOf(cluster: ClusterView, { subject: { kind, namespace, name }, finalizers }: Held): Promise<Obstacle | undefined> {
+  if (!finalizers.some(isProtection)) return undefined
+  if (kind === 'PersistentVolume') {
+    const volume = (await cluster.list(resources.persistentVolumes)).find(({ metadata }) => metadata.name === name)
+    const claim = volume?.status?.phase === 'Bound' ? volume.spec?.claimRef : undefined
+    if (!claim) return undefined
+    return {
+      why: `it is still bound to PVC ${claim.namespace}/${claim.name}`,
+      remedy: sh`If the data is no longer needed, delete the PVC: kubectl delete pvc ${claim.name} -n ${claim.namespace}`,
+      because: [{ kind: 'PersistentVolumeClaim', namespace: claim.namespace ?? '', name: claim.name ?? '' }],
+    }
+  }
+  const pod = (await cluster.list(resources.pods)).find(
+    (each) =>
+      each.metadata.namespace === namespace && each.spec?.nodeName && [...podReferences(each).persistentVolumeClaims].includes(name),
+  )
+  if (!pod) return undefined
+  return {
+    why: `pod ${namespace}/${pod.metadata.name} still uses it`,
+    remedy: sh`If the data is no longer needed, delete the pod: kubectl delete pod ${pod.metadata.name} -n ${namespace}`,
+    because: pod.metadata.deletionTimestamp ? [subjectOf('Pod', pod)] : [],
+  }
+}

@@ -1,0 +1,47 @@
+/** Failed calls of admission webhooks, as controllers record them in events. The doctor cannot call a webhook itself. */
+import { resources } from '../../../client/resources.js'
+import { type ClusterView, seenAt } from '../../cluster-view.js'
+import { visible } from '../../visible.js'
+
+export interface FailedCall {
+  readonly error: string
+  readonly at: string
+}
+
+/** Returns the latest failed call of each webhook, by the webhook's name. */
+export async function failedCalls(cluster: ClusterView): Promise<ReadonlyMap<string, FailedCall>> {
+  const calls = new Map<string, FailedCall>()
+  for (const event of await visible(cluster, resources.events)) {
+    const [, name, error] = /failed calling webhook "([^"]+)": (.+)/s.exec(event.message ?? '') ?? []
+    const at = seenAt(event)
+    if (name && error && at >= (calls.get(name)?.at ?? '')) calls.set(name, { error, at })
+  }
+  return calls
+}
+
+export interface CertificateProblem {
+  readonly fault: string
+  readonly remedy: string
+}
+
+/** Explains the error of a failed call, if the API server rejected the webhook's serving certificate. */
+export function certificateProblem(error: string): CertificateProblem | undefined {
+  if (/certificate has expired|certificate is not yet valid/.test(error))
+    return {
+      fault: 'the certificate of its server has expired or is not valid yet',
+      remedy: "Renew the webhook's serving certificate, and restart its pods.",
+    }
+  if (/certificate is (not )?valid for|certificate relies on legacy Common Name|certificate's altnames/.test(error))
+    return {
+      fault: 'the certificate of its server is not valid for the name that the API server calls',
+      remedy:
+        'Reissue the serving certificate with that name as a subject alternative name. For a Service, the name is NAME.NAMESPACE.svc.',
+    }
+  if (/unknown authority|self.signed certificate|unable to verify the first certificate|certificate signature failure/.test(error))
+    return {
+      fault: 'its caBundle does not contain the CA that signed the certificate of its server',
+      remedy:
+        'Set clientConfig.caBundle to the CA of the serving certificate. If the certificate was just replaced, restart the pods of the webhook so that they load it.',
+    }
+  return undefined
+}

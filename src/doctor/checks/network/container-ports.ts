@@ -1,0 +1,24 @@
+/** What a pod's spec reveals about the ports on which it listens. */
+import type { Container, ContainerPort, Pod, ServicePort } from '../../../api/types/core-v1.js'
+
+/** Returns the target of a Service port that does not name its targetPort. */
+export const numberOf = ({ port, targetPort }: ServicePort): number =>
+  typeof targetPort === 'number' && targetPort !== 0 ? targetPort : port
+
+/** Returns the containers and sidecars of a pod. */
+export const containersOf = ({ spec }: Pod): readonly Container[] => [
+  ...(spec?.containers ?? []),
+  ...(spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always'),
+]
+
+export const declared = (pod: Pod): readonly ContainerPort[] => containersOf(pod).flatMap(({ ports = [] }) => ports)
+
+/** Returns whether the number occurs in the container's ports, arguments, variables or probes. */
+export function mentions({ ports, command, args, env, readinessProbe, livenessProbe, startupProbe }: Container, port: number): boolean {
+  return new RegExp(`(?<!\\d)${port}(?!\\d)`).test(JSON.stringify([ports, command, args, env, readinessProbe, livenessProbe, startupProbe]))
+}
+
+export const portsText = (ports: readonly ContainerPort[]): string =>
+  ports.length === 0
+    ? 'no declared ports'
+    : `declared ports: ${ports.map(({ name, containerPort, protocol = 'TCP' }) => `${name ? `${name} ` : ''}${containerPort}/${protocol}`).join(', ')}`

@@ -1,0 +1,99 @@
+/** The fields of the Gateway API that the checks read. Its kinds are custom resources, and their versions vary between installations. */
+import type { KubeObject, TypedResource } from '../../../api/object.js'
+import type { LabelSelector } from '../../../api/types/meta-v1.js'
+import { type Subject, subjectOf } from '../../subject.js'
+
+export const gatewayGroup = 'gateway.networking.k8s.io'
+
+export interface Reference {
+  readonly group?: string
+  readonly kind?: string
+  readonly namespace?: string
+  readonly name?: string
+  readonly sectionName?: string
+  readonly port?: number
+  readonly weight?: number
+}
+
+export interface Listener {
+  readonly name: string
+  readonly port: number
+  readonly protocol: string
+  readonly hostname?: string
+  readonly allowedRoutes?: {
+    readonly namespaces?: { readonly from?: string; readonly selector?: LabelSelector }
+    readonly kinds?: readonly Reference[]
+  }
+}
+
+export interface Gateway extends KubeObject {
+  readonly spec?: { readonly gatewayClassName?: string; readonly listeners?: readonly Listener[] }
+}
+
+export interface ReferenceGrant extends KubeObject {
+  readonly spec?: { readonly from?: readonly Reference[]; readonly to?: readonly Reference[] }
+}
+
+export interface RouteCondition {
+  readonly type: string
+  readonly status: string
+  readonly reason?: string
+  readonly message?: string
+  readonly observedGeneration?: number
+}
+
+interface RouteObject extends KubeObject {
+  readonly spec?: {
+    readonly parentRefs?: readonly Reference[]
+    readonly hostnames?: readonly string[]
+    readonly rules?: readonly { readonly backendRefs?: readonly Reference[] }[]
+  }
+  readonly status?: {
+    readonly parents?: readonly { readonly parentRef?: Reference; readonly conditions?: readonly RouteCondition[] }[]
+  }
+}
+
+export interface Route extends RouteObject {
+  readonly subject: Subject
+}
+
+type List = <T extends KubeObject>(of: TypedResource<T>) => Promise<readonly T[]>
+
+/** Lists a resource of the Gateway API in the newest version that has objects. */
+export async function gatewayObjects<T extends KubeObject>(list: List, resource: string): Promise<readonly T[]> {
+  for (const version of ['v1', 'v1beta1', 'v1alpha2']) {
+    const objects = await list<T>({ group: gatewayGroup, version, resource })
+    if (objects.length > 0) return objects
+  }
+  return []
+}
+
+/** Lists the routes of every kind. */
+export async function routesOf(list: List): Promise<readonly Route[]> {
+  const lists = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'].map(async (kind) => {
+    const routes = await gatewayObjects<RouteObject>(list, `${kind.toLowerCase()}s`)
+    return routes.map((route) => ({ ...route, subject: subjectOf(kind, route) }))
+  })
+  return (await Promise.all(lists)).flat()
+}
+
+export interface ServiceReference {
+  readonly namespace: string
+  readonly name: string
+  readonly port: number | undefined
+}
+
+/** Returns the Services to which a route sends traffic. */
+export function serviceBackendsOf({ spec, subject }: Route): readonly ServiceReference[] {
+  return (spec?.rules ?? [])
+    .flatMap(({ backendRefs }) => backendRefs ?? [])
+    .filter(({ group, kind = 'Service', weight }) => !group && kind === 'Service' && weight !== 0)
+    .map(({ namespace = subject.namespace, name = '', port }) => ({ namespace, name, port }))
+}
+
+/** A reason why a route carries no traffic. */
+export interface RouteProblem {
+  /** Continues a sentence that starts with the route's name. */
+  readonly why: string
+  readonly remedy: string
+}

@@ -1,0 +1,56 @@
+/** Resolves the backendRefs of Gateway API routes. */
+import { keyOf } from '../../../api/object.js'
+import type { Service } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
+import { resources } from '../../../client/resources.js'
+import type { ClusterView } from '../../cluster-view.js'
+import { readObject } from '../../read-object.js'
+import { gatewayGroup, gatewayObjects, type ReferenceGrant, type Route, type RouteProblem, type ServiceReference } from './gateway-api.js'
+
+export type BackendProblem = (route: Route, backend: ServiceReference) => Promise<RouteProblem | undefined>
+
+/** Returns a function that explains why a route cannot use a Service. */
+export async function backendProblems(cluster: ClusterView): Promise<BackendProblem> {
+  const serviceOf = await serviceFinder(cluster)
+  return async ({ subject }, backend) => {
+    const { namespace, name, port } = backend
+    const called = `Service ${namespace}/${name}`
+    const edit = sh`kubectl edit ${subject.kind.toLowerCase()} ${subject.name} -n ${subject.namespace}`
+    const service = await serviceOf(backend)
+    if (!service)
+      return { why: `cannot route to ${called}: it does not exist`, remedy: `Create the Service, or correct backendRefs: ${edit}` }
+    if (namespace !== subject.namespace) {
+      const grants = await gatewayObjects<ReferenceGrant>(cluster.list, 'referencegrants')
+      const isGranted = grants.some(
+        ({ metadata, spec }) =>
+          metadata.namespace === namespace &&
+          spec?.from?.some((from) => from.group === gatewayGroup && from.kind === subject.kind && from.namespace === subject.namespace) &&
+          spec.to?.some((to) => !to.group && to.kind === 'Service' && (to.name ?? name) === name),
+      )
+      if (!isGranted)
+        return {
+          why: `cannot route to ${called}: no ReferenceGrant there allows ${subject.kind}s from namespace ${subject.namespace}`,
+          remedy: sh`Create a ReferenceGrant in namespace ${namespace}. In "from", list group ${gatewayGroup}, kind ${subject.kind} and namespace ${subject.namespace}. In "to", list group "" and kind Service.`,
+        }
+    }
+    const { type, ports = [] } = service.spec ?? {}
+    if (type === 'ExternalName' || port === undefined || ports.some((each) => each.port === port)) return undefined
+    return {
+      why: `cannot route to port ${port} of ${called}: it exposes ${ports.map((each) => each.port).join(', ') || 'no ports'}`,
+      remedy: `In backendRefs, use the Service's port, not its targetPort: ${edit}`,
+    }
+  }
+}
+
+/** A view of one namespace lacks the Services of the others, so a miss is confirmed with one request for its namespace. */
+async function serviceFinder(cluster: ClusterView): Promise<(backend: ServiceReference) => Promise<Service | undefined>> {
+  const listed = new Map((await cluster.list(resources.services)).map((service) => [keyOf(service), service]))
+  const requests = new Map<string, Promise<{ readonly items?: readonly Service[] } | undefined>>()
+  return async ({ namespace, name }) => {
+    const known = listed.get(`${namespace}/${name}`)
+    if (known) return known
+    if (!requests.has(namespace))
+      requests.set(namespace, readObject(cluster, `/api/v1/namespaces/${encodeURIComponent(namespace)}/services`))
+    return (await requests.get(namespace))?.items?.find(({ metadata }) => metadata.name === name)
+  }
+}
