@@ -1,13 +1,16 @@
 import type { Check } from '../check.js'
+import { accessDenied } from './application/access-denied.js'
 import { crashLoop } from './application/crash-loop.js'
 import { evicted } from './application/evicted.js'
 import { imagePull } from './application/image-pull.js'
 import { initBlocked } from './application/init-blocked.js'
 import { missingConfig } from './application/missing-config.js'
 import { notReady } from './application/not-ready.js'
+import { explainedByPodSpec } from './application/pod-spec.js'
 import { readinessGate } from './application/readiness-gate.js'
 import { sandboxFailed } from './application/sandbox-failed.js'
 import { stuckTerminating } from './application/stuck-terminating.js'
+import { tinyMemory } from './application/tiny-memory.js'
 import { apiHealth } from './control-plane/api-health.js'
 import { unavailableApis } from './control-plane/api-services.js'
 import { controllers } from './control-plane/controllers.js'
@@ -38,8 +41,12 @@ import { claimPending } from './storage/claim-pending.js'
 import { mountFailed } from './storage/mount-failed.js'
 import { autoscaler } from './workload/autoscaler.js'
 import { createRefused } from './workload/create-refused.js'
+import { disruptionBudget } from './workload/disruption-budget.js'
 import { jobFailed } from './workload/job-failed.js'
+import { jobStuck } from './workload/job-stuck.js'
 import { pausedRollout } from './workload/paused-rollout.js'
+import { statefulRollout } from './workload/stateful-rollout.js'
+import { statefulService } from './workload/stateful-service.js'
 import { unavailable } from './workload/unavailable.js'
 import { unschedulable } from './workload/unschedulable.js'
 import { nodeNotReady } from './node/not-ready.js'
@@ -48,20 +55,26 @@ import { versionSkew } from './node/version-skew.js'
 
 /** Every check of a cluster, in the order of --list. */
 export const checks: readonly Check[] = [
-  imagePull,
-  crashLoop,
-  missingConfig,
-  notReady,
+  explainedByPodSpec(imagePull),
+  explainedByPodSpec(crashLoop),
+  explainedByPodSpec(missingConfig),
+  explainedByPodSpec(notReady),
   readinessGate,
-  initBlocked,
-  sandboxFailed,
+  explainedByPodSpec(initBlocked),
+  explainedByPodSpec(sandboxFailed),
   stuckTerminating,
   evicted,
+  accessDenied,
+  tinyMemory,
   unavailable,
   pausedRollout,
-  unschedulable,
+  explainedByPodSpec(unschedulable),
   createRefused,
   jobFailed,
+  jobStuck,
+  statefulService,
+  statefulRollout,
+  disruptionBudget,
   autoscaler,
   claimPending,
   mountFailed,

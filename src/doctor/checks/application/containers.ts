@@ -1,5 +1,5 @@
 /** What checks of containers share: how a container is named, what the kubelet has told of it, what its probes ask. */
-import type { Event, LifecycleHandler, Probe } from '../../../api/types/core-v1.js'
+import type { Event, LifecycleHandler, Pod, Probe } from '../../../api/types/core-v1.js'
 import { isSidecar } from '../../../kubelet/pods/containers.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
@@ -40,4 +40,14 @@ export function probeAnswer(events: readonly Event[], kind: 'Liveness' | 'Readin
   const message = events.find((event) => event.reason === 'Unhealthy' && event.message?.startsWith(`${kind} probe `))?.message
   // What it asked is in the spec, too.
   return message && clipped(message.replace(/^\w+ probe (?:failed: |errored(?: and resulted in \w+ state)?: )(?:Get "[^"]*": )?/, ''))
+}
+
+/** Returns the last log lines of the pod's containers that have run and are not ready or have restarted. */
+export async function failingLog(cluster: ClusterView, pod: Pod): Promise<readonly string[]> {
+  const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {}
+  const logs = [...initContainerStatuses, ...containerStatuses].flatMap(({ name, ready, state, lastState }) => [
+    ...(lastState?.terminated && !state?.terminated ? [cluster.lastLines(pod, name, { previous: true })] : []),
+    ...(!ready && (state?.running || state?.terminated) ? [cluster.lastLines(pod, name)] : []),
+  ])
+  return (await Promise.all(logs)).flat()
 }

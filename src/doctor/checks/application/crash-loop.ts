@@ -1,5 +1,5 @@
 import { humanDuration } from '../../../api/tables/human-duration.js'
-import type { ContainerStateTerminated, ContainerStatus } from '../../../api/types/core-v1.js'
+import type { Container, ContainerStateTerminated, ContainerStatus, Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { restartsAfter } from '../../../kubelet/pods/containers.js'
 import type { Check, Finding } from '../../check.js'
@@ -8,6 +8,7 @@ import { subjectOf } from '../../subject.js'
 import { type ContainerSeen, containersSeen, grouped, isStatic, podsText, workloadOf } from '../../workloads.js'
 import { shownLines, tellingLine } from '../../log-lines.js'
 import { clipped } from '../../text.js'
+import { rangeWithDefault } from '../workload/limit-defaults.js'
 import { containerEvents, containerText, isInit } from './containers.js'
 import { type CrashFault, crashFault, heldUp } from './crash-fault.js'
 import { servicesBlamed } from './services-blamed.js'
@@ -94,6 +95,12 @@ async function causeOf(cluster: ClusterView, { name, pod, container, fault, last
       remedy: 'Build the image for the CPU architecture of the nodes, for example with `docker buildx build --platform`.',
     }
   const { says, why, remedy, because } = fault
+  const range = lastRun?.reason === 'OOMKilled' ? await memoryLimitSource(cluster, pod, container) : undefined
+  if (range)
+    return {
+      cause: `${name} ${says}, the default of LimitRange ${range}`,
+      remedy: sh`Set resources.limits.memory on the container, or raise the default and recreate the pod: kubectl edit limitrange ${range} -n ${pod.metadata.namespace}`,
+    }
   const service = because ? undefined : await unknownService(cluster, pod, shownLines(log))
   if (service)
     return { cause: `${name} ${says}: it tries to reach Service ${service}, which does not exist`, remedy: unknownServiceRemedy(service) }
@@ -103,6 +110,13 @@ async function causeOf(cluster: ClusterView, { name, pod, container, fault, last
     cause: `${name} ${says}${line ? `: ${line}` : ''}`,
     remedy: sh`Read the full log: kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name} --previous`,
   }
+}
+
+/** Returns the LimitRange that supplied the container's memory limit. The admission plugin records its defaults in an annotation. */
+async function memoryLimitSource(cluster: ClusterView, { metadata }: Pod, { name, resources }: Container): Promise<string | undefined> {
+  const notes = metadata.annotations?.['kubernetes.io/limit-ranger']?.split('; ') ?? []
+  const isDefault = notes.some((note) => /\bmemory\b.* limit for /.test(note) && note.endsWith(` container ${name}`))
+  return isDefault ? rangeWithDefault(cluster, metadata.namespace ?? '', 'memory', resources?.limits?.memory ?? '') : undefined
 }
 
 /** One that ends time and again runs a while in between, and is ready: it has recovered when it outlives its last run by far. */

@@ -39,7 +39,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [ContainerSeen, .
   const { why, remedy } = pullFault(container.image ?? '', told)
   const isThere = container.imagePullPolicy === 'Always' && (await hasImage(cluster, pod, container.image ?? ''))
   return {
-    cause: `image ${container.image} of ${owner} cannot be pulled: ${missing.length > 0 ? missingSecretsText(missing) : why}`,
+    cause: `image ${container.image} of ${owner} cannot be pulled: ${missing.length > 0 ? missingSecretsText(missing) + (await elsewhereText(cluster, missing)) : why}`,
     about: fault.map((each) => subjectOf('Pod', each.pod)),
     evidence: [
       `${podsText([pod, ...others.map((each) => each.pod)])}: container ${container.name} is waiting: ${reason}${told ? `: ${pullText(told)}` : ''}`,
@@ -55,6 +55,11 @@ async function findingOf(cluster: ClusterView, fault: readonly [ContainerSeen, .
 
 const missingSecretsText = (names: readonly string[]): string =>
   names.length === 1 ? `image pull Secret ${names[0]} does not exist` : `image pull Secrets ${names.join(', ')} do not exist`
+
+async function elsewhereText(cluster: ClusterView, [name]: readonly string[]): Promise<string> {
+  const other = [...(await cluster.names(resources.secrets))].find((key) => key.endsWith(`/${name}`))
+  return other ? ` (Secret ${other} exists, but a pod can use only Secrets in its own namespace)` : ''
+}
 
 /** Nodes name images in full, as docker.io/library/app:1. */
 async function hasImage(cluster: ClusterView, { spec }: ContainerSeen['pod'], image: string): Promise<boolean> {

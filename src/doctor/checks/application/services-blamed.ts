@@ -4,6 +4,8 @@ import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { lookupsSubject, type Subject, subjectOf } from '../../subject.js'
 import { isDnsService } from '../network/dns-services.js'
+import { denialsIn, permissionsSubject } from './access-denial.js'
+import { failedPeerLookups } from './peer-lookups.js'
 
 /** How programs of all languages say that somebody else does not answer, and how scripts wait for that. */
 const complaint =
@@ -14,13 +16,15 @@ const unresolved = /name resolution|EAI_AGAIN|servers could be reached|server mi
 
 /**
  * Services that a container complains about or waits for, by their names or addresses, and the cluster's DNS where names do not resolve:
- * where one of them has trouble of its own, that is why. Its own Service is not among them.
+ * where one of them has trouble of its own, that is why. Its own Service is not among them. The result also has the pod's permissions if
+ * a request was denied, and the StatefulSet pod names that did not resolve.
  */
 export async function servicesBlamed(cluster: ClusterView, pod: Pod, lines: readonly string[]): Promise<readonly Subject[]> {
   const words = new Set(
     lines.filter((line) => complaint.test(line)).flatMap((line) => line.toLowerCase().match(/[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?/g) ?? []),
   )
-  if (words.size === 0) return []
+  const others = [...(denialsIn(lines).length > 0 ? [permissionsSubject(pod)] : []), ...failedPeerLookups(pod, lines)]
+  if (words.size === 0) return others
   const services = await cluster.list(resources.services)
   const isWithoutDns = lines.some((line) => unresolved.test(line))
   return [
@@ -28,6 +32,7 @@ export async function servicesBlamed(cluster: ClusterView, pod: Pod, lines: read
       .filter((service) => ((isWithoutDns && isDnsService(service)) || isNamed(service, pod, words)) && !selects(service, pod))
       .map((service) => subjectOf('Service', service)),
     ...(isWithoutDns ? [lookupsSubject(pod)] : []),
+    ...others,
   ]
 }
 

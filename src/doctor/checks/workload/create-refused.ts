@@ -1,11 +1,13 @@
 import type { KubeObject } from '../../../api/object.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { changedAt, msSince } from '../../age.js'
-import { refusalOf } from './refusal.js'
+import { rangeWithBound, rangeWithDefault } from './limit-defaults.js'
+import { type Refusal, refusalOf } from './refusal.js'
 import { visible } from '../../visible.js'
 
 /** In a new namespace the first attempts may come before its ServiceAccount. */
@@ -70,7 +72,12 @@ async function refusedOf(cluster: ClusterView, { kind, object, message }: Short)
 }
 
 async function findingOf(cluster: ClusterView, { workload, message }: Refused): Promise<Finding> {
-  const { why, remedy, webhook, because = [] } = refusalOf(message, workload.namespace)
+  const {
+    why,
+    remedy,
+    webhook,
+    because = [],
+  } = (await limitRangeRefusal(cluster, message, workload.namespace)) ?? refusalOf(message, workload.namespace)
   const configurations = webhook ? await configurationsOf(cluster, webhook) : []
   return {
     cause: `${subjectText(workload)} cannot create pods: ${why}`,
@@ -78,6 +85,19 @@ async function findingOf(cluster: ClusterView, { workload, message }: Refused): 
     because: [...configurations, ...because],
     evidence: [message],
     remedy,
+  }
+}
+
+/** The API server's errors do not name the LimitRange. A default limit below the request even looks like an error in the template. */
+async function limitRangeRefusal(cluster: ClusterView, message: string, namespace: string): Promise<Refusal | undefined> {
+  const [, request, resource = '', limit = ''] = /"([^"]+)": must be less than or equal to (\S+) limit of ([\w.]+)/.exec(message) ?? []
+  const range = await (request ? rangeWithDefault(cluster, namespace, resource, limit) : rangeWithBound(cluster, namespace, message))
+  if (!range) return undefined
+  return {
+    why: request
+      ? `LimitRange ${range} sets a default ${resource} limit of ${limit}, which is below their request of ${request}`
+      : `they violate LimitRange ${range}: ${message.replace(/^.*is forbidden: /, '')}`,
+    remedy: sh`Set requests and limits in the pod template that fit, or change the LimitRange: kubectl edit limitrange ${range} -n ${namespace}`,
   }
 }
 

@@ -67,7 +67,8 @@ function misfitInSize(pod: Pod, open: readonly NodeRoom[]): Misfit | undefined {
   const large = open.filter(({ allocatable }) => fits(asked, allocatable))
   if (large.length === 0) {
     const sizes = open.map(({ allocatable }) => allocatable)
-    return { why: shortageText(asked, sizes, 'the largest node has only'), remedy: 'Lower the resource requests, or add a larger node.' }
+    const remedy = missingUnitRemedy(pod) ?? 'Lower the resource requests, or add a larger node.'
+    return { why: shortageText(asked, sizes, 'the largest node has only'), remedy }
   }
   const serving = large.filter(({ node }) => isServing(node, pod))
   const outOfService = large.filter((each) => !serving.includes(each)).map(({ node }) => node)
@@ -89,6 +90,12 @@ function misfitInSize(pod: Pod, open: readonly NodeRoom[]): Misfit | undefined {
     remedy: 'Use a Service instead of a hostPort.',
     outOfService,
   }
+}
+
+/** A request of 100 CPUs or more is usually meant in millicores. The API server writes 2000 as 2k. */
+function missingUnitRemedy({ spec }: Pod): string | undefined {
+  const cpu = spec?.containers.map(({ resources }) => resources?.requests?.cpu ?? '').find((value) => /^(?:\d{3,}|\d+k)$/.test(value))
+  return cpu && `A cpu request of ${cpu} means whole CPUs. For millicores, write ${cpu.replace('k', '000')}m.`
 }
 
 function outOfServiceText(large: readonly NodeRoom[], outOfService: readonly Node[]): Misfit {

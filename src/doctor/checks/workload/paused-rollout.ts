@@ -7,29 +7,36 @@ import { subjectOf, subjectText } from '../../subject.js'
 
 /** Who pauses a rollout to look at it goes on, or takes it back, within this time. */
 const usualMs = 10 * 60_000
+/** A Deployment that was created paused serves nothing, so it is reported sooner. */
+const emptyMs = 60_000
 
 /** Deployments whose new version waits for `kubectl rollout resume`: everything looks well, and nothing changes. */
 export const pausedRollout: Check = {
   id: 'paused-rollout',
   area: 'application',
-  title: 'rollouts that have been paused for more than 10 minutes',
+  title: 'rollouts that have been paused for more than 10 minutes, or before they created any pod',
   async run(cluster) {
     const paused = (await cluster.list(resources.deployments)).filter(
-      (deployment) => deployment.spec?.paused && !isUpdated(deployment) && msSince(cluster.nowMs, pausedAt(deployment)) > usualMs,
+      (deployment) =>
+        deployment.spec?.paused &&
+        !isUpdated(deployment) &&
+        msSince(cluster.nowMs, pausedAt(deployment)) > (hasPods(deployment) ? usualMs : emptyMs),
     )
     return paused.map((deployment) => {
       const { name, namespace } = deployment.metadata
       const { updatedReplicas = 0 } = deployment.status ?? {}
       return {
-        cause: `the rollout of ${subjectText(subjectOf('Deployment', deployment))} is paused, so its new version is not being deployed`,
+        cause: `the rollout of ${subjectText(subjectOf('Deployment', deployment))} is paused, so ${hasPods(deployment) ? 'its new version is not being deployed' : 'it has no pods'}`,
         about: [subjectOf('Deployment', deployment)],
         evidence: [`${updatedReplicas} of ${deployment.spec?.replicas ?? 1} replicas updated, paused since ${pausedAt(deployment)}`],
         remedy: sh`Resume the rollout: kubectl rollout resume deployment ${name} -n ${namespace}`,
-        isRisk: true,
+        ...(hasPods(deployment) ? { isRisk: true as const } : {}),
       }
     })
   },
 }
+
+const hasPods = ({ status }: Deployment): boolean => (status?.replicas ?? 0) > 0
 
 const isUpdated = ({ spec, status }: Deployment) => (status?.updatedReplicas ?? 0) >= (spec?.replicas ?? 1)
 

@@ -8,6 +8,7 @@ import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
 import { msSince, startMs } from '../../age.js'
 import { podCondition } from '../../../controllers/common/pods.js'
 import { misfitOf } from './node-fit.js'
+import { missingCompanion, missingTopology, rolloutDeadlock } from './placement-rules.js'
 import { type PodClaims, podClaims } from './pod-claims.js'
 import { type NodeRoom, roomOf } from './room.js'
 import { saidByScheduler } from './scheduler-message.js'
@@ -40,13 +41,21 @@ export const unschedulable: Check = {
     // While a volume is made for the node that it has chosen, the scheduler says nothing yet.
     const isUnseen = (pod: Pod) => !podCondition(pod, 'PodScheduled') && !claimsOf(pod).boundLater
     const room = roomOf(nodes, pods)
+    const deployments = new Map(
+      (await cluster.list(resources.deployments)).map((each) => [subjectText(subjectOf('Deployment', each)), each]),
+    )
+    const ruleOf = (pod: Pod): Verdict | undefined => {
+      const message = podCondition(pod, 'PodScheduled')?.message ?? ''
+      const deployment = deployments.get(subjectText(owner(pod)))
+      return missingTopology(pod, nodes) ?? missingCompanion(pod, message, pods) ?? rolloutDeadlock(pod, message, deployment)
+    }
     const groups = grouped(
       overdue.filter((pod) => !isUnseen(pod)),
       (pod) => subjectText(owner(pod)),
     )
     return [
       ...unseenFindings(overdue.filter(isUnseen)),
-      ...groups.map((group) => findingOf(group, subjectText(owner(group[0])), verdictOf(group[0], room, claimsOf(group[0])))),
+      ...groups.map((group) => findingOf(group, subjectText(owner(group[0])), verdictOf(group[0], room, claimsOf(group[0]), ruleOf))),
     ]
   },
 }
@@ -66,7 +75,12 @@ async function isOverdue(cluster: ClusterView, pod: Waiting): Promise<boolean> {
   return !(await cluster.eventsOf(subjectOf('Pod', pod))).some((event) => helpComes.has(event.reason ?? ''))
 }
 
-function verdictOf(pod: Waiting, room: readonly NodeRoom[], { unbound, boundLater, volumes }: PodClaims): Verdict {
+function verdictOf(
+  pod: Waiting,
+  room: readonly NodeRoom[],
+  { unbound, boundLater, volumes }: PodClaims,
+  ruleOf: (pod: Pod) => Verdict | undefined,
+): Verdict {
   const gates = (pod.spec.schedulingGates ?? []).map(({ name }) => name)
   if (gates.length > 0)
     return {
@@ -78,6 +92,7 @@ function verdictOf(pod: Waiting, room: readonly NodeRoom[], { unbound, boundLate
   if (misfit) return { ...misfit, because: misfit.outOfService?.map((node) => subjectOf('Node', node)) ?? [] }
   const { namespace, name } = pod.metadata
   return (
+    ruleOf(pod) ??
     saidByScheduler(podCondition(pod, 'PodScheduled')?.message ?? '') ??
     boundLater ?? {
       why: 'the scheduler rejects every node',

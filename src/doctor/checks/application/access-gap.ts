@@ -1,0 +1,171 @@
+/** Finds the binding or rule that comes closest to allowing a denied request. */
+import type { ClusterRole, PolicyRule, RoleBinding } from '../../../api/types/rbac-v1.js'
+import { sh } from '../../../base/shell-word.js'
+import { resources } from '../../../client/resources.js'
+import type { ClusterView } from '../../cluster-view.js'
+import { type Subject, subjectOf, subjectText } from '../../subject.js'
+import type { Denial } from './access-denial.js'
+
+/** The reason for a denial, and its fix. */
+export interface Gap {
+  readonly why: string
+  readonly remedy: string
+}
+
+interface Grant {
+  readonly binding: Subject
+  readonly role: Subject
+  readonly subjects: readonly Subject[]
+  /** Undefined if the role does not exist. */
+  readonly rules: readonly PolicyRule[] | undefined
+  readonly isBuiltInRole: boolean
+}
+
+/** The RBAC objects of a cluster. The sets hold the `subjectText` of ServiceAccounts. */
+export interface Policy {
+  readonly grants: readonly Grant[]
+  readonly accounts: ReadonlySet<string>
+  readonly accountsInUse: ReadonlySet<string>
+}
+
+/** Returns every binding with the rules of its role. */
+export async function readPolicy(cluster: ClusterView): Promise<Policy> {
+  const [roles, clusterRoles, bindings, clusterBindings, accounts, pods] = await Promise.all([
+    cluster.list(resources.roles),
+    cluster.list(resources.clusterRoles),
+    cluster.list(resources.roleBindings),
+    cluster.list(resources.clusterRoleBindings),
+    cluster.list(resources.serviceAccounts),
+    cluster.list(resources.pods),
+  ])
+  const byName = new Map<string, ClusterRole>([
+    ...roles.map((role) => [subjectText(subjectOf('Role', role)), role] as const),
+    ...clusterRoles.map((role) => [subjectText(subjectOf('ClusterRole', role)), role] as const),
+  ])
+  const grantOf = (kind: string, object: RoleBinding): Grant => {
+    const binding = subjectOf(kind, object)
+    const { roleRef, subjects = [] } = object
+    const role = { kind: roleRef.kind, name: roleRef.name, namespace: roleRef.kind === 'Role' ? binding.namespace : '' }
+    const found = byName.get(subjectText(role))
+    return {
+      binding,
+      role,
+      subjects: subjects.map((each) => ({ ...each, namespace: each.kind === 'ServiceAccount' ? each.namespace || binding.namespace : '' })),
+      rules: found && (found.rules ?? []),
+      isBuiltInRole: found?.metadata.labels?.['kubernetes.io/bootstrapping'] !== undefined,
+    }
+  }
+  return {
+    grants: [
+      ...bindings.map((each) => grantOf('RoleBinding', each)),
+      ...clusterBindings.map((each) => grantOf('ClusterRoleBinding', each)),
+    ],
+    accounts: new Set(accounts.map((account) => subjectText(subjectOf('ServiceAccount', account)))),
+    accountsInUse: new Set(pods.map(({ metadata, spec }) => `ServiceAccount ${metadata.namespace}/${spec?.serviceAccountName}`)),
+  }
+}
+
+/** Returns why the policy denies the request, or undefined if it allows the request now. */
+export function gapOf(denial: Denial, policy: Policy): Gap | undefined {
+  const applies = ({ binding }: Grant) => binding.namespace === '' || binding.namespace === denial.namespace
+  const allowing = policy.grants.filter(({ rules }) => rules?.some((rule) => mismatches(rule, denial).length === 0))
+  if (allowing.some((grant) => applies(grant) && (namesAccount(grant, denial) || namesGroup(grant, denial)))) return undefined
+  const own = policy.grants.filter((grant) => applies(grant) && namesAccount(grant, denial))
+  const misplaced = allowing.find((grant) => namesAccount(grant, denial))
+  const dangling = own.find(({ rules }) => !rules)
+  if (misplaced)
+    return {
+      why: `${subjectText(misplaced.binding)} grants this only in namespace ${misplaced.binding.namespace}, and the request needs ${denial.namespace ? `a RoleBinding in namespace ${denial.namespace}` : 'a ClusterRoleBinding'}`,
+      remedy: grantRemedy(denial),
+    }
+  if (dangling)
+    return {
+      why: `${subjectText(dangling.binding)} refers to ${subjectText(dangling.role)}, which does not exist`,
+      remedy: `Create the ${dangling.role.kind}, or recreate the binding with the correct roleRef, which cannot be edited.`,
+    }
+  return (
+    wrongSubject(denial, allowing.filter(applies), policy) ??
+    wrongRule(denial, own) ?? { why: 'no binding grants this permission', remedy: grantRemedy(denial) }
+  )
+}
+
+function namesAccount({ subjects }: Grant, { account }: Denial): boolean {
+  const user = `User system:serviceaccount:${account.namespace}:${account.name}`
+  return subjects.map(subjectText).some((text) => text === user || text === subjectText(account))
+}
+
+function namesGroup({ subjects }: Grant, { account }: Denial): boolean {
+  const groups = ['system:authenticated', 'system:serviceaccounts', `system:serviceaccounts:${account.namespace}`]
+  return subjects.some(({ kind, name }) => kind === 'Group' && groups.includes(name))
+}
+
+/** The fields of a rule, starting with the one whose mismatch is most likely to be a mistake. */
+const fields = ['resourceNames', 'apiGroups', 'verbs', 'resources'] as const
+type Field = (typeof fields)[number]
+
+function requested({ objectName, group, verb, resource }: Denial): Record<Field, string> {
+  return { resourceNames: objectName, apiGroups: group, verbs: verb, resources: resource }
+}
+
+function mismatches(rule: PolicyRule, denial: Denial): readonly Field[] {
+  const wanted = requested(denial)
+  return fields.filter((field) => {
+    const values = rule[field] ?? []
+    if (values.includes(wanted[field])) return false
+    if (field === 'resourceNames') return values.length > 0
+    return !values.includes('*') && !(field === 'resources' && values.includes(denial.resource.replace(/^.*\//, '*/')))
+  })
+}
+
+function wrongSubject({ account }: Denial, allowing: readonly Grant[], { accounts, accountsInUse }: Policy): Gap | undefined {
+  const candidates = allowing
+    .filter(({ binding }) => !binding.name.startsWith('system:'))
+    .flatMap(({ binding, subjects }) => subjects.map((subject) => ({ binding, subject, text: subjectText(subject) })))
+    // A binding for a ServiceAccount that pods use belongs to another application.
+    .filter(({ text }) => !accountsInUse.has(text))
+  const neighbors = candidates.filter(({ subject }) => subject.namespace === account.namespace)
+  const mistyped =
+    candidates.find(({ subject, binding }) => subject.name === account.name && (account.name !== 'default' || binding.namespace)) ??
+    neighbors.find(({ text }) => !accounts.has(text))
+  if (mistyped)
+    return {
+      why: `${subjectText(mistyped.binding)} grants this to ${mistyped.text} instead`,
+      remedy: `Set the subject to kind ServiceAccount, name ${account.name} and namespace ${account.namespace}: ${editCommand(mistyped.binding)}`,
+    }
+  const [unused] = neighbors
+  if (!unused) return undefined
+  return {
+    why: `${subjectText(unused.binding)} grants this to ${unused.text}, which no pod uses`,
+    remedy: sh`Set serviceAccountName: ${unused.subject.name} in the pod template, or add the pod's ServiceAccount to the binding.`,
+  }
+}
+
+function wrongRule(denial: Denial, own: readonly Grant[]): Gap | undefined {
+  const rules = own
+    .filter(({ isBuiltInRole }) => !isBuiltInRole)
+    .flatMap((grant) => (grant.rules ?? []).map((rule) => ({ ...grant, rule })))
+  for (const field of fields) {
+    const near = rules.find(({ rule }) => mismatches(rule, denial).join() === field)
+    if (!near) continue
+    const value = requested(denial)[field]
+    const change = field === 'resourceNames' && !value ? 'Remove resourceNames from the rule' : `Add "${value}" to ${field} in the rule`
+    return {
+      why: `the closest rule of ${subjectText(near.role)} (bound by ${subjectText(near.binding)}) has ${field} ${JSON.stringify(near.rule[field] ?? [])}`,
+      remedy: `${change}: ${editCommand(near.role)}`,
+    }
+  }
+  return undefined
+}
+
+function editCommand({ kind, name, namespace }: Subject): string {
+  return namespace ? sh`kubectl edit ${kind.toLowerCase()} ${name} -n ${namespace}` : sh`kubectl edit ${kind.toLowerCase()} ${name}`
+}
+
+function grantRemedy({ account, verb, resource, group, namespace }: Denial): string {
+  const name = `${account.name}-${verb}-${resource.replace('/', '-')}`
+  const qualified = group ? resource.replace(/^[^/]+/, `$&.${group}`) : resource
+  const holder = `${account.namespace}:${account.name}`
+  return namespace
+    ? sh`If the application needs this permission, grant it: kubectl create role ${name} -n ${namespace} --verb=${verb} --resource=${qualified} && kubectl create rolebinding ${name} -n ${namespace} --role=${name} --serviceaccount=${holder}`
+    : sh`If the application needs this permission, grant it: kubectl create clusterrole ${name} --verb=${verb} --resource=${qualified} && kubectl create clusterrolebinding ${name} --clusterrole=${name} --serviceaccount=${holder}`
+}

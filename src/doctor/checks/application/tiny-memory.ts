@@ -1,0 +1,43 @@
+import { amountOf } from '../../../api/resource-usage/amount.js'
+import type { Check, Finding } from '../../check.js'
+import { subjectOf } from '../../subject.js'
+import { containersSeen, grouped, podsText, workloadOf } from '../../workloads.js'
+import { containerText } from './containers.js'
+import { specSubject } from './pod-spec.js'
+
+/** No container runs in this many bytes, so a smaller value has the wrong unit. */
+const plausibleBytes = 100_000
+
+/** Finds memory quantities such as 512m (millibytes) or 512 (bytes), which the API accepts. */
+export const tinyMemory: Check = {
+  id: 'tiny-memory',
+  area: 'application',
+  title: 'memory requests and limits with a mistyped unit, such as 512m',
+  async run(cluster) {
+    const workload = await workloadOf(cluster)
+    const mistyped = (await containersSeen(cluster)).flatMap((seen) => {
+      const { limits, requests } = seen.container.resources ?? {}
+      const field = isTiny(limits?.memory) ? 'limits' : 'requests'
+      const value = (field === 'limits' ? limits : requests)?.memory ?? ''
+      return isTiny(value) ? [{ ...seen, field, value, name: containerText(seen, workload(seen.pod)) }] : []
+    })
+    return grouped(mistyped, ({ name }) => name).map((group): Finding => {
+      const [{ pod, name, field, value }, ...others] = group
+      const pods = group.map((each) => subjectOf('Pod', each.pod))
+      const isFailing = field === 'limits' && group.some(({ status }) => !status?.ready)
+      const bytes = bytesOf(value)
+      return {
+        cause: `${name} has resources.${field}.memory ${value}, which is ${bytes} bytes`,
+        about: [...pods, ...pods.map(specSubject)],
+        evidence: [`${podsText([pod, ...others.map((each) => each.pod)])}: the suffix m means thousandths, and no suffix means bytes`],
+        remedy: `Use the suffix Mi or Gi, for example ${value.endsWith('m') ? value.slice(0, -1) : bytes}Mi.`,
+        ...(isFailing ? {} : { isRisk: true }),
+      }
+    })
+  },
+}
+
+const bytesOf = (value: string | undefined): number => Number(amountOf(value).nanos) / 1e9
+
+/** Some charts request a single byte on purpose, so that the request does not default to the limit. */
+const isTiny = (value: string | undefined): boolean => bytesOf(value) > 0 && bytesOf(value) < plausibleBytes && value !== '1'

@@ -1,0 +1,94 @@
+import { labelSelectorOf } from '../../../api/selectors/label.js'
+import type { Pod } from '../../../api/types/core-v1.js'
+import type { PodDisruptionBudget } from '../../../api/types/policy-v1.js'
+import { sh } from '../../../base/shell-word.js'
+import { resources } from '../../../client/resources.js'
+import { changedAt, msSince } from '../../age.js'
+import type { Check, Finding } from '../../check.js'
+import { type Subject, subjectOf, subjectText } from '../../subject.js'
+import { visible } from '../../visible.js'
+import { grouped, isStatic, isToRun, podsText } from '../../workloads.js'
+
+/** An upgrade may create a new budget shortly before it deletes the old one. */
+const graceMs = 30_000
+
+interface Coverage {
+  readonly budget: PodDisruptionBudget
+  readonly pods: readonly Pod[]
+}
+
+/** Finds budgets that make a drain wait forever. They are risks until one of their pods is on a cordoned node. */
+export const disruptionBudget: Check = {
+  id: 'disruption-budget',
+  area: 'application',
+  title: 'PodDisruptionBudgets that overlap or can never allow an eviction',
+  async run(cluster) {
+    const budgets = (await cluster.list(resources.podDisruptionBudgets)).filter((each) => msSince(cluster.nowMs, changedAt(each)) > graceMs)
+    if (budgets.length === 0) return []
+    const [pods, nodes] = await Promise.all([cluster.list(resources.pods), visible(cluster, resources.nodes)])
+    const cordoned = new Set(nodes.flatMap(({ metadata, spec }) => (spec?.unschedulable ? [metadata.name] : [])))
+    const blockedNode = (held: readonly Pod[]) => held.find(({ spec }) => cordoned.has(spec?.nodeName))?.spec?.nodeName
+    const coverages = coveragesOf(budgets, pods.filter(isDrained))
+    return [...overlaps(coverages, blockedNode), ...coverages.flatMap((each) => tooStrict(each, blockedNode(each.pods)))]
+  },
+}
+
+/** A drain skips DaemonSet and static pods, and an eviction ignores the budgets of a pending pod. */
+function isDrained(pod: Pod): boolean {
+  const isDaemon = pod.metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet')
+  return isToRun(pod) && pod.status?.phase === 'Running' && !isStatic(pod) && !isDaemon
+}
+
+function coveragesOf(budgets: readonly PodDisruptionBudget[], pods: readonly Pod[]): readonly Coverage[] {
+  // The index keeps a namespace with many budgets from testing each of them against each pod.
+  const entries = pods.flatMap((pod) =>
+    [[], ...Object.entries(pod.metadata.labels ?? {})].map((label) => ({ pod, key: [pod.metadata.namespace, ...label].join() })),
+  )
+  const index = new Map(grouped(entries, ({ key }) => key).map((group) => [group[0].key, group.map(({ pod }) => pod)]))
+  return budgets.map((budget) => {
+    const selector = labelSelectorOf(budget.spec?.selector)
+    const candidates = [[], ...Object.entries(budget.spec?.selector?.matchLabels ?? {})]
+      .map((label) => index.get([budget.metadata.namespace, ...label].join()) ?? [])
+      .reduce((a, b) => (a.length < b.length ? a : b))
+    return { budget, pods: candidates.filter(({ metadata }) => selector.matches(metadata.labels ?? {})) }
+  })
+}
+
+const budgetSubject = (budget: PodDisruptionBudget): Subject => subjectOf('PodDisruptionBudget', budget)
+const drainText = (node: string | undefined): string => (node ? `, so node ${node} cannot be drained` : '')
+
+function overlaps(coverages: readonly Coverage[], blockedNode: (pods: readonly Pod[]) => string | undefined): readonly Finding[] {
+  const pairs = coverages.flatMap(({ budget, pods }) => pods.map((pod) => ({ pod, budget: budgetSubject(budget) })))
+  const shared = grouped(pairs, ({ pod }) => subjectText(subjectOf('Pod', pod)))
+    .filter((group) => group.length > 1)
+    .map((group) => ({ pod: group[0].pod, budgets: group.map(({ budget }) => budget) }))
+  return grouped(shared, ({ budgets }) => budgets.map(subjectText).join()).map(([{ pod, budgets }, ...others]): Finding => {
+    const pods: [Pod, ...Pod[]] = [pod, ...others.map((each) => each.pod)]
+    const node = blockedNode(pods)
+    return {
+      cause: `PodDisruptionBudgets ${budgets.map(({ namespace, name }) => `${namespace}/${name}`).join(' and ')} select the same pods${drainText(node)}`,
+      about: budgets,
+      evidence: [`${podsText(pods)}: the API server refuses to evict a pod that has more than one budget`],
+      remedy: sh`Delete a budget or narrow its selector, so that each pod has only one: kubectl edit pdb ${budgets.map(({ name }) => name)} -n ${pod.metadata.namespace}`,
+      ...(node ? {} : { isRisk: true }),
+    }
+  })
+}
+
+function tooStrict({ budget, pods }: Coverage, node: string | undefined): readonly Finding[] {
+  const { expectedPods = 0, desiredHealthy = 0, currentHealthy = 0 } = budget.status ?? {}
+  if (pods.length === 0 || expectedPods === 0 || desiredHealthy < expectedPods || currentHealthy < expectedPods) return []
+  // Operators and single-instance applications forbid evictions on purpose. That matters only when a drain is waiting.
+  if (!node && (expectedPods === 1 || budget.metadata.ownerReferences?.length)) return []
+  const { minAvailable, maxUnavailable } = budget.spec ?? {}
+  const rule = maxUnavailable === undefined ? `minAvailable is ${minAvailable}` : `maxUnavailable is ${maxUnavailable}`
+  const subject = budgetSubject(budget)
+  const finding: Finding = {
+    cause: `${subjectText(subject)} can never allow an eviction${drainText(node)}: ${rule}, and it covers ${expectedPods} ${expectedPods === 1 ? 'pod' : 'pods'}`,
+    about: [subject],
+    evidence: [`healthy pods: ${currentHealthy}, required: ${desiredHealthy}`],
+    remedy: sh`Allow one pod to be unavailable: kubectl patch pdb ${subject.name} -n ${subject.namespace} --type=merge -p '{"spec":{"minAvailable":null,"maxUnavailable":1}}'`,
+    ...(node ? {} : { isRisk: true }),
+  }
+  return [finding]
+}

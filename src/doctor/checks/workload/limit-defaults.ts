@@ -1,0 +1,28 @@
+/** Traces a limit that is not in a pod template to the LimitRange that supplies it. */
+import { amountOf, compareAmounts } from '../../../api/resource-usage/amount.js'
+import { resources } from '../../../client/resources.js'
+import type { ClusterView } from '../../cluster-view.js'
+import { visible } from '../../visible.js'
+
+/** Returns the name of the LimitRange whose default limit for the resource is `limit`. */
+export async function rangeWithDefault(
+  cluster: ClusterView,
+  namespace: string,
+  resource: string,
+  limit: string,
+): Promise<string | undefined> {
+  const isLimit = (value: string | undefined) => value !== undefined && compareAmounts(amountOf(value), amountOf(limit)) === 0
+  return (await visible(cluster, resources.limitRanges)).find(
+    ({ metadata, spec }) => metadata.namespace === namespace && spec?.limits.some((item) => isLimit(item.default?.[resource])),
+  )?.metadata.name
+}
+
+/** Returns the name of the LimitRange that sets the bound which an admission error quotes. */
+export async function rangeWithBound(cluster: ClusterView, namespace: string, message: string): Promise<string | undefined> {
+  const [, bound, resource = '', type, value] = /(min|max)imum (\S+) usage per (\S+) is ([\d.]*\w+)/.exec(message) ?? []
+  if (bound !== 'min' && bound !== 'max') return undefined
+  return (await visible(cluster, resources.limitRanges)).find(
+    ({ metadata, spec }) =>
+      metadata.namespace === namespace && spec?.limits.some((item) => item.type === type && item[bound]?.[resource] === value),
+  )?.metadata.name
+}

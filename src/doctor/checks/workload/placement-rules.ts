@@ -1,0 +1,55 @@
+/** Names the spread constraint or pod affinity term behind the scheduler's message, which only counts nodes. */
+import { labelSelectorOf } from '../../../api/selectors/label.js'
+import type { Deployment } from '../../../api/types/apps-v1.js'
+import type { Node, Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
+import type { Verdict } from './verdict.js'
+
+/** Returns a verdict if a required rule of the pod has a topologyKey that no node has as a label. */
+export function missingTopology({ spec }: Pod, nodes: readonly Node[]): Verdict | undefined {
+  const spread = (spec?.topologySpreadConstraints ?? []).filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule')
+  const affinity = spec?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  const isMissing = ({ topologyKey }: { readonly topologyKey: string }) =>
+    !nodes.some(({ metadata }) => metadata.labels?.[topologyKey] !== undefined)
+  const key = [...spread, ...affinity].find(isMissing)?.topologyKey
+  if (key === undefined) return undefined
+  return {
+    why: `its ${spread.some(isMissing) ? 'topology spread constraint' : 'pod affinity'} has the topologyKey ${key}, and no node has that label`,
+    remedy: sh`Correct the topologyKey, or label the nodes: kubectl label node NODE ${key}=VALUE`,
+  }
+}
+
+/** Returns a verdict if the pod's affinity rules it out and a required term matches no scheduled pod. */
+export function missingCompanion(pod: Pod, message: string, pods: readonly Pod[]): Verdict | undefined {
+  if (!message.includes('match pod affinity rules')) return undefined
+  for (const term of pod.spec?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) {
+    if (term.namespaces?.length || term.namespaceSelector) continue
+    const selector = labelSelectorOf(term.labelSelector)
+    const matching = pods.filter(({ metadata }) => metadata.namespace === pod.metadata.namespace && selector.matches(metadata.labels ?? {}))
+    if (matching.some(({ spec }) => spec?.nodeName)) continue
+    return {
+      why: `its pod affinity requires a pod with the labels ${selector.text} in namespace ${pod.metadata.namespace}, and no node runs one`,
+      remedy:
+        'Start that pod, or correct the labelSelector of the podAffinity term. For a pod in another namespace, set namespaces in the term.',
+    }
+  }
+  return undefined
+}
+
+/** Returns a verdict if the old pods of a Deployment keep the new pod off every node, and the strategy never removes one first. */
+export function rolloutDeadlock(pod: Pod, message: string, deployment: Deployment | undefined): Verdict | undefined {
+  if (!deployment || !message.includes('anti-affinity rules')) return undefined
+  const { metadata, spec, status } = deployment
+  const { replicas = 1, strategy } = spec ?? {}
+  const { maxUnavailable = '25%' } = strategy?.rollingUpdate ?? {}
+  const allowed = typeof maxUnavailable === 'number' ? maxUnavailable : Math.floor((Number.parseInt(maxUnavailable, 10) * replicas) / 100)
+  const term = pod.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.find(({ labelSelector }) =>
+    labelSelectorOf(labelSelector).matches(pod.metadata.labels ?? {}),
+  )
+  const isSurging = (status?.replicas ?? 0) > replicas && (status?.readyReplicas ?? 0) >= replicas
+  if (!term || !isSurging || allowed > 0) return undefined
+  return {
+    why: `its pod anti-affinity allows one pod per ${term.topologyKey}, the old pods occupy them all, and maxUnavailable (${maxUnavailable}) lets the rollout remove none`,
+    remedy: sh`Let the rollout remove an old pod first: kubectl patch deployment ${metadata.name} -n ${metadata.namespace} -p '{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}'`,
+  }
+}

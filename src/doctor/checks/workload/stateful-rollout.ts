@@ -1,0 +1,52 @@
+import type { StatefulSet } from '../../../api/types/apps-v1.js'
+import type { Pod } from '../../../api/types/core-v1.js'
+import { sh } from '../../../base/shell-word.js'
+import { resources } from '../../../client/resources.js'
+import { isPodReady, podCondition } from '../../../controllers/common/pods.js'
+import { changedAt, msSince } from '../../age.js'
+import type { Check, Finding } from '../../check.js'
+import { subjectOf, subjectText } from '../../subject.js'
+import { specSubject } from '../application/pod-spec.js'
+import { controlledPods } from './controlled-pods.js'
+
+const graceMs = 30_000
+const unreadyMs = 60_000
+
+/** Finds StatefulSets that wait for a broken pod of an earlier revision. Correcting the template does not replace that pod. */
+export const statefulRollout: Check = {
+  id: 'stateful-rollout',
+  area: 'application',
+  title: 'StatefulSet rollouts that wait for a broken pod of an earlier revision',
+  async run(cluster) {
+    const [sets, podsOf] = await Promise.all([cluster.list(resources.statefulSets), controlledPods(cluster)])
+    return sets.flatMap((set): Finding[] => {
+      const pod = msSince(cluster.nowMs, changedAt(set)) > graceMs ? blockingPod(set, podsOf(set), cluster.nowMs) : undefined
+      if (!pod) return []
+      const subject = subjectOf('Pod', pod)
+      const finding: Finding = {
+        cause: `the rollout of ${subjectText(subjectOf('StatefulSet', set))} is stuck: pod ${subject.name} has an earlier revision and is not ready, so the controller does not replace it`,
+        about: [subject, specSubject(subject)],
+        because: [{ kind: 'Node', namespace: '', name: pod.spec?.nodeName ?? '' }],
+        evidence: [`the pod has revision ${revisionOf(pod)}, and the template has revision ${set.status?.updateRevision}`],
+        remedy: sh`Delete the pod so that it is recreated from the current template: kubectl delete pod ${subject.name} -n ${subject.namespace}`,
+        confidence: 'likely',
+      }
+      return [finding]
+    })
+  },
+}
+
+const revisionOf = ({ metadata }: Pod): string | undefined => metadata.labels?.['controller-revision-hash']
+
+function blockingPod({ spec, status }: StatefulSet, pods: readonly Pod[], nowMs: number): Pod | undefined {
+  if (!status?.updateRevision || pods.some(({ metadata }) => metadata.deletionTimestamp)) return undefined
+  const unready = pods.filter((pod) => !isPodReady(pod))
+  // If an updated pod is not ready either, the current template is no cure.
+  if (unready.some((pod) => revisionOf(pod) === status.updateRevision)) return undefined
+  const firstUpdated = (spec?.ordinals?.start ?? 0) + (spec?.updateStrategy?.rollingUpdate?.partition ?? 0)
+  return unready.find(
+    (pod) =>
+      Number(pod.metadata.name?.split('-').at(-1)) >= firstUpdated &&
+      msSince(nowMs, podCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp) > unreadyMs,
+  )
+}
