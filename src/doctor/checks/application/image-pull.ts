@@ -5,6 +5,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { type ContainerSeen, containersSeen, grouped, podsText, workloadOf } from '../../workloads.js'
 import { visible } from '../../visible.js'
+import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { pullFault, pullText } from './pull-fault.js'
 
 const reasons: ReadonlySet<string> = new Set([
@@ -33,7 +34,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [ContainerSeen, .
   const [{ pod, container, status }, ...others] = fault
   const { reason = '', message = '' } = status?.state?.waiting ?? {}
   const pull = (await cluster.eventsOf(subjectOf('Pod', pod))).find((event) => event.reason === 'Failed' && event.message?.includes('pull'))
-  const missing = await missingPullSecrets(cluster, pod)
+  const missing = (await unlessForbidden(missingPullSecrets(cluster, pod))) ?? []
   // Older kubelets do not repeat the error while they wait to try again.
   const told = message.includes(': ') || !pull?.message ? message : pull.message
   const { why, remedy } = pullFault(container.image ?? '', told)

@@ -182,6 +182,18 @@ test('a CronJob that skips runs for a running Job is reported once that Job is o
   ])
 })
 
+test.each([
+  ['whole-cpus', /cannot be scheduled: 0\/2 nodes are available: 2 Insufficient cpu/],
+  ['pull-secret', /cannot be pulled: .* requires credentials/],
+])('a user with the view role gets the reason in the pod status: %s', async (namespace, expected) => {
+  const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' }
+  await add(resources.roleBindings, 'viewer', { roleRef, subjects: [{ kind: 'User', name: 'viewer' }] }, namespace)
+  await patient.clock.advance(1_000)
+  const view = viewCluster(patient.clientAs({ name: 'viewer', groups: [] }), { nowMs: patient.clock.now(), namespace })
+  const podChecks = checks.filter(({ id }) => id === 'unschedulable' || id === 'image-pull')
+  expect(diagnose([await examine(podChecks, view)]).causes).toMatchObject([{ cause: expect.stringMatching(expected) }])
+})
+
 test('a budget that protects a single pod is a failure once its node is cordoned', async () => {
   for (const name of ['node-1', 'node-2'])
     await patient.client.resource(resources.nodes).patch('', name, { type: 'merge', body: { spec: { unschedulable: true } } })

@@ -4,7 +4,7 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isToRun, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
 import { msSince, startMs } from '../../age.js'
 import { podCondition } from '../../../controllers/common/pods.js'
 import { misfitOf } from './node-fit.js'
@@ -12,6 +12,7 @@ import { missingCompanion, missingTopology, rolloutDeadlock } from './placement-
 import { type PodClaims, podClaims } from './pod-claims.js'
 import { type NodeRoom, roomOf } from './room.js'
 import { saidByScheduler } from './scheduler-message.js'
+import { unlessForbidden } from './unless-forbidden.js'
 import { unseenFindings } from './unseen-pods.js'
 import type { Verdict } from './verdict.js'
 
@@ -36,7 +37,10 @@ export const unschedulable: Check = {
     const waiting = pods.filter((pod): pod is Waiting => isToRun(pod) && pod.spec !== undefined && !pod.spec.nodeName)
     const held = (await Promise.all(waiting.map((pod) => isOverdue(cluster, pod)))).flatMap((is, i) => (is ? (waiting[i] ?? []) : []))
     if (held.length === 0) return []
-    const [owner, nodes, claimsOf] = await Promise.all([workloadOf(cluster), cluster.list(resources.nodes), podClaims(cluster)])
+    const owner = await workloadOf(cluster)
+    const details = await unlessForbidden(Promise.all([cluster.list(resources.nodes), podClaims(cluster)]))
+    if (!details) return statusFindings(held, owner, cluster.nowMs)
+    const [nodes, claimsOf] = details
     const overdue = held.filter((pod) => !isGettingVolume(cluster.nowMs, pod, claimsOf(pod)))
     // While a volume is made for the node that it has chosen, the scheduler says nothing yet.
     const isUnseen = (pod: Pod) => !podCondition(pod, 'PodScheduled') && !claimsOf(pod).boundLater
@@ -58,6 +62,19 @@ export const unschedulable: Check = {
       ...groups.map((group) => findingOf(group, subjectText(owner(group[0])), verdictOf(group[0], room, claimsOf(group[0]), ruleOf))),
     ]
   },
+}
+
+/** Reports the scheduler's own message, for a user who cannot read nodes or volumes. */
+function statusFindings(held: readonly Waiting[], owner: WorkloadOf, nowMs: number): readonly Finding[] {
+  const messageOf = (pod: Pod) => podCondition(pod, 'PodScheduled')?.message ?? ''
+  const mayGetVolume = (pod: Pod) => messageOf(pod).includes('unbound') && msSince(nowMs, pod.metadata.creationTimestamp) < startMs
+  const rejected = held.filter((pod) => messageOf(pod) !== '' && !mayGetVolume(pod))
+  return grouped(rejected, (pod) => subjectText(owner(pod))).map((group) =>
+    findingOf(group, subjectText(owner(group[0])), {
+      why: messageOf(group[0]).replace(/\.(?: .*)?$/s, ''),
+      remedy: 'Correct the pod spec, or ask a user who can read nodes and volumes to run the doctor for details.',
+    }),
+  )
 }
 
 /** Clouds need a while to make a disk; until then nothing is wrong. */
