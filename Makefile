@@ -3,10 +3,10 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test test-unit test-lab test-faults test-runtimes test-stock docs screenshot conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-unit test-lab test-faults test-runtimes test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: node_modules/.installed ## Install the npm packages
 
@@ -47,6 +47,10 @@ test-stock: package packages ## Follow docs/deploy.md on stock Debian roots, as 
 docs: build ## Regenerate docs/cli.md and docs/component-flags.md
 	@npx --no-install vitest run test/reference --update
 
+update-kubernetes: setup ## Regenerate the API data from the Kubernetes release in src/api/version.ts (needs Go)
+	@node scripts/bundle.mjs test/upstream/update/main.ts .upstream/update.cjs
+	@node .upstream/update.cjs
+
 screenshot: build packages ## Take the README's screenshot of the dashboard
 	@node scripts/bundle.mjs test/dashboard/screenshot.ts node_modules/.cache/quorate/screenshot.cjs
 	@node node_modules/.cache/quorate/screenshot.cjs
@@ -83,4 +87,4 @@ format: setup ## Format the code
 	@npx --no-install biome format --write .
 
 clean: ## Remove build output and npm packages
-	rm -rf dist node_modules coverage .conformance
+	rm -rf dist node_modules coverage .conformance .upstream

@@ -1,5 +1,5 @@
 // Writes the API data of src/api/schema/ (types.json, resources.json), and src/api/types/ through generate-types.mjs.
-// usage: node scripts/generate-api.mjs FACTS_DIR
+// `make update-kubernetes` runs it with the directory of the facts that it has collected.
 //
 // types.json: { packages, types, kinds, listKinds }. A type id is "<package index>.<Name>"; a type is one string, a line a
 // field: `name type flags tag [extras as JSON]`. Flags: r required, o omitempty, z omitzero, p pointer. The tag of a field
@@ -18,18 +18,16 @@ if (!factsDir) {
 }
 const root = fileURLToPath(new URL('..', import.meta.url))
 const facts = (name) => JSON.parse(readFileSync(join(factsDir, `${name}.json`), 'utf8'))
-const goTypes = JSON.parse(readFileSync(join(root, 'scripts/go-fields/go-fields.json'), 'utf8'))
+const goTypes = facts('go-types')
 const schemas = facts('schemas')
 const defaults = facts('schema-defaults')
 const enums = facts('enums')
-const protobuf = facts('protobuf')
 const discovery = facts('discovery')
 const aggregated = facts('discovery-aggregated')
 const tables = facts('tables')
 
 const packageOf = (id) => id.slice(0, id.lastIndexOf('.'))
 const nameOf = (id) => id.slice(id.lastIndexOf('.') + 1)
-const messageOf = (id) => id.replace(/^io\.k8s\./, 'k8s.io.').replaceAll('-', '_')
 
 const served = new Set([...Object.keys(schemas).map(packageOf), 'io.k8s.api.admission.v1', 'io.k8s.api.apidiscovery.v2'])
 
@@ -40,14 +38,11 @@ function writeTypes(select, file) {
   const packages = [...new Set(Object.keys(goTypes).map(packageOf))].sort()
   const short = (id) => `${packages.indexOf(packageOf(id))}.${nameOf(id)}`
 
-  const typeExpression = (owner, name, type) => {
-    if (/^(\[\]|map:)/.test(type)) {
-      const prefix = type.startsWith('[]') ? '[]' : 'map:'
-      const wire = protobuf[messageOf(owner)]?.[name]?.type ?? ''
-      // A named slice is a message of its own on the wire: { items: 1 }.
-      if (type === 'map:[]string' || (type === '[]string' && wire.includes('.'))) return type.replace('[]string', 'items')
-      return prefix + typeExpression(owner, '', type.slice(prefix.length))
-    }
+  const typeExpression = (type) => {
+    // The value of a map cannot be a repeated field in protobuf, so it is a message of its own: { items: 1 }.
+    if (type === 'map:[]string') return 'map:items'
+    const prefix = /^(\[\]|map:)/.exec(type)?.[0]
+    if (prefix) return prefix + typeExpression(type.slice(prefix.length))
     return type.includes('.') ? short(type) : type
   }
   const rows = (owner, id, path) =>
@@ -69,7 +64,7 @@ function writeTypes(select, file) {
       const required = schemas[owner]?.required?.includes(name) ? 'r' : ''
       const text = JSON.stringify(extras)
       const wireTag = tag === '' ? '' : [...path, tag].join('.')
-      return [`${name} ${typeExpression(owner, name, type)} ${required}${flags} ${wireTag}${text === '{}' ? '' : ` ${text}`}`]
+      return [`${name} ${typeExpression(type)} ${required}${flags} ${wireTag}${text === '{}' ? '' : ` ${text}`}`]
     })
 
   const types = Object.fromEntries(

@@ -1,6 +1,6 @@
-// Writes src/apiserver/bootstrap/*.json: the objects that every new cluster has, from facts of the real v1.36
+// Writes src/apiserver/bootstrap/*.json: the objects that every new cluster has, from the facts of a real API server
 // (FACTS_DIR/bootstrap: one list a resource). What a server computes itself (status, times) is left out.
-// Usage: node scripts/generate-bootstrap.mjs FACTS_DIR
+// `make update-kubernetes` runs it. namespaces.json and priorityclasses.json are written by hand.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -11,17 +11,7 @@ if (!facts) {
   process.exit(2)
 }
 const target = fileURLToPath(new URL('../src/apiserver/bootstrap/', import.meta.url))
-const names = [
-  'apiservices',
-  'clusterrolebindings',
-  'clusterroles',
-  'flowschemas',
-  'namespaces',
-  'prioritylevelconfigurations',
-  'priorityclasses',
-  'rolebindings',
-  'roles',
-]
+const names = ['apiservices', 'clusterrolebindings', 'clusterroles', 'flowschemas', 'prioritylevelconfigurations', 'rolebindings', 'roles']
 for (const name of names) {
   const objects = JSON.parse(readFileSync(join(facts, 'bootstrap', `${name}.json`), 'utf8'))
   for (const object of objects) {

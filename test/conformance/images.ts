@@ -6,8 +6,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ImageFile } from '../../src/local/container-host/image-archive.js'
 import { busyboxImage, group, passwd, pauseImage } from '../hosts/images.js'
+import { binaryPath, sourceDirectory } from '../upstream/binaries.js'
 import { programFiles } from './program-files.js'
-import { type SuiteProgram, sourcesOf } from './programs.js'
 
 /** Programs of this machine that tests start in containers. */
 export const programsOfImages = ['bash', 'curl', 'dig', 'getent', 'nc.openbsd', 'wget'] as const
@@ -21,7 +21,7 @@ const tests = 'registry.k8s.io/e2e-test-images'
 /** The one that is pulled although it is there. */
 export const pulledImage = `${tests}/kitten:1.8`
 
-export async function testImages(program: (name: SuiteProgram) => string): Promise<TestImage[]> {
+export async function testImages(): Promise<TestImage[]> {
   const bash = programFiles('bash', 'usr/bin/bash')
   const tools = [
     ...bash,
@@ -31,11 +31,11 @@ export async function testImages(program: (name: SuiteProgram) => string): Promi
     ...programFiles('nc.openbsd', 'usr/bin/nc'),
     { path: 'etc/nsswitch.conf', content: 'hosts: files dns\n' },
   ]
-  const sources = await sourcesOf('test/images')
+  const sources = join(await sourceDirectory('k8s.io/kubernetes'), 'test/images')
   const sourceFile = (path: string, name: string): ImageFile => ({ path: name, content: readFileSync(join(sources, path)) })
   const agnhost = [
     ...tools,
-    ...programFiles(program('agnhost'), 'agnhost'),
+    ...programFiles(binaryPath('agnhost'), 'agnhost'),
     { path: 'agnhost-2', target: 'agnhost' },
     { path: 'uploads/' },
     ...['localhost.crt', 'localhost.key'].map((name) => sourceFile(`agnhost/porter/${name}`, name)),
@@ -43,7 +43,7 @@ export async function testImages(program: (name: SuiteProgram) => string): Promi
     { path: 'etc/group', content: `${group}user-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n` },
   ]
   // Set-user-ID root, which is to have no effect.
-  const nnp = { path: 'usr/local/bin/nnp', content: readFileSync(program('nnp')), mode: 0o6755 }
+  const nnp = { path: 'usr/local/bin/nnp', content: readFileSync(binaryPath('nnp')), mode: 0o6755 }
   const page = { path: 'www/index.html', content: '<title>Welcome to nginx!</title>\n' }
   const make = (names: TestImage['names'], files: readonly ImageFile[], command: Parameters<typeof busyboxImage>[1] = {}): TestImage => ({
     names,
@@ -54,20 +54,20 @@ export async function testImages(program: (name: SuiteProgram) => string): Promi
   const ofAgnhost = { entrypoint: ['/agnhost'], command: ['pause'] }
   const pause = 'registry.k8s.io/pause:3.10.2'
   return [
-    make([`${tests}/agnhost:2.63.0`, `${tests}/agnhost:2.55`], agnhost, ofAgnhost),
+    make([`${tests}/agnhost:2.66.1`, `${tests}/agnhost:2.55`], agnhost, ofAgnhost),
     ...['kitten', 'nautilus'].map((name) => {
       const page = ['data.json', `${name}.jpg`].map((file) => sourceFile(`${name}/html/${file}`, file))
       return make([`${tests}/${name}:1.8`], [...agnhost, ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
     }),
     // Who asks for no certain shell gets one that hands on variables of any name, as this busybox's would not.
-    make([`${tests}/busybox:1.37.0-1`, `${tests}/busybox:1.36.1-1`], [...bash, { path: 'usr/bin/sh', target: 'bash' }]),
+    make([`${tests}/busybox:1.37.0-2`, `${tests}/busybox:1.36.1-1`], [...bash, { path: 'usr/bin/sh', target: 'bash' }]),
     make([`${tests}/nonewprivs:1.4`], [nnp], { command: ['nnp'] }),
-    make([`${tests}/glibc-dns-testing:2.0.0`], tools),
-    make([`${tests}/nginx:1.15-4`, `${tests}/nginx:1.27-0`], [page], { command: ['httpd', '-f', '-p', '80', '-h', '/www'] }),
-    make([`${tests}/sample-apiserver:1.29.2`], programFiles(program('sample-apiserver'), 'sample-apiserver'), {
+    make([`${tests}/glibc-dns-testing:2.1.1`], tools),
+    make([`${tests}/nginx:1.27.0-2`, `${tests}/nginx:1.28.0-2`], [page], { command: ['httpd', '-f', '-p', '80', '-h', '/www'] }),
+    make([`${tests}/sample-apiserver:1.29.2`], programFiles(binaryPath('sample-apiserver'), 'sample-apiserver'), {
       entrypoint: ['/sample-apiserver'],
     }),
-    make(['registry.k8s.io/etcd:3.6.8-0'], programFiles(program('etcd'), 'usr/local/bin/etcd')),
+    make(['registry.k8s.io/etcd:3.7.0-0'], programFiles(binaryPath('etcd'), 'usr/local/bin/etcd')),
     { names: [pause], archive: pauseImage(pause) },
   ]
 }

@@ -1,6 +1,6 @@
 /**
  * Runs Kubernetes' own conformance tests against a cluster of this package on hosts out of namespaces: `make conformance`.
- * FOCUS is a regular expression that their names must match, PROCS how many run at a time. The programs, the log and the report stay in
+ * FOCUS is a regular expression that their names must match, PROCS how many run at a time. The log and the report stay in
  * .conformance; everything else is removed.
  */
 import { mkdirSync } from 'node:fs'
@@ -8,14 +8,14 @@ import { join } from 'node:path'
 import { messageOf } from '../../src/base/errors.js'
 import { packageDir } from '../hosts/control-plane.js'
 import { missingForHosts } from '../hosts/hosts.js'
+import { buildBinaries } from '../upstream/binaries.js'
 import { openCluster } from './cluster.js'
 import { programsOfImages, testImages } from './images.js'
-import { buildPrograms } from './programs.js'
 import { summary } from './report.js'
 import { runSuite } from './suite.js'
 
 async function main(focus: string, procs: number): Promise<boolean> {
-  const missing = missingForHosts('go', 'kubectl', ...programsOfImages)
+  const missing = missingForHosts('go', ...programsOfImages)
   if (missing)
     throw new Error(
       `the conformance tests cannot run because this machine ${missing}. Run "make packages" to install the Debian packages that they need.`,
@@ -24,12 +24,11 @@ async function main(focus: string, procs: number): Promise<boolean> {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort())
   const directory = join(packageDir, '.conformance')
   mkdirSync(directory, { recursive: true })
-  console.log('Building the test suite. The first build takes many minutes.')
-  const program = buildPrograms(join(directory, 'bin'))
+  buildBinaries(['ginkgo', 'agnhost', 'nnp', 'etcd', 'sample-apiserver', 'kubectl', 'e2e.test'])
   console.log('Starting three hosts')
-  const cluster = await openCluster(await testImages(program), stop.signal)
+  const cluster = await openCluster(await testImages(), stop.signal)
   try {
-    const results = await runSuite(cluster, program, { directory, focus, procs })
+    const results = await runSuite(cluster, { directory, focus, procs })
     if (results.length === 0) throw new Error(`no conformance test has a name that matches ${focus}`)
     console.log(summary(results))
     return results.every(({ passed }) => passed)

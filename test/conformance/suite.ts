@@ -2,8 +2,8 @@
 import { createWriteStream, existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { binaryPath } from '../upstream/binaries.js'
 import type { ConformanceCluster } from './cluster.js'
-import type { SuiteProgram } from './programs.js'
 import { type GinkgoSuite, resultsOf, type TestResult } from './report.js'
 
 export interface SuiteOptions {
@@ -15,19 +15,20 @@ export interface SuiteOptions {
   readonly procs: number
 }
 
-export async function runSuite(
-  cluster: ConformanceCluster,
-  program: (name: SuiteProgram) => string,
-  { directory, focus, procs }: SuiteOptions,
-): Promise<TestResult[]> {
+export async function runSuite(cluster: ConformanceCluster, { directory, focus, procs }: SuiteOptions): Promise<TestResult[]> {
   const [report, logFile] = [join(directory, 'report.json'), join(directory, 'suite.log')]
   rmSync(report, { force: true })
   const choice = [`--procs=${procs}`, '--label-filter=Conformance', `--focus=${focus}`, '--timeout=24h']
   const output = ['--v', '--no-color', '--output-interceptor-mode=none', `--output-dir=${directory}`, '--json-report=report.json']
-  const suite = [`--kubeconfig=${cluster.kubeconfig}`, '--provider=skeleton', '--disable-log-dump']
+  const suite = [
+    `--kubeconfig=${cluster.kubeconfig}`,
+    '--provider=skeleton',
+    '--disable-log-dump',
+    `--kubectl-path=${binaryPath('kubectl')}`,
+  ]
   // Without it the suite waits until every node takes pods.
   const taints = '--non-blocking-taints=node-role.kubernetes.io/control-plane'
-  const ginkgo = cluster.spawn([program('ginkgo'), ...choice, ...output, program('e2e.test'), '--', ...suite, taints])
+  const ginkgo = cluster.spawn([binaryPath('ginkgo'), ...choice, ...output, binaryPath('e2e.test'), '--', ...suite, taints])
   const log = createWriteStream(logFile)
   ginkgo.stderr.pipe(log, { end: false })
   for await (const line of createInterface(ginkgo.stdout)) {

@@ -1,10 +1,11 @@
 /**
- * --feature-gates by the rules of upstream's component-base: the gates of v1.36 with their stages and defaults. A gate that Quorate
+ * --feature-gates by the rules of upstream's component-base: the gates of the served release with their stages and defaults. A gate that Quorate
  * cannot switch is refused when it is given another value than its default, as a flag is.
  */
 import type { Logger } from '../../base/logger.js'
 import type { Metrics } from '../../base/metrics.js'
 import { FlagError, type Flags } from '../flags/flags.js'
+import earlierGroups from './earlier-gates.json' with { type: 'json' }
 import groups from './gates.json' with { type: 'json' }
 
 export interface FeatureGate {
@@ -16,13 +17,18 @@ export interface FeatureGate {
   readonly locked: boolean
 }
 
-export const featureGates: ReadonlyMap<string, FeatureGate> = new Map(
-  Object.entries(groups).flatMap(([group, names]) => {
+function gatesOf(table: Readonly<Record<string, readonly string[]>>): FeatureGate[] {
+  return Object.entries(table).flatMap(([group, names]) => {
     const [stage = '', value, lock] = group.split(' ')
     const gate = { stage: (stage === 'ga' ? '' : stage.toUpperCase()) as FeatureGate['stage'], enabled: value === 'on', locked: !!lock }
-    return names.map((name) => [name, { name, ...gate }] as const)
-  }),
-)
+    return names.map((name) => ({ name, ...gate }))
+  })
+}
+
+export const featureGates: ReadonlyMap<string, FeatureGate> = new Map(gatesOf(groups).map((gate) => [gate.name, gate]))
+
+/** Gates as earlier releases defined them, before Kubernetes removed them, locked them or changed their defaults. */
+const earlierGates = gatesOf(earlierGroups)
 
 /** Gates for Kubernetes internals, such as caching, queuing and logging, and for Windows nodes. Either value is accepted and has no effect. */
 export const gatesWithoutEffect: ReadonlySet<string> = new Set([
@@ -31,6 +37,10 @@ export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'DeclarativeValidationBeta',
   'DeclarativeValidationTakeover',
   'DetectCacheInconsistency',
+  'EtcdRangeStream',
+  'HPAOptimizedSelectorStore',
+  'NFTablesNetlink',
+  'WatchListCompression',
   'ListFromCacheSnapshot',
   'StorageNamespaceIndex',
   'WatchCacheInitializationPostStartHook',
@@ -66,14 +76,15 @@ export interface Features {
 export function featuresOf(flags: Flags, { component, switched = [], logger }: Switching): Features {
   const given = new Map<string, boolean>()
   for (const text of flags.list('feature-gates')) {
-    const { gate, value } = parse(text)
-    if (gate.locked && value !== gate.enabled)
-      throw refusal(`cannot set feature gate ${gate.name} to ${value}, feature is locked to ${gate.enabled}`)
-    if (value !== gate.enabled && !switched.includes(gate.name) && !gatesWithoutEffect.has(gate.name))
-      throw new FlagError(
-        `cannot set feature gate ${gate.name}=${value}: changing it is not implemented in Quorate's ${component}`,
-        `Remove the gate from --feature-gates, or set it to ${gate.enabled}.`,
-      )
+    const { name, value } = parse(text)
+    const accepts = ({ enabled, locked }: FeatureGate) =>
+      value === enabled || (!locked && (switched.includes(name) || gatesWithoutEffect.has(name)))
+    const gate = featureGates.get(name)
+    if (!gate || !accepts(gate)) {
+      if (!earlierGates.some((earlier) => earlier.name === name && accepts(earlier))) throw rejection(name, value, component)
+      logger.warn('Ignoring a feature gate setting that only an earlier Kubernetes release supported', { gate: text })
+      continue
+    }
     const isStable = gate.stage === ''
     if (isStable || gate.stage === 'DEPRECATED')
       logger.warn(`Setting ${isStable ? 'GA' : 'deprecated'} feature gate. It will be removed in a future release`, { gate: text })
@@ -94,13 +105,21 @@ export function featuresOf(flags: Flags, { component, switched = [], logger }: S
 
 const refusal = (why: string) => new FlagError(`invalid argument for "--feature-gates" flag: ${why}`)
 
+function rejection(name: string, value: boolean, component: string): FlagError {
+  const gate = featureGates.get(name)
+  if (!gate) return refusal(`unrecognized feature gate: ${name}`)
+  if (gate.locked) return refusal(`cannot set feature gate ${name} to ${value}, feature is locked to ${gate.enabled}`)
+  return new FlagError(
+    `cannot set feature gate ${name}=${value}: changing it is not implemented in Quorate's ${component}`,
+    `Remove the gate from --feature-gates, or set it to ${gate.enabled}.`,
+  )
+}
+
 /** "Name=true"; "kube:" before it names the component that all gates here belong to. */
-function parse(text: string): { gate: FeatureGate; value: boolean } {
+function parse(text: string): { name: string; value: boolean } {
   const [name = '', value] = text.replace(/^kube:/, '').split('=', 2)
   if (value === undefined) throw refusal(`missing bool value for ${name}`)
   if (!/^(1|t|T|TRUE|true|True|0|f|F|FALSE|false|False)$/.test(value))
     throw refusal(`invalid value of ${name}=${value}, err: invalid syntax`)
-  const gate = featureGates.get(name)
-  if (!gate) throw refusal(`unrecognized feature gate: ${name}`)
-  return { gate, value: /^[1tT]/.test(value) }
+  return { name, value: /^[1tT]/.test(value) }
 }

@@ -1,10 +1,6 @@
-// Prints, as JSON, what only the Go types of the Kubernetes API know: the order of the fields, which are pointers, which
-// are left out when empty, and which are inlined. Run with scripts/go-fields/run.sh; needs Go and a module proxy.
 package main
 
 import (
-	"encoding/json"
-	"os"
 	"reflect"
 	"strings"
 
@@ -46,6 +42,10 @@ func expression(t reflect.Type) string {
 		}
 		if t.Name() != "" {
 			visit(t)
+		}
+		// A named slice that encodes itself is a message of its own in protobuf: { items: 1 }.
+		if _, encodes := t.MethodByName("Marshal"); encodes && t.Elem().Kind() == reflect.String {
+			return "items"
 		}
 		return "[]" + expression(t.Elem())
 	case reflect.Map:
@@ -106,7 +106,8 @@ func visit(t reflect.Type) {
 	types[id] = list
 }
 
-func main() {
+// describeTypes returns what only the Go types know: the order of the fields, and which are pointers, optional or inlined.
+func describeTypes() map[string][]string {
 	add := func(s *runtime.Scheme, f func(*runtime.Scheme) error) {
 		if err := f(s); err != nil {
 			panic(err)
@@ -125,7 +126,5 @@ func main() {
 	for _, extra := range []any{metav1.Table{}, metav1.PartialObjectMetadata{}, metav1.PartialObjectMetadataList{}, runtime.Unknown{}, schema.GroupVersion{}, version.Info{}} {
 		visit(reflect.TypeOf(extra))
 	}
-	if err := json.NewEncoder(os.Stdout).Encode(types); err != nil {
-		panic(err)
-	}
+	return types
 }
