@@ -9,7 +9,7 @@ import type { APIService } from '../api/types/apiregistration-v1.js'
 import type { ControllerRevision, DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../api/types/apps-v1.js'
 import type { HorizontalPodAutoscaler } from '../api/types/autoscaling-v2.js'
 import type { CronJob, Job } from '../api/types/batch-v1.js'
-import type { CertificateSigningRequest } from '../api/types/certificates-v1.js'
+import type { CertificateSigningRequest, ClusterTrustBundle, PodCertificateRequest } from '../api/types/certificates-v1.js'
 import type { Lease } from '../api/types/coordination-v1.js'
 import type {
   ConfigMap,
@@ -33,7 +33,7 @@ import type { IPAddress, Ingress, IngressClass, NetworkPolicy, ServiceCIDR } fro
 import type { RuntimeClass } from '../api/types/node-v1.js'
 import type { PodDisruptionBudget } from '../api/types/policy-v1.js'
 import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '../api/types/rbac-v1.js'
-import type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice } from '../api/types/resource-v1.js'
+import type { DeviceClass, DeviceTaintRule, ResourceClaim, ResourceClaimTemplate, ResourceSlice } from '../api/types/resource-v1.js'
 import type { PriorityClass } from '../api/types/scheduling-v1.js'
 import type {
   CSIDriver,
@@ -43,6 +43,7 @@ import type {
   VolumeAttachment,
   VolumeAttributesClass,
 } from '../api/types/storage-v1.js'
+import type { StorageVersionMigration } from '../api/types/storagemigration-v1.js'
 
 const of =
   (group: string, version: string) =>
@@ -84,6 +85,9 @@ export const resources = {
   endpointSlices: of('discovery.k8s.io', 'v1')<EndpointSlice>('endpointslices'),
   podDisruptionBudgets: of('policy', 'v1')<PodDisruptionBudget>('poddisruptionbudgets'),
   certificateSigningRequests: of('certificates.k8s.io', 'v1')<CertificateSigningRequest>('certificatesigningrequests'),
+  clusterTrustBundles: of('certificates.k8s.io', 'v1')<ClusterTrustBundle>('clustertrustbundles'),
+  podCertificateRequests: of('certificates.k8s.io', 'v1')<PodCertificateRequest>('podcertificaterequests'),
+  storageVersionMigrations: of('storagemigration.k8s.io', 'v1')<StorageVersionMigration>('storageversionmigrations'),
   priorityClasses: of('scheduling.k8s.io', 'v1')<PriorityClass>('priorityclasses'),
   storageClasses: storage<StorageClass>('storageclasses'),
   csiNodes: storage<CSINode>('csinodes'),
@@ -108,6 +112,7 @@ export const resources = {
   apiServices: of('apiregistration.k8s.io', 'v1')<APIService>('apiservices'),
   customResourceDefinitions: of('apiextensions.k8s.io', 'v1')<CustomResourceDefinition>('customresourcedefinitions'),
   deviceClasses: dra<DeviceClass>('deviceclasses'),
+  deviceTaintRules: dra<DeviceTaintRule>('devicetaintrules'),
   resourceClaims: dra<ResourceClaim>('resourceclaims'),
   resourceClaimTemplates: dra<ResourceClaimTemplate>('resourceclaimtemplates'),
   resourceSlices: dra<ResourceSlice>('resourceslices'),

@@ -1,4 +1,4 @@
-/** The controllers of v1.36 by upstream's names, as `--controllers` takes them. */
+/** The controllers of Kubernetes by upstream's names, as `--controllers` takes them. */
 
 /** Every controller that upstream's kube-controller-manager knows, whether it is here or not, and then Quorate's own. */
 export const controllerNames: readonly string[] = [

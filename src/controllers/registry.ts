@@ -3,6 +3,7 @@
  * controller on every call, because a controller holds the state of one run. It returns undefined if the options leave the controller
  * nothing to do, such as a signer that has no key.
  */
+import { bundleDigest } from '../pki/pem.js'
 import { issueForRequest, notAfterMsOf, readRequest } from '../pki/signing-requests.js'
 import { tokenSigner } from '../pki/token-signer.js'
 import { attachDetachController } from './attach-detach/attach-detach.js'
@@ -54,6 +55,9 @@ import { rootCaPublisher } from './root-ca-publisher/root-ca-publisher.js'
 import { serviceAccountController } from './serviceaccount/serviceaccount.js'
 import { taintEvictionController } from './taint-eviction/taint-eviction.js'
 import { loadBalancerAddressController } from './load-balancer-address/load-balancer-address.js'
+import { podCertificateCleanerController } from './pod-certificate-cleaner/pod-certificate-cleaner.js'
+import { storageVersionMigratorController } from './storage-version-migrator/storage-version-migrator.js'
+import { trustBundlePublisher } from './trust-bundle-publisher/trust-bundle-publisher.js'
 
 /** What several controllers of one process share. */
 export interface SharedParts {
@@ -83,6 +87,10 @@ export const controllerMakers: Readonly<Record<string, ControllerMaker>> = {
   'clusterrole-aggregation-controller': () => clusterRoleAggregationController(),
   // Without certificates the ConfigMap is empty, but there: pods mount it.
   'root-ca-certificate-publisher-controller': ({ rootCa = '' }) => rootCaPublisher(rootCa),
+  'kube-apiserver-serving-clustertrustbundle-publisher-controller': ({ rootCa }) =>
+    rootCa ? trustBundlePublisher(rootCa, bundleDigest(rootCa)) : undefined,
+  'podcertificaterequest-cleaner-controller': () => podCertificateCleanerController(),
+  'storage-version-migrator-controller': () => storageVersionMigratorController(),
   'endpoints-controller': ({ endpointUpdatesBatchPeriodMs: batchPeriodMs }) => endpointController({ batchPeriodMs }),
   'endpointslice-controller': ({ endpointSliceUpdatesBatchPeriodMs: batchPeriodMs, maxEndpointsPerSlice }) =>
     endpointSliceController({ batchPeriodMs, endpointsPerSliceMax: maxEndpointsPerSlice }),

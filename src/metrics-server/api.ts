@@ -1,4 +1,4 @@
-/** metrics.k8s.io/v1beta1, as `kubectl top` and autoscalers ask it: nodes and pods, alone or in lists, by labels. */
+/** The metrics.k8s.io API, as `kubectl top` and autoscalers ask it: nodes and pods, alone or in lists, by labels. */
 import type { KubeObject } from '../api/object.js'
 import { notFound } from '../api/status.js'
 import type { Client } from '../client/client.js'
@@ -6,21 +6,17 @@ import { resources } from '../client/resources.js'
 import type { PodUsage, UsageStore } from './usage.js'
 
 export const group = 'metrics.k8s.io'
-export const version = 'v1beta1'
-export const groupVersion = `${group}/${version}`
+/** The served versions, whose objects are identical. */
+export const versions = ['v1', 'v1beta1']
 const verbs = ['get', 'list']
 
-export const resourceList = {
-  kind: 'APIResourceList',
-  apiVersion: 'v1',
-  groupVersion,
-  resources: [
-    { name: 'nodes', singularName: '', namespaced: false, kind: 'NodeMetrics', verbs },
-    { name: 'pods', singularName: '', namespaced: true, kind: 'PodMetrics', verbs },
-  ],
-}
+export const metricsResources = [
+  { name: 'nodes', singularName: '', namespaced: false, kind: 'NodeMetrics', verbs },
+  { name: 'pods', singularName: '', namespaced: true, kind: 'PodMetrics', verbs },
+]
 
 export interface MetricsRequest {
+  readonly version: string
   readonly resource: 'nodes' | 'pods'
   readonly namespace: string
   readonly name: string
@@ -28,17 +24,17 @@ export interface MetricsRequest {
 
 /** Undefined: the path is none of this group's resources. */
 export function metricsRequestOf(path: string): MetricsRequest | undefined {
-  const [, namespace = '', resource, name = ''] =
-    /^\/apis\/metrics\.k8s\.io\/v1beta1(?:\/namespaces\/([^/]+))?\/(nodes|pods)(?:\/([^/]+))?$/.exec(path) ?? []
+  const [, version = '', namespace = '', resource, name = ''] =
+    /^\/apis\/metrics\.k8s\.io\/(v1|v1beta1)(?:\/namespaces\/([^/]+))?\/(nodes|pods)(?:\/([^/]+))?$/.exec(path) ?? []
   if (!resource || (resource === 'nodes' && namespace !== '') || (resource === 'pods' && name !== '' && namespace === '')) return undefined
-  return { resource: resource as MetricsRequest['resource'], namespace, name }
+  return { version, resource: resource as MetricsRequest['resource'], namespace, name }
 }
 
 /** Throws StatusError. Labels are those of the nodes and pods themselves. */
 export async function answerMetrics(
   store: UsageStore,
   client: Client,
-  { resource, namespace, name }: MetricsRequest,
+  { version, resource, namespace, name }: MetricsRequest,
   labelSelector: string,
 ): Promise<object> {
   const chosen = labelSelector === '' ? undefined : await namesOf(client, resource, namespace, labelSelector)
@@ -46,11 +42,12 @@ export async function answerMetrics(
     ({ metadata }) =>
       (namespace === '' || metadata.namespace === namespace) && (chosen?.has(`${metadata.namespace ?? ''}/${metadata.name}`) ?? true),
   )
+  const apiVersion = `${group}/${version}`
   const kind = resource === 'nodes' ? 'NodeMetrics' : 'PodMetrics'
-  if (name === '') return { kind: `${kind}List`, apiVersion: groupVersion, metadata: {}, items }
+  if (name === '') return { kind: `${kind}List`, apiVersion, metadata: {}, items }
   const found = items.find(({ metadata }) => metadata.name === name)
   if (!found) throw notFound({ group, resource }, namespace === '' ? name : `${namespace}/${name}`)
-  return { kind, apiVersion: groupVersion, ...found }
+  return { kind, apiVersion, ...found }
 }
 
 async function namesOf(client: Client, resource: 'nodes' | 'pods', namespace: string, labelSelector: string): Promise<ReadonlySet<string>> {

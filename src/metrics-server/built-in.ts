@@ -6,7 +6,7 @@ import type { Clock } from '../base/clock.js'
 import type { Logger } from '../base/logger.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
-import { group, type MetricsRequest, resourceList, version } from './api.js'
+import { group, type MetricsRequest, metricsResources, versions } from './api.js'
 import { OnDemandSampler } from './on-demand-sampler.js'
 import { serveMetrics } from './routes.js'
 import { pageText, resourcePage } from './scraper.js'
@@ -20,20 +20,15 @@ export interface BuiltInMetricsOptions {
 
 const timeoutMs = 5_000
 
-export function builtInMetrics({ clock, logger, client }: BuiltInMetricsOptions): FallbackApi & { stop(): void } {
+export function builtInMetrics({ clock, logger, client }: BuiltInMetricsOptions): { apis: FallbackApi[]; stop(): void } {
   const read = async (node: string): Promise<string> =>
     pageText(await client().raw({ method: 'GET', path: `/api/v1/nodes/${node}/proxy${resourcePage}`, timeoutMs }))
   const sampler = new OnDemandSampler({ clock, logger, read })
-  return {
-    group,
-    version,
-    resources: resourceList.resources,
-    async serve(request, responder) {
-      const usageFor = async (asked: MetricsRequest, selector: string) => sampler.usageOf(await nodesOf(client(), asked, selector))
-      if (!(await serveMetrics(request, responder, client(), usageFor))) throw unknownPath()
-    },
-    stop: () => sampler.stop(),
+  const serve: FallbackApi['serve'] = async (request, responder) => {
+    const usageFor = async (asked: MetricsRequest, selector: string) => sampler.usageOf(await nodesOf(client(), asked, selector))
+    if (!(await serveMetrics(request, responder, client(), usageFor))) throw unknownPath()
   }
+  return { apis: versions.map((version) => ({ group, version, resources: metricsResources, serve })), stop: () => sampler.stop() }
 }
 
 /** Returns the nodes that a request needs samples of. */

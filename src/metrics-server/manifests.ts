@@ -1,5 +1,5 @@
 import type { KubeObject } from '../api/object.js'
-import { groupVersion } from './api.js'
+import { group, versions } from './api.js'
 
 /** What makes a metrics server part of a cluster: its account and rights, its Deployment and Service, and the group that it serves. */
 const name = 'metrics-server'
@@ -36,7 +36,7 @@ export function metricsServerManifests(image: string): KubeObject[] {
     { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: labels, ports: [{ name: 'https', port: 443, targetPort: port }] } },
     { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: deployment(image) },
   ]
-  return [...objects, servedBy(443)]
+  return [...objects, ...servedBy(443)]
 }
 
 /** Returns a ClusterRole that lets the roles view, edit and admin read metrics. */
@@ -55,25 +55,24 @@ export function metricsReaderRole(roleName: string): KubeObject & Readonly<Recor
 /** Returns the manifests for a server that runs beside the API servers, on their machine: it has no pod. */
 export function outsideManifests(securePort: number): KubeObject[] {
   const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { type: 'ExternalName', externalName: 'localhost' } }
-  return [service, servedBy(securePort)]
+  return [service, ...servedBy(securePort)]
 }
 
-function servedBy(servicePort: number): KubeObject {
-  const object = {
+function servedBy(servicePort: number): KubeObject[] {
+  return versions.map((version) => ({
     apiVersion: 'apiregistration.k8s.io/v1',
     kind: 'APIService',
-    metadata: { name: 'v1beta1.metrics.k8s.io', labels },
+    metadata: { name: `${version}.${group}`, labels },
     spec: {
-      group: groupVersion.split('/')[0],
-      version: 'v1beta1',
+      group,
+      version,
       groupPriorityMinimum: 100,
       versionPriority: 100,
       // Its certificate is made when it starts, as upstream's own manifest has it.
       service: { name, namespace, port: servicePort },
       insecureSkipTLSVerify: true,
     },
-  }
-  return object
+  }))
 }
 
 function deployment(image: string): object {

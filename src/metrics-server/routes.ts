@@ -1,6 +1,6 @@
 /** Routes requests for the metrics.k8s.io API, and describes them for authorization. */
 import { type ApiRequest, jsonHeaders, type Responder } from '../apiserver/handler.js'
-import { answerMetrics, groupVersion, type MetricsRequest, metricsRequestOf, resourceList } from './api.js'
+import { answerMetrics, group, type MetricsRequest, metricsRequestOf, metricsResources, versions } from './api.js'
 import type { UsageStore } from './usage.js'
 import type { ServeOptions } from '../apiserver/component-server/serve.js'
 import type { Client } from '../client/client.js'
@@ -10,7 +10,7 @@ export function metricsRoutes(store: UsageStore, client: Client): Pick<ServeOpti
     attributesOf({ method, path }) {
       const asked = metricsRequestOf(path)
       if (!asked || method !== 'GET') return undefined
-      const resource = { ...asked, group: 'metrics.k8s.io', version: 'v1beta1', subresource: '' }
+      const resource = { ...asked, group, subresource: '' }
       return { verb: asked.name === '' ? 'list' : 'get', resource }
     },
     handle: (request, responder) => serveMetrics(request, responder, client, async () => store),
@@ -25,7 +25,8 @@ export async function serveMetrics(
   usageFor: (asked: MetricsRequest, labelSelector: string) => Promise<UsageStore>,
 ): Promise<boolean> {
   const respond = (answer: object) => responder.respond(200, jsonHeaders, [Buffer.from(JSON.stringify(answer))])
-  if (path.replace(/\/$/, '') === `/apis/${groupVersion}`) respond(resourceList)
+  const groupVersion = versions.map((version) => `${group}/${version}`).find((each) => path.replace(/\/$/, '') === `/apis/${each}`)
+  if (groupVersion) respond({ kind: 'APIResourceList', apiVersion: 'v1', groupVersion, resources: metricsResources })
   else {
     const asked = method === 'GET' ? metricsRequestOf(path) : undefined
     if (!asked) return false

@@ -112,7 +112,7 @@ function alternativeNames({
   return [...dnsNames.map(dnsName), ...ipAddresses.map(ipName)]
 }
 
-function signatureAlgorithm(key: KeyObject): Der {
+export function signatureAlgorithm(key: KeyObject): Der {
   return key.asymmetricKeyType === 'ec' ? sequence(oid(oids.ecdsaWithSha256)) : sequence(oid(oids.rsaWithSha256), nothing)
 }
 
@@ -246,11 +246,11 @@ function keyIdentifier(publicKey: KeyObject): Der {
     .digest()
 }
 
-function privatePem(key: KeyObject): string {
+export function privatePem(key: KeyObject): string {
   return key.export({ type: 'pkcs8', format: 'pem' }) as string
 }
 
-function pem(label: string, der: Uint8Array): string {
+export function pem(label: string, der: Uint8Array): string {
   const lines =
     Buffer.from(der)
       .toString('base64')

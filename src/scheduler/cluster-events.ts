@@ -36,6 +36,7 @@ const watched: Readonly<Record<WatchedKind, GroupVersionResource>> = {
   ResourceClaim: resources.resourceClaims,
   ResourceSlice: resources.resourceSlices,
   DeviceClass: resources.deviceClasses,
+  DeviceTaintRule: resources.deviceTaintRules,
 }
 
 export function listen(informers: InformerFactory, sink: Sink): void {

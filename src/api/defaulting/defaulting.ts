@@ -42,6 +42,7 @@ import {
   defaultValidatingWebhooks,
 } from './admissionregistration.js'
 import { defaultFlowSchema, defaultPriorityLevel } from './flowcontrol.js'
+import type { PodCertificateRequest } from '../types/certificates-v1.js'
 
 type Defaulter = (object: never) => void
 
@@ -82,6 +83,9 @@ const defaulters: Readonly<Record<string, Defaulter>> = {
     status?.allocation?.devices?.results?.forEach(defaultTolerations)
   },
   'resource.k8s.io/v1/ResourceClaimTemplate': ({ spec }: ResourceClaimTemplate) => defaultDevices(spec?.spec?.devices),
+  'certificates.k8s.io/v1/PodCertificateRequest': ({ spec }: PodCertificateRequest) => {
+    if (spec) spec.maxExpirationSeconds ??= 86_400
+  },
   'scheduling.k8s.io/v1/PriorityClass': (object: PriorityClass) => {
     object.preemptionPolicy ??= 'PreemptLowerPriority'
   },

@@ -1,8 +1,6 @@
 /** Defaults of pods and pod templates (core/v1 API reference: "defaults to"). In place. */
 import { allContainers } from '../pods/containers.js'
-import type { Container, PodSpec, Probe, ResourceRequirements, Volume } from '../types/core-v1.js'
-import { formatAmount } from '../resource-usage/amount.js'
-import { podUsage } from '../resource-usage/pod.js'
+import type { Container, PodSpec, Probe, Volume } from '../types/core-v1.js'
 import { roundAmounts, roundRequirements } from './amounts.js'
 import { pullPolicyOf } from './image-policy.js'
 
@@ -29,30 +27,7 @@ function defaultOwnFields(spec: PodSpec): void {
     if (resources?.limits) resources.requests = { ...resources.limits, ...resources.requests }
     if (spec.hostNetwork) for (const port of ports ?? []) port.hostPort ??= port.containerPort
   }
-  if (spec.resources) defaultPodResources(spec, spec.resources)
 }
-
-/**
- * Where a pod has resources of its own and says not all (KEP-2837): its limit of huge pages is what its containers have together, it
- * asks for what they ask for, and where they ask for nothing for its limit.
- */
-function defaultPodResources({ containers, initContainers = [] }: PodSpec, ofPod: ResourceRequirements): void {
-  if (isEmpty(ofPod.limits) && isEmpty(ofPod.requests)) return
-  const together = (side: 'limits' | 'requests') =>
-    [...podUsage({ apiVersion: 'v1', kind: 'Pod', metadata: {}, spec: { containers, initContainers } }, side)].map(
-      ([name, amount]) => [name, formatAmount(amount)] as const,
-    )
-  const pages = together('limits').filter(([name]) => isHugePages(name) && ofPod.requests?.[name] === undefined)
-  if (pages.length > 0) ofPod.limits = { ...Object.fromEntries(pages), ...ofPod.limits }
-  if (isEmpty(ofPod.limits)) return
-  const limits = Object.entries(ofPod.limits ?? {}).filter(([name]) => isCompute(name) || isHugePages(name))
-  const asked = together('requests').filter(([name]) => isCompute(name))
-  ofPod.requests = { ...Object.fromEntries([...limits, ...asked]), ...ofPod.requests }
-}
-
-const isEmpty = (amounts: object = {}) => Object.keys(amounts).length === 0
-const isCompute = (name: string) => name === 'cpu' || name === 'memory'
-const isHugePages = (name: string) => name.startsWith('hugepages-')
 
 function defaultContainer(container: Omit<Container, 'name'>): void {
   if (!container.imagePullPolicy) container.imagePullPolicy = pullPolicyOf(container.image)

@@ -54,7 +54,10 @@ export function defaultStatefulSet({ spec }: StatefulSet): void {
     spec.updateStrategy.rollingUpdate ??= {}
   }
   const { type, rollingUpdate } = spec.updateStrategy
-  if (type === 'RollingUpdate' && rollingUpdate) rollingUpdate.partition ??= 0
+  if (type === 'RollingUpdate' && rollingUpdate) {
+    rollingUpdate.partition ??= 0
+    rollingUpdate.maxUnavailable ??= 1
+  }
   spec.persistentVolumeClaimRetentionPolicy ??= {}
   spec.persistentVolumeClaimRetentionPolicy.whenDeleted ??= 'Retain'
   spec.persistentVolumeClaimRetentionPolicy.whenScaled ??= 'Retain'

@@ -10,7 +10,8 @@ type QosClass = NonNullable<PodStatus['qosClass']>
 export function qosClassOf(pod: Pod): QosClass {
   const { spec } = pod
   const own = spec?.resources
-  const parts: (ResourceRequirements | undefined)[] = own ? [own] : containersOf(pod)
+  const hasOwn = own && Object.keys({ ...own.requests, ...own.limits }).length > 0
+  const parts: (ResourceRequirements | undefined)[] = hasOwn ? [own] : containersOf(pod)
   const cpu = classBy('cpu', parts)
   return cpu !== 'Burstable' && cpu === classBy('memory', parts) ? cpu : 'Burstable'
 }

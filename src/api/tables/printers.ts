@@ -2,6 +2,7 @@
 import type { KubeObject } from '../object.js'
 import type { LabelSelector } from '../types/meta-v1.js'
 import { defaultStorageClassAnnotations } from '../well-known.js'
+import * as cluster from './cluster.js'
 import * as core from './core.js'
 import { ageOf, humanDuration } from './human-duration.js'
 import { podCells } from './pod.js'
@@ -206,6 +207,11 @@ export const printers: Readonly<Record<string, Printer>> = {
   ],
   'node.k8s.io/runtimeclasses': (object: KubeObject & { handler?: string }) => [name(object), object.handler ?? '', age(object)],
   'certificates.k8s.io/certificatesigningrequests': requestCells,
+  'certificates.k8s.io/clustertrustbundles': cluster.trustBundleCells,
+  'certificates.k8s.io/podcertificaterequests': cluster.podCertificateRequestCells,
+  'apiextensions.k8s.io/customresourcedefinitions': cluster.crdCells,
+  'resource.k8s.io/devicetaintrules': cluster.deviceTaintRuleCells,
+  'storagemigration.k8s.io/storageversionmigrations': cluster.migrationCells,
   'apiregistration.k8s.io/apiservices': apiServiceCells,
   'storage.k8s.io/storageclasses': storageClassCells,
   'storage.k8s.io/csidrivers': csiDriverCells,

@@ -45,6 +45,10 @@ import { clusterRoleBindingRules, clusterRoleRules, roleBindingRules, roleRules 
 import { deviceClassRules, resourceClaimRules, resourceClaimTemplateRules } from './resource/resource-claim.js'
 import { resourceSliceRules } from './resource/resource-slice.js'
 import { priorityClassRules } from './scheduling/priority-class.js'
+import { clusterTrustBundleRules } from './certificates/cluster-trust-bundle.js'
+import { podCertificateRequestRules } from './certificates/pod-certificate-request.js'
+import { deviceTaintRuleRules } from './resource/device-taint-rule.js'
+import { storageVersionMigrationRules } from './storagemigration/storage-version-migration.js'
 
 /** Each is given objects of its own kind only. */
 export const kindRules: Readonly<Record<string, KindRules<never>>> = {
@@ -92,6 +96,8 @@ export const kindRules: Readonly<Record<string, KindRules<never>>> = {
   'storage.k8s.io/volumeattributesclasses': volumeAttributesClassRules,
   'autoscaling/horizontalpodautoscalers': horizontalPodAutoscalerRules,
   'certificates.k8s.io/certificatesigningrequests': certificateSigningRequestRules,
+  'certificates.k8s.io/clustertrustbundles': clusterTrustBundleRules,
+  'certificates.k8s.io/podcertificaterequests': podCertificateRequestRules,
   'coordination.k8s.io/leases': leaseRules,
   'flowcontrol.apiserver.k8s.io/flowschemas': flowSchemaRules,
   'flowcontrol.apiserver.k8s.io/prioritylevelconfigurations': priorityLevelRules,
@@ -102,8 +108,10 @@ export const kindRules: Readonly<Record<string, KindRules<never>>> = {
   'rbac.authorization.k8s.io/rolebindings': roleBindingRules,
   'rbac.authorization.k8s.io/roles': roleRules,
   'resource.k8s.io/deviceclasses': deviceClassRules,
+  'resource.k8s.io/devicetaintrules': deviceTaintRuleRules,
   'resource.k8s.io/resourceclaims': resourceClaimRules,
   'resource.k8s.io/resourceclaimtemplates': resourceClaimTemplateRules,
   'resource.k8s.io/resourceslices': resourceSliceRules,
   'scheduling.k8s.io/priorityclasses': priorityClassRules,
+  'storagemigration.k8s.io/storageversionmigrations': storageVersionMigrationRules,
 }

@@ -1,6 +1,11 @@
 import { QuorateError } from '../../base/errors.js'
 import type { AdmissionPlugin } from './admission.js'
-import { certificateApproval, certificateSigning, certificateSubjectRestriction } from './certificates/certificates.js'
+import {
+  certificateApproval,
+  certificateSigning,
+  certificateSubjectRestriction,
+  clusterTrustBundleAttest,
+} from './certificates/certificates.js'
 import { defaultIngressClass } from './default-ingress-class/default-ingress-class.js'
 import { defaultStorageClass } from './default-storage-class/default-storage-class.js'
 import { defaultTolerationSeconds } from './default-toleration-seconds/default-toleration-seconds.js'
@@ -56,7 +61,7 @@ export const admissionPlugins: ReadonlyMap<string, PluginEntry> = new Map([
   ['RuntimeClass', on(runtimeClassPlugin)],
   ['CertificateApproval', on(certificateApproval)],
   ['CertificateSigning', on(certificateSigning)],
-  ['ClusterTrustBundleAttest', on()],
+  ['ClusterTrustBundleAttest', on(clusterTrustBundleAttest)],
   ['CertificateSubjectRestriction', on(certificateSubjectRestriction)],
   ['DefaultIngressClass', on(defaultIngressClass)],
   ['DenyServiceExternalIPs', off(() => denyServiceExternalIps)],

@@ -2,7 +2,7 @@ import type { APIResource } from '../../api/types/meta-v1.js'
 import type { ApiRequest, Responder } from '../handler.js'
 
 /**
- * A group version that the API server serves only while no APIService claims it. It has no APIService of its own, so a user can install
+ * A group version that the API server serves only while no APIService claims its group. It has no APIService of its own, so a user can install
  * the usual extension server without a conflict, and that server then takes over.
  */
 export interface FallbackApi {

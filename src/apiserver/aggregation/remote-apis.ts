@@ -102,9 +102,7 @@ export class RemoteApis {
     this.version++
     this.#apis = new Map(services.flatMap((service) => remoteApiOf(service) ?? []).map((api) => [`${api.group}/${api.version}`, api]))
     this.#services = services
-    this.#fallbacks = this.#allFallbacks.filter(
-      ({ group, version }) => !services.some(({ spec }) => spec?.group === group && spec.version === version),
-    )
+    this.#fallbacks = this.#allFallbacks.filter(({ group }) => !services.some(({ spec }) => spec?.group === group))
     this.#declared = undefined
     for (const key of this.#learnt.keys()) if (!this.#apis.has(key)) this.#learnt.delete(key)
   }

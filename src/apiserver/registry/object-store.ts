@@ -368,7 +368,7 @@ export class ObjectStore {
       this.#kindFaults(faults, request, object, old)
       if (!strategy.rules) faults.addAll(served.codec.validateShape?.(object, old, { ...request, known: faults.list }))
       if (subresource === 'status') {
-        if (old) faults.addAll(strategy.validateStatus?.(object, old))
+        if (old) faults.addAll(strategy.validateStatus?.(object, old, this.#context(request)))
       } else if (!strategy.actions?.[subresource] && subresource !== 'scale') {
         // An action changes what an update may not (binding sets spec.nodeName) and has judged it itself.
         const special = old && strategy.subresources?.[subresource]?.validate

@@ -9,6 +9,8 @@ import { daemonSetStrategy } from './apps/daemon-set.js'
 import { deploymentStrategy } from './apps/deployment.js'
 import { jobStrategy } from './batch/job.js'
 import { certificateSigningRequestStrategy } from './certificates/certificate-signing-request.js'
+import { clusterTrustBundleStrategy } from './certificates/cluster-trust-bundle.js'
+import { podCertificateRequestStrategy } from './certificates/pod-certificate-request.js'
 import { withoutDisabledFields } from './core/disabled-fields.js'
 import { eventStrategy } from './core/event.js'
 import { limitRangeStrategy } from './core/limit-range.js'
@@ -22,6 +24,7 @@ import { secretStrategy } from './core/secret.js'
 import { serviceAccountStrategy } from './core/service-account.js'
 import { type ServiceDeps, serviceStrategy } from './core/service.js'
 import { endpointSliceStrategy } from './discovery/endpoint-slice.js'
+import { deviceTaintRuleStrategy } from './resource/device-taint-rule.js'
 import { resourceClaimStrategy } from './resource/resource-claim.js'
 import { resourceSliceStrategy } from './resource/resource-slice.js'
 import type { Strategy } from './strategy.js'
@@ -30,12 +33,12 @@ import type { Strategy } from './strategy.js'
 const withoutGeneration: readonly (readonly [group: string, resources: readonly string[]])[] = [
   ['', ['configmaps', 'endpoints', 'resourcequotas']],
   ['apps', ['controllerrevisions']],
-  ['autoscaling', ['horizontalpodautoscalers']],
   ['coordination.k8s.io', ['leases']],
   ['networking.k8s.io', ['ipaddresses', 'servicecidrs']],
   ['node.k8s.io', ['runtimeclasses']],
   ['rbac.authorization.k8s.io', ['roles', 'rolebindings', 'clusterroles', 'clusterrolebindings']],
   ['resource.k8s.io', ['resourceclaimtemplates']],
+  ['storagemigration.k8s.io', ['storageversionmigrations']],
   ['storage.k8s.io', ['csinodes', 'csistoragecapacities', 'storageclasses', 'volumeattachments', 'volumeattributesclasses']],
 ]
 
@@ -87,6 +90,7 @@ const conditional = new Set([
   'storage.k8s.io/csinodes',
   'storage.k8s.io/csistoragecapacities',
   'storage.k8s.io/volumeattachments',
+  'storagemigration.k8s.io/storageversionmigrations',
 ])
 
 /** Where upstream keeps kinds under another name than their resource's: tools that read the store look there. */
@@ -135,7 +139,10 @@ export function buildStrategies({ services, eventTtlSeconds = 3600 }: StrategyDe
     erase(daemonSetStrategy),
     erase(jobStrategy),
     erase(certificateSigningRequestStrategy),
+    erase(clusterTrustBundleStrategy),
+    erase(podCertificateRequestStrategy),
     erase(endpointSliceStrategy),
+    erase(deviceTaintRuleStrategy),
     erase(resourceClaimStrategy),
     erase(resourceSliceStrategy),
     erase(apiServiceStrategy),

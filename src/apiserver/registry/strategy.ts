@@ -28,7 +28,7 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
   /** Prepares an update of the status subresource. The spec has already been restored from `old`. */
   prepareForStatusUpdate?(object: T, old: T, context: StrategyContext): void
   /** Returns the field errors of an update of the status subresource. */
-  validateStatus?(object: T, old: T): FieldError[]
+  validateStatus?(object: T, old: T, context: StrategyContext): FieldError[]
   /** Returns warnings for the client. It runs only if the object is valid. */
   warnings?(object: T, old: T | undefined): string[]
   /**

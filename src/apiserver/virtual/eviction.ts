@@ -161,7 +161,12 @@ async function spend(access: ServerAccess, clock: Clock, name: string, pod: Pod,
 function spent(budget: PodDisruptionBudget, podName: string, now: string): PodDisruptionBudget {
   const { status, metadata } = budget
   const allowed = status?.disruptionsAllowed ?? 0
-  const refuse = (why: string) => forbidden({ group: 'policy', resource: 'poddisruptionbudgets' }, metadata.name ?? '', why)
+  const refuse = (why: string) => {
+    const error = forbidden({ group: 'policy', resource: 'poddisruptionbudgets' }, metadata.name ?? '', why)
+    const message = `The disruption budget ${metadata.name} does not allow evicting pods currently: ${why}`
+    error.status.details = { ...error.status.details, causes: [{ reason: 'DisruptionBudget', message }] }
+    return error
+  }
   if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) throw unsettled(budget)
   if (allowed < 0) throw refuse('pdb disruptions allowed is negative')
   if (Object.keys(status?.disruptedPods ?? {}).length > disruptedPodsMax)

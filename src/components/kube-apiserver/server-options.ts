@@ -127,7 +127,7 @@ export function serverOptions(
       if (!flags.bool('enable-resource-metrics')) return []
       const resourceMetrics = builtInMetrics({ clock, logger, client: () => access.client })
       ends.push(() => resourceMetrics.stop())
-      return [resourceMetrics]
+      return resourceMetrics.apis
     },
   }
 }

@@ -1,18 +1,22 @@
 /**
  * Deletes pods whose claims hold devices with NoExecute taints that the claims do not tolerate (KEP-5055), at once or when the
- * tolerated time is over. Taints are those that drivers put into their ResourceSlices: DeviceTaintRules are off in v1.36.
+ * tolerated time is over. Taints come from the drivers' ResourceSlices and from DeviceTaintRules.
  */
 import { keyOf, splitKey } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
+import { withRuleTaints } from '../../api/selectors/device.js'
 import { hasReason } from '../../api/status.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import type { ResourceClaim, ResourceSlice } from '../../api/types/resource-v1.js'
+import type { DeviceTaintRule, ResourceClaim, ResourceSlice } from '../../api/types/resource-v1.js'
 import { resources } from '../../client/resources.js'
 import { patchPodStatus } from '../common/pod-conditions.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { claimNames } from '../resource-claim/claims.js'
 import { evictingTaints, evictionDueMs, type PoolName } from './due.js'
+import { RuleReports } from './rule-reports.js'
 
+/** The key that updates the status of all rules. The key of a pod always has a slash. */
+const rulesKey = 'rules'
 const slicesByPool = 'slicesByPool'
 const claimsByPool = 'claimsByPool'
 /** Upstream says here, unlike for nodes' taints, no generation. */
@@ -27,6 +31,7 @@ const poolKey = ({ driver, pool }: PoolName): string => `${driver}/${pool}`
 export function deviceTaintEvictionController(): Controller {
   /** Pods that are to leave, with their uid; `done` once their deletion was asked for. */
   const planned = new Map<string, { readonly uid: string | undefined; readonly done: boolean }>()
+  const reports = new RuleReports()
   return {
     name: 'device-taint-eviction-controller',
     workers: 8,
@@ -35,13 +40,18 @@ export function deviceTaintEvictionController(): Controller {
         resource: resources.resourceSlices,
         toKeys(object, view, change) {
           const slice = object as ResourceSlice
-          if (change === 'add' && taintsOf(slice).length === 0) return []
+          if (change === 'add' && taintsOf(slice).length === 0 && rulesIn(view).length === 0) return []
           const pool = poolKey({ driver: slice.spec.driver, pool: slice.spec.pool.name })
           return view.lister<ResourceClaim>(resources.resourceClaims).by(claimsByPool, pool).flatMap(consumersOf)
         },
         changed: (object, old) =>
           !sameJson(taintsOf(object as ResourceSlice), taintsOf(old as ResourceSlice)) ||
           (object as ResourceSlice).spec.pool.generation !== (old as ResourceSlice).spec.pool.generation,
+      },
+      {
+        resource: resources.deviceTaintRules,
+        toKeys: (_, view) => [rulesKey, ...allConsumers(view)],
+        changed: (object, old) => object.metadata.generation !== old.metadata.generation,
       },
       { resource: resources.resourceClaims, toKeys: (object) => consumersOf(object as ResourceClaim) },
       {
@@ -59,19 +69,25 @@ export function deviceTaintEvictionController(): Controller {
         .addIndex(claimsByPool, ({ status }) => [...new Set((status?.allocation?.devices?.results ?? []).map(poolKey))])
     },
     async reconcile(key, view): Promise<Outcome | void> {
+      if (key === rulesKey) return reports.write(view, (rule) => podsEvictedBy(rule, view))
+      const rules = rulesIn(view)
+      if (rules.length > 0) view.enqueue(rulesKey, 1_000)
       const pod = view.lister<Pod>(resources.pods).get(key)
       const plan = planned.get(key)
       if (plan && plan.uid !== pod?.metadata.uid) planned.delete(key)
       if (!pod) return undefined
       const { uid } = pod.metadata
-      const dueMs = podDueMs(pod, view)
+      const dueMs = podDueMs(pod, view, (slices) => withRuleTaints(slices, rules))
       if (planned.get(key)?.done) return undefined
       if (dueMs === undefined) {
         if (planned.delete(key)) say(pod, 'Cancelling deletion', view)
         return undefined
       }
       const delayMs = dueMs - view.clock.now()
-      if (delayMs <= 0) await evict(pod, view)
+      if (delayMs <= 0) {
+        await evict(pod, view)
+        for (const rule of rules) if (isEvictedBy(rule, pod, view)) reports.countEviction(rule)
+      }
       planned.set(key, { uid, done: delayMs <= 0 })
       return delayMs > 0 ? { requeueAfterMs: delayMs } : undefined
     },
@@ -86,16 +102,33 @@ const consumersOf = ({ metadata, status }: ResourceClaim): readonly string[] =>
     !apiGroup && resource === 'pods' ? [`${metadata.namespace}/${name}`] : [],
   )
 
+const rulesIn = (view: View) => view.lister<DeviceTaintRule>(resources.deviceTaintRules).list()
+const allConsumers = (view: View) => new Set(view.lister<ResourceClaim>(resources.resourceClaims).list().flatMap(consumersOf))
+
+/** Returns whether the rule alone, without the drivers' own taints, evicts the pod now or later. */
+function isEvictedBy(rule: DeviceTaintRule, pod: Pod, view: View): boolean {
+  const untainted = (slice: ResourceSlice) => ({
+    ...slice,
+    spec: { ...slice.spec, devices: slice.spec.devices?.map(({ name }) => ({ name })) },
+  })
+  return podDueMs(pod, view, (slices) => withRuleTaints(slices.map(untainted), [rule])) !== undefined
+}
+
+function podsEvictedBy(rule: DeviceTaintRule, view: View): Pod[] {
+  const pods = [...allConsumers(view)].flatMap((key) => view.lister<Pod>(resources.pods).get(key) ?? [])
+  return pods.filter((pod) => !pod.metadata.deletionTimestamp && isEvictedBy(rule, pod, view))
+}
+
 const concern = ({ spec, status }: Pod) => [spec?.nodeName, status?.resourceClaimStatuses]
 
 /** Counts claims that are reserved for this very pod; before it has a node there is nothing to leave. */
-function podDueMs(pod: Pod, view: View): number | undefined {
+function podDueMs(pod: Pod, view: View, tainted: (slices: readonly ResourceSlice[]) => readonly ResourceSlice[]): number | undefined {
   if (!pod.spec?.nodeName) return undefined
   const slices = view.lister<ResourceSlice>(resources.resourceSlices)
   const due = claimNames(pod).flatMap((name) => {
     const claim = view.lister<ResourceClaim>(resources.resourceClaims).get(`${pod.metadata.namespace}/${name}`)
     if (!claim?.status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid)) return []
-    return evictionDueMs(claim, (pool) => slices.by(slicesByPool, poolKey(pool))) ?? []
+    return evictionDueMs(claim, (pool) => tainted(slices.by(slicesByPool, poolKey(pool)))) ?? []
   })
   return due.length === 0 ? undefined : Math.min(...due)
 }

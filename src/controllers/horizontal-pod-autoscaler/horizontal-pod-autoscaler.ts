@@ -41,11 +41,9 @@ export function horizontalPodAutoscalerController(options: AutoscalerOptions): C
     watches: [
       {
         resource: resources.horizontalPodAutoscalers,
-        toKeys(object, view) {
-          // Neither its own status nor a new autoscaler makes it look at once: a target that is made with it has no metrics yet.
-          view.enqueue(keyOf(object), options.syncPeriodMs)
-          return []
-        },
+        toKeys: (object) => [keyOf(object)],
+        // Its own status writes wait for the next sync period.
+        changed: (object, old) => object.metadata.generation !== old.metadata.generation,
       },
       { resource: resources.pods, toKeys: () => [] },
     ],
@@ -142,7 +140,9 @@ class Look {
     const { minReplicas = 1, maxReplicas } = this.#autoscaler.spec
     const { past, view } = this.#means
     if (past.recommendations.length === 0) past.recommendations.push({ atMs: view.clock.now(), replicas: current })
-    if (current === 0 && minReplicas !== 0) {
+    // A target that a user has scaled to zero is paused. The condition records that the autoscaler did it instead (KEP-2021).
+    const scaledToZero = this.#conditions.some(({ type, status }) => type === 'ScaledToZero' && status === 'True')
+    if (current === 0 && !scaledToZero) {
       this.#condition('ScalingActive', 'False', 'ScalingDisabled', 'scaling is disabled since the replica count of the target is zero')
       return { replicas: 0, reason: '' }
     }
@@ -263,6 +263,8 @@ class Look {
       return false
     }
     this.#condition('AbleToScale', 'True', 'SucceededRescale', `the HPA controller was able to update the target scale to ${replicas}`)
+    if (replicas === 0) this.#condition('ScaledToZero', 'True', 'ScaledToZero', 'the HPA controller scaled the workload to zero')
+    else this.#condition('ScaledToZero', 'False', 'NotScaledToZero', 'the HPA controller did not scale the workload to zero')
     this.#say('Normal', 'SuccessfulRescale', `New size: ${replicas}; reason: ${why}`)
     const changes = replicas > current ? past.ups : past.downs
     changes.push({ atMs: view.clock.now(), by: Math.abs(replicas - current) })

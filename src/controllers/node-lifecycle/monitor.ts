@@ -10,6 +10,7 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { concurrently } from '../common/concurrently.js'
 import { podsOnNode } from '../common/pods-by-node.js'
+import { ifFound } from '../common/refusals.js'
 import type { Outcome, View } from '../controller.js'
 import { EvictionQueue } from './eviction-queue.js'
 import { type GracePeriods, judge, type NodeHealth, type Now, readyOf, type Verdict } from './health.js'
@@ -118,9 +119,9 @@ export class Monitor {
     this.#unmarked.delete(name)
   }
 
-  #judge(node: Node, view: View, now: Now): Verdict {
+  #judge(node: Node, view: View, now: Now, liveLease?: Lease): Verdict {
     const { name = '' } = node.metadata
-    const lease = view.lister<Lease>(resources.leases).get(`${nodeLeaseNamespace}/${name}`)
+    const lease = liveLease ?? view.lister<Lease>(resources.leases).get(`${nodeLeaseNamespace}/${name}`)
     return judge(node, lease, this.#health.get(name), this.#options.grace, now)
   }
 
@@ -151,7 +152,10 @@ export class Monitor {
   /** Writes Unknown conditions; a node that reported meanwhile is looked at anew. */
   async #writeConditions(seen: Seen, view: View, now: Now): Promise<Seen> {
     const nodes = view.client.resource<Node>(resources.nodes)
-    let { node, verdict } = seen
+    let { node } = seen
+    // Under load, the cache can lag behind a node that renews its Lease in time.
+    const lease = await ifFound(view.client.resource(resources.leases).get(nodeLeaseNamespace, node.metadata.name ?? ''))
+    let verdict = this.#judge(node, view, now, lease)
     for (let tries = 1; verdict.conditions; tries++) {
       try {
         const written = await nodes.updateStatus({ ...node, status: { ...node.status, conditions: verdict.conditions } })
@@ -159,7 +163,7 @@ export class Monitor {
       } catch (error) {
         if (!hasReason(error, 'Conflict') || tries === triesMax) throw error
         node = await nodes.get('', node.metadata.name ?? '')
-        verdict = this.#judge(node, view, now)
+        verdict = this.#judge(node, view, now, lease)
       }
     }
     return { node, verdict }

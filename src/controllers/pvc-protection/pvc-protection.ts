@@ -1,13 +1,16 @@
 /**
  * Keeps a claim that pods use from vanishing: the finalizer kubernetes.io/pvc-protection is taken off one that is being deleted
  * only when no pod with a node has it as a volume. Whether a pod has ended does not matter: it may still be mounted.
+ * It also maintains the Unused condition of bound claims (KEP-5541).
  */
 import { keyOf } from '../../api/object.js'
 import type { PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import { claimNamesOf, indexPodsByClaim, podsOfClaim, usesClaim } from '../common/claims-of-pods.js'
+import { withConditionInPlace } from '../common/conditions.js'
 import { finalizerStep, writeFinalizers } from '../common/finalizers.js'
-import { isPodStopped } from '../common/pods.js'
+import { isPodFinished } from '../common/pods.js'
+import { unlessGone } from '../common/refusals.js'
 import type { Controller, View } from '../controller.js'
 
 const finalizer = 'kubernetes.io/pvc-protection'
@@ -19,12 +22,7 @@ export function persistentVolumeClaimProtectionController(): Controller {
       { resource: resources.persistentVolumeClaims, toKeys: (object, _view, change) => (change === 'delete' ? [] : [keyOf(object)]) },
       {
         resource: resources.pods,
-        // Only a pod that goes, or ends, can set a claim free.
-        toKeys(object, _view, change) {
-          const pod = object as Pod
-          if (change !== 'delete' && !isPodStopped(pod) && pod.spec?.nodeName) return []
-          return claimNamesOf(pod).map((name) => `${pod.metadata.namespace}/${name}`)
-        },
+        toKeys: (object) => claimNamesOf(object as Pod).map((name) => `${object.metadata.namespace}/${name}`),
       },
     ],
     start: indexPodsByClaim,
@@ -32,7 +30,7 @@ export function persistentVolumeClaimProtectionController(): Controller {
       const claim = view.lister<PersistentVolumeClaim>(resources.persistentVolumeClaims).get(key)
       if (!claim) return
       const next = finalizerStep(claim, finalizer, () => podsOfClaim(view, key).some((pod) => isUser(pod, claim)))
-      if (!next) return
+      if (!next) return reportUse(claim, podsOfClaim(view, key), view)
       if (claim.metadata.deletionTimestamp && (await isUsedByUnseenPod(claim, view))) return
       await writeFinalizers(view.client, resources.persistentVolumeClaims, claim, next)
     },
@@ -54,4 +52,16 @@ async function isUsedByUnseenPod(claim: PersistentVolumeClaim, view: View): Prom
   const { namespace = '' } = claim.metadata
   const { items } = await view.client.resource<Pod>(resources.pods).list({ namespace })
   return items.some((pod) => isUser(pod, claim))
+}
+
+/** Sets the Unused condition, whose transition time tells since when no pod has needed the claim. */
+async function reportUse(claim: PersistentVolumeClaim, pods: readonly Pod[], { client, clock }: View): Promise<void> {
+  if (claim.metadata.deletionTimestamp || claim.status?.phase !== 'Bound') return
+  const condition = pods.some((pod) => !isPodFinished(pod) && usesClaim(pod, claim))
+    ? { type: 'Unused', status: 'False', reason: 'PodUsingPVC', message: 'A pod is currently referencing this PVC' }
+    : { type: 'Unused', status: 'True', reason: 'NoPodsUsingPVC', message: 'No pods are currently referencing this PVC' }
+  const { conditions = [] } = claim.status
+  if (conditions.some(({ type, status }) => type === condition.type && status === condition.status)) return
+  const status = { ...claim.status, conditions: withConditionInPlace(conditions, condition, clock.now()) }
+  await unlessGone(client.resource(resources.persistentVolumeClaims).updateStatus({ ...claim, status }))
 }

@@ -101,9 +101,8 @@ function nextToEnd(condemned: readonly Pod[], health: Health): Pod[] {
 function toUpdate(set: StatefulSet, places: readonly Place[], updateRevision: string, health: Health): Pod[] {
   const { updateStrategy, podManagementPolicy } = set.spec ?? {}
   if (updateStrategy?.type === 'OnDelete') return []
-  const { partition = 0, maxUnavailable } = updateStrategy?.rollingUpdate ?? {}
+  const { partition = 0, maxUnavailable = 1 } = updateStrategy?.rollingUpdate ?? {}
   const fromTop = places.slice(partition).reverse()
-  if (maxUnavailable === undefined) return nextToUpdate(fromTop, updateRevision, health)
   const most = Math.max(1, scaledValue(maxUnavailable, replicasOf(set), 'down'))
   const left = most - places.filter(({ pod }) => !health.isAvailable(pod)).length
   const old = fromTop.flatMap(({ pod }) => (pod && !pod.metadata.deletionTimestamp && revisionOfPod(pod) !== updateRevision ? [pod] : []))
@@ -111,17 +110,6 @@ function toUpdate(set: StatefulSet, places: readonly Place[], updateRevision: st
   // What is down already costs nothing more, and may be down because of its old revision (KEP-961).
   const down = old.filter((pod) => !health.isAvailable(pod))
   return [...down, ...old.filter((pod) => health.isAvailable(pod)).slice(0, Math.max(0, left))]
-}
-
-/** One at a time from the top, waiting for each to be available before the next. */
-function nextToUpdate(fromTop: readonly Place[], updateRevision: string, health: Health): Pod[] {
-  for (const { pod } of fromTop) {
-    // Not there: it is being made, of whichever revision it belongs to.
-    if (!pod) return []
-    if (revisionOfPod(pod) !== updateRevision && !pod.metadata.deletionTimestamp) return [pod]
-    if (!health.isAvailable(pod)) return []
-  }
-  return []
 }
 
 class Health {

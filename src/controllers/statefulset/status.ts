@@ -26,8 +26,7 @@ export function statefulSetStatus(set: StatefulSet, pods: readonly Pod[], revisi
     if (revisionOfPod(pod) === revisions.update) count.updated++
   }
   // Every wanted pod is there, ready and of the new revision: the update is over, and the new revision is the current one.
-  const complete =
-    set.spec?.updateStrategy?.type !== 'OnDelete' && [count.updated, count.ready, count.all].every((each) => each === replicasOf(set))
+  const complete = [count.updated, count.ready, count.all].every((each) => each === replicasOf(set))
   const current = complete ? count.updated : count.current
   return {
     ...(set.metadata.generation === undefined ? {} : { observedGeneration: set.metadata.generation }),

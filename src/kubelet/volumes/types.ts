@@ -9,6 +9,7 @@ import { localVolume } from './local/local.js'
 import type { Mounter } from './mounter.js'
 import { nfsVolume } from './nfs/nfs.js'
 import type { ObjectWatch } from './objects/object-watch.js'
+import { PodCertificates } from './projected/pod-certificates.js'
 import { projectedVolume } from './projected/projected.js'
 import { secretVolume } from './secret/secret.js'
 import type { TokenManager } from './tokens/token-manager.js'
@@ -36,7 +37,7 @@ export function builtInTypes(options: VolumeTypesOptions): VolumeType[] {
     configMapVolume(host, (namespace, name) => objects.configMap(namespace, name)),
     secretVolume(host, (namespace, name) => objects.secret(namespace, name)),
     downwardApiVolume(host, node),
-    projectedVolume(host, { objects, tokens, node, client }),
+    projectedVolume(host, { objects, tokens, node, client, certificates: new PodCertificates(client, clock) }),
     hostPathVolume(resolve),
     localVolume({ resolve, ...(mounter ? { mounter } : {}) }),
     nfsVolume(mounter),

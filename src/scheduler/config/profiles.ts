@@ -52,7 +52,7 @@ const defaults: readonly { readonly name: string; readonly weight: number; reado
   { name: 'NodeVolumeLimits', weight: 0, make: (_, deps) => nodeVolumeLimits(storageListers(deps)) },
   {
     name: 'VolumeBinding',
-    weight: 0,
+    weight: 1,
     make: (args, deps) => volumeBinding(args as VolumeBindingArgs, storageListers(deps), deps),
   },
   { name: 'VolumeZone', weight: 0, make: (_, deps) => volumeZone(storageListers(deps)) },
@@ -155,7 +155,12 @@ function storageListers({ informer }: PluginDeps): StorageListers {
 function devicesOf({ informer, random }: PluginDeps): Devices {
   const claims = informer<never>(resources.resourceClaims)
   return new Devices(
-    { claims, classes: informer<never>(resources.deviceClasses), slices: informer<never>(resources.resourceSlices) },
+    {
+      claims,
+      classes: informer<never>(resources.deviceClasses),
+      slices: informer<never>(resources.resourceSlices),
+      taintRules: informer<never>(resources.deviceTaintRules),
+    },
     random,
   )
 }

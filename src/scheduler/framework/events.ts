@@ -19,6 +19,7 @@ export type WatchedKind =
   | 'ResourceClaim'
   | 'ResourceSlice'
   | 'DeviceClass'
+  | 'DeviceTaintRule'
 
 export type ObjectEventKind = `${WatchedKind}${'Add' | 'Update' | 'Delete'}`
 

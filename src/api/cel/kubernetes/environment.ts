@@ -24,6 +24,7 @@ import { quantityLibrary } from './quantity.js'
 import { regexLibrary } from './regex.js'
 import { semverLibrary } from './semver.js'
 import { urlLibrary } from './url.js'
+import { kubernetesMinor } from '../../version.js'
 
 /** One expression may do this much at run time, all of an object's together that much (in cel-go's units). */
 export const perCallCostLimit = 1_000_000
@@ -51,7 +52,7 @@ const libraries: readonly { readonly since: number; readonly library: Library }[
 ]
 
 /** The minor version that is served, and the one that new expressions have to be readable by. */
-export const servedMinor = 36
+export const servedMinor = kubernetesMinor
 export const compatibleMinor = servedMinor - 1
 
 const made = new Map<number, Environment>()

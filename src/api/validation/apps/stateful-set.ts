@@ -4,17 +4,13 @@ import { notDecremented, notMoreThan, selectedTemplateFaults, statusNumbers, tem
 import { claimSpecFaults, claimWarnings } from '../core/persistent-volume-claim-spec.js'
 import { ratchetOf } from '../core/pod-template.js'
 import { sameJson } from '../../same-json.js'
-import type { FieldErrors } from '../field-errors.js'
+import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel } from '../names.js'
 import { atMostAll, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
 
 const retentions = new Set(['Delete', 'Retain'])
-/** What an update may change. */
-const mutable = [
-  ...(['replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit'] as const),
-  ...(['persistentVolumeClaimRetentionPolicy', 'minReadySeconds'] as const),
-] as const
+const immutableFields = ['selector', 'volumeClaimTemplates', 'serviceName', 'podManagementPolicy'] as const
 
 function statefulSetFaults(faults: FieldErrors, { spec }: StatefulSet, old?: StatefulSet): void {
   const { podManagementPolicy, updateStrategy, persistentVolumeClaimRetentionPolicy: retention } = spec ?? {}
@@ -63,24 +59,13 @@ function updateStrategyFaults(faults: FieldErrors, path: string, { type, rolling
   }
 }
 
-function rest(spec: StatefulSetSpec | undefined): unknown {
-  const copy: Record<string, unknown> = { ...spec }
-  for (const name of mutable) delete copy[name]
-  return copy
-}
-
 export const statefulSetRules: KindRules<StatefulSet> = {
   create: (faults, set) => statefulSetFaults(faults, set),
   update(faults, set, old) {
     statefulSetFaults(faults, set, old)
-    if (!sameJson(rest(set.spec), rest(old.spec)))
-      faults.forbidden(
-        'spec',
-        `updates to statefulset spec for fields other than ${mutable
-          .map((name) => `'${name}'`)
-          .join(', ')
-          .replace(/, (?=[^,]*$)/, ' and ')} are forbidden`,
-      )
+    for (const name of immutableFields) {
+      if (!sameJson(set.spec?.[name], old.spec?.[name])) faults.invalid(`spec.${name}`, set.spec?.[name] ?? '', immutable)
+    }
   },
   status(faults, { status }, old) {
     const given = status ?? { replicas: 0 }

@@ -20,10 +20,7 @@ const targetTypes = new Set(['AverageValue', 'Utilization', 'Value'])
 
 function autoscalerFaults(faults: FieldErrors, { spec }: HorizontalPodAutoscaler, old?: HorizontalPodAutoscaler): void {
   const { minReplicas, maxReplicas = 0, metrics = [], behavior } = spec ?? {}
-  // What could once be scaled to zero still can (KEP-2021 is alpha).
-  const least = old?.spec?.minReplicas === 0 ? 0 : 1
-  if (minReplicas !== undefined && minReplicas < least)
-    faults.invalid('spec.minReplicas', minReplicas, `must be greater than or equal to ${least}`)
+  faults.nonNegative('spec.minReplicas', minReplicas)
   if (maxReplicas === 0) faults.required('spec.maxReplicas', 'must be set and greater than 0')
   else if (maxReplicas < 0) faults.invalid('spec.maxReplicas', maxReplicas, 'must be greater than or equal to 1')
   if (minReplicas !== undefined && maxReplicas < minReplicas)

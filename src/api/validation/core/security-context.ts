@@ -14,8 +14,7 @@ const idMax = 2 ** 31 - 1
 const profileTypes = new Set(['Localhost', 'RuntimeDefault', 'Unconfined'])
 const changePolicies = new Set(['Always', 'OnRootMismatch'])
 const groupPolicies = new Set(['Merge', 'Strict'])
-/** KEP-1710: 'MountOption' is for servers with the feature SELinuxMount, which is off in v1.36. */
-const labelPolicies = new Set(['Recursive'])
+const labelPolicies = new Set(['MountOption', 'Recursive'])
 const procMounts = new Set(['Default', 'Unmasked'])
 const sysctlForm = '([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?'
 const sysctl = new RegExp(`^${sysctlForm}$`)

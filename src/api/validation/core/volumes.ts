@@ -14,6 +14,7 @@ import type {
   VolumeProjection,
 } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
+import { validatePodCertificateProjection } from '../certificates/pod-certificate-projection.js'
 import { signerNameFaults } from '../certificates/signer-name.js'
 import { lazily } from '../../../base/lazily.js'
 import type { FieldErrors } from '../field-errors.js'
@@ -108,9 +109,8 @@ const rules: { readonly [K in keyof Sources]-?: SourceRule<NonNullable<Sources[K
     else mustBeSubdomain(faults, `${path}.name`, nodePublishSecretRef.name)
   },
   ephemeral: ephemeralFaults,
-  image: (faults, path, { reference, pullPolicy }: ImageVolumeSource, { isPod }) => {
-    // In a template something else may fill it in.
-    if (isPod) faults.text(`${path}.reference`, reference)
+  image: (faults, path, { reference, pullPolicy }: ImageVolumeSource) => {
+    faults.text(`${path}.reference`, reference)
     faults.word(`${path}.pullPolicy`, pullPolicy, pullPolicies)
   },
 }
@@ -257,7 +257,10 @@ function projectionFaults(
     trustBundleFaults(faults, `${path}.clusterTrustBundle`, source.clusterTrustBundle)
     take(source.clusterTrustBundle.path, source.clusterTrustBundle.path)
   }
-  if (source.podCertificate) found++
+  if (source.podCertificate) {
+    found++
+    validatePodCertificateProjection(faults, `${path}.podCertificate`, source.podCertificate, (file) => take(file, file))
+  }
   if (found > 1) faults.forbidden(path, 'may not specify more than 1 volume type per source')
 }
 

@@ -1,4 +1,4 @@
-import type { CertificateSigningRequest } from '../../../api/types/certificates-v1.js'
+import type { CertificateSigningRequest, ClusterTrustBundle } from '../../../api/types/certificates-v1.js'
 import type { Attributes, Authorizer, Decision } from '../../authz/authorizer.js'
 import { sameJson } from '../../../api/same-json.js'
 import { readRequest } from '../../../pki/signing-requests.js'
@@ -18,16 +18,34 @@ export function certificateApproval({ authorizer }: AdmissionDeps): AdmissionPlu
   }
 }
 
-/** Issuing needs the right to sign for the request's signer. */
+/** Issuing a certificate for a CertificateSigningRequest or a PodCertificateRequest needs the permission to sign for its signer. */
 export function certificateSigning({ authorizer }: AdmissionDeps): AdmissionPlugin {
   const statusOf = (object: unknown) => (object as CertificateSigningRequest).status
   return {
     name: 'CertificateSigning',
-    handles: on(['UPDATE'], sub('status')),
+    handles: on(['UPDATE'], sub('status'), 'podcertificaterequests/status.certificates.k8s.io'),
     validate(request) {
-      const [now, before] = [statusOf(request.object), statusOf(request.oldObject)]
-      if (now?.certificate === before?.certificate && sameJson(now?.conditions, before?.conditions)) return undefined
+      if (sameJson(statusOf(request.object) ?? {}, statusOf(request.oldObject) ?? {})) return undefined
       return requireSigner(authorizer, 'sign', request, 'user not permitted to sign requests with signerName')
+    },
+  }
+}
+
+/** Publishing trust anchors under a signer's name needs the permission to attest for that signer. */
+export function clusterTrustBundleAttest({ authorizer }: AdmissionDeps): AdmissionPlugin {
+  // The garbage collector changes only the owners and finalizers, and cannot attest.
+  const attested = (object: unknown) => {
+    const { spec, metadata } = object as ClusterTrustBundle
+    return [spec, metadata.labels, metadata.annotations]
+  }
+  return {
+    name: 'ClusterTrustBundleAttest',
+    handles: on(['CREATE', 'UPDATE'], 'clustertrustbundles.certificates.k8s.io'),
+    validate(request) {
+      const { object, oldObject } = request
+      if (!(object as unknown as ClusterTrustBundle).spec.signerName) return undefined
+      if (oldObject && sameJson(attested(object), attested(oldObject))) return undefined
+      return requireSigner(authorizer, 'attest', request, 'user not permitted to attest for signerName')
     },
   }
 }
@@ -49,7 +67,7 @@ export function certificateSubjectRestriction(): AdmissionPlugin {
 }
 
 function requireSigner(authorizer: Authorizer, verb: string, request: AdmissionRequest, why: string): void | Promise<void> {
-  const { spec } = request.oldObject as unknown as CertificateSigningRequest
+  const { spec } = (request.oldObject ?? request.object) as unknown as CertificateSigningRequest
   const signer = spec.signerName
   const check = (decision: Decision, then: () => void | Promise<void>) => (decision.verdict === 'allow' ? undefined : then())
   const ask = (name: string) => authorizer.authorize(aboutSigner(request.user, verb, name))

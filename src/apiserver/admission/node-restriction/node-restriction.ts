@@ -11,6 +11,7 @@ import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, nameOf, refused, resourceText } from '../plugin.js'
 import { refuseForeignToken } from './token.js'
 import { forbiddenLabels } from './labels.js'
+import { checkPodCertificateRequest } from './pod-certificate.js'
 
 /** What the rule is about is in the object that is made, and cannot change. */
 const createdOnly = new Set(['certificatesigningrequests.certificates.k8s.io'])
@@ -31,6 +32,7 @@ export function nodeRestriction({ access, authorizer }: AdmissionDeps): Admissio
     ['pods/status', onPodStatus],
     ['pods/eviction', (node, request) => onEviction(node, request, pods)],
     ['certificatesigningrequests.certificates.k8s.io', onCertificateRequest],
+    ['podcertificaterequests.certificates.k8s.io', (node, request) => checkPodCertificateRequest({ access, authorizer }, node, request)],
     ['nodes', onNode],
     ['nodes/status', onNode],
     ['persistentvolumeclaims/status', onClaimStatus],
@@ -97,6 +99,8 @@ function refuseReferences(node: string, request: AdmissionRequest, pod: Pod): vo
   if (references.resourceClaims.size > 0) throw refuse('resourceclaims')
   if (pod.spec?.volumes?.some((volume) => volume.projected?.sources?.some((source) => source.clusterTrustBundle)))
     throw refuse('clustertrustbundles')
+  if (pod.spec?.volumes?.some((volume) => volume.projected?.sources?.some((source) => source.podCertificate)))
+    throw refuse('podcertificates')
 }
 
 function onPodStatus(node: string, request: AdmissionRequest): void {

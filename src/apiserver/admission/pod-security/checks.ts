@@ -4,10 +4,11 @@ import type { Container, Pod } from '../../../api/types/core-v1.js'
 import { baselineChecks } from './baseline.js'
 import type { Check, PodView } from './pod-view.js'
 import { restrictedChecks } from './restricted.js'
+import { kubernetesMinor } from '../../../api/version.js'
 
 export type Level = 'privileged' | 'baseline' | 'restricted'
 
-const latestMinor = 36
+const latestMinor = kubernetesMinor
 
 /** Each broken check as `title (details)`, by the standards as they were in v1.MINOR. */
 export function violations(level: Level, pod: Pick<Pod, 'metadata' | 'spec'>, wanted?: number): string[] {

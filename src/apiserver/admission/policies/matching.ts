@@ -82,7 +82,10 @@ const configurations = new Set(
   ),
 )
 
-/** Nobody may lock himself out: what configures admission is not subject to it. */
+/** Reviews store nothing, and the API server needs them to authenticate and authorize the webhooks themselves. */
+const reviewGroups = new Set(['authentication.k8s.io', 'authorization.k8s.io'])
+
+/** Returns true for resources that webhooks and policies never see, so that a broken one cannot lock administrators out. */
 export function isExempt({ group, resource }: { readonly group: string; readonly resource: string }): boolean {
-  return group === 'admissionregistration.k8s.io' && configurations.has(resource)
+  return reviewGroups.has(group) || (group === 'admissionregistration.k8s.io' && configurations.has(resource))
 }

@@ -9,6 +9,7 @@ import { demands } from '../selectors.js'
 import { compileRule, ruleAllows } from '../rbac/rule.js'
 import { nodeNameOf } from './identity.js'
 import { NodeReferences, type ReferencedResource } from './references.js'
+import type { PodCertificateRequest } from '../../../api/types/certificates-v1.js'
 
 type Resource = NonNullable<Attributes['resource']>
 type Rule = (node: string, asked: Attributes, of: Resource) => Decision
@@ -31,6 +32,7 @@ export function nodeAuthorizer(access: ServerAccess, nodeRules: readonly PolicyR
   const volumes = access.lister<PersistentVolume>(resources.persistentVolumes)
   const attachments = access.lister<VolumeAttachment>(resources.volumeAttachments)
   const slices = access.lister<ResourceSlice>(resources.resourceSlices)
+  const certificateRequests = access.lister<PodCertificateRequest>(resources.podCertificateRequests)
   const stops = [
     pods.onChange((key, pod, old) => {
       if (!old || !pod || changesReferences(pod, old)) references.setPod(key, pod)
@@ -43,7 +45,7 @@ export function nodeAuthorizer(access: ServerAccess, nodeRules: readonly PolicyR
   const compiled = nodeRules.map(compileRule)
   const byRules = (asked: Attributes): Decision =>
     compiled.some((rule) => ruleAllows(rule, asked)) ? allow : { verdict: 'no opinion', reason: '' }
-  const rules = rulesOf({ references, pods, attachments, slices, byRules })
+  const rules = rulesOf({ references, pods, attachments, slices, certificateRequests, byRules })
   return {
     name: 'Node',
     authorize(asked) {
@@ -60,7 +62,7 @@ export function nodeAuthorizer(access: ServerAccess, nodeRules: readonly PolicyR
       return { resourceRules: [], nonResourceRules: [], incomplete: isNode, ...(isNode ? { evaluationError } : {}) }
     },
     async synced() {
-      await Promise.all([pods.synced(), volumes.synced(), attachments.synced(), slices.synced()])
+      await Promise.all([pods.synced(), volumes.synced(), attachments.synced(), slices.synced(), certificateRequests.synced()])
     },
     stop() {
       for (const stop of stops) stop()
@@ -84,13 +86,14 @@ interface RuleDeps {
   readonly pods: { get(key: string): Pod | undefined }
   readonly attachments: { get(key: string): VolumeAttachment | undefined }
   readonly slices: { get(key: string): ResourceSlice | undefined }
+  readonly certificateRequests: { get(key: string): PodCertificateRequest | undefined }
   readonly byRules: (asked: Attributes) => Decision
 }
 
 const reading = new Set(['get', 'list', 'watch'])
 const noRelation = (node: string, what: string) => refuse(`no relationship found between node '${node}' and this object${what}`)
 
-function rulesOf({ references, pods, attachments, slices, byRules }: RuleDeps): ReadonlyMap<string, Rule> {
+function rulesOf({ references, pods, attachments, slices, certificateRequests, byRules }: RuleDeps): ReadonlyMap<string, Rule> {
   const used = (resource: ReferencedResource) => (node: string, of: Resource) =>
     references.uses(node, resource, `${of.namespace}/${of.name}`) ? allow : noRelation(node, '')
   const whole =
@@ -131,6 +134,7 @@ function rulesOf({ references, pods, attachments, slices, byRules }: RuleDeps): 
     ['leases.coordination.k8s.io', ownLease],
     ['csinodes.storage.k8s.io', ownCsiNode],
     ['resourceslices.resource.k8s.io', ownSlices(slices)],
+    ['podcertificaterequests.certificates.k8s.io', ownCertificateRequests(certificateRequests)],
     ['nodes', (node, asked, of) => ownNode(node, asked, of, byRules)],
     ['pods', (node, asked, of) => ownPod(node, asked, of, pods, byRules)],
   ])
@@ -168,6 +172,19 @@ const ownSlices =
     return demands(of.fieldSelector, 'spec.nodeName', node)
       ? allow
       : refuse('can only list/watch/deletecollection resourceslices with nodeName field selector')
+  }
+
+const ownCertificateRequests =
+  (requests: RuleDeps['certificateRequests']): Rule =>
+  (node, { verb }, of) => {
+    if (of.subresource !== '') return refuse('nodes may not access the status subresource of PodCertificateRequests')
+    // NodeRestriction checks the body of a new request.
+    if (verb === 'create') return allow
+    if (verb === 'get') return requests.get(`${of.namespace}/${of.name}`)?.spec.nodeName === node ? allow : noRelation(node, '')
+    if (!reading.has(verb)) return refuse(`nodes may not ${verb} podcertificaterequests`)
+    return demands(of.fieldSelector, 'spec.nodeName', node)
+      ? allow
+      : refuse('can only list/watch podcertificaterequests with nodeName field selector')
   }
 
 function ownNode(node: string, asked: Attributes, of: Resource, byRules: (asked: Attributes) => Decision): Decision {

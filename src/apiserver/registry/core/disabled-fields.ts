@@ -1,99 +1,147 @@
-/** Fields of features that are off in 1.36: they are dropped unless the object has them already. */
-import { allContainers } from '../../../api/pods/containers.js'
-import type { Pod, PodSpec, PodStatus, PodTemplate, PodTemplateSpec } from '../../../api/types/core-v1.js'
-import type { CronJob } from '../../../api/types/batch-v1.js'
-import type { StatefulSet } from '../../../api/types/apps-v1.js'
-import type { Lease } from '../../../api/types/coordination-v1.js'
-import type { CSIDriver } from '../../../api/types/storage-v1.js'
+/** Drops the fields of features that are off by default in Kubernetes. A field stays if the stored object already uses it. */
 import type { UnknownObject } from '../../../api/object.js'
 import type { Strategy } from '../strategy.js'
 
-type SpecOf = (object: never) => PodSpec | undefined
-const inTemplate: SpecOf = ({ spec }: { readonly spec?: { readonly template?: PodTemplateSpec } }) => spec?.template?.spec
-
-/** Where each kind that makes pods says what they are like. */
-const podSpecs: Readonly<Record<string, SpecOf>> = {
-  '/pods': ({ spec }: Pod) => spec,
-  '/podtemplates': ({ template }: PodTemplate) => template?.spec,
-  '/replicationcontrollers': inTemplate,
-  'apps/daemonsets': inTemplate,
-  'apps/deployments': inTemplate,
-  'apps/replicasets': inTemplate,
-  'apps/statefulsets': inTemplate,
-  'batch/jobs': inTemplate,
-  'batch/cronjobs': ({ spec }: CronJob) => spec?.jobTemplate?.spec?.template?.spec,
+/** The path to each disabled field, which ends in the name of its feature gate. A step applies to every item of a list. */
+interface Fields {
+  readonly [name: string]: Fields | string
 }
 
-type Drop = (object: UnknownObject, old?: UnknownObject) => void
-const dropOwn: Readonly<Record<string, (object: never, old?: never) => void>> = {
-  // MaxUnavailableStatefulSet (KEP-961)
-  'apps/statefulsets': ({ spec }: StatefulSet, old?: StatefulSet) => {
-    if (old?.spec?.updateStrategy?.rollingUpdate?.maxUnavailable === undefined) delete spec?.updateStrategy?.rollingUpdate?.maxUnavailable
-  },
-  // CoordinatedLeaderElection (KEP-4355)
-  'coordination.k8s.io/leases': ({ spec }: Lease, old?: Lease) => {
-    for (const name of ['preferredHolder', 'strategy'] as const) if (old?.spec?.[name] === undefined) delete spec?.[name]
-  },
-  // VolumeLimitScaling (KEP-5030)
-  'storage.k8s.io/csidrivers': ({ spec }: CSIDriver, old?: CSIDriver) => {
-    if (old?.spec?.preventPodSchedulingIfMissing === undefined) delete spec?.preventPodSchedulingIfMissing
+const fileOwner = { user: 'AtomicWriteVolumeUserFields' }
+const files = { defaultUser: fileOwner.user, items: fileOwner }
+const handler = { httpGet: { protocol: 'H2CContainerProbe' } }
+const probe = { ...handler, grpc: { mode: 'GRPCContainerProbeTLS' } }
+const container = {
+  lifecycle: { stopSignal: 'ContainerStopSignals', postStart: handler, preStop: handler },
+  livenessProbe: probe,
+  readinessProbe: probe,
+  startupProbe: probe,
+  volumeMounts: { bindMountOptions: 'VolumeBindMountOptions' },
+}
+const projections = {
+  clusterTrustBundle: fileOwner,
+  configMap: files,
+  downwardAPI: files,
+  podCertificate: fileOwner,
+  secret: files,
+  serviceAccountToken: fileOwner,
+}
+const podSpec = {
+  containers: container,
+  ephemeralContainers: container,
+  evictionResponders: 'EvictionRequestAPI',
+  initContainers: container,
+  schedulingGroup: 'GenericWorkload',
+  volumes: {
+    configMap: files,
+    downwardAPI: files,
+    emptyDir: { mode: 'EmptyDirVolumeMode' },
+    projected: { defaultUser: fileOwner.user, sources: projections },
+    secret: files,
   },
 }
+const containerStatus = { volumeMounts: { volumeStatus: 'ImageVolumeWithDigest' } }
+const podStatus = {
+  containerStatuses: containerStatus,
+  ephemeralContainerStatuses: containerStatus,
+  initContainerStatuses: containerStatus,
+  nodeAllocatableResourceClaimStatuses: 'DRANodeAllocatableResources',
+  volumeHealth: 'CSIVolumeHealth',
+}
+const template = { template: { spec: podSpec } }
+const workload = { spec: template }
+const job = { spec: { ...template, scheduling: 'WorkloadWithJob' } }
+const deviceRequest = { derivedAttributes: 'DRADerivedAttributes' }
+const claimSpec = { devices: { requests: { exactly: deviceRequest, firstAvailable: deviceRequest } } }
+const nodeOperations = { skipNodeOperations: 'DRAOptionalNodeOperations' }
 
-/** The same strategy, without disabled fields in its objects and their pods. */
+const disabledFields: Readonly<Record<string, Fields>> = {
+  '/nodes': { spec: { podPreemptionPolicy: 'InPlacePodVerticalScalingSchedulerPreemption' } },
+  '/persistentvolumeclaims': { status: { healthStatus: 'CSIVolumeHealth' } },
+  '/pods': { spec: podSpec, status: podStatus },
+  '/podtemplates': template,
+  '/replicationcontrollers': workload,
+  'apps/daemonsets': workload,
+  'apps/deployments': workload,
+  'apps/replicasets': workload,
+  'apps/statefulsets': workload,
+  'batch/cronjobs': { spec: { jobTemplate: job } },
+  'batch/jobs': job,
+  'coordination.k8s.io/leases': { spec: { preferredHolder: 'CoordinatedLeaderElection', strategy: 'CoordinatedLeaderElection' } },
+  'resource.k8s.io/resourceclaims': { spec: claimSpec, status: { allocation: { devices: { results: nodeOperations } } } },
+  'resource.k8s.io/resourceclaimtemplates': { spec: { spec: claimSpec } },
+  'resource.k8s.io/resourceslices': {
+    spec: {
+      ...nodeOperations,
+      devices: {
+        consumesCounters: { compatibilityGroups: 'DRADeviceCompatibilityGroups' },
+        nodeAllocatableResources: 'DRANodeAllocatableResources',
+      },
+      partitionTypeAttribute: 'DRAPartitionableDevicesType',
+    },
+  },
+  'storage.k8s.io/csinodes': { status: { storageHealth: 'CSIVolumeHealth' } },
+}
+
+type Holder = Record<string, unknown>
+
+/** Calls `found` for each disabled field that `value` has. */
+function visit(value: unknown, fields: Fields, found: (gate: string, holder: Holder, name: string) => void): void {
+  if (typeof value !== 'object' || value === null) return
+  if (Array.isArray(value)) {
+    for (const item of value) visit(item, fields, found)
+    return
+  }
+  const holder = value as Holder
+  for (const name in fields) {
+    const member = holder[name]
+    const inner = fields[name] as Fields | string
+    if (member === undefined) continue
+    if (typeof inner === 'string') found(inner, holder, name)
+    else if (name === 'lifecycle') visitLifecycle(holder, inner, found)
+    else visit(member, inner, found)
+  }
+}
+
+/** Kubernetes removes a lifecycle that had nothing but a stop signal. */
+function visitLifecycle(owner: Holder, fields: Fields, found: Parameters<typeof visit>[2]): void {
+  const lifecycle = owner['lifecycle'] as Holder
+  const hadSignal = lifecycle['stopSignal'] !== undefined
+  visit(lifecycle, fields, found)
+  if (hadSignal && Object.keys(lifecycle).length === 0) delete owner['lifecycle']
+}
+
+function drop(object: UnknownObject, old: UnknownObject | undefined, fields: Fields): void {
+  let usedGates: Set<string> | undefined
+  visit(object, fields, (gate, holder, name) => {
+    if (!usedGates) {
+      const used = new Set<string>()
+      visit(old, fields, (each) => used.add(each))
+      usedGates = used
+    }
+    if (!usedGates.has(gate)) delete holder[name]
+  })
+}
+
+/** Returns the strategy with an additional step that drops the disabled fields of its kind. */
 export function withoutDisabledFields(strategy: Strategy): Strategy {
-  const name = `${strategy.resource.group}/${strategy.resource.resource}`
-  const specOf = podSpecs[name] as ((object: UnknownObject) => PodSpec | undefined) | undefined
-  const drop = dropOwn[name] as Drop | undefined
-  if (!specOf && !drop) return strategy
+  const fields = disabledFields[`${strategy.resource.group}/${strategy.resource.resource}`]
+  if (!fields) return strategy
+  const { status, ...rest } = fields
+  const statusFields: Fields = status ? { status } : {}
   return {
     ...strategy,
-    ...(name === '/pods' ? { prepareForStatusUpdate: podStatusUpdate(strategy) } : {}),
     prepareForCreate(object, context) {
-      drop?.(object)
-      dropDisabled(specOf?.(object))
+      drop(object, undefined, rest)
       strategy.prepareForCreate?.(object, context)
     },
     prepareForUpdate(object, old, context) {
-      drop?.(object, old)
-      dropDisabled(specOf?.(object), specOf?.(old))
+      drop(object, old, rest)
       strategy.prepareForUpdate?.(object, old, context)
     },
-  }
-}
-
-function podStatusUpdate({ prepareForStatusUpdate }: Strategy): Strategy['prepareForStatusUpdate'] {
-  return (object, old, context) => {
-    const [status, before] = [object, old].map((pod) => (pod as unknown as Pod).status)
-    // DRANodeAllocatableResources (KEP-5517)
-    if (!before?.nodeAllocatableResourceClaimStatuses) delete status?.nodeAllocatableResourceClaimStatuses
-    // ImageVolumeWithDigest (KEP-4639)
-    if (!mountsIn(before).some(({ volumeStatus }) => volumeStatus)) for (const mount of mountsIn(status)) delete mount.volumeStatus
-    prepareForStatusUpdate?.(object, old, context)
-  }
-}
-
-const mountsIn = (status: PodStatus | undefined) =>
-  [status?.containerStatuses, status?.initContainerStatuses, status?.ephemeralContainerStatuses].flatMap((statuses = []) =>
-    statuses.flatMap(({ volumeMounts = [] }) => volumeMounts),
-  )
-
-const projections = ['clusterTrustBundle', 'podCertificate'] as const
-const sourcesOf = (spec: PodSpec) => (spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? [])
-
-function dropDisabled(spec: PodSpec | undefined, old?: PodSpec): void {
-  if (!spec) return
-  // GenericWorkload (KEP-4671)
-  if (spec.schedulingGroup && !old?.schedulingGroup) delete spec.schedulingGroup
-  // ClusterTrustBundleProjection (KEP-3257), PodCertificateRequest (KEP-4317)
-  if (spec.volumes?.some(({ projected }) => projected?.sources?.some((source) => source.clusterTrustBundle ?? source.podCertificate)))
-    for (const name of projections)
-      if (!old || !sourcesOf(old).some((before) => before[name])) for (const source of sourcesOf(spec)) delete source[name]
-  // ContainerStopSignals (KEP-4960)
-  if (old && allContainers(old).some(({ lifecycle }) => lifecycle?.stopSignal)) return
-  for (const container of allContainers(spec)) {
-    if (!container.lifecycle?.stopSignal) continue
-    delete container.lifecycle.stopSignal
-    if (!container.lifecycle.postStart && !container.lifecycle.preStop) delete container.lifecycle
+    prepareForStatusUpdate(object, old, context) {
+      drop(object, old, statusFields)
+      strategy.prepareForStatusUpdate?.(object, old, context)
+    },
   }
 }

@@ -8,6 +8,7 @@ import { timestamp } from '../../../base/clock.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { Strategy } from '../strategy.js'
 import { bindPod } from './pod-binding.js'
+import { defaultPodResources } from '../../../api/defaulting/pod-resources.js'
 
 /** Later than this there is no date to write. */
 const graceSecondsMax = 200_000_000_000
@@ -21,6 +22,7 @@ export const podStrategy: Strategy<Pod> = {
   // Of which only the class is believed: a pod that is made again from what was read keeps it.
   keepsStatusOnCreate: true,
   prepareForCreate(pod, { clock, warn }) {
+    if (pod.spec) defaultPodResources(pod.spec)
     pod.status = { phase: 'Pending', qosClass: pod.status?.qosClass || qosClassOf(pod) }
     if (pod.spec?.schedulingGates?.length)
       pod.status.conditions = [
@@ -40,6 +42,8 @@ export const podStrategy: Strategy<Pod> = {
   prepareForUpdate(pod, old) {
     // Also what it says of gates that are gone: the scheduler's next word takes its place.
     pod.status = cloneJson(old.status ?? {})
+    // A client that predates pod-level resources drops them.
+    if (pod.spec && old.spec?.resources) pod.spec.resources ??= cloneJson(old.spec.resources)
   },
   prepareForStatusUpdate(pod, old) {
     if (old.metadata.ownerReferences) pod.metadata.ownerReferences = cloneJson(old.metadata.ownerReferences)
@@ -50,6 +54,7 @@ export const podStrategy: Strategy<Pod> = {
     // The class is computed, not reported; a status without it keeps it.
     if (!pod.status.qosClass && old.status?.qosClass) pod.status.qosClass = old.status.qosClass
     keepObservedGenerations(pod.status, old.status)
+    keepClaimStatuses(pod.status, old.status)
   },
   gracePeriod(pod, requested) {
     const { phase } = pod.status ?? {}
@@ -78,7 +83,7 @@ export const podStrategy: Strategy<Pod> = {
         takeResources(pod.spec.containers, asked.containers)
         takeResources(pod.spec.initContainers, asked.initContainers)
         if (asked.resources) pod.spec.resources = asked.resources
-        else delete pod.spec.resources
+        defaultPodResources(pod.spec)
       },
     },
   },
@@ -125,6 +130,12 @@ function keepObservedGenerations(status: PodStatus, old: PodStatus = {}): void {
     const known = before.get(condition.type)?.pop()
     if (!condition.observedGeneration && known?.observedGeneration) condition.observedGeneration = known.observedGeneration
   }
+}
+
+/** A client that does not know these fields drops them, and the pod could then never release its claims. */
+function keepClaimStatuses(status: PodStatus, { resourceClaimStatuses, extendedResourceClaimStatus }: PodStatus = {}): void {
+  if (resourceClaimStatuses) status.resourceClaimStatuses ??= cloneJson(resourceClaimStatuses)
+  if (extendedResourceClaimStatus) status.extendedResourceClaimStatus ??= cloneJson(extendedResourceClaimStatus)
 }
 
 /** An AppArmor profile in an annotation becomes the container's field, which runtimes read (KEP-24). */

@@ -2,7 +2,7 @@ import type { ResourceSlice } from '../../../api/types/resource-v1.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Strategy, StrategyContext } from '../strategy.js'
 
-/** Slices of devices: without what features bring that are alpha and off (lists as attributes, devices that stand for node resources). */
+/** Slices of devices: without lists as attributes, whose feature is off by default. */
 export const resourceSliceStrategy: Strategy<ResourceSlice> = {
   resource: { group: 'resource.k8s.io', resource: 'resourceslices' },
   prepareForCreate: prepare,
@@ -10,12 +10,12 @@ export const resourceSliceStrategy: Strategy<ResourceSlice> = {
   selectableFields: {
     'spec.nodeName': ({ spec }) => spec?.nodeName ?? '',
     'spec.driver': ({ spec }) => spec?.driver ?? '',
+    'spec.pool.name': ({ spec }) => spec?.pool?.name ?? '',
   },
 }
 
 function prepare({ spec }: ResourceSlice, { clock }: StrategyContext): void {
   for (const device of spec?.devices ?? []) {
-    delete device.nodeAllocatableResourceMappings
     for (const attribute of Object.values(device.attributes ?? {}))
       for (const list of ['bools', 'ints', 'strings', 'versions'] as const) delete attribute[list]
     for (const taint of device.taints ?? []) taint.timeAdded ??= timestamp(clock.now())

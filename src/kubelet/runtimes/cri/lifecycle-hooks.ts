@@ -5,6 +5,7 @@ import { request as httpsRequest } from 'node:https'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { HTTPGetAction, LifecycleHandler } from '../../../api/types/core-v1.js'
+import { kubernetesMinor } from '../../../api/version.js'
 
 export interface HookTarget {
   /** As messages name it. */
@@ -58,7 +59,7 @@ function ask(
       host: host || podIp,
       port: number,
       path,
-      headers: { 'user-agent': 'kube-lifecycle/1.36', ...headers },
+      headers: { 'user-agent': `kube-lifecycle/1.${kubernetesMinor}`, ...headers },
       timeout: timeoutMs,
     }
     const asked = send({ ...options, rejectUnauthorized: false }, (response) => {

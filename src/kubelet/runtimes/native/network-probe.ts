@@ -8,6 +8,7 @@ import { connect } from 'node:net'
 import { addressText, dialText } from '../../../base/node/dial-text.js'
 import type { Container, HTTPGetAction } from '../../../api/types/core-v1.js'
 import type { ProbeTarget } from '../../probes/prober.js'
+import { kubernetesMinor } from '../../../api/version.js'
 
 export interface NetworkProbe {
   /** Resolves with what is odd about an answer that is good all the same. */
@@ -59,7 +60,7 @@ function portOf(port: number | string, container: Container): number {
 
 function headersOf({ httpHeaders = [] }: HTTPGetAction): Record<string, string> {
   const own = Object.fromEntries(httpHeaders.map(({ name, value }) => [name, value]))
-  return { 'user-agent': 'kube-probe/1.36', accept: '*/*', ...own }
+  return { 'user-agent': `kube-probe/1.${kubernetesMinor}`, accept: '*/*', ...own }
 }
 
 const tooLate = 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)'

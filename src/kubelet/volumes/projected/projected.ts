@@ -10,19 +10,21 @@ import type { ObjectWatch } from '../objects/object-watch.js'
 import type { TokenManager } from '../tokens/token-manager.js'
 import type { VolumeRequest, VolumeType } from '../volume-type.js'
 import { trustBundle } from './trust-bundles.js'
+import type { PodCertificates } from './pod-certificates.js'
 
-/** Several sources in one volume of files: tokens of the service account, ConfigMaps, Secrets, the pod's own fields, trust bundles. */
+/** Several sources in one volume of files: tokens of the service account, ConfigMaps, Secrets, the pod's own fields and certificates. */
 export interface ProjectedSources {
   readonly objects: ObjectWatch
   readonly tokens: TokenManager
   readonly node: NodeFacts
   readonly client: Client
+  readonly certificates: PodCertificates
 }
 
 const defaultTokenSeconds = 3_600
 
 export function projectedVolume(host: FileVolumeHost, sources: ProjectedSources): VolumeType {
-  return fileVolume(host, {
+  const type = fileVolume(host, {
     plugin: 'kubernetes.io/projected',
     inMemory: true,
     handles: ({ volume }) => volume.projected !== undefined,
@@ -31,9 +33,9 @@ export function projectedVolume(host: FileVolumeHost, sources: ProjectedSources)
       const mode = projected?.defaultMode ?? defaultMode
       const files = new Map<string, FileEntry>()
       const faults: string[] = []
-      for (const source of projected?.sources ?? []) {
+      for (const [index, source] of (projected?.sources ?? []).entries()) {
         try {
-          for (const [path, file] of await filesOf(source, request, mode, sources)) files.set(path, file)
+          for (const [path, file] of await filesOf(source, index, request, mode, sources)) files.set(path, file)
         } catch (error) {
           faults.push(error instanceof Error ? error.message : String(error))
         }
@@ -44,13 +46,21 @@ export function projectedVolume(host: FileVolumeHost, sources: ProjectedSources)
       return files
     },
   })
+  return {
+    ...type,
+    tearDown(directory) {
+      sources.certificates.forget(directory)
+      return type.tearDown(directory)
+    },
+  }
 }
 
 async function filesOf(
   { configMap, secret, downwardAPI, serviceAccountToken, clusterTrustBundle, podCertificate }: VolumeProjection,
+  index: number,
   request: VolumeRequest,
   mode: number,
-  { objects, tokens, node, client }: ProjectedSources,
+  { objects, tokens, node, client, certificates }: ProjectedSources,
 ): Promise<ReadonlyMap<string, FileEntry>> {
   const { pod } = request
   const namespace = pod.metadata.namespace ?? ''
@@ -69,14 +79,19 @@ async function filesOf(
   if (downwardAPI) return downwardFiles(pod, downwardAPI.items ?? [], { mode, allocatable: node.allocatable(), hostIps: node.hostIps() })
   if (serviceAccountToken) {
     const token = await tokens.token(tokenWanted(pod, serviceAccountToken))
-    return new Map([[serviceAccountToken.path, tokenFile(token.token, request, mode)]])
+    return new Map([[serviceAccountToken.path, privateFile(token.token, request, mode)]])
   }
   if (clusterTrustBundle) {
-    const data = Buffer.from(await trustBundle(client, clusterTrustBundle))
-    return new Map([[clusterTrustBundle.path, { data, mode }]])
+    return new Map([[clusterTrustBundle.path, privateFile(await trustBundle(client, clusterTrustBundle), request, mode)]])
   }
-  if (podCertificate) throw new Error('podCertificate projections are not implemented')
-  return new Map()
+  if (!podCertificate) return new Map()
+  const { key, chain } = await certificates.credentials(pod, request.directory, index, podCertificate)
+  const { credentialBundlePath, keyPath, certificateChainPath } = podCertificate
+  const files = new Map<string, FileEntry>()
+  if (credentialBundlePath) files.set(credentialBundlePath, privateFile(key + chain, request, mode))
+  if (keyPath) files.set(keyPath, privateFile(key, request, mode))
+  if (certificateChainPath) files.set(certificateChainPath, privateFile(chain, request, mode))
+  return files
 }
 
 function tokenWanted({ metadata, spec }: Pod, { audience = '', expirationSeconds }: ServiceAccountTokenProjection) {
@@ -91,9 +106,9 @@ function tokenWanted({ metadata, spec }: Pod, { audience = '', expirationSeconds
 }
 
 /** Readable by those who run as the pod's one user or its group only, where it has such (KEP-2451). */
-function tokenFile(token: string, { pod, fsGroup }: VolumeRequest, mode: number): FileEntry {
+function privateFile(content: string, { pod, fsGroup }: VolumeRequest, mode: number): FileEntry {
   const uid = onlyUser(pod)
-  const data = Buffer.from(token)
+  const data = Buffer.from(content)
   if (uid !== undefined) return { data, mode: 0o600, uid }
   return { data, mode: fsGroup ? 0o600 : mode }
 }

@@ -1,19 +1,14 @@
-import type { KubeObject } from '../../../api/object.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import { hasReason } from '../../../api/status.js'
+import type { ClusterTrustBundle } from '../../../api/types/certificates-v1.js'
 import type { ClusterTrustBundleProjection } from '../../../api/types/core-v1.js'
 import { pemCertificates } from '../../../base/pem.js'
 import type { Client } from '../../../client/client.js'
+import { resources } from '../../../client/resources.js'
 
-/** ClusterTrustBundles as one PEM file (KEP-3257): one by name, or all of a signer that a selector matches, each certificate once. */
-interface ClusterTrustBundle extends KubeObject {
-  readonly spec?: { readonly signerName?: string; readonly trustBundle?: string }
-}
-
-const of = { group: 'certificates.k8s.io', version: 'v1beta1', resource: 'clustertrustbundles' }
-
+/** Returns ClusterTrustBundles as one PEM file (KEP-3257): one by name, or all of a signer that a selector matches, each certificate once. */
 export async function trustBundle(client: Client, source: ClusterTrustBundleProjection): Promise<string> {
-  const bundles = client.resource<ClusterTrustBundle>(of)
+  const bundles = client.resource(resources.clusterTrustBundles)
   const { name, signerName, labelSelector, optional } = source
   if (name !== undefined) {
     try {

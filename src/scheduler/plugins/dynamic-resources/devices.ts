@@ -4,8 +4,9 @@
  */
 import { newest } from '../../../api/newest.js'
 import { resourcesOfClass } from '../../../api/pods/extended-resources.js'
+import { withRuleTaints } from '../../../api/selectors/device.js'
 import type { Node } from '../../../api/types/core-v1.js'
-import type { AllocationResult, DeviceClass, ResourceClaim, ResourceSlice } from '../../../api/types/resource-v1.js'
+import type { AllocationResult, DeviceClass, DeviceTaintRule, ResourceClaim, ResourceSlice } from '../../../api/types/resource-v1.js'
 import type { Random } from '../../../base/random.js'
 import type { Informer } from '../../../client/informer.js'
 import type { DeviceWorld } from './allocator.js'
@@ -22,6 +23,13 @@ export interface DeviceCount {
   readonly taken: number
 }
 
+interface DeviceInformers {
+  readonly claims: Informer<ResourceClaim>
+  readonly classes: Informer<DeviceClass>
+  readonly slices: Informer<ResourceSlice>
+  readonly taintRules: Informer<DeviceTaintRule>
+}
+
 const resourceIndex = 'extendedResource'
 const ownerIndex = 'extendedClaimOwner'
 
@@ -29,17 +37,16 @@ export class Devices {
   readonly claims: Informer<ResourceClaim>
   readonly #classes: Informer<DeviceClass>
   readonly #slices: Informer<ResourceSlice>
+  readonly #taintRules: Informer<DeviceTaintRule>
   readonly #random: Random
   /** By claim: chosen, and not yet shown by the watch. */
   readonly #pending = new Map<string, AllocationResult>()
 
-  constructor(
-    { claims, classes, slices }: { claims: Informer<ResourceClaim>; classes: Informer<DeviceClass>; slices: Informer<ResourceSlice> },
-    random: Random,
-  ) {
+  constructor({ claims, classes, slices, taintRules }: DeviceInformers, random: Random) {
     this.claims = claims
     this.#classes = classes
     this.#slices = slices
+    this.#taintRules = taintRules
     this.#random = random
     classes.addIndex(resourceIndex, resourcesOfClass)
     claims.addIndex(ownerIndex, ownerOfExtendedClaim)
@@ -84,7 +91,7 @@ export class Devices {
       else if (consumedCapacity) shares.set(id, [...(shares.get(id) ?? []), consumedCapacity])
     }
     return {
-      slices: this.#slices.lister.list(),
+      slices: withRuleTaints(this.#slices.lister.list(), this.#taintRules.lister.list()),
       allocated,
       shares,
       newShareId: () => this.#random.uuid(),

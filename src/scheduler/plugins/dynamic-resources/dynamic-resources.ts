@@ -78,6 +78,8 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       NodeUpdateNodeAllocatable: always,
       DeviceClassAdd: always,
       DeviceClassUpdate: always,
+      DeviceTaintRuleUpdate: always,
+      DeviceTaintRuleDelete: always,
       ResourceSliceAdd: always,
       ResourceSliceUpdate: always,
       ResourceClaimAdd: claimChanged,

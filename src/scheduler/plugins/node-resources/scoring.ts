@@ -63,7 +63,7 @@ export function strategyScorer(strategy: ScoringStrategy = {}): StrategyScorer {
 }
 
 /** Straight lines between the points, level outside of them. The shape's scores go to 10. */
-function curveOf(shape: readonly ShapePoint[]): (percent: number) => number {
+export function curveOf(shape: readonly ShapePoint[]): (percent: number) => number {
   const points = shape.map(({ utilization, score }) => ({ at: utilization, score: score * 10 }))
   return (percent) => {
     let before: (typeof points)[number] | undefined

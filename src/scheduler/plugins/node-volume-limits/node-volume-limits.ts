@@ -1,4 +1,4 @@
-/** Keeps pods off nodes that can attach no more volumes of a CSI driver (CSINode's allocatable count). */
+/** Keeps pods off nodes that can attach no more volumes of a CSI driver (CSINode's allocatable count), or that lack a required driver. */
 import type { CSINode, VolumeAttachment } from '../../../api/types/storage-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { aboutObject } from '../../framework/events.js'
@@ -28,6 +28,8 @@ export function nodeVolumeLimits(storage: StorageListers): Plugin {
     events: hints({
       CSINodeAdd: always,
       CSINodeUpdate: moreAllowed,
+      CSIDriverUpdate: always,
+      CSIDriverDelete: always,
       PersistentVolumeClaimAdd: aboutOwnClaim,
       AssignedPodDelete: (_, event) => event.kind === 'AssignedPodDelete' && claimNames(event.pod).length > 0,
       VolumeAttachmentDelete: ({ pod }) => pod.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim) ?? false,
@@ -49,7 +51,14 @@ export function nodeVolumeLimits(storage: StorageListers): Plugin {
         }
         return false
       }
-      return { filter: (set) => set.keep((slot) => (exceeds(slot) ? full : undefined)) }
+      const required = [...new Set(wanted.map(({ driver }) => driver))]
+        .filter((driver) => storage.csiDrivers.get(driver)?.spec?.preventPodSchedulingIfMissing)
+        .map((driver) => ({ driver, status: unschedulable(name, `${driver} CSI driver is not installed on the node`) }))
+      const missingOn = (slot: number) => {
+        const installed = storage.csiNodes.get(nodes.names[slot] as string)?.spec?.drivers ?? []
+        return required.find(({ driver }) => !installed.some((each) => each.name === driver))?.status
+      }
+      return { filter: (set) => set.keep((slot) => missingOn(slot) ?? (exceeds(slot) ? full : undefined)) }
     },
   }
 }
@@ -61,7 +70,8 @@ function handles(attachments: readonly Attachment[], driver: string): ReadonlySe
 const moreAllowed = aboutObject<CSINode>((_, now, before) => {
   const countOf = (of: CSINode | undefined, driver: string) =>
     of?.spec.drivers.find((each) => each.name === driver)?.allocatable?.count ?? 0
-  return now.spec.drivers.some(({ name: driver }) => countOf(now, driver) > countOf(before, driver))
+  const isNew = (driver: string) => !before?.spec.drivers?.some((each) => each.name === driver)
+  return now.spec.drivers.some(({ name: driver }) => isNew(driver) || countOf(now, driver) > countOf(before, driver))
 })
 
 /** Of a claim without a volume: the driver that will make it. */

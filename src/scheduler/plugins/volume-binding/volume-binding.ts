@@ -16,6 +16,8 @@ import { VolumeBinder } from './binder.js'
 import { aboutOwnClaim, claimKey, claimNames, className, isDelayed, isFullyBound, selectedNode, type StorageListers } from './claims.js'
 import { findVolume, provisionsOn, reaches } from './matching.js'
 import type { PluginDeps } from '../../config/plugin-deps.js'
+import type { ShapePoint } from '../node-resources/scoring.js'
+import { capacityScorer, mostFreeSpace, type StorageUse } from './capacity-score.js'
 
 const name = 'VolumeBinding'
 const cannotReach = unresolvable(name, "node(s) didn't match PersistentVolume's node affinity")
@@ -28,6 +30,8 @@ const byClass = 'storageClass'
 
 export interface VolumeBindingArgs {
   readonly bindTimeoutSeconds?: number
+  /** The score for each percentage of storage that the pod's claims would use. */
+  readonly shape?: readonly ShapePoint[]
 }
 
 interface Claims {
@@ -42,9 +46,11 @@ interface Choice {
   readonly provision: readonly PersistentVolumeClaim[]
 }
 
-export function volumeBinding({ bindTimeoutSeconds = 600 }: VolumeBindingArgs, storage: StorageListers, deps: PluginDeps): Plugin {
+export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBindingArgs, storage: StorageListers, deps: PluginDeps): Plugin {
   storage.volumes.addIndex(byClass, (volume) => [className(volume)])
   const binder = new VolumeBinder(storage, deps, bindTimeoutSeconds * 1_000)
+
+  const scoreOf = capacityScorer(shape?.length ? shape : mostFreeSpace)
 
   const claimsOf = (pod: PodInfo): Claims | NodeStatus => {
     const bound: PersistentVolumeClaim[] = []
@@ -115,6 +121,17 @@ export function volumeBinding({ bindTimeoutSeconds = 600 }: VolumeBindingArgs, s
           }),
       }
     },
+    score(pod, slots, { nodes }, into) {
+      if (claimNames(pod).length === 0) return false
+      const claims = claimsOf(pod)
+      if (isStatus(claims) || claims.waiting.length === 0) return false
+      for (const [index, slot] of slots.entries()) {
+        const node = nodes.nodes[slot] as Node
+        const choice = choose(claims.waiting, node)
+        into[index] = isStatus(choice) ? 0 : scoreOf(storageUses(choice, node, storage))
+      }
+      return true
+    },
     reserve(pod, slot, { nodes }) {
       if (claimNames(pod).length === 0) return undefined
       const claims = claimsOf(pod)
@@ -182,11 +199,30 @@ function provisionFault(claim: PersistentVolumeClaim, node: Node, storage: Stora
   const driver = storage.csiDrivers.get(storageClass?.provisioner ?? '')
   if (!driver?.spec?.storageCapacity) return undefined
   // KEP-1472: a driver that reports capacity must report enough for a segment with this node.
-  const wanted = sizeOf(claim)
-  const enough = storage.capacities.list().some((capacity) => {
+  return capacityFor(claim, node, storage) ? undefined : noSpace
+}
+
+function capacityFor(claim: PersistentVolumeClaim, node: Node, storage: StorageListers): CSIStorageCapacity | undefined {
+  return storage.capacities.list().find((capacity) => {
     const { storageClassName, nodeTopology } = capacity
-    if (storageClassName !== storageClass?.metadata.name || largestVolume(capacity) < wanted) return false
+    if (storageClassName !== className(claim) || largestVolume(capacity) < sizeOf(claim)) return false
     return nodeTopology !== undefined && labelSelectorOf(nodeTopology).matches(node.metadata.labels)
   })
-  return enough ? undefined : noSpace
+}
+
+/** Returns the use of each storage class. Existing volumes count if the pod gets any, and otherwise the capacity that drivers report. */
+function storageUses({ volumes, provision }: Choice, node: Node, storage: StorageListers): StorageUse[] {
+  const uses = new Map<string, StorageUse>()
+  const useOf = (claim: PersistentVolumeClaim): StorageUse => {
+    const use = uses.get(className(claim)) ?? { requested: 0, capacity: 0 }
+    uses.set(className(claim), use)
+    use.requested += sizeOf(claim)
+    return use
+  }
+  for (const { claim, volume } of volumes) useOf(claim).capacity += quantityValue(volume.spec?.capacity?.['storage'])
+  for (const claim of volumes.length === 0 ? provision : []) {
+    const reported = capacityFor(claim, node, storage)
+    if (reported) useOf(claim).capacity = quantityValue(reported.capacity)
+  }
+  return [...uses.values()]
 }
