@@ -1,4 +1,4 @@
-/** Recorded cases: requests in a namespace of their own, and what kube-apiserver v1.36.0 answered. */
+/** Recorded cases: requests in a namespace of their own, and what kube-apiserver answered. */
 import { parseJson, stringifyJson } from '../../src/api/codec/exact-json.js'
 import { readdirSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
@@ -50,15 +50,27 @@ export interface Case {
 const folder = new URL('./cases/', import.meta.url)
 const extension = '.jsonl.gz'
 
+function casesIn<T>(file: URL): T[] {
+  const lines = gunzipSync(readFileSync(file)).toString('utf8').split('\n')
+  return lines.filter((line) => line !== '').map((line) => parseJson(line) as T)
+}
+
+export const nameOf = ({ area, name }: Case): string => `${area}/${name}`
+
+/** Returns the cases that were recorded again, because the served release answers them differently than v1.36.0. */
+export function changedCases(): Case[] {
+  return casesIn(new URL('./changed-cases.jsonl.gz', import.meta.url))
+}
+
+/** Returns all cases, each with its newest recording. */
 export function recordedCases(): Case[] {
+  const changed = new Map(changedCases().map((one) => [nameOf(one), one]))
   const files = readdirSync(folder).filter((file) => file.endsWith(extension))
-  return files.sort().flatMap((file) => {
-    const lines = gunzipSync(readFileSync(new URL(file, folder)))
-      .toString('utf8')
-      .split('\n')
+  const original = files.sort().flatMap((file) => {
     const area = file.slice(0, -extension.length)
-    return lines.filter((line) => line !== '').map((line) => ({ area, ...(parseJson(line) as Omit<Case, 'area'>) }))
+    return casesIn<Omit<Case, 'area'>>(new URL(file, folder)).map((one) => ({ area, ...one }))
   })
+  return original.map((one) => changed.get(nameOf(one)) ?? one)
 }
 
 const clusterWide = ['"globalDefault":true', 'is-default-class":"true', '"nodePort":3', '"clusterIP":"10.', '"healthCheckNodePort":3']

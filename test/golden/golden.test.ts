@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { ApiServer } from '../../src/apiserver/server.js'
-import { type Case, recordedCases, wantsToBeAlone } from './case.js'
-import { groupsUnderWay, knownDifferences } from './ledger.js'
+import { type Case, changedCases, nameOf, recordedCases, wantsToBeAlone } from './case.js'
+import { changedUpstream, groupsUnderWay, knownDifferences } from './ledger.js'
 import { replay } from './replay.js'
 import { goldenServer, inProcess, overHttps, type Target } from './target.js'
 
@@ -11,7 +11,6 @@ const parallelCases = 24
 const wireAreas = new Set(['rest', 'negotiation', 'watching'])
 
 const cases = recordedCases()
-const nameOf = ({ area, name }: Case) => `${area}/${name}`
 const isUnderWay = (name: string) => Object.keys(groupsUnderWay).some((group) => name.startsWith(group))
 
 async function replayAll(target: Target, chosen: readonly Case[], run: string): Promise<Map<string, string[]>> {
@@ -37,7 +36,7 @@ function unforeseen(found: ReadonlyMap<string, string[]>): string[] {
     .map(([name, lines]) => [name, ...lines.slice(0, 6)].join('\n  '))
 }
 
-describe('answers recorded from kube-apiserver v1.36.0', () => {
+describe('answers recorded from kube-apiserver', () => {
   let server: ApiServer
   beforeAll(async () => {
     server = await goldenServer()
@@ -50,6 +49,10 @@ describe('answers recorded from kube-apiserver v1.36.0', () => {
     expect(Object.keys(knownDifferences).filter((name) => !found.has(name))).toEqual([])
     const done = (group: string) => ![...found.keys()].some((name) => name.startsWith(group))
     expect(Object.keys(groupsUnderWay).filter(done)).toEqual([])
+  })
+
+  it('are recorded again exactly where the ledger explains a change in Kubernetes', () => {
+    expect(changedCases().map(nameOf).sort()).toEqual(Object.values(changedUpstream).flat().sort())
   })
 
   it('come over HTTPS as they do without', { timeout: 240_000 }, async () => {

@@ -283,6 +283,7 @@ function defaultCsiDriver({ spec }: CSIDriver): void {
   spec.volumeLifecycleModes ??= ['Persistent']
   spec.requiresRepublish ??= false
   spec.seLinuxMount ??= false
+  spec.preventPodSchedulingIfMissing ??= false
 }
 
 function defaultCustomResourceDefinition({ spec }: CustomResourceDefinition): void {

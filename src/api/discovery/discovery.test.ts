@@ -1,5 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import type { ResourceInfo } from '../kinds.js'
 import { builtinResources } from '../registry.js'
@@ -32,9 +31,9 @@ describe('custom resources', () => {
   })
 })
 
-const facts = join(process.env.QUORATE_REFERENCE ?? '', 'facts')
-const read = (name: string) => JSON.parse(readFileSync(join(facts, name), 'utf8')) as Record<string, Record<string, unknown>>
-describe.skipIf(!existsSync(join(facts, 'discovery.json')))('equals what the real API server says (needs QUORATE_REFERENCE)', () => {
+const read = (name: string) =>
+  JSON.parse(readFileSync(new URL(`../testdata/${name}`, import.meta.url), 'utf8')) as Record<string, Record<string, unknown>>
+describe('equals the discovery documents of the real API server', () => {
   const infos = builtinResources()
   it('resource lists and groups', () => {
     for (const [path, document] of Object.entries(read('discovery.json'))) {

@@ -1,5 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { builtinResources } from '../registry.js'
 import { documentTwo } from './documents.js'
@@ -47,11 +46,9 @@ describe('operations of built-in resources', () => {
   })
 })
 
-const facts = join(process.env.QUORATE_REFERENCE ?? '', 'facts/operations.json')
-describe.skipIf(!existsSync(facts))('equal those of the real API server (needs QUORATE_REFERENCE)', () => {
+const facts = new URL('../testdata/operations.json', import.meta.url)
+describe('equal those of the real API server', () => {
   type Facts = Readonly<Record<string, Readonly<Record<string, object>> & { readonly parameters?: readonly string[] }>>
-  // Parameters that operations share are listed under their name and a hash there.
-  const plain = (parameters: readonly string[] = []) => parameters.map((name) => name.replace(/-.{8}$/, '')).sort()
   const named = (parameters: readonly Parameter[] = []) => parameters.map(({ name }) => name).sort()
 
   it('in paths, names, media types, parameters and answers', () => {
@@ -59,13 +56,13 @@ describe.skipIf(!existsSync(facts))('equal those of the real API server (needs Q
     expect(Object.keys(paths).sort()).toEqual(wanted.map(([path]) => path).sort())
     for (const [path, { parameters, ...operations }] of wanted) {
       const { parameters: common, ...ours } = paths[path] as PathItem
-      expect(named(common), path).toEqual(plain(parameters))
+      expect(named(common), path).toEqual(parameters)
       const told = Object.entries(ours as Readonly<Record<string, Operation>>).map(([method, operation]) => [
         method,
         {
-          action: operation['x-kubernetes-action'] ?? null,
-          consumes: operation.consumes ?? null,
-          gvk: operation['x-kubernetes-group-version-kind'] ?? null,
+          action: operation['x-kubernetes-action'],
+          consumes: operation.consumes,
+          gvk: operation['x-kubernetes-group-version-kind'],
           operationId: operation.operationId,
           parameters: named(operation.parameters),
           produces: operation.produces,
@@ -74,11 +71,7 @@ describe.skipIf(!existsSync(facts))('equal those of the real API server (needs Q
           ),
         },
       ])
-      const facts = Object.entries(operations).map(([method, fact]) => [
-        method,
-        { ...fact, parameters: plain((fact as { parameters: string[] }).parameters) },
-      ])
-      expect(Object.fromEntries(told), path).toEqual(Object.fromEntries(facts))
+      expect(Object.fromEntries(told), path).toEqual(operations)
     }
   })
 })

@@ -182,15 +182,16 @@ function ownersFaults(faults: FieldErrors, owners: readonly OwnerReference[], ol
   // A stored object may have a malformed reference. It must stay updatable, or its finalizers could never be removed.
   const identity = ({ apiVersion, uid }: OwnerReference) => `${uid} ${apiVersion}`
   const stored = lazily(() => new Set(oldOwners.map(identity)))
-  for (const owner of owners) {
-    const { apiVersion = '', kind = '', name = '', uid = '' } = owner
-    if (!apiVersionForm.test(apiVersion) && !stored().has(identity(owner)))
-      faults.invalid(`${path}.apiVersion`, apiVersion, 'version must not be empty')
-    if (kind === '') faults.invalid(`${path}.kind`, '', 'must not be empty')
-    if (name === '') faults.invalid(`${path}.name`, '', 'must not be empty')
-    if (uid === '') faults.invalid(`${path}.uid`, '', 'must not be empty')
+  for (const [index, owner] of owners.entries()) {
+    const { apiVersion = '', kind = '' } = owner
+    if (!apiVersionForm.test(apiVersion) && !stored().has(identity(owner))) {
+      if (apiVersion === '') faults.required(`${path}[${index}].apiVersion`, 'must not be empty')
+      else faults.invalid(`${path}[${index}].apiVersion`, apiVersion, 'must be <group>/<version> or <version>')
+    }
+    for (const field of ['kind', 'name', 'uid'] as const)
+      if (!owner[field]) faults.required(`${path}[${index}].${field}`, 'must not be empty')
     if (kind === 'Event' && (apiVersion === 'v1' || apiVersion === 'events.k8s.io/v1'))
-      faults.invalid(path, owner, `${versionKind(apiVersion, kind)} is disallowed from being an owner`)
+      faults.invalid(`${path}[${index}]`, owner, `${versionKind(apiVersion, kind)} is disallowed from being an owner`)
   }
   const controllers = owners.filter(({ controller }) => controller === true)
   if (controllers.length > 1) {

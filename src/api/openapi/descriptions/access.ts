@@ -20,6 +20,8 @@ export const authentication = (): Descriptions => ({
   TokenRequestSpec: [
     'The properties of a requested token.',
     {
+      attestations: 'Claims to attest in a token for a webhook. The feature is off, so this field has no effect.',
+
       audiences: 'Intended recipients of the token. Any other recipient must reject it.',
       expirationSeconds:
         'Requested lifetime of the token, in seconds. Must be at least 600, and defaults to 3600. The API server can choose a different lifetime.',
@@ -251,5 +253,46 @@ export const certificates = (): Descriptions => ({
   CertificateSigningRequestCondition: [
     'A status condition of a CertificateSigningRequest, such as Approved.',
     { ...condition, lastUpdateTime: 'Time when the condition was last updated.' },
+  ],
+  ClusterTrustBundle: [
+    'A set of CA certificates that pods can mount with a projected volume. Every service account can read it.',
+    { spec: 'Signer and certificates of the bundle.' },
+  ],
+  ClusterTrustBundleSpec: [
+    'The contents of a ClusterTrustBundle.',
+    {
+      signerName:
+        'Signer that the certificates belong to. Setting it needs the attest permission. The name of the bundle must then start with the signer name, with colons for slashes, and a colon. Immutable.',
+      trustBundle: 'CA certificates in PEM format, each of them once.',
+    },
+  ],
+  PodCertificateRequest: [
+    "A kubelet's request to a signer for the certificate of a podCertificate volume source.",
+    { spec: 'The pod and the key to certify. Immutable.', status: "The signer's decision and the certificate." },
+  ],
+  PodCertificateRequestSpec: [
+    'The identity of a pod and the key that it requests a certificate for.',
+    {
+      signerName: 'Name of the signer, such as example.com/signer.',
+      podName: 'Name of the pod.',
+      podUID: 'UID of the pod.',
+      serviceAccountName: "Name of the pod's ServiceAccount.",
+      serviceAccountUID: "UID of the pod's ServiceAccount.",
+      nodeName: "Name of the pod's node.",
+      nodeUID: "UID of the pod's node.",
+      maxExpirationSeconds: 'Longest lifetime of the certificate, from 1 hour to 91 days. Defaults to 86400.',
+      stubPKCS10Request: 'PKCS #10 request in DER format, which holds the public key and proves possession of the private key.',
+      unverifiedUserAnnotations: "Values from the pod's volume source. The signer must not trust them without checking.",
+    },
+  ],
+  PodCertificateRequestStatus: [
+    "The signer's response to a PodCertificateRequest. It cannot change after the decision.",
+    {
+      conditions: 'The decision, as one condition of type Issued, Denied or Failed.',
+      certificateChain: 'The certificate and its intermediates in PEM format.',
+      notBefore: 'Start of the validity period of the certificate.',
+      beginRefreshAt: 'Time when the kubelet starts to request a new certificate.',
+      notAfter: 'End of the validity period of the certificate.',
+    },
   ],
 })

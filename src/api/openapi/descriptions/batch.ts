@@ -9,6 +9,8 @@ export const batch = (): Descriptions => ({
   JobSpec: [
     'The desired behavior of a Job.',
     {
+      scheduling: 'Settings for scheduling the pods of the Job as a group. The feature is off, so the API server drops this field.',
+
       parallelism: 'Maximum number of pods that run concurrently. 0 pauses the Job. Defaults to 1.',
       completions:
         'Number of pods that must succeed. If unset, the Job creates no more pods after the first success, and completes when the remaining pods exit.',
@@ -130,6 +132,15 @@ export const batch = (): Descriptions => ({
       active: 'References to the Jobs that are currently running.',
       lastScheduleTime: 'Scheduled time of the most recently created Job.',
       lastSuccessfulTime: 'Time when a Job last completed successfully.',
+    },
+  ],
+  JobSchedulingConfiguration: [
+    'Settings for scheduling the pods of a Job as a group.',
+    {
+      schedulingPolicy: 'Whether the pods are scheduled one by one or together.',
+      schedulingConstraints: 'Constraints on where the group can run.',
+      disruptionMode: 'Whether the pods are preempted one by one or together.',
+      resourceClaims: 'ResourceClaims that the pods of the group share.',
     },
   ],
 })

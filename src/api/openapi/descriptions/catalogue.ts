@@ -21,6 +21,8 @@ import { intOrString, meta, quantity, rawExtension } from './meta.js'
 import { discovery, networking } from './networking.js'
 import { coordination, events, flowControl, node, policy, scheduling } from './policy.js'
 import { storageClasses } from './storage-classes.js'
+import { podGroups } from './pod-groups.js'
+import { storageMigration } from './storage-migration.js'
 
 const packages: Readonly<Record<string, readonly (() => Descriptions)[]>> = {
   'io.k8s.api.admissionregistration.v1': [admission],
@@ -42,7 +44,9 @@ const packages: Readonly<Record<string, readonly (() => Descriptions)[]>> = {
   'io.k8s.api.rbac.v1': [rbac],
   'io.k8s.api.resource.v1': [devices],
   'io.k8s.api.scheduling.v1': [scheduling],
+  'io.k8s.api.scheduling.v1alpha3': [podGroups],
   'io.k8s.api.storage.v1': [storageClasses],
+  'io.k8s.api.storagemigration.v1': [storageMigration],
   'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1': [extensions],
   'io.k8s.apimachinery.pkg.api.resource': [quantity],
   'io.k8s.apimachinery.pkg.apis.meta.v1': [meta, serverDiscovery],

@@ -56,6 +56,8 @@ export const devices = (): Descriptions => ({
   ExactDeviceRequest: [
     'A request for devices of one DeviceClass.',
     {
+      derivedAttributes: 'Attributes that are computed for use in constraints. The feature is off, so the API server drops this field.',
+
       ...request,
       adminAccess:
         'Whether to request administrative access, for example to monitor devices that other pods use. Allowed only in namespaces that have the label resource.kubernetes.io/admin-access: "true".',
@@ -63,7 +65,11 @@ export const devices = (): Descriptions => ({
   ],
   DeviceSubRequest: [
     'One of the alternatives in a device request.',
-    { name: 'Name of the subrequest. Other fields refer to it as REQUEST/SUBREQUEST.', ...request },
+    {
+      derivedAttributes: 'Attributes that are computed for use in constraints. The feature is off, so the API server drops this field.',
+      name: 'Name of the subrequest. Other fields refer to it as REQUEST/SUBREQUEST.',
+      ...request,
+    },
   ],
   DeviceSelector: ['A criterion for selecting devices.', { cel: 'Selects devices with a Common Expression Language (CEL) expression.' }],
   CELDeviceSelector: [
@@ -140,6 +146,8 @@ export const devices = (): Descriptions => ({
   DeviceRequestAllocationResult: [
     'One device that is allocated for a request.',
     {
+      skipNodeOperations: 'Driver calls that the kubelet omits for the devices. The feature is off, so the API server drops this field.',
+
       request: 'Name of the request that the device was allocated for. For a subrequest, the name has the form REQUEST/SUBREQUEST.',
       driver,
       pool,
@@ -179,6 +187,11 @@ export const devices = (): Descriptions => ({
   ResourceSliceSpec: [
     'The contents of a ResourceSlice. Specify node access with exactly one field: allNodes, nodeName, nodeSelector or perDeviceNodeSelection.',
     {
+      partitionTypeAttribute:
+        'Attribute that names the partition type of a device. The feature is off, so the API server drops this field.',
+
+      skipNodeOperations: 'Driver calls that the kubelet omits for the devices. The feature is off, so the API server drops this field.',
+
       driver: `${driver} Immutable.`,
       pool: 'Resource pool that the slice belongs to.',
       nodeName: 'Name of the only node that can access the devices in the slice.',
@@ -200,6 +213,9 @@ export const devices = (): Descriptions => ({
   Device: [
     'A device that can be allocated to a ResourceClaim.',
     {
+      nodeAllocatableResources:
+        'Node resources, such as memory, that the device uses. The feature is off, so the API server drops this field.',
+
       name: 'Name of the device. Must be unique within the pool.',
       attributes: 'Attributes of the device, which selectors and constraints can match.',
       capacity: 'Capacities of the device, such as its amount of memory.',
@@ -212,8 +228,6 @@ export const devices = (): Descriptions => ({
       bindingConditions,
       bindingFailureConditions,
       allowMultipleAllocations: 'Whether several requests can share the device.',
-      nodeAllocatableResourceMappings:
-        "Amounts of the node's allocatable resources, such as CPU and memory, that an allocation of the device consumes.",
     },
   ],
   DeviceAttribute: [
@@ -252,14 +266,6 @@ export const devices = (): Descriptions => ({
       step: 'Increment between valid amounts, starting from min. A request is rounded up to the next valid amount.',
     },
   ],
-  NodeAllocatableResourceMapping: [
-    'Maps a device allocation to an amount of a node allocatable resource.',
-    {
-      capacityKey: 'Name of the device capacity whose consumed amount is charged to the node. If unset, each allocated device counts as 1.',
-      allocationMultiplier:
-        'Factor by which the device count or the consumed capacity is multiplied to get the amount of the node resource. Defaults to 1.',
-    },
-  ],
   CounterSet: [
     'A named set of counters that the devices in a pool share.',
     { name: 'Name of the counter set. Must be unique within the pool.', counters: 'Available amount of each counter, by counter name.' },
@@ -268,6 +274,8 @@ export const devices = (): Descriptions => ({
   DeviceCounterConsumption: [
     'The amounts that a device consumes from one counter set.',
     {
+      compatibilityGroups: 'Groups of devices that can share the counter set. The feature is off, so the API server drops this field.',
+
       counterSet: 'Name of the counter set to consume from.',
       counters: 'Amount that the device consumes from each counter, by counter name.',
     },
@@ -292,5 +300,44 @@ export const devices = (): Descriptions => ({
       tolerationSeconds:
         'Seconds that pods can keep using the device after a matching NoExecute taint is added. If unset, they are never evicted.',
     },
+  ],
+  DeviceDerivedAttribute: [
+    'An attribute that is computed from the attributes of a device.',
+    { name: 'Name by which constraints refer to the attribute.', expression: 'CEL expression that computes the value.' },
+  ],
+  DeviceTaintRule: [
+    'Adds a taint to the selected devices, as if their driver had published it.',
+    { spec: 'The taint and the devices that get it.', status: 'Progress of the evictions that the rule causes.' },
+  ],
+  DeviceTaintRuleSpec: [
+    'A taint and the devices that get it.',
+    {
+      deviceSelector: 'Devices to taint. An empty selector matches every device, and an omitted selector matches none.',
+      taint: 'Taint to add to the devices.',
+    },
+  ],
+  DeviceTaintRuleStatus: [
+    'The observed state of a DeviceTaintRule.',
+    { conditions: 'Conditions of the rule. EvictionInProgress is True while pods remain to be evicted.' },
+  ],
+  DeviceTaintSelector: [
+    'Selects the devices that match every field that is set.',
+    { driver: 'Name of the driver.', pool: 'Name of the pool.', device: 'Name of the device.' },
+  ],
+  NodeAllocatableMapping: [
+    'Maps a device allocation to an amount of a node resource.',
+    {
+      capacityKey: 'Device capacity whose consumed amount is charged to the node.',
+      capacityMultiplier: 'Factor for the consumed capacity.',
+      deviceMultiplier: 'Amount for each allocated device.',
+    },
+  ],
+  NodeAllocatableOverhead: [
+    'An amount of a node resource that a device uses in addition.',
+    { perPod: 'Amount for each pod.', perContainer: 'Amount for each container that uses the device.' },
+  ],
+  NodeAllocatableResource: [
+    'The use of one node resource by a device.',
+    { mapping: 'Amount that the device stands for.', overhead: 'Amount that the device uses in addition.' },
   ],
 })

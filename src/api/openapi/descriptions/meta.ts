@@ -149,4 +149,8 @@ export const meta = (): Descriptions => ({
       field: 'Path of the field that has the problem, such as spec.containers[0].name.',
     },
   ],
+  GroupResource: [
+    'A resource, without its version.',
+    { group: 'API group of the resource. Empty for the core group.', resource: 'Plural name of the resource, such as secrets.' },
+  ],
 })

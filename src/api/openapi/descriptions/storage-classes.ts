@@ -59,7 +59,10 @@ export const storageClasses = (): Descriptions => ({
   ],
   CSINode: [
     'Lists the CSI drivers on a node. The object has the same name as the node, and the kubelet maintains it.',
-    { spec: 'CSI drivers that are installed on the node.' },
+    {
+      status: 'Observed state of the CSI drivers on the node.',
+      spec: 'CSI drivers that are installed on the node.',
+    },
   ],
   CSINodeSpec: ['The CSI drivers on a node.', { drivers: "CSI drivers that have registered with the node's kubelet." }],
   CSINodeDriver: [
@@ -119,6 +122,25 @@ export const storageClasses = (): Descriptions => ({
       time: 'Time when the error occurred.',
       message: 'Human-readable description of the error. It can be logged, so it must not contain sensitive data.',
       errorCode: 'Numeric gRPC status code of the error.',
+    },
+  ],
+  CSINodeStatus: [
+    'The observed state of the CSI drivers on a node.',
+    { storageHealth: "Health of each driver's storage. The feature is off, so the API server drops this field." },
+  ],
+  StorageHealth: [
+    "The health of a CSI driver's storage on a node.",
+    { name: 'Name of the CSI driver.', healthConditions: 'Problems that the CSI driver reports.' },
+  ],
+  StorageHealthCondition: [
+    "A problem of a CSI driver's storage.",
+    {
+      status: 'Kind of problem.',
+      reason: 'Machine-readable cause of the problem.',
+      message: 'Human-readable description of the problem.',
+      accessMode: 'Access mode that the problem affects.',
+      volumeMode: 'Volume mode that the problem affects.',
+      lastTransitionTime: 'Time when the problem was first reported.',
     },
   ],
 })

@@ -77,10 +77,11 @@ function completionsUpdate(faults: FieldErrors, spec: JobSpec, old: JobSpec): vo
     faults.invalid('spec.completions', spec.completions, 'can only be modified in tandem with spec.parallelism')
 }
 
-/** KEP-2926: of a Job that is suspended (its controller says so) where its pods go may change, and what they ask for. */
+/** The placement and resources of a suspended Job can change before it starts, or after its controller has suspended it (KEP-2926). */
 function templateUpdate(faults: FieldErrors, job: Job, old: Job): void {
   const [now, before] = [job.spec?.template, old.spec?.template]
-  const suspended = old.spec?.suspend === true && isTrue(old, 'Suspended') && (old.status?.active ?? 0) === 0
+  const isAtRest = old.status?.startTime === undefined || isTrue(old, 'Suspended')
+  const suspended = old.spec?.suspend === true && isAtRest && (old.status?.active ?? 0) === 0
   if (!suspended) return immutableField(faults, 'spec.template', now, before)
   immutableField(faults, 'spec.template.spec', maskDirectives(now?.spec, before?.spec), before?.spec)
 }

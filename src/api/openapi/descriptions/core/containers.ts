@@ -209,6 +209,8 @@ export const containers = (): Descriptions => ({
   HTTPGetAction: [
     'An action that sends an HTTP GET request. It succeeds if the status code is from 200 to 399.',
     {
+      protocol: 'HTTP version of the request. The feature is off, so the API server drops this field.',
+
       path: 'URL path to request. Defaults to /.',
       port: 'Number or name of the container port to connect to.',
       host: "Host to connect to. Defaults to the pod's IP address. To change only the Host header, use httpHeaders.",
@@ -224,6 +226,8 @@ export const containers = (): Descriptions => ({
   GRPCAction: [
     'An action that calls the gRPC health checking service.',
     {
+      mode: 'Whether the probe uses TLS. The feature is off, so the API server drops this field.',
+
       port: 'Port number of the gRPC server.',
       service: 'Name of the gRPC service to check. If unset, the probe checks the overall health of the server.',
     },

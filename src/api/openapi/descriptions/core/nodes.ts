@@ -14,6 +14,8 @@ export const nodes = (): Descriptions => ({
   NodeSpec: [
     'The desired state of a node.',
     {
+      podPreemptionPolicy: 'Limits on preempting the pods of this node. The feature is off, so the API server drops this field.',
+
       podCIDR: 'IP range for the pods on this node, in CIDR notation.',
       podCIDRs: 'IP ranges for the pods on this node, at most one per IP family. The first entry matches podCIDR.',
       providerID: 'ID of the node at its cloud provider, in the form PROVIDER://ID.',
@@ -58,6 +60,8 @@ export const nodes = (): Descriptions => ({
   NodeSystemInfo: [
     'System information that the kubelet reports about a node.',
     {
+      runningInUserNamespace: 'Whether the kubelet runs in a user namespace.',
+
       machineID: 'ID of the operating system installation, from /etc/machine-id.',
       systemUUID: "UUID of the node's hardware.",
       bootID: 'ID of the current boot, which changes when the node restarts.',
@@ -103,5 +107,9 @@ export const nodes = (): Descriptions => ({
   ConfigMapNodeConfigSource: [
     oldConfig,
     { namespace: oldConfig, name: oldConfig, uid: oldConfig, resourceVersion: oldConfig, kubeletConfigKey: oldConfig },
+  ],
+  NodePodPreemptionPolicy: [
+    'Limits on preempting the pods of a node.',
+    { disableResizePreemption: 'Controllers that have turned off preemption for pod resizes on the node.' },
   ],
 })

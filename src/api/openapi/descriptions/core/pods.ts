@@ -12,6 +12,8 @@ export const pods = (): Descriptions => ({
   PodSpec: [
     'The desired state of a pod. Most fields are immutable once the pod exists. Exceptions include container images, tolerations, activeDeadlineSeconds and, through the resize subresource, resources.',
     {
+      evictionResponders: 'Controllers that take part in evicting the pod. The feature is off, so the API server drops this field.',
+
       volumes: "Volumes that the pod's containers can mount by name.",
       initContainers:
         'Containers that run to completion, one at a time, before the app containers start. An init container with restartPolicy Always is a sidecar, which keeps running alongside the app containers.',
@@ -80,6 +82,8 @@ export const pods = (): Descriptions => ({
   PodStatus: [
     'The observed state of a pod. The kubelet reports most of these fields.',
     {
+      volumeHealth: "Health of the pod's volumes on the node. The feature is off, so the API server drops this field.",
+
       observedGeneration: 'The metadata.generation that this status reflects.',
       phase:
         "Stage of the pod's lifecycle: Pending (not yet scheduled or started), Running, Succeeded (all containers exited successfully), Failed (all containers exited and at least one failed) or Unknown (the node is unreachable).",
@@ -189,9 +193,11 @@ export const pods = (): Descriptions => ({
   NodeAllocatableResourceClaimStatus: [
     'The node allocatable resources that a ResourceClaim consumes.',
     {
+      mapping: 'Node resources that the devices of the claim stand for.',
+      overhead: 'Node resources that the devices of the claim use in addition.',
+
       resourceClaimName: 'Name of the ResourceClaim.',
       containers: 'Names of the containers that use the ResourceClaim.',
-      resources: 'Quantity of each node resource that the ResourceClaim consumes.',
     },
   ],
   Binding: ["Assigns a pod to a node. A scheduler sends it to the pod's binding subresource.", { target: 'Node to assign the pod to.' }],
@@ -253,6 +259,22 @@ export const pods = (): Descriptions => ({
       runAsUserName: 'Windows user that container processes run as. Defaults to the user that the image specifies.',
       hostProcess:
         'Whether to run as a HostProcess container, directly on the node. All containers in the pod must use the same value. If true, the pod must also set hostNetwork.',
+    },
+  ],
+  EvictionResponder: [
+    'A controller that takes part in evicting a pod.',
+    { name: 'Domain-prefixed name of the controller.', priority: 'Priority that determines the order in which the controllers act.' },
+  ],
+  NodeAllocatableMappedResources: [
+    'An amount of a node resource that allocated devices stand for.',
+    { name: 'Name of the resource, such as cpu.', quantity: 'Amount of the resource.' },
+  ],
+  NodeAllocatableOverheadResources: [
+    'An amount of a node resource that allocated devices use in addition.',
+    {
+      name: 'Name of the resource, such as memory.',
+      perPod: 'Amount for each pod.',
+      perContainer: 'Amount for each container that uses the claim.',
     },
   ],
 })

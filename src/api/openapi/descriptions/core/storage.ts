@@ -53,6 +53,8 @@ export const storage = (): Descriptions => ({
   PersistentVolumeClaimStatus: [
     'The observed state of a PersistentVolumeClaim (PVC).',
     {
+      healthStatus: 'Health of the volume, as its CSI driver reports it. The feature is off, so the API server drops this field.',
+
       phase: 'Phase of the PVC: Pending, Bound, or Lost if its PersistentVolume no longer exists.',
       accessModes: 'Access modes of the bound volume: ReadWriteOnce, ReadWriteOncePod, ReadOnlyMany or ReadWriteMany.',
       capacity: 'Actual size of the bound volume.',
@@ -79,5 +81,21 @@ export const storage = (): Descriptions => ({
   PersistentVolumeClaimTemplate: [
     'A template for the PersistentVolumeClaim (PVC) of an ephemeral volume.',
     { metadata: 'Labels and annotations for the generated PVC.', spec: 'Spec for the generated PVC.' },
+  ],
+  PodVolumeHealth: [
+    'The health of one volume of a pod.',
+    {
+      name: 'Name of the volume in the pod.',
+      healthConditions: 'Problems that the CSI driver reports.',
+      lastTransitionTime: 'Time when the conditions last changed.',
+    },
+  ],
+  VolumeHealthCondition: [
+    'A problem of a volume.',
+    { status: 'Kind of problem.', reason: 'Machine-readable cause of the problem.', message: 'Human-readable description of the problem.' },
+  ],
+  VolumeHealthStatus: [
+    'The health of the volume of a claim.',
+    { healthConditions: 'Problems that the CSI driver reports.', lastTransitionTime: 'Time when the conditions last changed.' },
   ],
 })

@@ -70,6 +70,8 @@ export const volumes = (): Descriptions => ({
   VolumeMount: [
     'A mount of a volume in a container.',
     {
+      bindMountOptions: 'Options of the mount, such as noexec. The feature is off, so the API server drops this field.',
+
       name: "Name of a volume in the pod's spec.volumes.",
       readOnly,
       recursiveReadOnly:
@@ -101,6 +103,8 @@ export const volumes = (): Descriptions => ({
   EmptyDirVolumeSource: [
     'A directory that is empty when the pod starts. Its contents survive container restarts and are deleted with the pod.',
     {
+      mode: 'Permission bits of the directory. The feature is off, so the API server drops this field.',
+
       medium: "Storage that backs the directory: an empty string (default) for the node's disk, Memory for tmpfs, or HugePages.",
       sizeLimit: 'Maximum size of the volume. The kubelet evicts the pod if its usage exceeds this limit.',
     },
@@ -115,6 +119,8 @@ export const volumes = (): Descriptions => ({
   SecretVolumeSource: [
     'A volume with one file for each key of a Secret. When the Secret changes, the kubelet updates the files after a delay.',
     {
+      defaultUser: 'User ID that owns files without their own owner. The feature is off, so the API server drops this field.',
+
       secretName: "Name of the Secret, which must be in the pod's namespace.",
       items,
       defaultMode,
@@ -124,6 +130,8 @@ export const volumes = (): Descriptions => ({
   ConfigMapVolumeSource: [
     'A volume with one file for each key of a ConfigMap. When the ConfigMap changes, the kubelet updates the files after a delay.',
     {
+      defaultUser: 'User ID that owns files without their own owner. The feature is off, so the API server drops this field.',
+
       name: "Name of the ConfigMap, which must be in the pod's namespace.",
       items,
       defaultMode,
@@ -133,6 +141,8 @@ export const volumes = (): Descriptions => ({
   KeyToPath: [
     'Maps a key of a ConfigMap or Secret to a file in a volume.',
     {
+      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+
       key: 'Key whose value becomes the contents of the file.',
       path: 'Path of the file, relative to the root of the volume. Must not contain a ".." segment.',
       mode,
@@ -140,11 +150,17 @@ export const volumes = (): Descriptions => ({
   ],
   DownwardAPIVolumeSource: [
     'A volume whose files contain fields of the pod.',
-    { items: 'Files to create, and the field that each file contains.', defaultMode },
+    {
+      defaultUser: 'User ID that owns files without their own owner. The feature is off, so the API server drops this field.',
+      items: 'Files to create, and the field that each file contains.',
+      defaultMode,
+    },
   ],
   DownwardAPIVolumeFile: [
     'A file that contains a field of the pod or a resource value of a container.',
     {
+      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+
       path: 'Path of the file, relative to the root of the volume. Must not contain a ".." segment.',
       fieldRef: 'Pod field to write to the file: metadata.name, metadata.namespace, metadata.uid, metadata.labels or metadata.annotations.',
       resourceFieldRef: 'Resource request or limit of a container to write to the file.',
@@ -153,7 +169,11 @@ export const volumes = (): Descriptions => ({
   ],
   ProjectedVolumeSource: [
     'A volume that combines files from several sources.',
-    { sources: 'Sources of the files in the volume.', defaultMode },
+    {
+      defaultUser: 'User ID that owns files without their own owner. The feature is off, so the API server drops this field.',
+      sources: 'Sources of the files in the volume.',
+      defaultMode,
+    },
   ],
   VolumeProjection: [
     'One source of a projected volume. Set exactly one field.',
@@ -181,6 +201,8 @@ export const volumes = (): Descriptions => ({
   ServiceAccountTokenProjection: [
     "A token for the pod's ServiceAccount in a projected volume.",
     {
+      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+
       audience: 'Intended recipient of the token. Any other recipient must reject it. Defaults to the API server.',
       expirationSeconds:
         'Requested lifetime of the token, in seconds. Must be at least 600, and defaults to 3600. The kubelet renews the token after 80% of its lifetime.',
@@ -190,6 +212,8 @@ export const volumes = (): Descriptions => ({
   ClusterTrustBundleProjection: [
     'A file of CA certificates from ClusterTrustBundles. Select the bundles either by name, or by signerName and labelSelector.',
     {
+      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+
       name: 'Name of a single ClusterTrustBundle. Cannot be combined with signerName or labelSelector.',
       signerName: 'Name of a signer. The file combines all ClusterTrustBundles of this signer that match labelSelector.',
       labelSelector:
@@ -201,6 +225,8 @@ export const volumes = (): Descriptions => ({
   PodCertificateProjection: [
     'A private key that the kubelet generates for the pod, and a certificate for that key.',
     {
+      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+
       signerName: 'Name of the signer that issues the certificate.',
       keyType: 'Type of key to generate: RSA3072, RSA4096, ECDSAP256, ECDSAP384, ECDSAP521 or ED25519.',
       maxExpirationSeconds:
