@@ -6,6 +6,7 @@ import type { JsonValue } from './object.js'
 import { parseApiVersion } from './object.js'
 import { builtinKind, builtinResource, builtinResources } from './registry.js'
 import { kindCodec } from './scheme.js'
+import { isCurrentFixture } from './testdata/changed-fixtures.js'
 
 const reference = process.env.QUORATE_REFERENCE
 const codecOf = (apiVersion: string, kind: string) => {
@@ -139,7 +140,10 @@ describe('built-in resources', () => {
 /** Left out: objects of an older release as they look after a round trip, and WatchEvent, which is no object (no apiVersion). */
 const isObject = (file: string) =>
   file.endsWith('.json') && !file.endsWith('.after_roundtrip.json') && !file.startsWith('core.v1.WatchEvent')
-const fixtures = reference && existsSync(join(reference, 'fixtures')) ? readdirSync(join(reference, 'fixtures')).filter(isObject) : []
+const fixtures =
+  reference && existsSync(join(reference, 'fixtures'))
+    ? readdirSync(join(reference, 'fixtures')).filter(isObject).filter(isCurrentFixture)
+    : []
 describe.skipIf(fixtures.length === 0)('objects that the real API server printed (needs QUORATE_REFERENCE)', () => {
   it.each(fixtures)('%s is its own canonical form', (file) => {
     const value = JSON.parse(readFileSync(join(reference ?? '', 'fixtures', file), 'utf8')) as {
@@ -147,7 +151,7 @@ describe.skipIf(fixtures.length === 0)('objects that the real API server printed
       kind: string
     } & JsonValue
     const codec = kindCodec({ ...parseApiVersion(value.apiVersion), kind: value.kind })
-    // Versions that v1.36 no longer serves have fixtures too.
+    // Versions that are no longer served have fixtures too.
     if (!codec) return expect(builtinKind({ ...parseApiVersion(value.apiVersion), kind: value.kind })).toBeUndefined()
     const unknown: string[] = []
     expect(codec.decode(value, (path) => unknown.push(path))).toEqual(value)

@@ -40,7 +40,12 @@ test('a container that has started anew is measured from there; a node that has 
 
 test('paths of the group: nodes have no namespace, a single pod has one', () => {
   const base = '/apis/metrics.k8s.io/v1beta1'
-  expect(metricsRequestOf(`${base}/nodes/n1`)).toEqual({ resource: 'nodes', namespace: '', name: 'n1' })
-  expect(metricsRequestOf(`${base}/namespaces/shop/pods`)).toEqual({ resource: 'pods', namespace: 'shop', name: '' })
+  expect(metricsRequestOf(`${base}/nodes/n1`)).toEqual({ version: 'v1beta1', resource: 'nodes', namespace: '', name: 'n1' })
+  expect(metricsRequestOf('/apis/metrics.k8s.io/v1/namespaces/shop/pods')).toEqual({
+    version: 'v1',
+    resource: 'pods',
+    namespace: 'shop',
+    name: '',
+  })
   for (const path of ['/namespaces/shop/nodes', '/pods/web', '/things', '']) expect(metricsRequestOf(base + path)).toBeUndefined()
 })

@@ -6,7 +6,7 @@ import { makeCluster } from '../hosts/adm-cluster.js'
 import { packageDir, quorate } from '../hosts/control-plane.js'
 import { openFabric } from '../hosts/hosts.js'
 import { endGroup } from '../hosts/shell.js'
-import { pulledImage, type TestImage } from './images.js'
+import { pulledImages, type TestImage } from './images.js'
 import { registryOf } from './registry.js'
 
 const registry = '10.89.0.1:5000'
@@ -45,8 +45,8 @@ export async function openCluster(images: readonly TestImage[], signal: AbortSig
       for (const stream of [stdout, stderr]) stream.resume()
     }
     serve(quorate('coredns', '-conf', corefile))
-    const pulled = images.find(({ names }) => names.includes(pulledImage))
-    if (pulled) serve(await registryOf(pulled, join(fabric.dir, 'registry'), registry))
+    const pulled = images.filter(({ names }) => pulledImages.includes(names[0]))
+    serve(await registryOf(pulled, join(fabric.dir, 'registry'), registry))
     const [controlPlane, ...workers] = [
       await fabric.addHost('cp-1', { containerdConfig }),
       await fabric.addHost('worker-1', { containerdConfig }),

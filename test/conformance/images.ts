@@ -18,8 +18,8 @@ export interface TestImage {
 }
 
 const tests = 'registry.k8s.io/e2e-test-images'
-/** The one that is pulled although it is there. */
-export const pulledImage = `${tests}/kitten:1.8`
+/** Images that tests pull although the nodes have them. */
+export const pulledImages = [`${tests}/kitten:1.8`, `${tests}/agnhost:2.66.1`]
 
 export async function testImages(): Promise<TestImage[]> {
   const bash = programFiles('bash', 'usr/bin/bash')

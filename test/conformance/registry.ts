@@ -1,13 +1,22 @@
-/** A registry of images as files, where the distribution API has them, for busybox's web server: one test always pulls. */
+/** A registry of images as files, where the distribution API has them, for busybox's web server: some tests always pull. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { mustRun } from '../hosts/shell.js'
 import type { TestImage } from './images.js'
 
-/** Writes the image below `directory`, and returns the command that serves it at `address`. */
-export async function registryOf({ names: [name], archive }: TestImage, directory: string, address: string): Promise<string[]> {
+/** Writes the images under `directory`, and returns the command that serves them at `address`. */
+export async function registryOf(images: readonly TestImage[], directory: string, address: string): Promise<string[]> {
+  const lines: string[] = []
+  for (const image of images) lines.push(await writeImage(image, directory))
+  const types = join(directory, 'httpd.conf')
+  writeFileSync(types, lines.join(''))
+  return ['busybox', 'httpd', '-f', '-p', address, '-h', directory, '-c', types]
+}
+
+/** Returns the line for httpd.conf that sets the manifest's media type. The web server selects it by the end of the tag. */
+async function writeImage({ names: [name], archive }: TestImage, directory: string): Promise<string> {
   const [, repository = '', tag = ''] = /^[^/]+\/(.+):(.+)$/.exec(name) ?? []
-  const [layout, files] = [join(directory, 'layout'), join(directory, 'v2', repository)]
+  const [layout, files] = [join(directory, 'layouts', repository), join(directory, 'v2', repository)]
   for (const each of [layout, join(files, 'blobs'), join(files, 'manifests')]) mkdirSync(each, { recursive: true })
   await mustRun(['busybox', 'tar', '-x', '-C', layout], { stdin: archive })
   const blob = (digest: string) => join(layout, 'blobs', digest.replace(':', '/'))
@@ -16,10 +25,7 @@ export async function registryOf({ names: [name], archive }: TestImage, director
   const manifest = JSON.parse(readFileSync(blob(digest), 'utf8')) as { config: Descriptor; layers: Descriptor[] }
   for (const each of [manifest.config, ...manifest.layers]) copyFileSync(blob(each.digest), join(files, 'blobs', each.digest))
   for (const reference of [tag, digest]) copyFileSync(blob(digest), join(files, 'manifests', reference))
-  // What it is goes by the end of its name, and whoever asks for a tag has to be told.
-  const types = join(directory, 'httpd.conf')
-  writeFileSync(types, `${tag.slice(tag.lastIndexOf('.'))}:${mediaType}\n`)
-  return ['busybox', 'httpd', '-f', '-p', address, '-h', directory, '-c', types]
+  return `${tag.slice(tag.lastIndexOf('.'))}:${mediaType}\n`
 }
 
 interface Descriptor {

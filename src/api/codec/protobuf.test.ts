@@ -5,12 +5,14 @@ import { ProtoError } from '../../base/protowire.js'
 import { parseApiVersion } from '../object.js'
 import { kindCodec } from '../scheme.js'
 import { decodeProtobuf, encodeProtobuf } from './protobuf.js'
+import { isCurrentFixture } from '../testdata/changed-fixtures.js'
 
 const fixtures = join(process.env.QUORATE_REFERENCE ?? '', 'fixtures')
 /** Left out: objects of an older release after a round trip, and WatchEvent, which is no object. */
 const names = existsSync(fixtures)
   ? readdirSync(fixtures)
       .filter((file) => file.endsWith('.pb') && !file.includes('after_roundtrip') && !file.startsWith('core.v1.WatchEvent'))
+      .filter(isCurrentFixture)
       .map((file) => file.slice(0, -3))
   : []
 
@@ -19,7 +21,7 @@ describe.skipIf(names.length === 0)('objects as the real API server encodes them
     const json = JSON.parse(readFileSync(join(fixtures, `${name}.json`), 'utf8')) as { apiVersion: string; kind: string }
     const codec = kindCodec({ ...parseApiVersion(json.apiVersion), kind: json.kind })
     const bytes = readFileSync(join(fixtures, `${name}.pb`))
-    // Versions that v1.36 no longer serves.
+    // Versions that are no longer served.
     if (!codec) return expect(() => decodeProtobuf(bytes)).toThrow(ProtoError)
     expect(codec.decode(decodeProtobuf(bytes))).toEqual(json)
     expect(Buffer.from(encodeProtobuf(codec.schema, json)).toString('hex')).toBe(bytes.toString('hex'))

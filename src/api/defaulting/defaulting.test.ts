@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { PodSpec } from '../types/core-v1.js'
 import { complete } from '../validation/testdata/judge.js'
+import { defaultPodResources } from './pod-resources.js'
 
 describe('defaults', () => {
   it('of disks are the same in pods and in PersistentVolumes', () => {
@@ -29,8 +30,8 @@ describe('defaults', () => {
     const update = (updateStrategy?: object) =>
       (complete('apps/statefulsets', { metadata: { name: 'a' }, spec: { updateStrategy } })['spec'] as { updateStrategy: object })
         .updateStrategy
-    expect(update()).toEqual({ type: 'RollingUpdate', rollingUpdate: { partition: 0 } })
-    expect(update({ rollingUpdate: {} })).toEqual({ type: 'RollingUpdate', rollingUpdate: { partition: 0 } })
+    expect(update()).toEqual({ type: 'RollingUpdate', rollingUpdate: { partition: 0, maxUnavailable: 1 } })
+    expect(update({ rollingUpdate: {} })).toEqual({ type: 'RollingUpdate', rollingUpdate: { partition: 0, maxUnavailable: 1 } })
     expect(update({ type: 'RollingUpdate' })).toEqual({ type: 'RollingUpdate' })
   })
 
@@ -74,14 +75,20 @@ describe('defaults', () => {
 
   it('of a pod with resources of its own are what its containers have together, and else its limits', () => {
     const limits = { 'hugepages-2Mi': '2Mi', memory: '1Gi' }
-    const containers = ['a', 'b'].map((name) => ({ name, resources: { limits } }))
-    const resources = (own: object) =>
-      (complete('/pods', { metadata: { name: 'a' }, spec: { containers, resources: own } })['spec'] as PodSpec).resources
+    const containers = ['a', 'b'].map((name) => ({ name, resources: { limits, requests: limits } }))
+    const resources = (own: object) => {
+      const spec: PodSpec = { containers, resources: own }
+      defaultPodResources(spec)
+      return spec.resources
+    }
     expect(resources({ limits: { cpu: '2' } })).toEqual({
-      limits: { cpu: '2', 'hugepages-2Mi': '4Mi' },
+      limits: { cpu: '2', memory: '2Gi', 'hugepages-2Mi': '4Mi' },
       requests: { cpu: '2', memory: '2Gi', 'hugepages-2Mi': '4Mi' },
     })
-    expect(resources({ requests: { cpu: '2', 'hugepages-2Mi': '4Mi' } })).toEqual({ requests: { cpu: '2', 'hugepages-2Mi': '4Mi' } })
+    expect(resources({ requests: { cpu: '2', 'hugepages-2Mi': '4Mi' } })).toEqual({
+      limits: { memory: '2Gi', 'hugepages-2Mi': '4Mi' },
+      requests: { cpu: '2', memory: '2Gi', 'hugepages-2Mi': '4Mi' },
+    })
     expect(resources({})).toEqual({})
   })
 

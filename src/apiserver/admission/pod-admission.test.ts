@@ -153,7 +153,7 @@ describe('the apiVersion of an owner reference', () => {
 
   it.each(['a/b/c', 'apps/', '/'])('must not be %s', async (apiVersion) => {
     const { pods } = await start()
-    const message = `metadata.ownerReferences.apiVersion: Invalid value: "${apiVersion}": version must not be empty`
+    const message = `metadata.ownerReferences[0].apiVersion: Invalid value: "${apiVersion}": must be <group>/<version> or <version>`
     await expect(pods.create(owned(apiVersion))).rejects.toThrow(message)
   })
 

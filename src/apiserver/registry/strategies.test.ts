@@ -64,9 +64,9 @@ describe('pods', () => {
     expect(classOf(withResources({ limits: { cpu: '1', memory: '1Gi' }, requests: { cpu: '1', memory: '1Gi' } }, {}))).toBe('Burstable')
     expect(classOf(withResources({ requests: { cpu: '10m' } }))).toBe('Burstable')
     expect(classOf(withResources({ requests: { cpu: '0' } }))).toBe('BestEffort')
-    // Resources of the pod itself count in place of its containers', also when they are none.
+    // Resources of the pod itself count in place of its containers' only if it sets any.
     expect(classOf(pod({ resources: {}, containers: [{ name: 'c', image: 'i', resources: { requests: { cpu: '1' } } }] }))).toBe(
-      'BestEffort',
+      'Burstable',
     )
   })
 

@@ -7,6 +7,7 @@ import { decodeProtobuf, encodeProtobuf } from '../../api/codec/protobuf.js'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { parseApiVersion, type UnknownObject } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
+import { isCurrentFixture } from '../../api/testdata/changed-fixtures.js'
 
 const read = (text: string) => readYaml(text, [])
 
@@ -35,8 +36,8 @@ describe.skipIf(names.length === 0)(
       expect(JSON.stringify(fromYaml, inOrder)).toBe(canonical)
       expect(writeYaml(fromJson, { sortKeys: true })).toBe(yaml)
       const codec = kindCodec({ ...parseApiVersion(fromJson.apiVersion ?? ''), kind: fromJson.kind ?? '' })
-      // Versions that v1.36 no longer serves, and what an older release made of an object: it has another protobuf.
-      if (!codec || name.endsWith('.after_roundtrip')) return
+      // Versions that are no longer served, and what an older release made of an object: it has another protobuf.
+      if (!codec || name.endsWith('.after_roundtrip') || !isCurrentFixture(`${name}.pb`)) return
       expect(JSON.stringify(codec.decode(decodeProtobuf(file('pb'))), inOrder)).toBe(canonical)
       for (const object of [fromJson, fromYaml]) expect(file('pb').equals(encodeProtobuf(codec.schema, object))).toBe(true)
     })

@@ -60,6 +60,27 @@ describe('device-taint-eviction-controller (KEP-5055)', () => {
   const isLeaving = async () => (await pod()).metadata.deletionTimestamp !== undefined
   const said = async () => (await run.list<Event>(resources.events, 'default')).map(({ message }) => message)
 
+  it('predicts the evictions of a DeviceTaintRule, and then carries them out', async () => {
+    await podWithDevice()
+    const rules = run.client.resource(resources.deviceTaintRules)
+    const condition = async () => (await rules.get('', 'rule')).status?.conditions?.[0]
+    await rules.create({ metadata: { name: 'other' }, spec: { deviceSelector: { device: 'disk' }, taint: taint('NoExecute') } })
+    await rules.create({ metadata: { name: 'rule' }, spec: { deviceSelector: { pool: 'n' }, taint: taint('None') } })
+    await run.settled()
+    expect(await isLeaving()).toBe(false)
+    expect(await condition()).toMatchObject({
+      reason: 'NoEffect',
+      message: expect.stringContaining('evict 1 pod in 1 namespace') as string,
+    })
+    await rules.patch('', 'rule', { type: 'merge', body: { spec: { taint: { effect: 'NoExecute' } } } })
+    await run.settled()
+    expect(await isLeaving()).toBe(true)
+    await clock.advance(1_000)
+    await run.eventually(async () =>
+      expect(await condition()).toMatchObject({ status: 'False', reason: 'Completed', observedGeneration: 2 }),
+    )
+  })
+
   it('ends a pod whose device gets a NoExecute taint, and says why', async () => {
     await podWithDevice()
     await taintDevice(taint('NoSchedule'))

@@ -42,11 +42,6 @@ describe('horizontal-pod-autoscaler-controller', () => {
   const create = async (replicas: number | undefined, spec?: Partial<HorizontalPodAutoscalerSpec>) => {
     if (replicas !== undefined) await running.client.resource<Deployment>(resources.deployments).create(deployment(replicas))
     await running.client.resource<HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers).create(autoscaler(spec))
-    // Nothing is done about a new one before a period has passed.
-    await clock.advance(14_000)
-    await running.settled()
-    expect(await status()).toEqual({ desiredReplicas: 0, currentMetrics: null })
-    await clock.advance(1_000)
     await running.settled()
   }
   const status = async () => (await running.get<HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers, 'default', 'web')).status
@@ -63,7 +58,7 @@ describe('horizontal-pod-autoscaler-controller', () => {
     await create(9)
     expect(await size()).toBe(5)
     expect(await status()).toMatchObject({ currentReplicas: 9, desiredReplicas: 5, lastScaleTime: expect.any(String) as string })
-    expect(await reasons()).toEqual({ AbleToScale: 'True SucceededRescale' })
+    expect(await reasons()).toEqual({ AbleToScale: 'True SucceededRescale', ScaledToZero: 'False NotScaledToZero' })
     const events = await running.list<Event>(resources.events, 'default')
     expect(events.map(({ reason, message }) => `${reason}: ${message}`)).toContain(
       'SuccessfulRescale: New size: 5; reason: Current number of replicas above Spec.MaxReplicas',
@@ -86,13 +81,49 @@ describe('horizontal-pod-autoscaler-controller', () => {
     await clock.advance(15_000)
     await running.settled()
     expect(await reasons()).toMatchObject({ AbleToScale: 'True SucceededRescale' })
-    expect(await types()).toEqual(['AbleToScale', 'ScalingActive'])
+    expect(await types()).toEqual(['AbleToScale', 'ScalingActive', 'ScaledToZero'])
   })
 
   it('leaves a target of size zero off', async () => {
     await create(0)
     expect(await size()).toBe(0)
     expect(await reasons()).toEqual({ AbleToScale: 'True SucceededGetScale', ScalingActive: 'False ScalingDisabled' })
+  })
+
+  describe('with minReplicas: 0', () => {
+    let queueLength = '0'
+    const scaleToZero: Partial<HorizontalPodAutoscalerSpec> = {
+      minReplicas: 0,
+      metrics: [{ type: 'External', external: { metric: { name: 'queue' }, target: { type: 'AverageValue', averageValue: '10' } } }],
+      behavior: { scaleDown: { stabilizationWindowSeconds: 0 } },
+    }
+    beforeEach(() => {
+      network.intercept = ({ path }) => {
+        const body = Buffer.from(JSON.stringify({ items: [{ metricName: 'queue', value: queueLength }] }))
+        return path.includes('external.metrics') ? { status: 200, headers: { 'content-type': 'application/json' }, body } : undefined
+      }
+    })
+    const nextPeriod = async () => {
+      await clock.advance(15_000)
+      await running.settled()
+    }
+
+    it('scales an idle target to zero and back', async () => {
+      queueLength = '0'
+      await create(2, scaleToZero)
+      await nextPeriod()
+      expect([await size(), (await reasons())['ScaledToZero']]).toEqual([0, 'True ScaledToZero'])
+      queueLength = '25'
+      await nextPeriod()
+      expect([await size(), (await reasons())['ScaledToZero']]).toEqual([3, 'False NotScaledToZero'])
+    })
+
+    it('leaves a target paused that a user has scaled to zero', async () => {
+      queueLength = '25'
+      await create(0, scaleToZero)
+      await nextPeriod()
+      expect([await size(), (await reasons())['ScalingActive']]).toEqual([0, 'False ScalingDisabled'])
+    })
   })
 
   it('leaves the size alone when metrics cannot be had, and says so', async () => {

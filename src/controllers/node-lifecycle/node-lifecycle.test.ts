@@ -168,3 +168,31 @@ describe('nodes and the pods on them, on an API server', () => {
     })
   })
 })
+
+it('does not mark a node Unknown when only the cache of its Lease is stale', async () => {
+  const clock = new VirtualClock()
+  const run = await runTestControllers({
+    controllers: [nodeLifecycleController()],
+    clock,
+    // The watch of Leases stays open without events.
+    through: (server) => ({
+      request: (request) => server.request(request),
+      close: () => server.close(),
+      stream: (request) => server.stream({ ...request, path: request.path.replace('/leases?', '/leases?labelSelector=none&') }),
+    }),
+  })
+  try {
+    const nodes = run.client.resource<Node>(resources.nodes)
+    const leases = run.client.resource<Lease>(resources.leases)
+    await nodes.create({ metadata: { name: 'n' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } })
+    await leases.create({ metadata: { name: 'n', namespace: 'kube-node-lease' }, spec: {} })
+    for (let seconds = 0; seconds < 120; seconds += 10) {
+      await leases.patch('kube-node-lease', 'n', { type: 'merge', body: { spec: { renewTime: microTimestamp(clock.now()) } } })
+      await clock.advance(10_000)
+      await run.settled()
+    }
+    expect((await nodes.get('', 'n')).status?.conditions).toMatchObject([{ type: 'Ready', status: 'True' }])
+  } finally {
+    await run.stop()
+  }
+})

@@ -149,7 +149,7 @@ describe('status', () => {
   })
   it('ends an update when every pod is new and ready', () => {
     expect(status({ replicas: 2 }, [pod(0), pod(1)])).toMatchObject({ currentReplicas: 2, updatedReplicas: 2, currentRevision: 'new' })
-    expect(status({ replicas: 1, updateStrategy: { type: 'OnDelete' } }, [pod(0)])).toMatchObject({ currentRevision: 'old' })
+    expect(status({ replicas: 1, updateStrategy: { type: 'OnDelete' } }, [pod(0)])).toMatchObject({ currentRevision: 'new' })
   })
   it('counts a pod as available after minReadySeconds', () => {
     expect(status({ replicas: 1, minReadySeconds: 5 }, [pod(0, { readyForSeconds: 4 })])).toMatchObject({

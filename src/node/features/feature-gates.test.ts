@@ -26,6 +26,15 @@ describe('--feature-gates', () => {
     expect(page.match(/^kubernetes_feature_enabled\{/gm)).toHaveLength(featureGates.size)
   })
 
+  it('accepts the settings of earlier releases, and ignores them', () => {
+    // Their defaults were false, a gate was removed, and another became locked.
+    const { isEnabled } = features(
+      'HPAScaleToZero=false,ClusterTrustBundle=false,CPUCFSQuotaPeriod=true,DeclarativeValidationTakeover=true',
+    )
+    expect(['HPAScaleToZero', 'ClusterTrustBundle', 'DeclarativeValidationTakeover'].map(isEnabled)).toEqual([true, true, false])
+    expect(() => features('CPUCFSQuotaPeriod=false')).toThrow('unrecognized feature gate')
+  })
+
   it.each<[string, string]>([
     ['Nonsense=true', 'unrecognized feature gate: Nonsense'],
     ['WatchList', 'missing bool value for WatchList'],

@@ -94,7 +94,10 @@ export const autoscalingTwo = (): Descriptions => ({
         'Conditions that report whether the autoscaler can scale and whether a limit constrains it: AbleToScale, ScalingActive and ScalingLimited.',
     },
   ],
-  HorizontalPodAutoscalerCondition: ['A status condition of a HorizontalPodAutoscaler, such as ScalingActive.', condition],
+  HorizontalPodAutoscalerCondition: [
+    'A status condition of a HorizontalPodAutoscaler, such as ScalingActive.',
+    { ...condition, observedGeneration: 'Generation of the autoscaler for which the condition was set.' },
+  ],
   HorizontalPodAutoscalerBehavior: [
     'The scaling rules of an autoscaler for each direction.',
     {

@@ -74,7 +74,7 @@ describe('workloads', () => {
   it('keep their selector; a StatefulSet keeps nearly everything', () => {
     const other = { selector: { matchLabels: labels, matchExpressions: [{ key: 'app', operator: 'Exists' }] } }
     expect(judge('apps/deployments', workload(other), workload())).toEqual(['Invalid spec.selector'])
-    expect(judge('apps/statefulsets', workload({ serviceName: 's' }), workload())).toEqual(['Forbidden spec'])
+    expect(judge('apps/statefulsets', workload({ serviceName: 's' }), workload())).toEqual(['Invalid spec.serviceName'])
     expect(judge('apps/statefulsets', workload({ replicas: 3, minReadySeconds: 1 }), workload())).toEqual([])
   })
 })
@@ -100,7 +100,9 @@ describe('Jobs', () => {
   it('are moved while they are suspended, and their controller says so (KEP-2926)', () => {
     const moved = { ...once, spec: { ...once.spec, nodeSelector: { zone: 'a' } } }
     const suspended = { status: { conditions: [{ type: 'Suspended', status: 'True' }] } }
-    expect(judge('batch/jobs', job({ suspend: true, template: moved }), job({ suspend: true }))).toEqual(['Invalid spec.template'])
+    expect(judge('batch/jobs', job({ suspend: true, template: moved }), job({ suspend: true }))).toEqual([])
+    const started = { status: { startTime: '2026-01-01T00:00:00Z' } }
+    expect(judge('batch/jobs', job({ suspend: true, template: moved }), job({ suspend: true }, started))).toEqual(['Invalid spec.template'])
     expect(judge('batch/jobs', job({ suspend: true, template: moved }), job({ suspend: true }, suspended))).toEqual([])
     const running = { status: { ...suspended.status, active: 1 } }
     expect(judge('batch/jobs', job({ suspend: true, template: moved }), job({ suspend: true }, running))).toEqual(['Invalid spec.template'])

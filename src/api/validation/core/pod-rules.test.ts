@@ -63,7 +63,7 @@ const more: readonly Row[] = [
     'fewer pages than its containers have',
     {
       ...container({ resources: { limits: { 'hugepages-2Mi': '4Mi', cpu: '1' } } }),
-      resources: { limits: { 'hugepages-2Mi': '2Mi', cpu: '1' } },
+      resources: { limits: { 'hugepages-2Mi': '2Mi', cpu: '1' }, requests: { 'hugepages-2Mi': '2Mi', cpu: '1' } },
     },
     'Invalid spec.resources.requests[hugepages-2Mi]',
     'Invalid spec.resources.limits[hugepages-2Mi]',
