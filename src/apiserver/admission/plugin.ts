@@ -9,6 +9,7 @@ import type { AdmissionRequest, Operation } from './admission.js'
 import type { WebhookCaller } from './webhooks/caller.js'
 import type { PodSecurityConfiguration } from './pod-security/configuration.js'
 import type { ResourceCatalog } from './policies/request-views.js'
+import type { StaticManifests } from './static-manifests/static-manifests.js'
 
 /** What admission plugins are made from. */
 export interface AdmissionDeps {
@@ -23,6 +24,7 @@ export interface AdmissionDeps {
   readonly simulated?: SimulatedBackends
   /** Of --admission-control-config-file. */
   readonly podSecurity?: PodSecurityConfiguration
+  readonly staticManifests?: StaticManifests
 }
 
 /** "pods", "pods/binding", "ingresses.networking.k8s.io": how plugins say what they are about. */

@@ -30,6 +30,7 @@ import { alwaysAdmit, alwaysDenyAll, alwaysPullImages, denyServiceExternalIps } 
 import { storageObjectInUseProtection } from './storage-object-in-use-protection/storage-object-in-use-protection.js'
 import { mutatingAdmissionWebhook, validatingAdmissionWebhook } from './webhooks/webhooks.js'
 import { taintNodesByCondition } from './taint-nodes-by-condition/taint-nodes-by-condition.js'
+import type { StaticManifests } from './static-manifests/static-manifests.js'
 
 interface PluginEntry {
   /** On unless --disable-admission-plugins names it. */
@@ -82,18 +83,19 @@ export interface AdmissionChoice {
   /** Plugins made elsewhere (webhooks, policies) by name; they take their name's place in the order. */
   readonly extra?: ReadonlyMap<string, AdmissionPlugin>
   readonly podSecurity?: PodSecurityConfiguration
+  readonly staticManifests?: StaticManifests
 }
 
 /** The chain that the flags ask for. A name that does not exist, or that is not built, is an error and never passed over. */
 export function buildAdmission(
   deps: AdmissionDeps,
-  { enable = [], disable = [], extra = new Map(), podSecurity: standards }: AdmissionChoice,
+  { enable = [], disable = [], extra = new Map(), ...configuration }: AdmissionChoice,
 ): AdmissionPlugin[] {
   checkPluginNames(enable, disable)
   return [...admissionPlugins].flatMap(([name, { byDefault, make }]) => {
     const wanted = enable.includes(name) || (byDefault && !disable.includes(name))
     if (!wanted) return []
-    const plugin = extra.get(name) ?? make?.(standards ? { ...deps, podSecurity: standards } : deps)
+    const plugin = extra.get(name) ?? make?.({ ...deps, ...configuration })
     return plugin ? [plugin] : []
   })
 }

@@ -14,6 +14,8 @@ export interface WatchedFile {
   readonly logger: Logger
   /** Counts by "success" and "failure". */
   readonly reloads?: Counter
+  /** Treats `path` as a directory, and returns its contents as one text. */
+  readonly readDirectory?: () => string
   /** Takes the new text; what it throws leaves the old one in force. */
   apply(text: string): Promise<void> | void
 }
@@ -24,13 +26,13 @@ const lookEveryMs = 60_000
 const settleMs = 50
 
 /** Applies each new text of a file, one after the other, until the returned function is called. */
-export function watchFile({ path, flag, clock, logger, reloads, apply }: WatchedFile, first: string): () => void {
+export function watchFile({ path, flag, clock, logger, reloads, readDirectory, apply }: WatchedFile, first: string): () => void {
   let present = first
   let next: Cancel | undefined
   let isEnded = false
   const look = async () => {
     try {
-      const text = readTextFile(path)
+      const text = readDirectory?.() ?? readTextFile(path)
       if (text === present) return
       present = text
       await apply(text)
@@ -50,7 +52,7 @@ export function watchFile({ path, flag, clock, logger, reloads, apply }: Watched
     })
   }
   // The folder, since files are replaced and not written over.
-  const watcher = watch(dirname(path), { persistent: false }, () => lookIn(settleMs))
+  const watcher = watch(readDirectory ? path : dirname(path), { persistent: false }, () => lookIn(settleMs))
   watcher.on('error', () => undefined)
   lookIn(lookEveryMs)
   return () => {

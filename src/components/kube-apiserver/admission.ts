@@ -8,6 +8,8 @@ import { QuorateError } from '../../base/errors.js'
 import type { Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readFlagFile, readFlagPath } from '../../node/flags/flag-files.js'
+import { StaticManifests } from '../../apiserver/admission/static-manifests/static-manifests.js'
+import { followManifests, manifestPlugins } from './admission-manifests.js'
 
 export const admissionFlags = [
   'enable-admission-plugins',
@@ -20,6 +22,9 @@ export const admissionFlags = [
 /** Feature gates that are a plugin's. */
 export const pluginGates = { MutatingAdmissionPolicy: 'MutatingAdmissionPolicy', PodTopologyLabelsAdmission: 'PodTopologyLabels' } as const
 
+type OnStop = (stop: () => void) => void
+type PluginSettings = Pick<AdmissionChoice, 'podSecurity' | 'staticManifests'>
+
 const anything: Reader<unknown> = (value) => value ?? undefined
 const shape = object({ plugins: list(object({ name: text, path: text, configuration: anything })) })
 
@@ -29,8 +34,8 @@ const kind: ConfigKind<ValueOf<typeof shape>> = {
   read: shape,
 }
 
-export function admissionOf(flags: Flags, deps: HostedDeps, isEnabled: (gate: string) => boolean): AdmissionChoice {
-  const podSecurity = podSecurityOf(flags, deps)
+/** `onStop` receives the functions that must run when the API server stops. */
+export function admissionOf(flags: Flags, deps: HostedDeps, isEnabled: (gate: string) => boolean, onStop: OnStop): AdmissionChoice {
   const tolerations = defaultTolerationSeconds({
     notReadySeconds: flags.int('default-not-ready-toleration-seconds'),
     unreachableSeconds: flags.int('default-unreachable-toleration-seconds'),
@@ -42,29 +47,34 @@ export function admissionOf(flags: Flags, deps: HostedDeps, isEnabled: (gate: st
       ...Object.entries(pluginGates).flatMap(([gate, plugin]) => (isEnabled(gate) ? [] : [plugin])),
     ],
     extra: new Map([['DefaultTolerationSeconds', tolerations]]),
-    ...(podSecurity ? { podSecurity } : {}),
+    ...pluginSettings(flags, deps, onStop),
   }
 }
 
-/** The one plugin that has a configuration here; others are refused by name. */
-function podSecurityOf(flags: Flags, { resolvePath }: HostedDeps): PodSecurityConfiguration | undefined {
+/** Reads the configurations of the plugins. An entry for a plugin that takes no configuration in Quorate is an error. */
+function pluginSettings(flags: Flags, deps: HostedDeps, onStop: OnStop): PluginSettings {
   const flag = 'admission-control-config-file'
-  const file = readFlagFile(flags, flag, resolvePath)
-  if (file === undefined) return undefined
+  const file = readFlagFile(flags, flag, deps.resolvePath)
+  if (file === undefined) return {}
   const source = `--${flag} ${flags.string(flag)}`
-  let found: PodSecurityConfiguration | undefined
+  const staticManifests = new StaticManifests()
+  let podSecurity: PodSecurityConfiguration | undefined
   for (const [index, { name, path, configuration }] of readConfigFile(file, source, kind).plugins.entries()) {
     const at = `${source}: plugins[${index}]`
-    if (name !== 'PodSecurity')
-      throw new QuorateError('BadConfiguration', `${at}.name: cannot configure the admission plugin ${JSON.stringify(name)}`, {
-        remedy: 'Remove the entry. Quorate accepts a configuration only for PodSecurity.',
-      })
-    // Beside the file that names it, unless it says where.
+    // A relative path starts in the directory of the file that names it.
     const own = path.startsWith('/') ? path : `${flags.string(flag).replace(/[^/]*$/, '')}${path}`
-    found =
+    const read = <T>(of: ConfigKind<T>): T =>
       configuration === undefined
-        ? readConfigFile(readFlagPath(flag, resolvePath(own)), `${at}.path ${own}`, podSecurityKind)
-        : readConfigFile(JSON.stringify(configuration), `${at}.configuration`, podSecurityKind)
+        ? readConfigFile(readFlagPath(flag, deps.resolvePath(own)), `${at}.path ${own}`, of)
+        : readConfigFile(JSON.stringify(configuration), `${at}.configuration`, of)
+    const plugin = manifestPlugins.get(name)
+    if (plugin) onStop(followManifests(plugin, read(plugin.configuration), { source: at, into: staticManifests }, deps))
+    else if (name === 'PodSecurity') podSecurity = read(podSecurityKind)
+    else {
+      throw new QuorateError('BadConfiguration', `${at}.name: cannot configure the admission plugin ${JSON.stringify(name)}`, {
+        remedy: 'Remove the entry. Quorate accepts a configuration only for PodSecurity and the webhook and policy plugins.',
+      })
+    }
   }
-  return found
+  return { podSecurity, staticManifests }
 }

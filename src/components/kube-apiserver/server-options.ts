@@ -89,7 +89,7 @@ export function serverOptions(
         : {}),
     },
     authorizers,
-    admission: admissionOf(flags, deps, isEnabled),
+    admission: admissionOf(flags, deps, isEnabled, (stop) => ends.push(stop)),
     allocation: {
       serviceCidrs: flags.list('service-cluster-ip-range').length ? flags.list('service-cluster-ip-range') : ['10.0.0.0/24'],
       nodePorts: { first, last },

@@ -1,10 +1,10 @@
 /** A place to run `quorate kube-apiserver` in: a folder for its files, a store, and an authority whose certificates it accepts. */
 import { stringifyJson } from '../../api/codec/exact-json.js'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { type IncomingHttpHeaders } from 'node:http'
 import { request } from 'node:https'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import type { RunningComponent } from '../../base/component.js'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
@@ -60,6 +60,7 @@ export class ApiserverHost {
 
   /** Writes a file that flags name as "/NAME". */
   write(name: string, text: string): void {
+    mkdirSync(dirname(join(this.#dir, name)), { recursive: true })
     writeFileSync(join(this.#dir, name), text, { mode: 0o600 })
   }
 

@@ -85,7 +85,12 @@ const configurations = new Set(
 /** Reviews store nothing, and the API server needs them to authenticate and authorize the webhooks themselves. */
 const reviewGroups = new Set(['authentication.k8s.io', 'authorization.k8s.io'])
 
-/** Returns true for resources that webhooks and policies never see, so that a broken one cannot lock administrators out. */
-export function isExempt({ group, resource }: { readonly group: string; readonly resource: string }): boolean {
-  return reviewGroups.has(group) || (group === 'admissionregistration.k8s.io' && configurations.has(resource))
+/** Returns true for resources that no webhook or policy sees. */
+export function isExempt({ group }: { readonly group: string }): boolean {
+  return reviewGroups.has(group)
+}
+
+/** Returns true for resources that only static manifests see, so that a broken webhook or policy in the API can always be removed. */
+export function isAdmissionConfiguration({ group, resource }: { readonly group: string; readonly resource: string }): boolean {
+  return group === 'admissionregistration.k8s.io' && configurations.has(resource)
 }

@@ -56,6 +56,7 @@ export function mutatingAdmissionPolicy(deps: AdmissionDeps): AdmissionPlugin {
   const run = new PolicyRun(deps)
   const source = new PolicySource<Policy, Binding, CompiledPolicy>({
     access: deps.access,
+    staticManifests: deps.staticManifests,
     catalog: deps.resources,
     policies: { ...group, resource: 'mutatingadmissionpolicies' },
     bindings: { ...group, resource: 'mutatingadmissionpolicybindings' },

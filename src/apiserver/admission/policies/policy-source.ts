@@ -1,9 +1,10 @@
-/** Policies with their bindings, compiled when they first come and until they change; in the order of their names. */
+/** Policies with their bindings, compiled when they first come and until they change; those of static manifests first, and then in the order of their names. */
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
 import type { MatchResources } from '../../../api/types/admissionregistration-v1.js'
 import type { ServerAccess } from '../../access.js'
 import type { AdmissionRequest } from '../admission.js'
-import { compileMatch, type Matcher } from './matching.js'
+import type { StaticManifests } from '../static-manifests/static-manifests.js'
+import { compileMatch, isAdmissionConfiguration, type Matcher } from './matching.js'
 import type { RequestView, ResourceCatalog } from './request-views.js'
 
 interface PolicyObject extends KubeObject {
@@ -21,6 +22,7 @@ export interface ActiveBinding<B> {
 
 export interface ActivePolicy<P, B, C> {
   readonly policy: P
+  readonly isStatic: boolean
   readonly matcher: Matcher
   readonly bindings: readonly ActiveBinding<B>[]
   /** Compiled on first use. */
@@ -34,6 +36,7 @@ export interface Candidate<P, B, C> {
 
 export interface PolicySourceOptions<P, C> {
   readonly access: ServerAccess
+  readonly staticManifests: StaticManifests | undefined
   readonly catalog: ResourceCatalog
   readonly policies: GroupVersionResource
   readonly bindings: GroupVersionResource
@@ -58,6 +61,7 @@ export class PolicySource<P extends PolicyObject, B extends BindingObject, C> {
     this.#watch = () => {
       policies.onChange(() => this.#forget())
       bindings.onChange(() => this.#forget())
+      options.staticManifests?.onChange(() => this.#forget())
       // Views are of the versions that are served.
       options.catalog.onChange(() => this.#candidates.clear())
       this.#watch = undefined
@@ -86,6 +90,7 @@ export class PolicySource<P extends PolicyObject, B extends BindingObject, C> {
     const known = key === undefined ? undefined : this.#candidates.get(key)
     if (known) return known
     const found = active.flatMap((each) => {
+      if (!each.isStatic && isAdmissionConfiguration(resource)) return []
       const view = each.matcher.view(request)
       return view ? [{ active: each, view }] : []
     })
@@ -94,18 +99,24 @@ export class PolicySource<P extends PolicyObject, B extends BindingObject, C> {
   }
 
   #build(): ActivePolicy<P, B, C>[] {
+    const { staticManifests: files, policies, bindings } = this.#options
+    const fromFiles = files ? this.#activate(files.list<P>(policies.resource), files.list<B>(bindings.resource), true) : []
+    return [...fromFiles, ...this.#activate(this.#list(), this.#bindings(), false)]
+  }
+
+  #activate(policies: readonly P[], allBindings: readonly B[], isStatic: boolean): ActivePolicy<P, B, C>[] {
     const { catalog, compile } = this.#options
     const byPolicy = new Map<string, ActiveBinding<B>[]>()
     const sorted = <T extends KubeObject>(objects: readonly T[]) =>
       [...objects].sort((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1))
-    for (const binding of sorted(this.#bindings())) {
+    for (const binding of sorted(allBindings)) {
       const { policyName = '', matchResources } = binding.spec ?? {}
       const matcher = matchResources && compileMatch(matchResources, catalog)
       const found = byPolicy.get(policyName)
       if (found) found.push({ binding, matcher })
       else byPolicy.set(policyName, [{ binding, matcher }])
     }
-    return sorted(this.#list()).flatMap((policy): ActivePolicy<P, B, C>[] => {
+    return sorted(policies).flatMap((policy): ActivePolicy<P, B, C>[] => {
       const bindings = byPolicy.get(policy.metadata.name ?? '') ?? []
       if (bindings.length === 0) return []
       const compiled = () => {
@@ -113,7 +124,7 @@ export class PolicySource<P extends PolicyObject, B extends BindingObject, C> {
         if (found === undefined) this.#compiled.set(policy, (found = compile(policy)))
         return found
       }
-      return [{ policy, matcher: compileMatch(policy.spec?.matchConstraints ?? {}, catalog), bindings, compiled }]
+      return [{ policy, isStatic, matcher: compileMatch(policy.spec?.matchConstraints ?? {}, catalog), bindings, compiled }]
     })
   }
 }

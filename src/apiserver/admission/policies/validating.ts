@@ -55,6 +55,7 @@ export function validatingAdmissionPolicy(deps: AdmissionDeps): AdmissionPlugin 
   const run = new PolicyRun(deps)
   const source = new PolicySource<Policy, Binding, CompiledPolicy>({
     access: deps.access,
+    staticManifests: deps.staticManifests,
     catalog: deps.resources,
     policies: { ...group, resource: 'validatingadmissionpolicies' },
     bindings: { ...group, resource: 'validatingadmissionpolicybindings' },

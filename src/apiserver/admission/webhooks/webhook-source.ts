@@ -1,10 +1,10 @@
-/** The webhooks of all configurations, in the order of the configurations' names; compiled until one changes. */
+/** The webhooks of static manifests and then of the API, each in the order of the configurations' names; compiled until one changes. */
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
 import { admissionEnvironment } from '../../../api/cel/kubernetes/admission.js'
 import type { MutatingWebhook, ValidatingWebhook } from '../../../api/types/admissionregistration-v1.js'
 import type { AdmissionRequest } from '../admission.js'
 import type { AdmissionDeps } from '../plugin.js'
-import { compileMatch, type Matcher } from '../policies/matching.js'
+import { compileMatch, isAdmissionConfiguration, type Matcher } from '../policies/matching.js'
 import { type CompiledCondition, compileConditions } from '../policies/match-conditions.js'
 import type { RequestView } from '../policies/request-views.js'
 
@@ -13,6 +13,7 @@ export type Webhook = ValidatingWebhook & Pick<MutatingWebhook, 'reinvocationPol
 export interface Hook {
   readonly webhook: Webhook
   readonly configuration: string
+  readonly isStatic: boolean
   readonly matcher: Matcher
   readonly conditions: () => readonly CompiledCondition[]
 }
@@ -28,6 +29,7 @@ interface Configuration extends KubeObject {
 
 export class WebhookSource {
   readonly #list: () => readonly Configuration[]
+  readonly #resource: string
   readonly #deps: AdmissionDeps
   #watch: (() => void) | undefined
   #hooks: readonly Hook[] | undefined
@@ -35,13 +37,16 @@ export class WebhookSource {
 
   constructor(deps: AdmissionDeps, configurations: GroupVersionResource) {
     this.#deps = deps
+    this.#resource = configurations.resource
     const lister = deps.access.lister<Configuration>(configurations)
     this.#list = () => lister.list()
     this.#watch = () => {
-      lister.onChange(() => {
+      const forget = () => {
         this.#hooks = undefined
         this.#matched.clear()
-      })
+      }
+      lister.onChange(forget)
+      deps.staticManifests?.onChange(forget)
       deps.resources.onChange(() => this.#matched.clear())
       this.#watch = undefined
     }
@@ -50,13 +55,17 @@ export class WebhookSource {
   /** By their rules alone; found once for each kind of request. */
   matching(request: AdmissionRequest): readonly MatchedHook[] {
     this.#watch?.()
-    const hooks = (this.#hooks ??= this.#build())
+    const hooks = (this.#hooks ??= [
+      ...this.#build(this.#deps.staticManifests?.list(this.#resource) ?? [], true),
+      ...this.#build(this.#list(), false),
+    ])
     if (hooks.length === 0) return []
     const { operation, resource, subresource, namespace } = request
     const key = `${operation} ${resource.group}/${resource.version}/${resource.resource}/${subresource} ${namespace !== ''}`
     let found = this.#matched.get(key)
     if (!found) {
       found = hooks.flatMap((hook) => {
+        if (!hook.isStatic && isAdmissionConfiguration(resource)) return []
         const view = hook.webhook.rules?.length ? hook.matcher.view(request) : undefined
         return view ? [{ hook, view }] : []
       })
@@ -65,14 +74,15 @@ export class WebhookSource {
     return found
   }
 
-  #build(): Hook[] {
-    const sorted = [...this.#list()].sort((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1))
+  #build(configurations: readonly Configuration[], isStatic: boolean): Hook[] {
+    const sorted = [...configurations].sort((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1))
     return sorted.flatMap(({ metadata, webhooks = [] }) =>
       webhooks.map((webhook): Hook => {
         const { rules, matchPolicy, namespaceSelector, objectSelector } = webhook
         let conditions: readonly CompiledCondition[] | undefined
         return {
           webhook,
+          isStatic,
           configuration: metadata.name ?? '',
           matcher: compileMatch({ resourceRules: rules, matchPolicy, namespaceSelector, objectSelector }, this.#deps.resources),
           conditions: () =>
