@@ -4,7 +4,7 @@ import type { JsonSchema } from './type-schemas.js'
 const versionMembers: Readonly<Record<string, string>> = {
   major: 'Major version of Kubernetes that the API server implements.',
   minor: 'Minor version of Kubernetes that the API server implements.',
-  gitVersion: 'Full version of the API server, such as v1.36.0.',
+  gitVersion: 'Full version of the API server, such as v1.37.0.',
   gitCommit: 'Git commit that the API server was built from.',
   gitTreeState: 'Whether the source tree had uncommitted changes at build time: clean or dirty.',
   buildDate: 'Time when the API server was built.',

@@ -27,7 +27,7 @@ export function logQuery(pod: string, query: URLSearchParams): string {
       faults.push({ path: '[]', reason: 'FieldValueForbidden', detail: 'at most one of `sinceTime` or `sinceSeconds` may be specified' })
     sent.set('sinceTime', sinceTime)
   }
-  // For servers with the feature PodLogsQuerySplitStreams (KEP-3288), which is off in v1.36.
+  // For servers with the feature PodLogsQuerySplitStreams (KEP-3288), which is off by default.
   if (query.get('stream')) faults.push({ path: 'stream', reason: 'FieldValueForbidden', detail: 'may not be specified' })
   if (faults.length > 0) throw invalid({ group: '', kind: 'PodLogOptions' }, pod, faults)
   return sent.size > 0 ? `?${sent.toString()}` : ''

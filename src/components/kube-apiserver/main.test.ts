@@ -15,6 +15,7 @@ import type { HostedApiServer, HostedDeps } from '../../client/hosted.js'
 import { etcd } from '../etcd/main.js'
 import { kubeApiserver } from './main.js'
 import { freePort } from '../../base/testdata/free-ports.js'
+import { kubernetesVersion } from '../../api/version.js'
 
 describe('quorate kube-apiserver', () => {
   const clock = realClock()
@@ -103,7 +104,7 @@ describe('quorate kube-apiserver', () => {
   it('says the version that --version gives it, if that is its own release', async () => {
     const { server, port } = await start('--version=v1.36.0-custom')
     const answer = await hosted.get(`127.0.0.1:${port}`)?.transport()?.request({ method: 'GET', path: '/version', headers: {} })
-    expect(JSON.parse(new TextDecoder().decode(answer?.body))).toMatchObject({ gitVersion: 'v1.36.0-custom' })
+    expect(JSON.parse(new TextDecoder().decode(answer?.body))).toMatchObject({ gitVersion: `${kubernetesVersion}-custom` })
     await server.stop()
     await expect(start('--version=v1.35.0')).rejects.toThrow(/must match major\/minor\/patch/)
   })

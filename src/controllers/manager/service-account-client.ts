@@ -49,6 +49,8 @@ const accountOf: Readonly<Record<string, string>> = {
   'persistentvolumeclaim-protection-controller': 'pvc-protection-controller',
   'persistentvolume-protection-controller': 'pv-protection-controller',
   'root-ca-certificate-publisher-controller': 'root-ca-cert-publisher',
+  'kube-apiserver-serving-clustertrustbundle-publisher-controller': 'kube-apiserver-serving-clustertrustbundle-publisher',
+  'podcertificaterequest-cleaner-controller': 'podcertificaterequestcleaner',
   'resourceclaim-controller': 'resource-claim-controller',
   'legacy-serviceaccount-token-cleaner-controller': 'legacy-service-account-token-cleaner',
   // Upstream's roles have no account for it. This one already deletes the pods of ReplicaSets.

@@ -13,7 +13,7 @@ import {
   type Values,
 } from './fields.js'
 
-/** KubeletConfiguration of kubelet.config.k8s.io/v1beta1 with upstream's defaults of v1.36. */
+/** KubeletConfiguration of kubelet.config.k8s.io/v1beta1 with upstream's defaults. */
 const logFormat = group({ splitStream: bool(), infoBufferSize: text('0') })
 
 export const kubeletFields = {

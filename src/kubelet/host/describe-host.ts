@@ -42,11 +42,18 @@ export function describeHost({ name, ips, labels, taints, maxPods, port, provide
       machineID: id,
       operatingSystem: 'linux',
       osImage: osImage(),
+      runningInUserNamespace: isInUserNamespace(),
       systemUUID: id,
     },
     port,
     ...(providerId ? { providerId } : {}),
   }
+}
+
+/** Only the initial user namespace maps every user ID to itself. */
+function isInUserNamespace(): boolean {
+  const mapping = firstLine('/proc/self/uid_map').trim().split(/\s+/).join(' ')
+  return mapping !== '' && mapping !== '0 0 4294967295'
 }
 
 function firstLine(file: string): string {

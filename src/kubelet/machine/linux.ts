@@ -35,13 +35,15 @@ export class LinuxMachine {
 
   /** Available: what is not in the working set, as cAdvisor counts it (page cache that was not used lately is free). */
   async memory(): Promise<Observation & { readonly workingSet: number; readonly usage: number }> {
-    const [info, group] = await Promise.all([this.#meminfo(), this.#options.cgroups.memory('/')])
+    const [info, group, hugePages] = await Promise.all([this.#meminfo(), this.#options.cgroups.memory('/'), this.#hugePages()])
     const total = info.MemTotal ?? 0
     const limit = group?.limit ?? Number.POSITIVE_INFINITY
     const capacity = Math.min(total, limit)
     // The root of a machine's v2 tree counts nothing itself.
     const workingSet = group ? group.workingSet : total - (info.MemAvailable ?? 0)
-    return { capacity, workingSet, usage: group?.usage ?? workingSet, available: Math.max(0, capacity - workingSet) }
+    // The root cgroup does not count reserved huge pages, which ordinary allocations cannot use. MemAvailable already excludes them.
+    const reserved = group && limit >= total ? Object.values(hugePages).reduce((sum, bytes) => sum + bytes, 0) : 0
+    return { capacity, workingSet, usage: group?.usage ?? workingSet, available: Math.max(0, capacity - workingSet - reserved) }
   }
 
   async hasAppArmor(): Promise<boolean> {

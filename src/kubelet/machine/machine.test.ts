@@ -96,6 +96,10 @@ describe('a Linux machine', () => {
     const part = at(new CgroupTree(2, new Map([['', join(root, 'cgroup')]])))
     expect(await part.memory()).toMatchObject({ capacity: 4_096_000, available: 2_096_000 })
     expect(await part.processes()).toEqual({ capacity: 100, available: 60 })
+    await put('proc/meminfo', 'MemTotal:       16000 kB\n')
+    await put('cgroup/memory.max', 'max\n')
+    // Without a limit, the reserved huge pages are not available either.
+    expect((await part.memory()).available).toBe(16_000 * 1_024 - 2_000_000 - 8 * 2 ** 20)
     const seen = await part.observe()
     expect(seen.get('nodefs.available')?.capacity).toBeGreaterThan(0)
     expect(seen.get('imagefs.inodesFree')).toEqual(seen.get('nodefs.inodesFree'))

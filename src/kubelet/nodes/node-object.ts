@@ -95,7 +95,7 @@ export function statusOfNode(description: NodeDescription, old: NodeStatus | und
 
 /**
  * What this kubelet can do that an older one of its version skew cannot (KEP-5328): kube-scheduler and API servers look here before they
- * ask for it. In order; those of v1.36 whose gates are on by default.
+ * ask for it. In order; those whose gates are on by default.
  */
 const declaredFeatures = [
   'ExtendWebSocketsToKubelet',

@@ -8,7 +8,7 @@ import { isLabelValue, mustBeLabel, mustBeQualified } from '../names.js'
 import { labelSelectorFaults, nodeSelectorFaults, nodeSelectorTermFaults, type SelectorOptions } from '../selectors.js'
 
 const effects = new Set(['NoSchedule', 'PreferNoSchedule', 'NoExecute'])
-/** KEP-5471: for servers with the feature TaintTolerationComparisonOperators, which is off in v1.36. */
+/** KEP-5471: for servers with the feature TaintTolerationComparisonOperators, which is off by default. */
 const comparisons = new Set(['Gt', 'Lt'])
 const scheduleActions = new Set(['DoNotSchedule', 'ScheduleAnyway'])
 const nodePolicies = new Set(['Honor', 'Ignore'])

@@ -1,5 +1,5 @@
 /** What several claims take of one device that they share (KEP-5075). Pure. */
-import { addAmounts, type Amount, amountOf, compareAmounts, formatAmount, wholeAmount } from '../../../api/resource-usage/amount.js'
+import { addAmounts, type Amount, amountOf, compareAmounts, formatAmount } from '../../../api/resource-usage/amount.js'
 import type { CapacityRequestPolicy, Device, DeviceCapacity } from '../../../api/types/resource-v1.js'
 
 /** By name of the capacity. */
@@ -38,8 +38,8 @@ function portionFor(requested: string | undefined, { requestPolicy, value }: Dev
   const min = amountOf(validRange.min)
   if (compareAmounts(wanted, min) < 0) return min
   if (validRange.step === undefined) return wanted
-  const step = wholeAmount(amountOf(validRange.step)).nanos
-  const above = wholeAmount(wanted).nanos - min.nanos
+  const step = amountOf(validRange.step).nanos
+  const above = wanted.nanos - min.nanos
   return { nanos: min.nanos + ((above + step - 1n) / step) * step, format: 'binary' }
 }
 
