@@ -6,6 +6,7 @@ import { componentMain, componentPurposes } from '../../src/node/components/main
 import { featureGates, gatesWithoutEffect } from '../../src/node/features/feature-gates.js'
 import { equivalentValues, type FlagDefinition, parseFlags } from '../../src/node/flags/flags.js'
 import type { DocumentedFlags } from '../../src/node/flags/usage.js'
+import { kubernetesMinor } from '../../src/api/version.js'
 
 const code = (text: string) => `\`${text}\``
 const codes = (texts: Iterable<string>) => [...texts].map(code).join(', ')
@@ -39,7 +40,11 @@ const configuration: Record<string, string[]> = {
     table(
       ['Flag', 'Kind of file', 'Reloaded when it changes'],
       [
-        ['`--admission-control-config-file`', 'AdmissionConfiguration, for the PodSecurity plugin only', 'No'],
+        [
+          '`--admission-control-config-file`',
+          'AdmissionConfiguration, for PodSecurity and the webhook and policy plugins',
+          'Only the files in `staticManifestsDir`',
+        ],
         ['`--audit-policy-file`', 'Audit Policy', 'No'],
         ['`--authentication-config`', 'AuthenticationConfiguration', 'Yes, its JWT authenticators'],
         ['`--authorization-config`', 'AuthorizationConfiguration', 'Yes'],
@@ -143,11 +148,12 @@ function page() {
       components.map(({ name }) => [`[${name}](#${name})`, componentPurposes[name] ?? '']),
     ),
     'Write a flag as `--name=value` or `--name value`. A boolean flag takes its value only after `=`, and means true without one. Durations are written like `500ms` or `1h30m`. Every component accepts `--help`, and the five Kubernetes components and `etcd` also accept `--version`.',
-    'The Kubernetes components recognize every flag of Kubernetes v1.36. If you set a flag that Quorate does not implement to a value other than its default, the component exits with an error that names the flag.',
+    `The Kubernetes components recognize every flag of Kubernetes v1.${kubernetesMinor}. If you set a flag that Quorate does not implement to a value other than its default, the component exits with an error that names the flag.`,
     '## Feature gates',
-    'The Kubernetes components accept `--feature-gates` and recognize every gate of v1.36. You can set any gate to its default value. Any other value is an error, with these exceptions:',
+    'The Kubernetes components accept `--feature-gates` and recognize every gate of Kubernetes. You can set any gate to its default value. Any other value is an error, with these exceptions:',
     [
       `- kube-apiserver implements both values of ${changeable(switchedGates)}.`,
+      '- A setting that an earlier release of Quorate accepted, such as `HPAScaleToZero=false`, is ignored with a warning.',
       `- Gates for Kubernetes internals and for Windows nodes accept both values and have no effect: ${changeable(gatesWithoutEffect)}.`,
     ].join('\n'),
     ...components.flatMap(({ name, flags }) => section(name, flags)),
