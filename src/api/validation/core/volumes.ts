@@ -109,8 +109,9 @@ const rules: { readonly [K in keyof Sources]-?: SourceRule<NonNullable<Sources[K
     else mustBeSubdomain(faults, `${path}.name`, nodePublishSecretRef.name)
   },
   ephemeral: ephemeralFaults,
-  image: (faults, path, { reference, pullPolicy }: ImageVolumeSource) => {
-    faults.text(`${path}.reference`, reference)
+  image: (faults, path, { reference, pullPolicy }: ImageVolumeSource, { isPod }) => {
+    // Earlier releases accepted a template without it, because a webhook can fill it in.
+    if (isPod) faults.text(`${path}.reference`, reference)
     faults.word(`${path}.pullPolicy`, pullPolicy, pullPolicies)
   },
 }
