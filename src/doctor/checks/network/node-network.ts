@@ -32,12 +32,10 @@ export const nodeNetwork: Check = {
         ? [{ node, complaint, pods: providers.filter((pod) => providesNetwork(pod) && targetNode(pod) === node.metadata.name) }]
         : []
     })
-    const halting = providers.flatMap((pod) => {
-      const node = nodes.find(({ metadata }) => metadata.name === targetNode(pod))
-      // Of a node that is gone everything is ill.
-      const counts = node && isReady(node) && !silent.some((each) => each.node === node)
-      return counts ? [{ node, pod }] : []
-    })
+    // The order is that of the nodes, because pod names are random. On a node that is down, every pod is unhealthy.
+    const halting = nodes
+      .filter((node) => isReady(node) && !silent.some((each) => each.node === node))
+      .flatMap((node) => providers.filter((pod) => targetNode(pod) === node.metadata.name).map((pod) => ({ node, pod })))
     return [
       ...grouped(silent, ({ complaint }) => complaint).map(withoutNetwork),
       ...grouped(halting, ({ pod }) => subjectText(workload(pod))).map((group) => withoutProvider(group, workload(group[0].pod).name)),
