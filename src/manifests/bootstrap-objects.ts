@@ -34,7 +34,10 @@ export function adminBinding(): UnknownObject {
   return clusterBinding('kubeadm:cluster-admins', 'cluster-admin', group('kubeadm:cluster-admins'))
 }
 
-/** By these a machine with a bootstrap token joins: it finds the API, asks for its certificate, and gets it at once. */
+/**
+ * By these a machine with a bootstrap token joins: it finds the API, asks for its certificate, and gets it at once. The API
+ * server can then call its kubelet.
+ */
 export function bootstrapTokenObjects({ serverUrl, caPem }: JoinOptions): UnknownObject[] {
   const requests = 'system:certificates.k8s.io:certificatesigningrequests'
   return [
@@ -46,9 +49,11 @@ export function bootstrapTokenObjects({ serverUrl, caPem }: JoinOptions): Unknow
     clusterBinding('kubeadm:kubelet-bootstrap', 'system:node-bootstrapper', group(bootstrappers)),
     clusterBinding('kubeadm:node-autoapprove-bootstrap', `${requests}:nodeclient`, group(bootstrappers)),
     clusterBinding('kubeadm:node-autoapprove-certificate-rotation', `${requests}:selfnodeclient`, group('system:nodes')),
+    // kubeadm issues the certificate of this user without a group. Quorate's keeps one, so it also works in a cluster without this binding.
+    clusterBinding('kubeadm:apiserver-kubelet-client', 'system:kubelet-api-admin', user('kube-apiserver-kubelet-client')),
     ...published('kubeadm:bootstrap-signer-clusterinfo', {
       object: { ...head('v1', 'ConfigMap', 'cluster-info', 'kube-public'), data: { kubeconfig: clusterInfo(serverUrl, caPem) } },
-      to: [{ apiGroup: rbac, kind: 'User', name: 'system:anonymous' }],
+      to: [user('system:anonymous')],
     }),
   ]
 }
@@ -61,6 +66,10 @@ export interface Subject {
 
 export function group(name: string): Subject {
   return { apiGroup: rbac, kind: 'Group', name }
+}
+
+function user(name: string): Subject {
+  return { apiGroup: rbac, kind: 'User', name }
 }
 
 export function head(apiVersion: string, kind: string, name: string, namespace?: string): UnknownObject {

@@ -1,6 +1,6 @@
 /**
- * kubeadm's feature gates (v1.36). What they switch is settled here, so each has the values that mean what is done anyway; another one is
- * refused instead of ignored.
+ * kubeadm's feature gates, including those that it has removed, so that existing files keep working. Quorate's behavior is fixed, so each
+ * gate accepts only the values that describe it. Any other value is rejected instead of ignored.
  */
 import type { FieldError } from '../../api/status.js'
 import { wrong } from './rules.js'

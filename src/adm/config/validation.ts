@@ -1,5 +1,6 @@
 /** What a configuration must keep beyond its shape; every fault at once, with its path (kubeadm's own rules). */
 import type { FieldError } from '../../api/status.js'
+import { kubernetesVersion as servedVersion } from '../../api/version.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import { featureGateFaults } from './feature-gates.js'
 import { argFaults, cidrList, endpointFaults, hostPortFaults, keyFaults, oneOf, required, sanFaults, wrong } from './rules.js'
@@ -23,7 +24,7 @@ const hashPattern = /^sha256:[0-9a-f]{64}$/i
 const servicePrefixMin = { IPv4: 12, IPv6: 108 }
 /** kubeadm's least: the API, DNS and some more have a Service each. */
 const serviceAddressesMin = 10
-/** The oldest minor version of 1 that v1.36 makes clusters of. */
+/** The oldest minor version that the first release accepted. It does not rise as kubeadm's does, so that existing files keep working. */
 const minorVersionMin = 35
 /** A node's share of the pod network, as kube-controller-manager cuts it. */
 const nodeMask = { IPv4: 24, IPv6: 64 }
@@ -72,7 +73,7 @@ export function clusterFaults(cluster: ClusterConfiguration): FieldError[] {
 
 function versionFaults(version: string): FieldError[] {
   const [, minor] = /^v?1\.(\d+)(\.\d+)?/.exec(version) ?? []
-  if (minor === undefined) return [wrong('kubernetesVersion', version, 'must be a version such as v1.36.0')]
+  if (minor === undefined) return [wrong('kubernetesVersion', version, `must be a version such as ${servedVersion}`)]
   return Number(minor) < minorVersionMin ? [wrong('kubernetesVersion', version, `must be 1.${minorVersionMin}.0 or later`)] : []
 }
 

@@ -36,6 +36,12 @@ describe('--patches', () => {
     expect(set.apply('kubeletconfiguration', { maxPods: 110 })).toEqual({ maxPods: 50, evictionHard: { 'memory.available': '1Gi' } })
   })
 
+  it('merges the containers of the kube-proxy DaemonSet by name', () => {
+    const set = patches({ 'kubeproxydaemonset.yaml': 'spec: { template: { spec: { containers: [{ name: kube-apiserver, image: b }] } } }' })
+    const { spec } = set.apply('kubeproxydaemonset', { spec: { template: pod } })
+    expect(spec.template.spec.containers).toEqual([{ ...pod.spec.containers[0], image: 'b' }])
+  })
+
   it('refuses a name, a text and a patch that do not fit, with the file', () => {
     expect(() => patches({ 'kube-proxy.yaml': 'a: b' })).toThrow(/kube-proxy\.yaml is not a valid patch file name/)
     rmSync(join(root, 'patches/kube-proxy.yaml'))

@@ -22,6 +22,7 @@ export const patchTargets = [
   'kube-scheduler',
   'kubeletconfiguration',
   'corednsdeployment',
+  'kubeproxydaemonset',
 ] as const
 export type PatchTarget = (typeof patchTargets)[number]
 
@@ -102,6 +103,7 @@ function applied({ file, target, type, patches }: FilePatch, object: JsonValue):
 function schemaOf(target: PatchTarget): StructSchema | undefined {
   if (target === 'kubeletconfiguration') return undefined
   if (target === 'corednsdeployment') return kindCodec({ group: 'apps', version: 'v1', kind: 'Deployment' })?.schema
+  if (target === 'kubeproxydaemonset') return kindCodec({ group: 'apps', version: 'v1', kind: 'DaemonSet' })?.schema
   return kindCodec({ group: '', version: 'v1', kind: 'Pod' })?.schema
 }
 

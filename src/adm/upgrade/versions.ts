@@ -20,6 +20,7 @@ export interface Skew {
 }
 
 const kubeletSkewMax = 3
+const firstMinor = 36
 
 /** undefined for what is no version of Kubernetes. */
 export function parseVersion(text: string): Version | undefined {
@@ -33,6 +34,11 @@ export function parseVersion(text: string): Version | undefined {
 export function compareVersions(a: Version, b: Version): number {
   const at = a.numbers.findIndex((number, index) => number !== b.numbers[index])
   return at < 0 ? 0 : (a.numbers[at] ?? 0) - (b.numbers[at] ?? 0)
+}
+
+/** Returns whether an earlier release of Quorate can have provided this version. The first release served v1.36.0. */
+export function isEarlierRelease(version: Version, installed: Version): boolean {
+  return version.minor >= firstMinor && version.minor < installed.minor
 }
 
 /** Everything that speaks against the upgrade. */

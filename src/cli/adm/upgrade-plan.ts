@@ -7,7 +7,7 @@ import { clusterConfigurationText, readClusterConfiguration } from '../../adm/ob
 import { upgradePlanOutput } from '../../adm/output/objects.js'
 import { readUpgradeSettings, type UpgradeSettings } from '../../adm/upgrade/configuration.js'
 import { planUpgrade, type UpgradePlan } from '../../adm/upgrade/plan.js'
-import { parseVersion } from '../../adm/upgrade/versions.js'
+import { isEarlierRelease, parseVersion, type Version } from '../../adm/upgrade/versions.js'
 import { QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { gitVersion, kubernetesVersion } from '../../api/version.js'
@@ -75,10 +75,14 @@ export function planText({ target, cluster, nodes, faults }: UpgradePlan): strin
   ].join('\n')
 }
 
-/** The version that can be applied is the one that is installed, as with kubeadm. */
+/** Only the installed version can be applied. The version of an earlier release gets a warning, so that existing scripts keep working. */
 export function assertOwnVersion(version: string | undefined): void {
   const asked = version === undefined ? undefined : parseVersion(version)
   if (version === undefined || asked?.text === gitVersion || asked?.text.replace(/^v?/, 'v') === kubernetesVersion) return
+  if (asked && isEarlierRelease(asked, parseVersion(gitVersion) as Version))
+    return console.error(
+      `[upgrade] WARNING: ignoring the version ${escapeLine(version)}, because the installed Quorate upgrades only to ${kubernetesVersion}.`,
+    )
   throw new QuorateError('BadUsage', `cannot upgrade to ${version}: the installed Quorate provides ${gitVersion}`, {
     remedy: 'Install the Quorate release that provides that version first. See docs/getting-started.md#installing-quorate.',
   })

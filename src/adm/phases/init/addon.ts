@@ -33,14 +33,15 @@ export const addonPhase: Phase<InitContext> = {
       async run(context) {
         const { client, cluster, say, kubeProxy } = context
         const server = serverOfNodes(context)
+        const objects = kubeProxyManifests({
+          image: nativeImage('kube-proxy'),
+          server,
+          clusterCidr: cluster.networking.podSubnet ?? '',
+          config: kubeProxy ?? {},
+        })
         await ensureObjects(
           await client(),
-          kubeProxyManifests({
-            image: nativeImage('kube-proxy'),
-            server,
-            clusterCidr: cluster.networking.podSubnet ?? '',
-            config: kubeProxy ?? {},
-          }),
+          objects.map((object) => (object.kind === 'DaemonSet' ? patched(context, 'kubeproxydaemonset', object) : object)),
         )
         say('[addons] Applied essential addon: kube-proxy')
       },

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Node } from '../../../api/types/core-v1.js'
+import { gitVersion, kubernetesMinor } from '../../../api/version.js'
 import { type Patient, resources, startPatient } from '../../testdata/patient.js'
 import { nodePressure } from './pressure.js'
 import { versionSkew } from './version-skew.js'
@@ -39,12 +40,13 @@ test('nodes that run out of the same are one finding', async () => {
 test('kubelets may be three minor versions older than the API server, not four, and never newer', async () => {
   const kubelet = (kubeletVersion: string) => (status: NonNullable<Node['status']>) =>
     status.nodeInfo ? { ...status, nodeInfo: { ...status.nodeInfo, kubeletVersion } } : status
-  await change('node-1', kubelet('v1.33.1'))
-  await change('node-2', kubelet('v1.32.9-eks-1a2b'))
-  await change('node-3', kubelet('v1.37.0'))
+  const [tooOld, tooNew] = [`v1.${kubernetesMinor - 4}.9-eks-1a2b`, `v1.${kubernetesMinor + 1}.0`]
+  await change('node-1', kubelet(`v1.${kubernetesMinor - 3}.1`))
+  await change('node-2', kubelet(tooOld))
+  await change('node-3', kubelet(tooNew))
   const causes = (await patient.findings(versionSkew)).map(({ cause }) => cause)
   expect(causes).toEqual([
-    expect.stringMatching(/^kubelet v1.32.9-eks-1a2b on Node node-2 is more than 3 minor versions older than the API server \(v1.36/),
-    expect.stringMatching(/^kubelet v1.37.0 on Node node-3 is newer than the API server/),
+    `kubelet ${tooOld} on Node node-2 is more than 3 minor versions older than the API server (${gitVersion})`,
+    `kubelet ${tooNew} on Node node-3 is newer than the API server (${gitVersion})`,
   ])
 })

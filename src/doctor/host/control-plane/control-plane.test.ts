@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { kubernetesVersion } from '../../../api/version.js'
 import { controlPlaneComponents, controlPlanePod } from '../../../manifests/control-plane.js'
 import { etcdPod } from '../../../manifests/etcd.js'
 import { manifestText } from '../../../manifests/static-pod.js'
@@ -44,7 +45,7 @@ function manifestsOf(number: number): Record<string, string> {
       certificatesDir: pki,
       clusterName: 'kubernetes',
       dnsDomain: 'cluster.local',
-      image: (each) => `registry.k8s.io/${each}:v1.36.0`,
+      image: (each) => `registry.k8s.io/${each}:${kubernetesVersion}`,
     }),
   )
   const version = { text: '3.6.8', major: 3, minor: 6, patch: 8 }
@@ -181,7 +182,7 @@ describe.skipIf(!hasGnuSed)('one mistake gives one finding, and its command rest
     [apiServer, '    - --secure', '    - --anonymous-auth=false\n    - --secure', /rejects the kubelet's probes with 401/],
     [apiServer, 'cpu: 250m', 'cpu: 2500m', /requests 2500m of cpu, but cp-1 has only 2/],
     [scheduler, '- kube-scheduler', '- kube-schedulerrrr', /runs the command kube-schedulerrrr/],
-    [scheduler, 'v1.36.0', 'v1.63.0', /uses the image \S+v1.63.0 instead of/],
+    [scheduler, kubernetesVersion, 'v1.63.0', /uses the image \S+v1.63.0 instead of/],
     [scheduler, 'elect=true', 'elect=yes', /not a valid bool/],
     [scheduler, '      name: kubeconfig', '      name: config', /mounts the volume config/],
     [scheduler, 'port: probe-port', 'port: 10251', /port of its livenessProbe to 10251/],

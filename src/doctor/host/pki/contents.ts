@@ -78,8 +78,8 @@ function wrongSubject(
   if (isCustom || organizations.includes('system:masters')) return undefined
   const isAdmin = organizations.includes('kubeadm:cluster-admins')
   if (role.name === 'apiserver-kubelet-client') {
-    // kubeadm may grant access to the kubelet API to the user instead of a group.
-    const isAuthorized = isAdmin || (node.tool === 'kubeadm' && commonName === 'kube-apiserver-kubelet-client')
+    // The binding kubeadm:apiserver-kubelet-client grants access to the kubelet API to this user, which then needs no group.
+    const isAuthorized = isAdmin || commonName === 'kube-apiserver-kubelet-client'
     return isAuthorized ? undefined : `has the subject ${actual}, but needs the group kubeadm:cluster-admins to call the kubelets`
   }
   if (!kubeconfig || isAdmin) return undefined

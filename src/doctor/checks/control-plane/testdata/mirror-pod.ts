@@ -1,3 +1,4 @@
+import { kubernetesVersion } from '../../../../api/version.js'
 import type { KubeObject } from '../../../../api/object.js'
 import type { Pod } from '../../../../api/types/core-v1.js'
 import { configMirrorAnnotation } from '../../../../api/well-known.js'
@@ -8,7 +9,7 @@ export function mirrorPod(component: string, nodeName: string, { annotations = {
   const { metadata, ...pod } = podOf(`${component}-${nodeName}`, {
     annotations: { ...annotations, [configMirrorAnnotation]: 'hash' },
     labels: { component, tier: 'control-plane' },
-    spec: { nodeName, hostNetwork: true, containers: [{ name: component, image: `registry.k8s.io/${component}:v1.36.0`, command: [component, ...args] }] },
+    spec: { nodeName, hostNetwork: true, containers: [{ name: component, image: `registry.k8s.io/${component}:${kubernetesVersion}`, command: [component, ...args] }] },
   })
   return { ...pod, metadata: { ...metadata, namespace: 'kube-system' } }
 }

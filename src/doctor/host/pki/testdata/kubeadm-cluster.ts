@@ -1,4 +1,5 @@
 /** The files of a healthy kubeadm cluster with three control plane nodes and a worker. */
+import { kubernetesVersion } from '../../../../api/version.js'
 import { controlPlaneComponents, controlPlanePod } from '../../../../manifests/control-plane.js'
 import { manifestText } from '../../../../manifests/static-pod.js'
 import { createLeaf } from '../../../../pki/certificates.js'
@@ -63,7 +64,7 @@ function manifests(address: string): Files {
     certificatesDir: pki,
     clusterName: 'kubernetes',
     dnsDomain: 'cluster.local',
-    image: (name: string) => `registry.k8s.io/${name}:v1.36.0`,
+    image: (name: string) => `registry.k8s.io/${name}:${kubernetesVersion}`,
   }
   const flags = [
     `--advertise-client-urls=https://${address}:2379`,
