@@ -1,9 +1,12 @@
 /**
  * Three control planes and two workers, each a host, with clients that write all the time: the cluster is upgraded without a request that
- * fails, and loses any one host, and then all of them at once, without a write that was acknowledged.
+ * fails, and loses any one host, and then all of them at once, without a write that was acknowledged. The first release creates the
+ * cluster, if the git history has it.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { kubernetesVersion } from '../../src/api/version.js'
+import { buildFirstRelease, firstGitVersion, missingFirstRelease } from '../first-release.js'
 import { type AdmCluster, makeCluster } from '../hosts/adm-cluster.js'
 import { packageDir } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
@@ -13,6 +16,7 @@ import { type LoadReport, startLoad } from '../hosts/load.js'
 import { copyPackage, install, installedCommand } from '../hosts/packages.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
+const missingHistory = missingFirstRelease()
 const patient = { timeout: 150_000, interval: 500 }
 
 describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${missing})` : ''}`, () => {
@@ -37,35 +41,64 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     fabric = await openFabric({ binds: [packageDir, packages] })
     const names = ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2']
     hosts = await Promise.all(names.map((name) => fabric.addHost(name)))
-    const old = copyPackage(packages, '0.1.0')
+    const old = missingHistory ? copyPackage(packages, '0.1.0') : await buildFirstRelease(packages)
     await Promise.all(hosts.map((host) => install(host, old)))
     cluster = await makeCluster(fabric, { controlPlanes: controlPlanes(), workers: hosts.slice(3), command: installedCommand })
     await Promise.all(hosts.slice(3).map((host) => host.importImages(busyboxImage('docker.io/library/busybox:1.36'))))
-  }, 300_000)
+    for (const name of ['steady', 'rolling']) {
+      await cluster.kubectl('create', 'deployment', name, '--image=busybox:1.36', '--', 'sh', '-c', 'trap exit TERM; sleep 100000 & wait')
+      await cluster.kubectl('rollout', 'status', `deployment/${name}`, '--timeout=110s')
+    }
+  }, 500_000)
   afterAll(async () => {
     cluster?.stop()
     await fabric?.close()
     rmSync(packages, { recursive: true, force: true })
   })
 
-  it('are upgraded one after another, and no request fails', { timeout: 400_000 }, async () => {
-    const next = copyPackage(packages, '0.2.0')
-    const load = startLoad(fabric, cluster.kubeconfig, 'upgrade')
+  /** Upgrades one host after another under load. A rollout after each one proves that the mix of versions runs workloads. */
+  async function expectUpgrade(from: string, packageVersion: string): Promise<void> {
+    const next = copyPackage(packages, packageVersion)
+    const to = `${kubernetesVersion}+quorate.${packageVersion}`
+    const steadyPods = () =>
+      cluster.kubectl('get', 'pods', '-l', 'app=steady', '-o', 'jsonpath={.items[*].status.containerStatuses[*].containerID}')
+    const containers = await steadyPods()
+    const load = startLoad(fabric, cluster.kubeconfig, `upgrade-${packageVersion}`)
     for (const [at, host] of hosts.entries()) {
       await install(host, next)
-      if (at === 0) expect(await run(host, 'upgrade', 'plan')).toMatch(/cp-1 +control-plane +\S+0\.1\.0 +\S+0\.2\.0 +quorate upgrade apply/)
+      if (at === 0) expect((await run(host, 'upgrade', 'plan')).replaceAll(/ +/g, ' ')).toContain(`cp-1 control-plane ${from} ${to}`)
       await run(host, 'upgrade', ...(at === 0 ? ['apply', '--yes'] : ['node']))
+      // A node counts as Ready from before its restart until its new kubelet reports.
+      await cluster.kubectl('wait', `--for=jsonpath={.status.nodeInfo.kubeletVersion}=${to}`, `node/${host.name}`, '--timeout=100s')
       await cluster.kubectl('wait', '--for=condition=Ready', `node/${host.name}`, '--timeout=60s')
+      await cluster.kubectl('set', 'env', 'deployment/rolling', `UPGRADED=${host.name}-${packageVersion}`)
+      await cluster.kubectl('rollout', 'status', 'deployment/rolling', '--timeout=110s')
+      for (const addon of ['daemonset/kube-proxy', 'deployment/coredns'])
+        await cluster.kubectl('rollout', 'status', '-n', 'kube-system', addon, '--timeout=110s')
     }
     const report = await load.stop()
-    // A node counts as Ready from before its restart until its new kubelet speaks.
-    await vi.waitFor(async () => {
-      const versions = await cluster.kubectl('get', 'nodes', '-o', 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}')
-      expect(new Set(versions.split(' '))).toEqual(new Set(['v1.36.0+quorate.0.2.0']))
-    }, patient)
+    const { acknowledged, failures, longestMs } = report
+    console.log(`${from} to ${to}: ${acknowledged.length} writes, ${failures.length} failures, longest write ${Math.round(longestMs)} ms`)
     await expectKept(report)
-    expect(report.failures).toEqual([])
-  })
+    expect(failures).toEqual([])
+    expect(await steadyPods()).toBe(containers)
+    for (const host of controlPlanes())
+      expect(JSON.parse(await cluster.kubectl('get', '--raw', '/version', `--server=https://${host.ip}:6443`)).gitVersion).toBe(to)
+  }
+
+  it.skipIf(missingHistory)(
+    `are upgraded from the first release, and no request fails${missingHistory ? ` (${missingHistory})` : ''}`,
+    { timeout: 600_000 },
+    async () => {
+      await expectUpgrade(firstGitVersion, '0.1.0')
+      await cluster.kubectl('get', 'clustertrustbundles,devicetaintrules,podcertificaterequests,storageversionmigrations')
+      await cluster.kubectl('get', 'clusterrolebinding', 'system:controller:storage-version-migrator-controller')
+    },
+  )
+
+  it('are upgraded within a Kubernetes version, and no request fails', { timeout: 600_000 }, () =>
+    expectUpgrade(`${kubernetesVersion}+quorate.0.1.0`, '0.2.0'),
+  )
 
   it('go on without one of them, and take it in again', { timeout: 600_000 }, async () => {
     const tolerations = ['not-ready', 'unreachable'].map((key) => ({
