@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { kubernetesVersion } from '../../src/api/version.js'
 import { command, type TestCluster, upCluster } from '../cluster.js'
 import { isOnPath, must } from '../programs.js'
 
@@ -81,6 +82,12 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster with the embedded store (needs 
     expect(await configMaps(cluster)).toEqual({ 'in-data-file': 'value of in-data-file', 'in-log': 'value of in-log' })
     expect(await cluster.kubectl('get', 'deployment/web', '-o', 'jsonpath={.status.readyReplicas}')).toBe('2')
     expect(await cluster.kubectl('get', 'pods', '-o', 'jsonpath={.items[*].spec.nodeName}')).toBe('worker-1 worker-1')
+    // The fixtures are from Kubernetes v1.36.
+    const { gitVersion } = JSON.parse(await cluster.kubectl('get', '--raw', '/version'))
+    expect(gitVersion).toContain(kubernetesVersion)
+    await cluster.kubectl('wait', 'nodes', '--all', `--for=jsonpath={.status.nodeInfo.kubeletVersion}=${gitVersion}`)
+    await cluster.kubectl('get', 'clustertrustbundles,devicetaintrules,podcertificaterequests,storageversionmigrations')
+    await cluster.kubectl('get', 'clusterrole,clusterrolebinding', 'system:controller:storage-version-migrator-controller')
   })
 
   it('is saved while it runs, and restored', () => expectBackupAndRestore(cluster))
