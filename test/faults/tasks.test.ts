@@ -104,6 +104,28 @@ describeLab('build tasks', size, (lab) => {
     await end()
   })
 
+  it('patchday rejects a partial upgrade and a cordoned node, and passes with its solution', async () => {
+    await start('patchday')
+    await failsWith('the kubelet of cp-1 does not run')
+    await ssh('cp-1', 'quorate upgrade apply --yes --skip-phases addon')
+    await failsWith('kube-proxy is not that of the new release')
+    await failsWith('the kubelet of worker-1 does not run')
+    await lab().kubectl('cordon', 'worker-1')
+    await failsWith('worker-1 accepts no pods')
+    await lab().kubectl('uncordon', 'worker-1')
+    await solve('patchday')
+    await untilHealthy(lab())
+  })
+
+  it('patchday rejects lost data, and upgrades the nodes when it ends', async () => {
+    await start('patchday')
+    await lab().kubectl('delete', 'configmap', 'orders', '-n', 'drill-patchday')
+    await lab().kubectl('create', 'configmap', 'orders', '-n', 'drill-patchday')
+    await failsWith('the original ConfigMap orders is lost')
+    await end()
+    expect(await ssh('cp-1', 'quorate upgrade plan')).toContain('All nodes are up to date')
+  })
+
   it('ends a control plane drill while the API is down', async () => {
     await start('ledger')
     await failsWith('the API server is not responding')

@@ -1,0 +1,119 @@
+import { gitVersion } from '../../../api/version.js'
+import { sh } from '../../../base/shell-word.js'
+import { resources } from '../../../client/resources.js'
+import { nativeImage, nativeTag } from '../../../manifests/images.js'
+import type { Bench, Drill } from '../../drill.js'
+import { orAbsent, until } from '../../judge.js'
+import { lookUp, lookUpGlobal } from '../../lookup.js'
+import { graded, type Requirement } from '../../task.js'
+import { manifestOf, restartMs, succeeds, unhealthy } from '../control-plane/components.js'
+import { nodeSymptoms } from '../worker/worker-fault.js'
+import { controlPlane, hostTask, lacks } from './nodes.js'
+
+const oldVersion = '0.0.1'
+const oldPackage = `/opt/quorate-${oldVersion}`
+const oldCommand = `${oldPackage}/bin/quorate.js`
+const orders = 'orders'
+const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const
+
+/** A lab has only one release of Quorate, so the old one is a copy that reports a lower version. */
+const installOldPackage = sh`
+from=$(dirname "$(dirname "$(readlink -f "$(command -v quorate)")")")
+mkdir -p ${oldPackage}/dist
+cp -R "$from/bin" "$from/package.json" ${oldPackage}
+sed -zE ${`s/(packageVersion\\s*=\\s*")[^"]*/\\1${oldVersion}/`} "$from/dist/quorate.cjs" > ${oldPackage}/dist/quorate.cjs
+${oldCommand} version | grep -F ${`quorate.${oldVersion}`}`
+
+/** Switches a node to the version of this command, even if that version is older or the cluster is unhealthy. */
+const switchTo = (command: string): string => sh`${command} upgrade node --ignore-preflight-errors=all --certificate-renewal=false`
+
+const nodesOf = ({ machines }: Bench): readonly string[] => [...machines.controlPlanes, ...machines.workers]
+
+export const patchday: Drill = {
+  ...hostTask,
+  id: 'patchday',
+  level: 2,
+  title: 'Upgrade the cluster node by node',
+  complaint: `The cluster still runs Quorate ${oldVersion}, and today is patch day. The new release is already installed on every host as the \`quorate\` command. Upgrade all nodes and the addons to it, starting with ${controlPlane}. The ConfigMap ${orders} holds today's orders and must survive. Afterward, every node must be Ready and accept pods.`,
+  hints: [
+    sh`Ask for the order and the commands: quorate ssh ${controlPlane} -- quorate upgrade plan`,
+    'The first control plane node needs `quorate upgrade apply`, and every other node needs `quorate upgrade node`. Workers go last.',
+    'If you drained a node, uncordon it afterward.',
+  ],
+  solution: {
+    fault:
+      'Installing a release changes nothing that runs. `quorate upgrade` switches the kubelet and the static pods of one node to it. A kubelet must not be newer than the API servers, so the control plane nodes go first.',
+    find: [sh`quorate ssh ${controlPlane} -- quorate upgrade plan`],
+    mend: [
+      sh`quorate ssh ${controlPlane} -- quorate upgrade apply --yes`,
+      ...['node-role.kubernetes.io/control-plane', '!node-role.kubernetes.io/control-plane'].map(
+        (role) =>
+          sh`for node in $(kubectl get nodes -l ${`${role},kubernetes.io/hostname!=${controlPlane}`} -o jsonpath='{.items[*].metadata.name}'); do quorate ssh "$node" -- quorate upgrade node; done`,
+      ),
+    ],
+  },
+  unfit: (machines) => lacks(machines, controlPlane),
+  async inject(bench) {
+    const { client, machines, namespace, notes } = bench
+    const { metadata } = await client
+      .resource(resources.configMaps)
+      .create({ metadata: { name: orders, namespace }, data: { open: '412' } })
+    notes.set(orders, metadata.uid ?? '')
+    for (const node of nodesOf(bench).toReversed()) {
+      await machines.shell(node, installOldPackage)
+      await machines.shell(node, switchTo(oldCommand))
+      await until(bench, `start the old release on ${node}`, async () => (await kubeletVersionOf(bench, node)) !== gitVersion)
+    }
+  },
+  ...graded(async (bench) => {
+    const upgraded = await Promise.all(nodesOf(bench).map((node) => isUpgraded(bench, node)))
+    const found = await lookUp(bench, resources.configMaps, orders)
+    return {
+      goals: [...upgraded, await hasNewAddons(bench)],
+      rules: [
+        [found?.metadata.uid === bench.notes.get(orders), `the original ConfigMap ${orders} is lost`],
+        ...(await clusterSymptoms(bench)).map((symptom): Requirement => [false, symptom]),
+      ],
+    }
+  }),
+  async undo(bench) {
+    const { client, machines } = bench
+    for (const node of nodesOf(bench)) await machines.start(node)
+    await until(bench, 'start its API servers', async () => (await unhealthy(bench, 'kube-apiserver')).length === 0, restartMs)
+    for (const node of nodesOf(bench)) {
+      if (!(await succeeds(bench, node, sh`test -d ${oldPackage}`))) continue
+      const [isNodeDone] = await isUpgraded(bench, node)
+      const [areAddonsDone] = await hasNewAddons(bench)
+      if (!isNodeDone || !areAddonsDone) await machines.shell(node, switchTo('quorate'))
+      await until(bench, `upgrade ${node}`, async () => (await kubeletVersionOf(bench, node)) === gitVersion)
+      await orAbsent(client.resource(resources.nodes).patch('', node, { type: 'merge', body: { spec: { unschedulable: null } } }))
+      await machines.shell(node, sh`rm -rf ${oldPackage}`)
+    }
+  },
+}
+
+async function kubeletVersionOf(bench: Bench, node: string): Promise<string | undefined> {
+  return (await lookUpGlobal(bench, resources.nodes, node))?.status?.nodeInfo?.kubeletVersion
+}
+
+/** Replacing only the kubelet of a control plane node is not enough. */
+async function isUpgraded(bench: Bench, node: string): Promise<Requirement> {
+  if ((await kubeletVersionOf(bench, node)) !== gitVersion) return [false, `the kubelet of ${node} does not run ${gitVersion}`]
+  const staticPods = bench.machines.controlPlanes.includes(node) ? components : []
+  const areNew = await Promise.all(staticPods.map((name) => succeeds(bench, node, sh`grep -F ${nativeTag} ${manifestOf(name)}`)))
+  return [areNew.every(Boolean), `the static pods of ${node} are those of the old release`]
+}
+
+async function hasNewAddons({ client }: Bench): Promise<Requirement> {
+  const found = await orAbsent(client.resource(resources.daemonSets).get('kube-system', 'kube-proxy'))
+  return [found?.spec?.template.spec?.containers[0]?.image === nativeImage('kube-proxy'), 'kube-proxy is not that of the new release']
+}
+
+async function clusterSymptoms(bench: Bench): Promise<readonly string[]> {
+  const { items } = await bench.client.resource(resources.nodes).list()
+  const symptoms = await Promise.all([
+    ...components.map((component) => unhealthy(bench, component)),
+    ...nodesOf(bench).map((node) => nodeSymptoms(bench, node)),
+  ])
+  return [...symptoms.flat(), ...items.filter(({ spec }) => spec?.unschedulable).map(({ metadata }) => `${metadata.name} accepts no pods`)]
+}
