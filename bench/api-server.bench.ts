@@ -1,57 +1,48 @@
 /**
- * Measures creates, reads, lists and watches on one API server. Its store runs in another process and writes to disk, and the clients run
- * on the same host. Each pod is about 5 KB as stored.
- *
- * Each server does the work twice, because V8 is still compiling during the first round. The first creates vary widely between starts, so
- * their figure is the median of several starts.
- *
- * If KUBEBUILDER_ASSETS names a directory that contains the upstream kube-apiserver and etcd, they are measured in the same run.
+ * Measures creates, reads, lists and watches on a new API server. Its store runs in another process and writes to disk, and the clients
+ * run on the same host. Each pod is about 5 KB as stored. PODS sets the size.
  */
+import { adminToken } from '../test/upstream/control-plane.js'
+import { upstreamApi } from './commands.js'
+import { compare, type Figures } from './comparison.js'
 import { Caller } from './http2-caller.js'
 import { perSecond } from './load.js'
-import { clock, figure, median, rssMiB, until } from './processes.js'
-import { adminToken, namespace, pod, type Served, type ServedApi, withServedApi } from './served-api.js'
+import { clock, rssMiB, secondsSince, total, until } from './processes.js'
+import { pod } from './sample-pod.js'
+import { namespace, type ServedApi, withServedApi } from './served-api.js'
+import { setting } from './settings.js'
 
-const pods = 5_000
+const pods = setting('PODS', 5_000)
+const loneCreates = Math.min(300, pods)
+const changes = Math.min(1_000, pods)
 const callers = 64
 const watchers = 50
-const changes = 1_000
-const starts = 7
+const lists = 10
 
-type Figures = Readonly<Record<'create' | 'creates' | 'reads' | 'lists' | 'labels' | 'events' | 'rss', number>>
-/** Just started, and later. */
-type Rounds = readonly [Figures, Figures]
+const rows = {
+  ready: ['API server ready', 's'],
+  create: ['creates by 1 client', '/s'],
+  creates: [`creates by ${callers} clients`, '/s'],
+  reads: [`reads by ${callers} clients`, '/s'],
+  lists: [`lists of all ${loneCreates + pods} pods`, '/s'],
+  labels: ['lists of one pod in 20 by label', '/s'],
+  events: [`watch events to ${watchers} watchers`, '/s'],
+  memory: ['memory of the API server and the store', 'MiB'],
+} as const
 
-const createPod = (caller: Caller) => (i: number) => caller.request('POST', `${namespace}/pods`, pod(i))
-const loneCreates = ({ caller }: ServedApi) => perSecond(300, 1, (i) => createPod(caller)(900_000 + i))
-
-async function measure(api: ServedApi): Promise<Figures> {
-  const { caller, url, pid } = api
-  const get = (query: string) => () => caller.request('GET', `${namespace}/pods${query}`)
-  const rounds = async (query: string) => {
-    const rates: number[] = []
-    for (let round = 0; round < 10; round++) rates.push(await perSecond(1, 1, get(query)))
-    return median(rates)
-  }
+async function measure({ caller, url, pid, storePid, readySeconds }: ServedApi): Promise<Figures<keyof typeof rows>> {
+  const create = (i: number) => caller.request('POST', `${namespace}/pods`, pod(i))
+  const get = (suffix: string) => caller.request('GET', `${namespace}/pods${suffix}`)
   return {
-    create: await loneCreates(api),
-    creates: await perSecond(pods, callers, createPod(caller)),
-    reads: await perSecond(pods * 3, callers, (i) => get(`/pod-${i % pods}`)()),
-    lists: await rounds('?resourceVersion=0'),
-    labels: await rounds('?labelSelector=shard%3Ds3'),
+    ready: readySeconds,
+    create: await perSecond(loneCreates, 1, (i) => create(900_000 + i)),
+    creates: await perSecond(pods, callers, create),
+    reads: await perSecond(pods * 3, callers, (i) => get(`/pod-${i % pods}`)),
+    lists: await perSecond(lists, 1, () => get('?resourceVersion=0')),
+    labels: await perSecond(lists, 1, () => get('?labelSelector=shard%3Ds3')),
     events: await fanOut(caller, url),
-    rss: rssMiB(pid),
+    memory: total([pid, storePid], rssMiB),
   }
-}
-
-function show(found: Figures, peer: Figures | undefined): void {
-  figure('creates by 1 client', found.create, '/s', peer?.create)
-  figure(`creates by ${callers} clients`, found.creates, '/s', peer?.creates)
-  figure(`reads by ${callers} clients`, found.reads, '/s', peer?.reads)
-  figure('lists of all pods from the cache', found.lists, '/s', peer?.lists)
-  figure('lists of a label (250 pods)', found.labels, '/s', peer?.labels)
-  figure(`watch fan-out to ${watchers} watchers`, found.events, 'events/s', peer?.events)
-  figure('memory of the API server', found.rss, 'MiB', peer?.rss)
 }
 
 async function fanOut(caller: Caller, url: string): Promise<number> {
@@ -78,48 +69,17 @@ async function fanOut(caller: Caller, url: string): Promise<number> {
     return caller.request('PATCH', `${namespace}/pods/pod-${i}`, patch, 'application/merge-patch+json')
   })
   // A server may end watches that it finds too slow: upstream's does.
-  await until('every watcher has every event', 30_000, async () => [...open].every((i) => (seen[i] ?? 0) >= changes))
-  const seconds = (clock.monotonic() - startedAtMs) / 1000
+  await until('every watcher has every event', 120_000, async () => [...open].every((i) => (seen[i] ?? 0) >= changes))
+  const seconds = secondsSince(startedAtMs)
   if (open.size < watchers)
     console.log(`${watchers - open.size} of ${watchers} watches were closed by the server, so their later events are not counted`)
   watching.close()
   return seen.reduce((sum, count) => sum + count, 0) / seconds
 }
 
-async function measureTwice(served: Served): Promise<Rounds> {
-  const rounds: Figures[] = []
-  await withServedApi(async (api) => {
-    if (!served.assets) figure('API server ready after', api.readyMs, 'ms')
-    rounds.push(await measure(api))
-    await api.caller.request('DELETE', `${namespace}/pods?gracePeriodSeconds=0`)
-    rounds.push(await measure(api))
-  }, served)
-  return rounds as unknown as Rounds
-}
-
-/** The median of several starts of each, in turn: the machine's speed changes for all alike. */
-async function firstLoneCreates(servers: readonly Served[]): Promise<number[]> {
-  const rates = servers.map((): number[] => [])
-  for (let start = 0; start < starts; start++) {
-    for (const [i, served] of servers.entries()) {
-      await withServedApi(async (api) => {
-        rates[i]?.push(await loneCreates(api))
-      }, served)
-    }
-  }
-  return rates.map(median)
-}
-
 async function main(): Promise<void> {
-  const assets = process.env.KUBEBUILDER_ASSETS
-  if (!assets) console.log('Set KUBEBUILDER_ASSETS to a directory with kube-apiserver and etcd to compare with them.')
-  const [create = 0, peerCreate = 0] = await firstLoneCreates(assets ? [{}, { assets }] : [{}])
-  const peer = assets ? await measureTwice({ assets }) : undefined
-  const [cold, warm] = await measureTwice({})
-  console.log('-- first round, right after the start')
-  show({ ...cold, create }, peer && { ...peer[0], create: peerCreate })
-  console.log('-- second round, in the same process')
-  show(warm, peer?.[1])
+  const upstream = upstreamApi()
+  await compare(rows, () => withServedApi(measure), upstream && (() => withServedApi(measure, upstream)))
 }
 
 main().catch((error: unknown) => {

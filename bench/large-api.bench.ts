@@ -3,7 +3,8 @@ import { definition, group, thing } from './definitions.js'
 import type { Caller } from './http2-caller.js'
 import { measure, perSecond } from './load.js'
 import { clock, cpuSeconds, figure, median, rssMiB } from './processes.js'
-import { namespace, pod, type ServedApi, withServedApi } from './served-api.js'
+import { pod } from './sample-pod.js'
+import { namespace, type ServedApi, withServedApi } from './served-api.js'
 
 const pods = 10_000
 const definitions = 300
@@ -85,20 +86,17 @@ async function define(caller: Caller, pid: number): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  await withServedApi(
-    async (api) => {
-      const { caller, pid } = api
-      await listEverything(caller, pid)
-      await define(caller, pid)
-      const path = `/apis/${group}/v1/namespaces/bench/things7`
-      await measure('creates with validation rules', { count: creates, width: callers, pid }, (i) =>
-        caller.request('POST', path, thing(7, i)),
-      )
-      figure('memory at the end', rssMiB(pid), 'MiB')
-      await listFirst(api)
-    },
-    { nodeFlags: process.env.BENCH_NODE_FLAGS?.split(' ') ?? [] },
-  )
+  await withServedApi(async (api) => {
+    const { caller, pid } = api
+    await listEverything(caller, pid)
+    await define(caller, pid)
+    const path = `/apis/${group}/v1/namespaces/bench/things7`
+    await measure('creates with validation rules', { count: creates, width: callers, pid }, (i) =>
+      caller.request('POST', path, thing(7, i)),
+    )
+    figure('memory at the end', rssMiB(pid), 'MiB')
+    await listFirst(api)
+  })
 }
 
 main().catch((error: unknown) => {

@@ -1,11 +1,15 @@
-/** A cluster in one warm process: API server, every controller, scheduler and one node, from nothing to a Ready node, and its memory. */
+/**
+ * Measures a cluster in one process: the API server, every controller, the scheduler and one node, until the node is Ready. The peer is
+ * only etcd and kube-apiserver, which is what envtest starts.
+ */
 import type { Node } from '../src/api/types/core-v1.js'
 import { VirtualClock } from '../src/base/virtual-clock.js'
 import { resources } from '../src/client/resources.js'
 import { startCluster } from '../src/testing/cluster.js'
-import { clock, figure, median, rssMiB, until } from './processes.js'
-
-const rounds = 7
+import { upstreamApi } from './commands.js'
+import { compare } from './comparison.js'
+import { clock, figure, rssMiB, secondsSince, until } from './processes.js'
+import { measureStart, type StartFigures, startRows } from './start-up.js'
 
 /** The CPU time, in seconds, that one day of virtual time costs a cluster in which nothing happens. */
 async function idleDaySeconds(): Promise<number> {
@@ -17,25 +21,25 @@ async function idleDaySeconds(): Promise<number> {
   return (user + system) / 1e6
 }
 
+async function measureInProcess(): Promise<StartFigures> {
+  const startedAtMs = clock.monotonic()
+  const cluster = await startCluster()
+  const nodes = cluster.client.resource<Node>(resources.nodes)
+  await until('the node is Ready', 10_000, async () => {
+    const { status } = await nodes.get('', 'node-1')
+    return status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false
+  })
+  const figures = { ready: secondsSince(startedAtMs), memory: rssMiB(process.pid) }
+  await cluster.stop()
+  return figures
+}
+
 async function main(): Promise<void> {
-  const times: number[] = []
-  let rss = 0
-  for (let round = 0; round < rounds; round++) {
-    const startedAtMs = clock.monotonic()
-    const cluster = await startCluster()
-    const nodes = cluster.client.resource<Node>(resources.nodes)
-    await until('the node is Ready', 10_000, async () => {
-      const { status } = await nodes.get('', 'node-1')
-      return status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false
-    })
-    // The first round loads the modules: the process is warm after it.
-    if (round > 0) times.push(clock.monotonic() - startedAtMs)
-    if (round === 0) rss = rssMiB(process.pid)
-    await cluster.stop()
-  }
-  figure('one process: cluster with a Ready node (median)', median(times), 'ms')
-  figure('one process: its memory', rss, 'MiB')
-  figure('one process: CPU time of an idle virtual day', await idleDaySeconds(), 's')
+  // The first cluster loads the modules, so its time does not count. Later clusters add garbage, so only its memory counts.
+  const { memory } = await measureInProcess()
+  const upstream = upstreamApi()
+  await compare(startRows, async () => ({ ...(await measureInProcess()), memory }), upstream && (() => measureStart(upstream)))
+  figure('CPU time of an idle virtual day', await idleDaySeconds(), 's')
 }
 
 main().catch((error: unknown) => {

@@ -4,7 +4,8 @@
  */
 import type { Caller } from './http2-caller.js'
 import { measure as measureLoad, type Work } from './load.js'
-import { namespace, pod, withServedApi } from './served-api.js'
+import { pod } from './sample-pod.js'
+import { namespace, withServedApi } from './served-api.js'
 
 const callers = 64
 const objects = 500
@@ -31,7 +32,7 @@ async function measureAll(caller: Caller, pid: number): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  await withServedApi(({ caller, pid }) => measureAll(caller, pid), { nodeFlags: process.env.BENCH_NODE_FLAGS?.split(' ') ?? [] })
+  await withServedApi(({ caller, pid }) => measureAll(caller, pid))
 }
 
 main().catch((error: unknown) => {

@@ -3,8 +3,9 @@ import { once } from 'node:events'
 import { connect } from 'node:http2'
 import { get } from 'node:https'
 import { WebSocket } from 'ws'
+import { adminToken } from '../test/upstream/control-plane.js'
 import { clock, figure, rssMiB } from './processes.js'
-import { adminToken, namespace, type ServedApi, withServedApi } from './served-api.js'
+import { namespace, type ServedApi, withServedApi } from './served-api.js'
 
 const clients = 25
 const path = `${namespace}/configmaps`

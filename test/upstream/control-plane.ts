@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { freePort } from '../../src/base/testdata/free-ports.js'
 import { createSigningKey } from '../../src/pki/certificates.js'
-import { binaryPath, sourceDirectory, type UpstreamBinary } from './binaries.js'
+import { binaryPath, type UpstreamBinary } from './binaries.js'
 
 export const adminToken = 'admintoken'
 const startLimitMs = 120_000
@@ -25,6 +25,21 @@ const kwokStages = [
 /** Returns the command line that runs a component, without its flags. */
 export type CommandOf = (component: UpstreamBinary) => readonly [string, ...string[]]
 
+interface Started {
+  readonly component: UpstreamBinary
+  readonly flags: readonly string[]
+  readonly child: ChildProcess
+  readonly logFile: string
+}
+
+const hasExited = ({ child }: Started): boolean => child.exitCode !== null || child.signalCode !== null
+
+async function kill(processes: readonly Started[]): Promise<void> {
+  const running = processes.filter((each) => !hasExited(each))
+  for (const { child } of running) child.kill('SIGKILL')
+  await Promise.all(running.map(({ child }) => once(child, 'exit')))
+}
+
 const loopbackUrls = (scheme: string, count: number): Promise<string[]> =>
   Promise.all(Array.from({ length: count }, async () => `${scheme}://127.0.0.1:${await freePort()}`))
 
@@ -32,15 +47,17 @@ export class ControlPlane {
   /** The URLs of the API servers. Their certificates are self-signed. */
   urls: readonly string[] = []
   readonly #directory = mkdtempSync(join(tmpdir(), 'quorate-control-plane-'))
-  readonly #processes: ChildProcess[] = []
+  readonly #processes = new Set<Started>()
+  #startCount = 0
   readonly #commandOf: CommandOf
 
   constructor(commandOf: CommandOf = (component) => [binaryPath(component)]) {
     this.#commandOf = commandOf
   }
 
-  get pids(): number[] {
-    return this.#processes.flatMap(({ pid }) => pid ?? [])
+  /** Returns the process IDs of one component, or of all components. */
+  pids(component?: UpstreamBinary): number[] {
+    return this.#processesOf(component).flatMap(({ child }) => child.pid ?? [])
   }
 
   /** Writes the keys and tokens. It is a step of its own, so that benchmarks do not time it. */
@@ -55,15 +72,17 @@ export class ControlPlane {
   async startApi(count: number): Promise<void> {
     const clients = await loopbackUrls('http', count)
     const peers = await loopbackUrls('http', count)
+    const members = peers.map((peer, index) => `member-${index}=${peer}`).join(',')
     for (const [index, client] of clients.entries()) {
+      // A single member does not need these flags, and Quorate's embedded store does not have them.
+      const clustering = count > 1 ? [`--initial-advertise-peer-urls=${peers[index]}`, `--initial-cluster=${members}`] : []
       this.#start('etcd', [
         `--name=member-${index}`,
         `--data-dir=etcd-${index}`,
         `--listen-client-urls=${client}`,
         `--advertise-client-urls=${client}`,
         `--listen-peer-urls=${peers[index]}`,
-        `--initial-advertise-peer-urls=${peers[index]}`,
-        `--initial-cluster=${peers.map((peer, other) => `member-${other}=${peer}`).join(',')}`,
+        ...clustering,
       ])
     }
     this.urls = await loopbackUrls('https', count)
@@ -86,8 +105,22 @@ export class ControlPlane {
     await this.#untilReady()
   }
 
-  /** Starts a controller manager and a scheduler for each API server, and kwok for the nodes. Their rate limits are lifted. */
-  async startControllers(): Promise<void> {
+  /** Kills the API servers and starts them again at the same URLs. Resolves when the first one is ready. */
+  async restartApi(): Promise<void> {
+    const servers = this.#processesOf('kube-apiserver')
+    await kill(servers)
+    for (const server of servers) {
+      this.#processes.delete(server)
+      this.#start(server.component, server.flags)
+    }
+    await this.#untilReady()
+  }
+
+  /**
+   * Starts a controller manager and a scheduler for each API server, and kwok for the nodes. Their rate limits are lifted.
+   * `kwokSource` is the directory of kwok's Go module. The caller looks it up, so that benchmarks do not time the go command.
+   */
+  startControllers(kwokSource: string): void {
     const unlimited = ['--kube-api-qps=5000', '--kube-api-burst=10000', '--secure-port=0']
     for (const [index, server] of this.urls.entries()) {
       const kubeconfig = {
@@ -103,13 +136,12 @@ export class ControlPlane {
       this.#start('kube-controller-manager', [...flags, '--service-account-private-key-file=sa.key'])
       this.#start('kube-scheduler', flags)
     }
-    const source = await sourceDirectory('sigs.k8s.io/kwok')
     this.#start('kwok', [
       '--kubeconfig=kubeconfig-0',
       '--manage-all-nodes=true',
       '--node-lease-duration-seconds=40',
       '--cidr=10.128.0.0/9',
-      ...kwokStages.map((stage) => `--config=${join(source, 'kustomize/stage', `${stage}.yaml`)}`),
+      ...kwokStages.map((stage) => `--config=${join(kwokSource, 'kustomize/stage', `${stage}.yaml`)}`),
     ])
   }
 
@@ -129,10 +161,14 @@ export class ControlPlane {
     })
   }
 
+  /** Throws if a process has exited. The error has the end of its log. */
+  checkRunning(): void {
+    const exited = this.#processesOf().find(hasExited)
+    if (exited) throw new Error(`${exited.component} exited:\n${readFileSync(exited.logFile, 'utf8').slice(-2000)}`)
+  }
+
   async close(): Promise<void> {
-    const running = this.#processes.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null)
-    for (const child of running) child.kill('SIGKILL')
-    await Promise.all(running.map((child) => once(child, 'exit')))
+    await kill(this.#processesOf())
     rmSync(this.#directory, { recursive: true, force: true })
   }
 
@@ -140,22 +176,23 @@ export class ControlPlane {
     writeFileSync(join(this.#directory, name), content, { mode: 0o600 })
   }
 
-  #logOf(index: number): string {
-    return join(this.#directory, `${index}.log`)
+  #processesOf(component?: UpstreamBinary): Started[] {
+    return [...this.#processes].filter((each) => component === undefined || each.component === component)
   }
 
   #start(component: UpstreamBinary, flags: readonly string[]): void {
     const [binary, ...args] = this.#commandOf(component)
-    const log = openSync(this.#logOf(this.#processes.length), 'w', 0o600)
-    this.#processes.push(spawn(binary, [...args, ...flags], { cwd: this.#directory, stdio: ['ignore', log, log] }))
+    const logFile = join(this.#directory, `${component}-${this.#startCount++}.log`)
+    const log = openSync(logFile, 'w', 0o600)
+    const child = spawn(binary, [...args, ...flags], { cwd: this.#directory, stdio: ['ignore', log, log] })
+    this.#processes.add({ component, flags, child, logFile })
     closeSync(log)
   }
 
   async #untilReady(): Promise<void> {
     const deadline = performance.now() + startLimitMs
     while (performance.now() < deadline) {
-      const exited = this.#processes.findIndex(({ exitCode }) => exitCode !== null)
-      if (exited >= 0) throw new Error(`a control plane process exited:\n${readFileSync(this.#logOf(exited), 'utf8').slice(-2000)}`)
+      this.checkRunning()
       if (await this.get('/readyz').catch(() => undefined)) return
       await setTimeout(50)
     }

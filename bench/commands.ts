@@ -1,0 +1,33 @@
+/** The commands that run the components of Quorate and of its peer, the upstream control plane. */
+import { join, resolve } from 'node:path'
+import { isOnPath } from '../test/programs.js'
+import { binaryPath, buildBinaries, type UpstreamBinary } from '../test/upstream/binaries.js'
+import type { CommandOf } from '../test/upstream/control-plane.js'
+import { command } from './processes.js'
+
+/** BENCH_NODE_FLAGS passes Node.js flags to the API server, for example to profile it. */
+export const quorateCommands: CommandOf = (component) => {
+  const nodeFlags = component === 'kube-apiserver' ? (process.env['BENCH_NODE_FLAGS']?.split(' ') ?? []) : []
+  return [process.execPath, ...nodeFlags, resolve(command), component]
+}
+
+/** Returns the commands of an envtest assets directory. */
+export function commandsIn(directory: string): CommandOf {
+  return (component) => [join(resolve(directory), component)]
+}
+
+/** Builds upstream binaries and returns their commands. Without Go, it prints why there is no peer and returns undefined. */
+export function upstreamCommands(binaries: readonly UpstreamBinary[]): CommandOf | undefined {
+  if (!isOnPath('go')) {
+    console.log('Measuring Quorate alone, because go is not on the PATH. Install Go to build the upstream binaries and compare with them.')
+    return undefined
+  }
+  buildBinaries(binaries)
+  return (component) => [binaryPath(component)]
+}
+
+/** Returns the commands of the upstream etcd and kube-apiserver. Those in KUBEBUILDER_ASSETS take precedence and do not need Go. */
+export function upstreamApi(): CommandOf | undefined {
+  const assets = process.env['KUBEBUILDER_ASSETS']
+  return assets ? commandsIn(assets) : upstreamCommands(['etcd', 'kube-apiserver'])
+}

@@ -1,0 +1,7 @@
+/** Returns the positive whole number in an environment variable, or the default if the variable is not set. */
+export function setting(variable: 'ROUNDS' | 'NODES' | 'PODS' | 'IDLE_SECONDS', defaultValue: number): number {
+  const text = process.env[variable]
+  if (!text) return defaultValue
+  if (!/^[1-9]\d*$/.test(text)) throw new Error(`${variable}=${text}: the value must be a positive whole number`)
+  return Number(text)
+}
