@@ -1,0 +1,3 @@
+module quorate.dev/versions/kubectl
+
+go 1.26.0
