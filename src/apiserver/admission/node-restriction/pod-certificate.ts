@@ -19,7 +19,7 @@ export async function checkPodCertificateRequest(
     if (object?.metadata.uid !== uid || !object) throw refused(request, `${kind} "${name}" with UID "${uid}" does not exist`)
     return object
   }
-  const { podName, serviceAccountName, signerName = '' } = spec
+  const { podName, serviceAccountName, signerName } = spec
   existing('node', access.lister<Node>(resources.nodes).get(node), node, spec.nodeUID)
   const pod = existing('pod', access.lister<Pod>(resources.pods).get(`${namespace}/${podName}`), podName, spec.podUID)
   if (pod.spec?.nodeName !== node) throw refused(request, `pod "${namespace}/${podName}" is not running on node "${node}"`)
@@ -35,7 +35,14 @@ export async function checkPodCertificateRequest(
   const sources = (pod.spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? [])
   if (sources.some(({ podCertificate }) => podCertificate?.signerName === signerName)) return
   const { group, version } = request.resource
-  const resource = { group, version, resource: signerName.replaceAll('/', ':'), subresource: '', namespace, name: serviceAccountName }
+  const resource = {
+    group,
+    version,
+    resource: (signerName ?? '').replaceAll('/', ':'),
+    subresource: '',
+    namespace,
+    name: serviceAccountName,
+  }
   const { verdict } = await authorizer.authorize({ user, verb: 'request-serviceaccounts-podcertificate-signer', resource })
   if (verdict !== 'allow') {
     throw refused(request, `pod "${namespace}/${podName}" does not mount a podCertificate projected volume for signer "${signerName}"`)
