@@ -54,7 +54,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     cluster?.stop()
     await fabric?.close()
     rmSync(packages, { recursive: true, force: true })
-  })
+  }, 120_000)
 
   /** Upgrades one host after another under load. A rollout after each one proves that the mix of versions runs workloads. */
   async function expectUpgrade(from: string, packageVersion: string): Promise<void> {
