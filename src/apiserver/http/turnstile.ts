@@ -5,24 +5,43 @@
  * would hear of none until all are judged, and then of all, while this process waits. Measured with 64 writers: a seventh more writes.
  */
 const perTurn = 8
+/**
+ * A request that has waited this long passes in the next turn regardless of the limit. Controllers in the same process bypass the
+ * turnstile and can make each turn long. A fixed number per turn would then starve every client on the network, including kubelets.
+ */
+const waitMsMax = 50
+
+interface Waiting {
+  readonly goOn: () => void
+  readonly sinceMs: number
+}
 
 export class Turnstile {
-  readonly #waiting: (() => void)[] = []
+  readonly #nowMs: () => number
+  readonly #waiting: Waiting[] = []
   #passed = 0
+
+  constructor(nowMs: () => number = () => performance.now()) {
+    this.#nowMs = nowMs
+  }
 
   /** Runs the function now, or in one of the next turns. */
   pass(goOn: () => void): void {
-    if (this.#passed === perTurn) {
-      this.#waiting.push(goOn)
-      return
-    }
-    if (this.#passed === 0) setImmediate(() => this.#nextTurn())
-    this.#passed++
+    if (this.#passed < perTurn) this.#admit(goOn)
+    else this.#waiting.push({ goOn, sinceMs: this.#nowMs() })
+  }
+
+  #admit(goOn: () => void): void {
+    if (this.#passed++ === 0) setImmediate(() => this.#nextTurn())
     goOn()
   }
 
   #nextTurn(): void {
     this.#passed = 0
-    for (const goOn of this.#waiting.splice(0, perTurn)) this.pass(goOn)
+    if (this.#waiting.length === 0) return
+    const overdueMs = this.#nowMs() - waitMsMax
+    let count = perTurn
+    while ((this.#waiting[count]?.sinceMs ?? Number.POSITIVE_INFINITY) <= overdueMs) count++
+    for (const { goOn } of this.#waiting.splice(0, count)) this.#admit(goOn)
   }
 }
