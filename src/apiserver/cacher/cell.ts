@@ -147,6 +147,14 @@ export function metadataBytes({ head }: Layout, cell: Cell): Uint8Array {
 
 /** The same object under another resourceVersion: what a watch tells of a deletion. */
 export function atRevision(layout: Layout, cell: Cell, revision: number): Uint8Array {
+  const at = layout.head.length + metadataStart.length
+  const version = encoder.encode(`"resourceVersion":"${cell.revision}"`)
+  if (startsWith(cell.bytes, layout.head, 0) && startsWith(cell.bytes, version, at))
+    return Buffer.concat([
+      cell.bytes.subarray(0, at),
+      encoder.encode(`"resourceVersion":"${revision}"`),
+      cell.bytes.subarray(at + version.length),
+    ])
   const object = parseJson(decoder.decode(cell.bytes)) as UnknownObject
   object.metadata.resourceVersion = String(revision)
   return startsWith(cell.bytes, layout.head, 0) ? encoder.encode(stringifyJson(object)) : encoder.encode(stringifyJson(reordered(object)))

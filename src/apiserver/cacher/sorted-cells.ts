@@ -1,12 +1,19 @@
 import type { Cell } from './cell.js'
 
-/** Cells by key and in key order. Finding is a hash look-up; a new key moves pointers, no more. */
+/** A block is split when it grows beyond this size, so an insertion or deletion moves at most this many pointers. */
+const blockSizeMax = 512
+
+/** The index of a block, and an index in that block. */
+type Position = readonly [block: number, at: number]
+
+/** Cells by key and in key order. Finding a cell is a hash lookup. */
 export class SortedCells {
   readonly #byKey = new Map<string, Cell>()
-  readonly #sorted: Cell[] = []
+  /** No block is empty. */
+  #blocks: Cell[][] = []
 
   get size(): number {
-    return this.#sorted.length
+    return this.#byKey.size
   }
 
   get(key: string): Cell | undefined {
@@ -17,9 +24,14 @@ export class SortedCells {
   set(cell: Cell): Cell | undefined {
     const old = this.#byKey.get(cell.key)
     this.#byKey.set(cell.key, cell)
-    const at = this.#position(cell.key)
-    if (old) this.#sorted[at] = cell
-    else this.#sorted.splice(at, 0, cell)
+    const [index, at] = this.#position(cell.key)
+    const block = this.#blocks[index]
+    if (!block) this.#blocks.push([cell])
+    else if (old) block[at] = cell
+    else {
+      block.splice(at, 0, cell)
+      if (block.length > blockSizeMax) this.#blocks.splice(index + 1, 0, block.splice(blockSizeMax / 2))
+    }
     return old
   }
 
@@ -27,47 +39,66 @@ export class SortedCells {
     const old = this.#byKey.get(key)
     if (!old) return undefined
     this.#byKey.delete(key)
-    this.#sorted.splice(this.#position(key), 1)
+    const [index, at] = this.#position(key)
+    const block = this.#blocks[index] as Cell[]
+    if (block.length === 1) this.#blocks.splice(index, 1)
+    else block.splice(at, 1)
     return old
   }
 
-  /** Cells whose key starts with `prefix` and is greater than `after`, in order. A view for now: do not keep it over a change. */
+  /** Returns the cells whose key starts with `prefix` and is greater than `after`, in order. */
   range(prefix: string, after = ''): readonly Cell[] {
-    if (prefix === '' && after === '') return this.#sorted
-    const start = after > prefix ? this.#position(`${after}\0`) : this.#position(prefix)
-    const end = prefix === '' ? this.#sorted.length : this.#position(`${prefix}\uffff`)
-    return this.#sorted.slice(start, end)
+    const [first, start] = this.#position(after > prefix ? `${after}\0` : prefix)
+    const [last, end] = this.#end(prefix)
+    if (first > last) return []
+    const head = this.#blocks[first] ?? []
+    if (first === last) return head.slice(start, end)
+    return head.slice(start).concat(...this.#blocks.slice(first + 1, last), (this.#blocks[last] as Cell[]).slice(0, end))
   }
 
   /** The last cell whose key starts with `prefix`. */
   last(prefix: string): Cell | undefined {
-    const end = prefix === '' ? this.#sorted.length : this.#position(`${prefix}\uffff`)
-    const cell = this.#sorted[end - 1]
+    const [index, end] = this.#end(prefix)
+    const cell = end > 0 ? this.#blocks[index]?.[end - 1] : this.#blocks[index - 1]?.at(-1)
     return cell?.key.startsWith(prefix) ? cell : undefined
   }
 
   /** Takes the place of everything; the cells come in order. */
   replace(cells: readonly Cell[]): void {
     this.#byKey.clear()
-    this.#sorted.length = 0
-    for (const cell of cells) {
-      this.#byKey.set(cell.key, cell)
-      this.#sorted.push(cell)
-    }
+    for (const cell of cells) this.#byKey.set(cell.key, cell)
+    this.#blocks = []
+    for (let at = 0; at < cells.length; at += blockSizeMax) this.#blocks.push(cells.slice(at, at + blockSizeMax))
   }
 
-  /** Index of the first cell whose key is not before `key`. */
-  #position(key: string): number {
-    const sorted = this.#sorted
-    const last = sorted[sorted.length - 1]
-    if (last && last.key < key) return sorted.length
+  /** Returns the position after the last cell whose key starts with `prefix`. */
+  #end(prefix: string): Position {
+    if (prefix !== '') return this.#position(`${prefix}\uffff`)
+    return [Math.max(0, this.#blocks.length - 1), this.#blocks.at(-1)?.length ?? 0]
+  }
+
+  /** Returns the position of the first cell whose key is not before `key`, or the end of the last block. */
+  #position(key: string): Position {
+    const blocks = this.#blocks
     let low = 0
-    let high = sorted.length
+    let high = blocks.length - 1
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((sorted[middle] as Cell).key < key) low = middle + 1
+      const block = blocks[middle] as Cell[]
+      if ((block[block.length - 1] as Cell).key < key) low = middle + 1
       else high = middle
     }
-    return low
+    return [low, lowerBound(blocks[low] ?? [], key)]
   }
+}
+
+function lowerBound(cells: readonly Cell[], key: string): number {
+  let low = 0
+  let high = cells.length
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if ((cells[middle] as Cell).key < key) low = middle + 1
+    else high = middle
+  }
+  return low
 }
