@@ -1,6 +1,7 @@
 /** The services that a process provides to the components that it hosts: path and address mapping, and access to in-process servers. */
 import type { ComponentDeps } from '../base/component.js'
 import type { Transport } from './client.js'
+import type { SharedEvents } from './shared-events.js'
 import type { Dial } from '../base/node/dialing-agent.js'
 
 /** The dependencies of a hosted component, in addition to the clock, the random source and the logger. */
@@ -22,6 +23,8 @@ export interface HostedDeps extends ComponentDeps {
   readonly env?: Readonly<Record<string, string | undefined>>
   /** The API servers in this process, which a component calls directly instead of over the network. */
   readonly hostedApiServers?: HostedApiServers
+  /** Lets the controller manager and the scheduler in this process share the objects of their watches. */
+  readonly sharedEvents?: SharedEvents
   /** The health checks of the servers in this process. If absent, probes use the network. */
   readonly hostedHealth?: HostedHealth
   /** Imports Quorate's built-in pause image under `name` into the containerd at `socket`. */

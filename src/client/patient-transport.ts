@@ -9,7 +9,7 @@ import type { Transport, TransportRequest, TransportResponse } from './client.js
 export interface PatientTransportOptions {
   readonly clock: Clock
   /** Requests under way at once. */
-  readonly inFlightMax?: number
+  readonly inFlightMax?: number | undefined
   /** The longest total wait between the attempts of one request. A response that asks for more is returned. Defaults to a minute. */
   readonly waitMsMax?: number
 }

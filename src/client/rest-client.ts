@@ -19,17 +19,23 @@ import {
   type WriteOptions,
 } from './client.js'
 import { splitLines } from './lines.js'
+import type { ParsedEvent, SharedEvents } from './shared-events.js'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
-export function restClient(transport: Transport, options: { userAgent?: string } = {}): Client {
-  const userAgent = options.userAgent ?? 'quorate'
+export interface RestClientOptions {
+  readonly userAgent?: string
+  /** If set, it parses the events of all watches. */
+  readonly sharedEvents?: SharedEvents | undefined
+}
+
+export function restClient(transport: Transport, { userAgent = 'quorate', sharedEvents }: RestClientOptions = {}): Client {
   return {
     resource: <T extends KubeObject>(of: GroupVersionResource, { metadataOnly = false } = {}): ResourceClient<T> =>
-      new RestResource<T>(transport, of, userAgent, metadataOnly),
+      new RestResource<T>(transport, of, { userAgent, sharedEvents, metadataOnly }),
     raw: (request) => transport.request({ ...request, headers: { 'user-agent': userAgent, ...request.headers } }),
-    withUserAgent: (name) => restClient(transport, { userAgent: name }),
+    withUserAgent: (name) => restClient(transport, { userAgent: name, sharedEvents }),
     close: () => transport.close(),
   }
 }
@@ -48,20 +54,21 @@ class RestResource<T extends KubeObject> implements ResourceClient<T> {
   readonly #transport: Transport
   readonly #base: string
   readonly #userAgent: string
+  readonly #sharedEvents: SharedEvents | undefined
   /** What to accept in answer to a list, and to anything else. */
   readonly #accept: { readonly list: string; readonly object: string }
 
   constructor(
     transport: Transport,
     readonly of: GroupVersionResource,
-    userAgent: string,
-    metadataOnly: boolean,
+    { userAgent, sharedEvents, metadataOnly }: { userAgent: string; sharedEvents: SharedEvents | undefined; metadataOnly: boolean },
   ) {
     this.#accept = metadataOnly
       ? { list: metadataJson('PartialObjectMetadataList'), object: metadataJson('PartialObjectMetadata') }
       : { list: json, object: json }
     this.#transport = transport
     this.#userAgent = userAgent
+    this.#sharedEvents = sharedEvents
     this.#base = of.group === '' ? `/api/${of.version}` : `/apis/${apiVersionOf(of)}`
   }
 
@@ -101,7 +108,7 @@ class RestResource<T extends KubeObject> implements ResourceClient<T> {
     for await (const lines of splitLines(body)) {
       const events: WatchEvent<T>[] = []
       for (const line of lines) {
-        const event = JSON.parse(line) as { type: string; object: T }
+        const event = this.#sharedEvents?.parse(line) ?? (JSON.parse(line) as ParsedEvent)
         if (event.type === 'ERROR') {
           if (events.length > 0) yield events
           throw new StatusError(event.object as Status)

@@ -13,6 +13,7 @@ import { type ReadWebSocket, readWebSocket } from '../https/web-socket.js'
 import { type Credentials, refreshingTransport } from './credentials.js'
 import { patientTransport } from '../patient-transport.js'
 import { restClient } from '../rest-client.js'
+import type { SharedEvents } from '../shared-events.js'
 import type { KeyPair } from '../../pki/certificates.js'
 import { gitVersion, platformName } from '../../api/version.js'
 import type { HostedApiServer, HostedDeps } from '../hosted.js'
@@ -31,13 +32,20 @@ export interface KubeconfigClientOptions {
   readonly context?: string
   /** A file of this machine where newer certificates of the same user are put; it need not be there. */
   readonly renewedPair?: string
+  /** The maximum number of requests in flight. Watches do not count. */
+  readonly inFlightMax?: number
+  /** Parses watch events together with other clients. Only for a client whose watches feed informers that ignore managedFields. */
+  readonly sharedEvents?: SharedEvents | undefined
   /** Counts the requests (serving/metrics.ts). */
   observe?(transport: Transport, host: string): Transport
 }
 
 /** Throws QuorateError when the file cannot be used. Connects when it is first asked for something. */
 export function connectKubeconfig(file: string, deps: HostedDeps, options: KubeconfigClientOptions): Client {
-  return restClient(kubeconfigTransport(file, deps, options), { userAgent: userAgentOf(options.userAgent) })
+  return restClient(kubeconfigTransport(file, deps, options), {
+    userAgent: userAgentOf(options.userAgent),
+    sharedEvents: options.sharedEvents,
+  })
 }
 
 /** The wire below `connectKubeconfig`. */
@@ -52,7 +60,10 @@ export function connectAccess(access: ClusterAccess, deps: HostedDeps, options: 
 
 function patientAccess(found: ClusterAccess, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'>): Transport {
   const access = options.server ? { ...found, server: options.server } : found
-  const transport = patientTransport(accessTransport(access, deps, options.renewedPair), { clock: deps.clock })
+  const transport = patientTransport(accessTransport(access, deps, options.renewedPair), {
+    clock: deps.clock,
+    inFlightMax: options.inFlightMax,
+  })
   return options.observe?.(transport, new URL(access.server).host) ?? transport
 }
 

@@ -116,7 +116,7 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
   const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])
   const options = controllerOptions(flags, deps)
   const kubeconfig = flags.string('kubeconfig')
-  const client = connectKubeconfig(kubeconfig, deps, { userAgent: name, observe })
+  const client = connectKubeconfig(kubeconfig, deps, { userAgent: name, observe, sharedEvents: deps.sharedEvents })
   const accounts = flags.bool('use-service-account-credentials') ? accountClients(kubeconfig, client, deps) : undefined
   const electing = flags.bool('leader-elect')
   // Its own, so that a renewal never waits behind the controllers' requests.

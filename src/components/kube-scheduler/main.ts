@@ -80,7 +80,11 @@ async function startScheduler(flags: Flags, deps: HostedDeps, fail: (error: Erro
   const metrics = componentMetrics()
   featuresOf(flags, { component: name, logger }).measure(metrics)
   const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])
-  const client = connectKubeconfig(kubeconfig, deps, { userAgent: name, observe: requestMetrics(metrics, clock) })
+  const client = connectKubeconfig(kubeconfig, deps, {
+    userAgent: name,
+    observe: requestMetrics(metrics, clock),
+    sharedEvents: deps.sharedEvents,
+  })
   const ending = new AbortController()
   // Upstream's events come from the scheduler by its name in pods, not from the program.
   const component = config.profiles[0]?.schedulerName ?? defaultSchedulerName

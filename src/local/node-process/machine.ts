@@ -5,6 +5,7 @@
 import type { ComponentDeps, RunningComponent } from '../../base/component.js'
 import { QuorateError } from '../../base/errors.js'
 import type { HostedDeps } from '../../client/hosted.js'
+import { SharedEvents } from '../../client/shared-events.js'
 import { running } from '../../node/components/component.js'
 import { type KubeletComponent, startKubeletComponent } from '../../components/kubelet/main.js'
 import { type ControlRequest, serveControl } from './control.js'
@@ -39,6 +40,7 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
     ...nodeNetwork(config.simulatedNetworks, config.tunnel),
     hostedApiServers: byAddress(),
     hostedHealth: byAddress(),
+    sharedEvents: new SharedEvents(),
   }
   return running(async (fail) => {
     const kubelet = startKubeletComponent(config.kubeletFlags, hosted)
