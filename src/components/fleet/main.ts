@@ -3,7 +3,7 @@ import { watchFile, unwatchFile } from 'node:fs'
 import { messageOf } from '../../base/errors.js'
 import { untilAborted } from '../../base/until-aborted.js'
 import type { Client } from '../../client/client.js'
-import { type Fleet, startFleet } from '../../kubelet/fleet/fleet.js'
+import { type Fleet, leaseWritesMax, startFleet } from '../../kubelet/fleet/fleet.js'
 import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
 import { type FlagDefinition, FlagError, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import { gitVersion, packageVersion, platformName } from '../../api/version.js'
@@ -82,11 +82,13 @@ async function start(
 ): Promise<{ stop(how?: { crash?: boolean }): Promise<void> }> {
   const { clock, random, logger, resolvePath } = deps
   const client = connectKubeconfig(flags.string('kubeconfig'), deps, { userAgent: 'fleet' })
+  const leaseClient = connectKubeconfig(flags.string('kubeconfig'), deps, { userAgent: 'fleet', inFlightMax: leaseWritesMax })
   const file = flags.string('config') && resolvePath(flags.string('config'))
   const nodes = [...given, ...(file ? readNodes(file, deps) : [])]
   const port = flags.int('port')
   const running = startFleet({
     client,
+    leaseClient,
     clock,
     random,
     logger,
@@ -103,7 +105,7 @@ async function start(
     if (file) unwatchFile(file)
     await serving?.close(how)
     await running.stop()
-    await client.close()
+    await Promise.all([client.close(), leaseClient.close()])
   }
   try {
     await untilAborted(running.ready, stopping)

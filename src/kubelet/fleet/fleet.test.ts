@@ -331,3 +331,51 @@ test('one that is stopped while its nodes wait for a pod network leaves no timer
   await waiting.stop()
   expect(clock.nextDue()).toBeUndefined()
 })
+
+const manyNodes = Array.from({ length: 100 }, (_, index): FleetNode => ({ name: `worker-${index}` }))
+
+test('Leases are renewed concurrently and in batches while the client of the pods is stuck', async () => {
+  const clock = new VirtualClock()
+  api = await testApiServer(clock)
+  let release: () => void = () => undefined
+  const released = new Promise<void>((resolve) => {
+    release = resolve
+  })
+  let isStuck = false
+  const client = restClient({
+    ...api.transport,
+    request: (request) => (isStuck ? released.then(() => api.transport.request(request)) : api.transport.request(request)),
+  })
+  const sentAtMs: number[] = []
+  // No renewal is answered either, as if the API server were very slow.
+  const leaseClient = restClient({
+    ...api.transport,
+    request: (request) => {
+      sentAtMs.push(clock.now())
+      return released.then(() => api.transport.request(request))
+    },
+  })
+  const identity = { kubeletVersion: 'v1.36.0+quorate.test', architecture: 'amd64' }
+  const deps = { clock, random: seededRandom(2), logger: silentLogger }
+  fleet = startFleet({ ...deps, client, leaseClient, identity, version: '0.0.0', nodes: manyNodes })
+  await fleet.ready
+  isStuck = true
+  await clock.advance(10_000)
+  release()
+  expect(sentAtMs).toHaveLength(manyNodes.length)
+  expect(new Set(sentAtMs).size).toBeLessThanOrEqual(41)
+})
+
+test('a change to a fake Node during its first status write does not cause a second write', async () => {
+  const { clock, client } = await start([])
+  const nodes = client.resource<Node>(resources.nodes)
+  const node: Node = { metadata: { name: 'fake', annotations: { 'kwok.x-k8s.io/node': 'fake' } } }
+  const count = transport.intercept
+  transport.intercept = (request) => {
+    if (request.path.startsWith('/api/v1/nodes/fake/status') && writes.length === 0) fleet.keeper.observed(node)
+    return count(request)
+  }
+  await nodes.create(node)
+  await turns(clock)
+  expect(writes.filter((write) => write.endsWith('/status'))).toEqual(['PATCH /api/v1/nodes/fake/status'])
+})

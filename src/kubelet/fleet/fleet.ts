@@ -21,6 +21,8 @@ import { describeFake, describeNode, type FleetIdentity, type FleetNode } from '
  */
 export interface FleetOptions extends ComponentDeps {
   readonly client: Client
+  /** Renews the Leases, so that they do not wait behind the pod writes of `client`. Defaults to `client`. */
+  readonly leaseClient?: Client
   readonly identity: Omit<FleetIdentity, 'runtimeVersion'>
   readonly version: string
   readonly nodes: readonly FleetNode[]
@@ -46,7 +48,8 @@ export interface Fleet {
 }
 
 const podWritesMax = 64
-const leaseWritesMax = 16
+/** 5,000 nodes need 100 renewals a second to stay within the grace period. This many in flight achieve that at a latency of two seconds. */
+export const leaseWritesMax = 200
 /** Three events tell of each start; when pods start by the thousand they would be most of what is written. */
 const eventAllowance = { perSecond: 10, burst: 200 }
 
@@ -103,6 +106,7 @@ class RunningFleet implements Fleet {
       recorder,
       writes: this.#writes,
       leaseWrites: this.#leaseWrites,
+      leaseClient: options.leaseClient,
       onRegistered: () => this.#registering(),
     })
     this.#nodes = informers.informer<Node>(resources.nodes)
@@ -128,7 +132,8 @@ class RunningFleet implements Fleet {
     this.setNodes(this.#options.nodes)
     await new Promise<void>((resolve) => {
       this.#registering = () => {
-        if ([...this.keeper.records()].every((record) => !record.registers || record.registered)) resolve()
+        for (const record of this.keeper.records()) if (record.registers && !record.registered) return
+        resolve()
       }
       this.#registering()
     })

@@ -27,6 +27,8 @@ export interface NodeKeeperOptions {
   readonly writes: WriteQueue
   /** Heartbeats have their own, so that a storm of pods does not hold them up. */
   readonly leaseWrites: WriteQueue
+  /** The client for heartbeats. Defaults to `client`. */
+  readonly leaseClient?: Client | undefined
   readonly onRegistered?: (record: NodeRecord) => void
   /** Told of nodes that come up, where there are few of them. */
   readonly recorder?: EventRecorder
@@ -35,6 +37,8 @@ export interface NodeKeeperOptions {
 /** nodeStatusReportFrequency. */
 const reportMs = 300_000
 const fewNodes = 10
+/** Many nodes renew their Leases in batches at this interval. A batch shares its system calls, its wake-ups and its sync of the store. */
+const renewBatchMs = 250
 const healthyReasons = ['NodeHasSufficientMemory', 'NodeHasNoDiskPressure', 'NodeHasSufficientPID', 'NodeReady']
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
@@ -42,12 +46,14 @@ const decoder = new TextDecoder()
 export class NodeKeeper {
   readonly #options: NodeKeeperOptions
   readonly #nodes: ResourceClient<Node>
+  readonly #leaseClient: Client
   readonly #records = new Map<string, NodeRecord>()
   readonly #agenda: Agenda<NodeRecord>
 
   constructor(options: NodeKeeperOptions) {
     this.#options = options
     this.#nodes = options.client.resource<Node>(resources.nodes)
+    this.#leaseClient = options.leaseClient ?? options.client
     this.#agenda = new Agenda(options.clock, (record) => this.#due(record))
   }
 
@@ -94,9 +100,9 @@ export class NodeKeeper {
     if (first) {
       record.nextStatusMs = this.#needsStatus(record, node) ? nowMs : nowMs + reportMs * (0.5 + random.next() / 2)
       // The status has just been a heartbeat: leases of many nodes that begin together can be spread over a whole period.
-      record.nextRenewMs = nowMs + renewMs * random.next() * (this.#records.size > fewNodes ? 1 : 0)
+      record.nextRenewMs = this.#batched(nowMs + renewMs * random.next() * (this.#records.size > fewNodes ? 1 : 0))
       this.#tellReboot(record, node)
-    } else if (!saysWhatIs(node, record.description)) record.nextStatusMs = Math.min(record.nextStatusMs, nowMs)
+    } else if (!saysWhatIs(node, record.description)) this.#queueStatus(record)
     this.#plan(record)
   }
 
@@ -136,14 +142,34 @@ export class NodeKeeper {
     const nowMs = this.#options.clock.now()
     if (record.nextStatusMs <= nowMs) {
       record.nextStatusMs = nowMs + reportMs
-      this.#options.writes.put(`node/${record.name}`, () => this.#writeStatus(record))
+      record.isReportDue = true
+      this.#queueStatus(record)
     }
     if (record.nextRenewMs <= nowMs) {
       // From the time it was due, so that the spread stays; a process that was held up does not make up for it.
-      record.nextRenewMs = Math.max(record.nextRenewMs + renewMs, nowMs + renewMs / 2)
+      record.nextRenewMs = this.#batched(Math.max(record.nextRenewMs + renewMs, nowMs + renewMs / 2))
       this.#options.leaseWrites.put(record.name, () => this.#renew(record))
     }
     this.#plan(record)
+  }
+
+  #batched(atMs: number): number {
+    return this.#records.size > fewNodes ? atMs - (atMs % renewBatchMs) : atMs
+  }
+
+  #queueStatus(record: NodeRecord): void {
+    this.#options.writes.put(`node/${record.name}`, async () => {
+      const { node, description, isReportDue } = record
+      // A write that was in flight when this one was queued may have corrected the status already.
+      if (!isReportDue && node && saysWhatIs(node, description)) return
+      record.isReportDue = false
+      try {
+        await this.#writeStatus(record)
+      } catch (error) {
+        record.isReportDue = true
+        throw error
+      }
+    })
   }
 
   async #register(record: NodeRecord): Promise<void> {
@@ -213,8 +239,8 @@ export class NodeKeeper {
     const { node, name } = record
     if (!node) return
     if (record.leaseVersion === undefined) return this.#takeLease(record, node)
-    const { client, clock } = this.#options
-    const response = await client.raw({
+    const { clock } = this.#options
+    const response = await this.#leaseClient.raw({
       method: 'PUT',
       path: `${leasePath}/${name}`,
       headers: { accept: 'application/json', 'content-type': 'application/json' },
@@ -231,7 +257,7 @@ export class NodeKeeper {
 
   /** Finds out which version the lease has, or makes it. */
   async #takeLease(record: NodeRecord, node: Node): Promise<void> {
-    const leases = this.#options.client.resource<Lease>(resources.leases)
+    const leases = this.#leaseClient.resource<Lease>(resources.leases)
     const lease = newLease(node, this.#options.clock.now())
     try {
       record.leaseVersion = (await leases.create(lease)).metadata.resourceVersion

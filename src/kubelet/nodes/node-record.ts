@@ -19,6 +19,8 @@ export class NodeRecord implements PodHost {
   leaseVersion: string | undefined
   nextRenewMs = 0
   nextStatusMs = 0
+  /** True while a status report is owed even if the Node already shows the right status. */
+  isReportDue = false
   /** Until when its pods wait for a podCIDR. */
   readonly networkDueMs: number
   readonly #now: () => number
