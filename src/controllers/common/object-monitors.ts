@@ -13,6 +13,7 @@ const keptWhole: ReadonlySet<string> = new Set(
   [
     resources.pods,
     resources.nodes,
+    resources.leases,
     resources.namespaces,
     resources.services,
     resources.serviceAccounts,

@@ -35,9 +35,9 @@ export function readySinceMs(pod: Pod): number | undefined {
 
 /** Ready for at least `minReadySeconds`. */
 export function isPodAvailable(pod: Pod, minReadySeconds: number, nowMs: number): boolean {
+  if (minReadySeconds === 0) return isPodReady(pod)
   const since = readySinceMs(pod)
-  if (since === undefined) return false
-  return minReadySeconds === 0 || since + minReadySeconds * 1000 <= nowMs
+  return since !== undefined && since + minReadySeconds * 1000 <= nowMs
 }
 
 /** How long until a Ready pod becomes available; undefined when it is not Ready or already available. */

@@ -29,7 +29,7 @@ const burstReplicas = 500
 /** From how many pods on changes of pods are gathered, and for how long: 100 ms for 5,000. */
 const bigSetReplicas = 250
 const updateWaitMsPerReplica = 0.02
-const updateWaitMsMax = 500
+const updateWaitMsMax = 2_000
 
 /** The spellings in which the two kinds differ. */
 interface Flavour {
@@ -81,9 +81,12 @@ export function replicaController(flavour: Flavour): Controller {
     if (controller) {
       if (controller.kind !== flavour.kind.kind) return []
       const key = `${namespace}/${controller.name}`
+      const wasSettled = expectations?.satisfied(key)
       if (change === 'add') expectations?.created(key)
       if (change === 'delete' || pod.metadata.deletionTimestamp) expectations?.deleted(key, name)
-      const waitMs = change === 'update' ? updateWaitMs(view.lister<Owner>(flavour.resource).get(key)) : 0
+      // The next burst can start as soon as the cache shows the last one. Earlier in a burst, a reconcile could only report the status.
+      const isUrgent = expectations?.satisfied(key) && (change !== 'update' || !wasSettled)
+      const waitMs = isUrgent ? 0 : updateWaitMs(view.lister<Owner>(flavour.resource).get(key))
       if (waitMs === 0) return [key]
       view.enqueue(key, waitMs)
       return []

@@ -75,7 +75,8 @@ function countDomains({ slots, into, topology, constraint, bySlot, lacks, snapsh
       size++
     }
   }
-  for (const slot of snapshot.nodes.order) {
+  // Without a domain there is nothing to count, which spares a cluster without zones a pass over all nodes for each pod.
+  for (const slot of size > 0 ? snapshot.nodes.order : []) {
     const domain = topology.domains[slot] as number
     if (domain < 0 || counts[domain] === -1 || slot >= bySlot.length || lacks(slot) || !inclusion.includes(constraint, slot)) continue
     counts[domain] = (counts[domain] as number) + (bySlot[slot] as number)
