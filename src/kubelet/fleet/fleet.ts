@@ -48,7 +48,7 @@ export interface Fleet {
 }
 
 const podWritesMax = 64
-/** 5,000 nodes need 100 renewals a second to stay within the grace period. This many in flight achieve that at a latency of two seconds. */
+/** The Leases of 5,000 nodes expire below 125 renewals a second. This many in flight keep that rate up to a latency of 1.6 seconds. */
 export const leaseWritesMax = 200
 /** Three events tell of each start; when pods start by the thousand they would be most of what is written. */
 const eventAllowance = { perSecond: 10, burst: 200 }

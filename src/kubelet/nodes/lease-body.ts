@@ -8,7 +8,14 @@ import { nodeLeaseNamespace } from '../../api/well-known.js'
 export const leaseSeconds = 40
 /** A quarter of the lease's duration, as upstream's kubelet has it. */
 export const renewMs = 10_000
+/** Beyond this rate, heartbeats would be most of the work of a cluster on one machine. */
+const renewalsPerSecondMax = 250
 export const leasePath = `/apis/coordination.k8s.io/v1/namespaces/${nodeLeaseNamespace}/leases`
+
+/** Returns how often each of `nodes` nodes in one process renews its Lease: between `renewMs` and half of the Lease's duration. */
+export function renewPeriodMs(nodes: number): number {
+  return Math.min(2 * renewMs, Math.max(renewMs, (nodes * 1_000) / renewalsPerSecondMax))
+}
 
 /** Owned by its Node, so that it goes with it. */
 export function newLease(node: Node, nowMs: number): Lease {

@@ -11,7 +11,7 @@ import { resources } from '../../client/resources.js'
 import { parseResponse } from '../../client/rest-client.js'
 import { Agenda } from '../agenda.js'
 import type { WriteQueue } from '../write-queue.js'
-import { leasePath, newLease, renewBody, renewMs, versionIn } from './lease-body.js'
+import { leasePath, newLease, renewBody, renewMs, renewPeriodMs, versionIn } from './lease-body.js'
 import { annotationsOf, saysWhatIs, newNode, nodeStatusPatch, standardLabels, statusOfNode } from './node-object.js'
 import type { NodeRecord } from './node-record.js'
 
@@ -147,10 +147,16 @@ export class NodeKeeper {
     }
     if (record.nextRenewMs <= nowMs) {
       // From the time it was due, so that the spread stays; a process that was held up does not make up for it.
-      record.nextRenewMs = this.#batched(Math.max(record.nextRenewMs + renewMs, nowMs + renewMs / 2))
+      record.nextRenewMs = this.#batched(Math.max(record.nextRenewMs + this.#gapMs(record), nowMs + renewMs / 2))
       this.#options.leaseWrites.put(record.name, () => this.#renew(record))
     }
     this.#plan(record)
+  }
+
+  /** The first renewals are spread over `renewMs`. Half of the nodes then shorten one gap, which spreads them over a longer period too. */
+  #gapMs({ leaseVersion }: NodeRecord): number {
+    const periodMs = renewPeriodMs(this.#records.size)
+    return periodMs > renewMs && leaseVersion === undefined && this.#options.random.next() < 0.5 ? periodMs / 2 : periodMs
   }
 
   #batched(atMs: number): number {
