@@ -45,6 +45,13 @@ describe('replicaset-controller', () => {
     await running.settled()
   }
 
+  it('starts the next burst of a large set without waiting for the clock', async () => {
+    await create({ replicas: 510 })
+    expect((await get()).status?.replicas).toBe(510)
+    await scale(260)
+    expect((await get()).status).toMatchObject({ replicas: 260, terminatingReplicas: 250 })
+  })
+
   it('makes the pods it is asked for, owned by it, and counts them', async () => {
     await create()
     const all = await pods()
