@@ -454,19 +454,21 @@ export class ObjectStore {
       const last = strategy.gracePeriod ? object : old
       if (dryRun) return { object: last, gone: true }
       // Whoever watches sees that it ends before it is gone, as of those that take their time.
-      const marked = strategy.gracePeriod && !sameJson(object, old)
-      const mark = marked ? await commit(request, { key, expect, value: encodeForStore(object) }, progress) : undefined
+      const value = strategy.gracePeriod && !sameJson(object, old) ? encodeForStore(object) : undefined
+      const mark = value && (await commit(request, { key, expect, value }, progress))
       if (mark?.ok === false) return 'overtaken'
-      if (mark) progress.marked = withDeletionRevision(object, mark.revision)
+      if (mark)
+        progress.marked = written(request, { object: withDeletionRevision(object, mark.revision), old, value }, mark.revision).object
       const result = await commit(request, { key, expect: mark?.revision ?? expect }, progress)
       if (!result.ok) return 'overtaken'
       await strategy.afterDelete?.(object, this.#context(request)).catch(failCleanup)
       return { object: withDeletionRevision(last, result.revision), gone: true }
     }
     if (dryRun || sameJson(object, old)) return { object, gone: false }
-    const result = await commit(request, { key, expect, value: encodeForStore(object) }, progress)
+    const value = encodeForStore(object)
+    const result = await commit(request, { key, expect, value }, progress)
     if (!result.ok) return 'overtaken'
-    return { object: written(request, { object }, result.revision).object, gone: false }
+    return { object: written(request, { object, old, value }, result.revision).object, gone: false }
   }
 
   #context({ user, dryRun, subresource, warnings }: WriteRequest): StrategyContext {
