@@ -52,6 +52,16 @@ describe('replicaset-controller', () => {
     expect((await get()).status).toMatchObject({ replicas: 260, terminatingReplicas: 250 })
   })
 
+  it('gathers changes to the status of a large set before it reconciles again', async () => {
+    await create({ replicas: 250 })
+    await sets().patch('default', 'web', { type: 'merge', body: { status: { replicas: 251 } } }, { subresource: 'status' })
+    await running.settled()
+    expect((await get()).status?.replicas).toBe(251)
+    await clock.advance(100)
+    await running.settled()
+    expect((await get()).status?.replicas).toBe(250)
+  })
+
   it('makes the pods it is asked for, owned by it, and counts them', async () => {
     await create()
     const all = await pods()

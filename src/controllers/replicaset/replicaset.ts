@@ -100,7 +100,7 @@ export function replicaController(flavour: Flavour): Controller {
     name: flavour.name,
     eventSource: flavour.eventSource,
     watches: [
-      { resource: flavour.resource, toKeys: (object) => [keyOf(object)] },
+      { resource: flavour.resource, toKeys: (object, view, change) => keysOfOwner(object as Owner, view, change) },
       { resource: resources.pods, toKeys: (object, view, change) => keysOfPod(object as Pod, view, change) },
     ],
     start(view) {
@@ -133,6 +133,15 @@ export function replicaController(flavour: Flavour): Controller {
 function updateWaitMs(owner: Owner | undefined): number {
   const replicas = owner?.spec?.replicas ?? 1
   return replicas < bigSetReplicas ? 0 : Math.min(updateWaitMsMax, replicas * updateWaitMsPerReplica)
+}
+
+/** A big set's own status write would otherwise start the next reconcile at once, for as long as its pods keep changing. */
+function keysOfOwner(owner: Owner, view: View, change: 'add' | 'update' | 'delete'): readonly string[] {
+  const isObserved = change === 'update' && owner.status?.observedGeneration === owner.metadata.generation
+  const waitMs = isObserved ? updateWaitMs(owner) : 0
+  if (waitMs === 0) return [keyOf(owner)]
+  view.enqueue(keyOf(owner), waitMs)
+  return []
 }
 
 function assertStarted(expectations: Expectations | undefined): asserts expectations {
