@@ -20,7 +20,7 @@ export type {
 export type { HorizontalPodAutoscaler as HorizontalPodAutoscalerV1, Scale } from '../api/types/autoscaling-v1.js'
 export type { HorizontalPodAutoscaler } from '../api/types/autoscaling-v2.js'
 export type { CronJob, Job } from '../api/types/batch-v1.js'
-export type { CertificateSigningRequest } from '../api/types/certificates-v1.js'
+export type { CertificateSigningRequest, ClusterTrustBundle, PodCertificateRequest } from '../api/types/certificates-v1.js'
 export type { Lease } from '../api/types/coordination-v1.js'
 export type {
   Binding,
@@ -49,7 +49,7 @@ export type { IPAddress, Ingress, IngressClass, NetworkPolicy, ServiceCIDR } fro
 export type { RuntimeClass } from '../api/types/node-v1.js'
 export type { Eviction, PodDisruptionBudget } from '../api/types/policy-v1.js'
 export type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '../api/types/rbac-v1.js'
-export type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice } from '../api/types/resource-v1.js'
+export type { DeviceClass, DeviceTaintRule, ResourceClaim, ResourceClaimTemplate, ResourceSlice } from '../api/types/resource-v1.js'
 export type { PriorityClass } from '../api/types/scheduling-v1.js'
 export type {
   CSIDriver,
@@ -59,3 +59,4 @@ export type {
   VolumeAttachment,
   VolumeAttributesClass,
 } from '../api/types/storage-v1.js'
+export type { StorageVersionMigration } from '../api/types/storagemigration-v1.js'
