@@ -10,7 +10,11 @@ import { pulledImages, type TestImage } from './images.js'
 import { registryOf } from './registry.js'
 
 const registry = '10.89.0.1:5000'
-const containerdConfig = '[plugins."io.containerd.grpc.v1.cri".registry]\n  config_path = "/etc/containerd/certs.d"\n'
+// One test listens on port 443 without root. containerd 2 allows that by default, and containerd 1 needs this setting.
+const containerdConfig = `enable_unprivileged_ports = true
+[plugins."io.containerd.grpc.v1.cri".registry]
+  config_path = "/etc/containerd/certs.d"
+`
 
 export interface ConformanceCluster {
   readonly kubeconfig: string

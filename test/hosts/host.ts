@@ -220,10 +220,11 @@ disabled_plugins = ["io.containerd.snapshotter.v1.btrfs", "io.containerd.snapsho
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "${pauseName}"
   restrict_oom_score_adj = ${capable === 0n}
+${more}
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "${cniDir}"
     conf_dir = "/etc/cni/net.d"
-${more}`
+`
 }
 
 function bridgeConfig(block: string): string {
