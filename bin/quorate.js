@@ -5,7 +5,7 @@ import { accessSync, constants, readFileSync, renameSync, writeFileSync } from '
 import { createRequire, isBuiltin } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { cachedDataVersionTag, setFlagsFromString } from 'node:v8'
+import { cachedDataVersionTag, getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 import vm from 'node:vm'
 
 const dist = join(dirname(fileURLToPath(import.meta.url)), '..', 'dist')
@@ -16,7 +16,13 @@ const longRunMs = 10_000
 const shortRunMs = 1_000
 const growth = '--heap-growing-percent='
 /** A kubelet runs on every machine, and beside it what the machine is for: it takes its garbage out early. */
-const ownGrowth = process.argv[2] === 'kubelet' ? `${growth}20` : (process.execArgv.find((flag) => flag.startsWith(growth)) ?? `${growth}0`)
+let ownGrowth = process.argv[2] === 'kubelet' ? `${growth}20` : (process.execArgv.find((flag) => flag.startsWith(growth)) ?? `${growth}0`)
+const largeHeapBytes = 64 * 2 ** 20
+const youngGrowth = '--semi-space-growth-factor='
+const usualYoungGrowth = `${youngGrowth}2`
+/** The processes that hold a local cluster's objects start with a young generation that has room to grow. */
+const hasElasticHeap = process.execArgv.some((flag) => flag.startsWith('--min-semi-space-size='))
+let ownYoungGrowth = hasElasticHeap ? `${youngGrowth}1` : usualYoungGrowth
 
 const inlining = '--max-inlined-bytecode-size-cumulative='
 const usualInlining = `${inlining}920`
@@ -28,6 +34,20 @@ const ownInlining = `${inlining}200`
 
 // Kept out of the module's own variables, so that the megabytes of text are not held for the life of the process.
 load()
+if (hasElasticHeap) setInterval(fitCollectorToHeap, 5_000).unref()
+
+/**
+ * Frequent collections keep a small cluster small, but take almost a third of the time of a large one. Once the old generation is large,
+ * V8 may therefore enlarge the young generation, and waits longer between full collections.
+ */
+function fitCollectorToHeap() {
+  const oldBytes = getHeapSpaceStatistics().find((space) => space.space_name === 'old_space')?.space_used_size ?? 0
+  if (oldBytes < largeHeapBytes || ownYoungGrowth === usualYoungGrowth) return
+  ownYoungGrowth = usualYoungGrowth
+  ownGrowth = `${growth}70`
+  setFlagsFromString(ownYoungGrowth)
+  setFlagsFromString(ownGrowth)
+}
 
 function load() {
   const source = bundle()
@@ -79,11 +99,14 @@ function withUsualFlags(act) {
   // This one has been obeyed when the process began.
   setFlagsFromString('--max-semi-space-size=0')
   setFlagsFromString(`${growth}0`)
+  setFlagsFromString('--min-semi-space-size=0')
+  setFlagsFromString(usualYoungGrowth)
   setFlagsFromString(usualInlining)
   try {
     return act()
   } finally {
     setFlagsFromString(ownGrowth)
+    setFlagsFromString(ownYoungGrowth)
     setFlagsFromString(ownInlining)
   }
 }

@@ -54,6 +54,9 @@ export function processSpec(context: LocalContext, cluster: LocalCluster, name: 
   return member ? etcdMemberSpec(context, cluster, member) : machineSpec(context, cluster, name)
 }
 
+/** These flags start like those of small-heap.json. bin/quorate.js lets the young generation grow when the cluster is large. */
+const elasticHeap = ['--min-semi-space-size=4', '--max-semi-space-size=32', '--heap-growing-percent=30']
+
 /**
  * `flags` of small-heap.json are for Node's own memory: garbage is taken before it doubles what is resident. Half a dozen processes
  * share one machine, and each would grow as if it had it to itself; measured, a third of the memory goes and no speed.
@@ -110,7 +113,7 @@ function balancerSpec(context: LocalContext, { state, paths }: LocalCluster): Pr
 
 function fleetSpec(context: LocalContext, { state, paths }: LocalCluster): ProcessSpec {
   const files = fleetFiles(paths)
-  return nodeCommand(context, fleetProcess, smallHeap, [
+  return nodeCommand(context, fleetProcess, elasticHeap, [
     'fleet',
     `--kubeconfig=${files.kubeconfig}`,
     `--config=${files.nodes}`,
@@ -129,7 +132,7 @@ function simulationFlags({ settings }: ClusterState): string[] {
 }
 
 function machineSpec(context: LocalContext, { paths }: LocalCluster, name: string): ProcessSpec {
-  return nodeCommand(context, name, smallHeap, ['machine', '--config', machineConfigFile(paths.node(name))])
+  return nodeCommand(context, name, elasticHeap, ['machine', '--config', machineConfigFile(paths.node(name))])
 }
 
 function realNodeSpec(context: LocalContext, { paths }: LocalCluster, { name }: RealNode): ProcessSpec {
