@@ -1,6 +1,7 @@
 /** Everything that is not a resource: discovery, version, health, metrics, OpenID documents. */
 import { apiGroup, apiGroupList, apiResourceList, apiVersions } from '../api/discovery/discovery.js'
 import { StatusError, unknownPath, wrongMethod } from '../api/status.js'
+import { kubernetesMinor } from '../api/version.js'
 import type { Metrics } from '../base/metrics.js'
 import { AggregatedDiscovery } from './aggregated-discovery.js'
 import { withDeclaredGroups, withDeclaredVersions } from './aggregation/documents.js'
@@ -118,11 +119,11 @@ export class NonResources {
     const { gitVersion, platform, buildDate } = this.#deps
     return {
       major: '1',
-      minor: '36',
+      minor: String(kubernetesMinor),
       emulationMajor: '1',
-      emulationMinor: '36',
+      emulationMinor: String(kubernetesMinor),
       minCompatibilityMajor: '1',
-      minCompatibilityMinor: '35',
+      minCompatibilityMinor: String(kubernetesMinor - 1),
       gitVersion,
       gitCommit: '',
       gitTreeState: 'clean',

@@ -108,6 +108,22 @@ describe('quorate kube-apiserver', () => {
     await server.stop()
     await expect(start('--version=v1.35.0')).rejects.toThrow(/must match major\/minor\/patch/)
   })
+  it('reports the same release in every field of /version', async () => {
+    const { server, port } = await start()
+    const answer = await hosted.get(`127.0.0.1:${port}`)?.transport()?.request({ method: 'GET', path: '/version', headers: {} })
+    const info = JSON.parse(new TextDecoder().decode(answer?.body))
+    await server.stop()
+    const [, major, minor] = /^v(\d+)\.(\d+)\./.exec(kubernetesVersion) ?? []
+    expect(info).toMatchObject({
+      gitVersion: expect.stringContaining(kubernetesVersion),
+      major,
+      minor,
+      emulationMajor: major,
+      emulationMinor: minor,
+      minCompatibilityMajor: major,
+      minCompatibilityMinor: String(Number(minor) - 1),
+    })
+  })
   it('starts three times at once on an empty store', async () => {
     const started = await Promise.all([start(), start(), start()])
     await Promise.all(started.map(({ server }) => server.stop()))
