@@ -1,6 +1,6 @@
 /** What `quorate etcd` says and does, on real members: one of them, and then two, are lost. */
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -67,6 +67,13 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     expect(() => readSnapshot(file)).toThrow(/does not match its checksum/)
     writeFileSync(file, 'something else')
     expect(() => readSnapshot(file)).toThrow(/is not a valid etcd database/)
+  })
+
+  it('keeps one whole snapshot when several saves to one path overlap', async () => {
+    const file = join(dir, 'shared.db')
+    const saves = await Promise.all([1, 2, 3].map(() => saveSnapshot(file, options)))
+    expect(saves.map(({ revision }) => revision)).toContain(readSnapshot(file).revision)
+    expect(readdirSync(dir).filter((name) => name.startsWith('shared.db'))).toEqual(['shared.db'])
   })
 
   it('gives space back, the leader last', async () => {

@@ -1,7 +1,10 @@
 /** What an administrator does to an etcd cluster: snapshots, defragmentation, another leader, members that come and go. */
+import { randomBytes } from 'node:crypto'
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { silentLogger } from '../../base/logger.js'
+import { syncDirectory } from '../../base/node/files.js'
 import { type MemberAlarm, memberFault } from '../../storage/etcd/member-client.js'
 import { type EtcdMember, type EtcdMembers, etcdMembers } from '../../storage/etcd/members.js'
 import { readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
@@ -25,7 +28,8 @@ export async function saveSnapshot(path: string, options: SurveyOptions): Promis
     .filter(({ raftIndex }) => raftIndex !== undefined)
     .toSorted((a, b) => Number(b.healthy) - Number(a.healthy) || (a.lag ?? 0) - (b.lag ?? 0) || order[a.role] - order[b.role])[0]
   if (!best) throw new QuorateError('EtcdUnreachable', 'no etcd member is reachable')
-  const beside = `${path}.part`
+  // Saves to one path can overlap, also from several hosts, so each writes its own file. The last to finish wins.
+  const beside = `${path}.${randomBytes(4).toString('hex')}.part`
   const client = memberClient(best.endpoints[0] ?? '', options)
   try {
     const file = openFile(beside)
@@ -37,6 +41,7 @@ export async function saveSnapshot(path: string, options: SurveyOptions): Promis
     }
     const info = readSnapshot(beside)
     renameSync(beside, path)
+    syncDirectory(dirname(path))
     return { ...info, member: best.name, hasQuorum: state.quorum.margin >= 0 }
   } catch (error) {
     rmSync(beside, { force: true })
@@ -49,7 +54,7 @@ export async function saveSnapshot(path: string, options: SurveyOptions): Promis
 
 function openFile(path: string): number {
   try {
-    return openSync(path, 'w', 0o600)
+    return openSync(path, 'wx', 0o600)
   } catch (error) {
     throw new QuorateError('FileUnwritable', `cannot write ${path}: ${messageOf(error)}`, { cause: error })
   }
