@@ -29,7 +29,7 @@ export type ClusterOf<C extends Clock, S> = Cluster & { readonly clock: C } & ([
 
 /**
  * Starts a cluster in the current process. The promise resolves when the controllers are running and the nodes are registered. It rejects
- * if an option is wrong or a component cannot start.
+ * if an option has a wrong value or a component cannot start. An unknown option causes a process warning.
  */
 export function startCluster<C extends Clock = Clock, S extends boolean | number = false>(
   options?: ClusterOptions & { readonly clock?: C; readonly serve?: S },

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node'
@@ -14,7 +14,7 @@ import {
   VirtualClock,
   withCluster,
 } from './index.js'
-import { configMap, deployment, siteDefinition, testCluster } from './testdata/objects.js'
+import { collectWarnings, configMap, deployment, siteDefinition, testCluster } from './testdata/objects.js'
 
 const site = 'apiVersion: example.test/v1\nkind: Site\nmetadata: {name: blog, namespace: shop}\n'
 
@@ -39,7 +39,7 @@ describe('apply', () => {
       Buffer.from('\ufeff---\r\napiVersion: v1\r\nkind: ConfigMap\r\nmetadata: {name: a}\r\n---\r\n', 'utf16le'),
     )
     writeFileSync(join(directory, 'b.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [configMap('b')] }))
-    writeFileSync(join(directory, 'kustomization.yaml'), 'resources: [a.yaml]')
+    mkdirSync(join(directory, 'directory.yaml'))
     const cluster = await testCluster()
     expect(
       (await cluster.apply(directory, { namespace: 'kube-public' })).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
@@ -107,10 +107,8 @@ describe('waiting', () => {
 })
 
 it.each<[unknown, string]>([
-  [{ node: 2 }, 'there is no option named node. Did you mean nodes?'],
   [{ nodes: -1 }, 'the option nodes must be a whole number'],
   [{ scheduler: 'no' }, 'the option scheduler must be a boolean'],
-  [{ controllers: ['*', '-deployment-controler'] }, 'is not a controller. Did you mean deployment-controller?'],
   [{ controlPlanes: 0 }, 'controlPlanes must be from 1 to 7'],
   [{ timeout: 'soon' }, 'the option timeout must be a number of milliseconds or a duration'],
   [{ nodes: [{ name: 'Bad_Name' }] }, 'nodes[0].name is invalid: "Bad_Name"'],
@@ -118,6 +116,18 @@ it.each<[unknown, string]>([
   [{ nodes: [{ name: 'a', labels: { 'a b': 'c' } }] }, 'node a is invalid'],
 ])('rejects the options %j', async (options, message) => {
   await expect(startCluster(options as ClusterOptions)).rejects.toThrow(message)
+})
+
+it.each<[unknown, string]>([
+  [{ node: 2 }, 'there is no option named node. Did you mean nodes?'],
+  [{ nodes: [{ name: 'a', zone: 'b' }] }, 'there is no option named nodes[0].zone.'],
+  [{ controllers: ['*', '-deployment-controler'] }, 'is not a controller. Did you mean deployment-controller?'],
+])('warns about the options %j, which the first release ignored, and starts', async (options, message) => {
+  const warnings = collectWarnings()
+  const cluster = await testCluster(options as ClusterOptions)
+  expect(warnings).toEqual([expect.stringContaining(message)])
+  await cluster.apply(deployment('web'))
+  await cluster.waitFor('deploy/web', { status: { readyReplicas: 2 } })
 })
 
 it('gives a client the permissions of a ServiceAccount, and serves the logs of a pod', async () => {

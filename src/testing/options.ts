@@ -11,6 +11,7 @@ import { controllerAliases, controllerNames, selectControllers } from '../contro
 import { nearestWord } from '../doctor/typos.js'
 import type { FleetNode } from '../kubelet/fleet/fleet-node.js'
 import { nodeShape } from '../kubelet/fleet/nodes-file.js'
+import { warn } from './warn.js'
 
 /** A Duration is a number of milliseconds, or a string such as `500ms`, `5m` or `1h30m`. */
 export type Duration = number | string
@@ -47,6 +48,8 @@ export interface ClusterOptions {
   readonly timeout?: Duration
 }
 
+type Fields = Readonly<Record<string, Shape>>
+
 const controlPlanesMax = 7
 
 const optionShapes = {
@@ -64,12 +67,22 @@ const optionShapes = {
 } satisfies Record<keyof ClusterOptions, Shape>
 
 /** Throws a TypeError that names the first wrong option. `what` is the function that takes them. */
-export function checkShape(what: string, fields: Readonly<Record<string, Shape>>, options: unknown): void {
+export function checkShape(what: string, fields: Fields, options: unknown): void {
+  const [unknown] = unknownOptions(what, fields, options)
+  if (unknown) throw new TypeError(unknown)
+}
+
+/** Programs for the first release can pass options that it ignored, so the functions of that release only warn about them. */
+function checkShapeLeniently(what: string, fields: Fields, options: unknown): void {
+  for (const unknown of unknownOptions(what, fields, options)) warn(`${unknown} Quorate ignores it.`)
+}
+
+/** Returns a message for each unknown option. Throws a TypeError for an option of the wrong type. */
+function unknownOptions(what: string, fields: Fields, options: unknown): string[] {
   const { faults, unknown } = shaped({ fields }, options)
   const [wrong] = faults
   if (wrong) throw new TypeError(`${what}: ${wrong.path ? `the option ${wrong.path}` : 'the options'} ${wrong.detail}`)
-  const [extra] = unknown
-  if (extra) throw new TypeError(`${what}: there is no option named ${extra.path}.${suggestion(extra.path, Object.keys(fields))}`)
+  return unknown.map(({ path }) => `${what}: there is no option named ${path}.${suggestion(path, Object.keys(fields))}`)
 }
 
 function suggestion(word: string, candidates: readonly string[]): string {
@@ -78,7 +91,7 @@ function suggestion(word: string, candidates: readonly string[]): string {
 }
 
 export function checkOptions(options: ClusterOptions): void {
-  checkShape('startCluster', optionShapes, options)
+  checkShapeLeniently('startCluster', optionShapes, options)
   const { nodes = 1, controlPlanes = 1, seed = 1, serve, clock, logger, controllers = [], timeout = 0 } = options
   const require = (isValid: boolean, option: string, expected: string): void => {
     if (!isValid) throw new TypeError(`startCluster: the option ${option} must be ${expected}`)
@@ -93,14 +106,14 @@ export function checkOptions(options: ClusterOptions): void {
     typeof logger?.child === 'function', 'logger', 'a Logger, with the methods debug, info, warn, error and child')
   millisecondsOf(timeout, 'startCluster: the option timeout')
   if (typeof nodes !== 'number') checkNodes('startCluster', nodes)
-  const [unknown] = selectControllers(controllers).unknown
-  if (unknown === undefined) return
-  const hint = suggestion(unknown.replace(/^-/, ''), [...controllerNames, ...Object.keys(controllerAliases)])
-  throw new TypeError(`startCluster: the option controllers names ${JSON.stringify(unknown)}, which is not a controller.${hint}`)
+  for (const unknown of selectControllers(controllers).unknown) {
+    const hint = suggestion(unknown.replace(/^-/, ''), [...controllerNames, ...Object.keys(controllerAliases)])
+    warn(`startCluster: the option controllers names ${JSON.stringify(unknown)}, which is not a controller.${hint} Quorate ignores it.`)
+  }
 }
 
 export function checkNodes(what: string, nodes: readonly FleetNode[]): void {
-  checkShape(what, { nodes: { list: nodeShape } }, { nodes })
+  checkShapeLeniently(what, { nodes: { list: nodeShape } }, { nodes })
   const names = new Set<string>()
   for (const [at, node] of nodes.entries()) {
     const name = node?.name ?? ''

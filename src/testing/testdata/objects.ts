@@ -1,10 +1,18 @@
-import { onTestFinished } from 'vitest'
+import { onTestFinished, vi } from 'vitest'
 import { type Cluster, type ClusterOptions, startCluster } from '../index.js'
 
 export async function testCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const cluster = await startCluster({ timeout: '15s', ...options })
   onTestFinished(() => cluster.stop())
   return cluster
+}
+
+/** Returns a list that receives the process warnings of the current test. */
+export function collectWarnings(): string[] {
+  const warnings: string[] = []
+  const spy = vi.spyOn(process, 'emitWarning').mockImplementation((warning) => void warnings.push(String(warning)))
+  onTestFinished(() => spy.mockRestore())
+  return warnings
 }
 
 export const configMap = (name: string, value = 'value') => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { key: value } })
