@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ResourceInfo } from '../../api/kinds.js'
 import type { UnknownObject } from '../../api/object.js'
-import { hasReason, StatusError } from '../../api/status.js'
+import { hasReason } from '../../api/status.js'
 import { testHelperUser } from '../../apiserver/control-plane-users.js'
 import { messageOf } from '../../base/errors.js'
 import { nextTurn } from '../../base/next-turn.js'
@@ -11,6 +11,7 @@ import type { Client, ResourceClient } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { masterUser } from '../runtime/control-plane.js'
 import type { Runtime } from '../runtime/runtime.js'
+import { applyObject } from './apply-object.js'
 import { differenceOf, shown } from './difference.js'
 import { type Manifests, readManifests } from './manifests.js'
 import { type ObjectRef, referenceOf, resourceOf } from './reference.js'
@@ -113,7 +114,7 @@ export class Helpers {
   #locate({ ref, namespace }: Target): { objects: ResourceClient<UnknownObject>; namespace: string; name: string; text: string } {
     const reference = referenceOf(ref)
     const info = resourceOf(reference, this.#served())
-    const scope = info.namespaced ? (reference.namespace ?? namespace ?? 'default') : ''
+    const scope = info.namespaced ? reference.namespace || namespace || 'default' : ''
     const text = `${info.kind} ${scope ? `${scope}/` : ''}${reference.name}`
     return { objects: this.client.resource<UnknownObject>(info), namespace: scope, name: reference.name, text }
   }
@@ -134,24 +135,11 @@ export class Helpers {
     }
   }
 
-  async #applyOne(object: UnknownObject, defaultNamespace = 'default'): Promise<UnknownObject> {
+  #applyOne(object: UnknownObject, defaultNamespace: string | undefined): Promise<UnknownObject> {
     const { apiVersion, kind = '', metadata } = object
     const info = resourceOf({ apiVersion, kind }, this.#served())
-    const namespace = info.namespaced ? (metadata.namespace ?? defaultNamespace) : undefined
-    const body = { ...object, metadata: { ...metadata, namespace, managedFields: undefined } }
-    const objects = this.client.resource<UnknownObject>(info)
-    const options = { fieldManager: 'quorate-test', fieldValidation: 'Strict' } as const
-    try {
-      return await (metadata.name
-        ? objects.patch(namespace ?? '', metadata.name, { type: 'apply', body, force: true }, options)
-        : objects.create(body, options))
-    } catch (error) {
-      if (!(error instanceof StatusError)) throw error
-      throw new StatusError({
-        ...error.status,
-        message: `cannot apply ${kind} ${metadata.name ?? metadata.generateName}: ${error.message}`,
-      })
-    }
+    const namespace = info.namespaced ? metadata.namespace || defaultNamespace || 'default' : undefined
+    return applyObject(this.client.resource<UnknownObject>(info), { ...object, metadata: { ...metadata, namespace } })
   }
 
   /** The API servers need no timer to serve a CRD, so this wait leaves a virtual clock where it is. */

@@ -1,11 +1,14 @@
-/** Reads the objects that `Cluster.apply` is given. */
-import { readdirSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+/** Reads the objects that `Cluster.apply` is given. It accepts the files that `kubectl apply` accepts with `-f` or `-k`. */
+import { readdirSync, realpathSync, statSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { endOfString } from '../../api/codec/json-text.js'
 import { parseYamlDocuments } from '../../api/codec/yaml/yaml-file.js'
 import type { UnknownObject } from '../../api/object.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import { isRecord } from '../../base/record.js'
+import { warn } from '../warn.js'
+import { kustomizationIn, kustomizationNames, readKustomization } from './kustomization.js'
 
 /** Manifests are the path or URL of a file or directory, a YAML or JSON string, an object, or a list of those. */
 export type Manifests = string | URL | object | readonly (string | URL | object)[]
@@ -16,29 +19,83 @@ export function readManifests(manifests: Manifests): UnknownObject[] {
   if (typeof manifests !== 'string' && !(manifests instanceof URL)) return objectsIn(manifests, 'the object')
   const text = manifests instanceof URL ? fileURLToPath(manifests) : manifests
   const isInline = /\n|^\s*\{/.test(text)
-  const objects = isInline ? parse(text, 'the YAML string') : filesOf(text).flatMap((file) => parse(readTextFile(file), file))
+  const objects = isInline ? parse(text, 'the YAML string') : readPath(text, [])
   if (objects.length === 0) throw new Error(`${isInline ? 'the YAML string' : text} contains no object`)
   return objects
 }
 
-function filesOf(path: string): string[] {
-  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path]
-  return readdirSync(path)
-    .filter((name) => /\.(ya?ml|json)$/i.test(name) && !/^(kustomization\.|\.)/i.test(name))
+const isDirectory = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+
+/** `parents` are the kustomization files that have led to this path. */
+function readPath(path: string, parents: readonly string[]): UnknownObject[] {
+  if (kustomizationNames.includes(basename(path))) return readKustomized(path, parents)
+  if (!isDirectory(path)) return parse(readTextFile(path), path)
+  const kustomization = kustomizationIn(path)
+  return kustomization ? readKustomized(kustomization, parents) : filesIn(path).flatMap((file) => readPath(file, parents))
+}
+
+function filesIn(directory: string): string[] {
+  return readdirSync(directory)
+    .filter((name) => /\.(ya?ml|json)$/i.test(name) && !/^(kustomization\.|kustomizeconfig\.|\.)/i.test(name))
     .toSorted()
-    .map((name) => join(path, name))
+    .map((name) => join(directory, name))
+    .filter((file) => !isDirectory(file))
+}
+
+function readKustomized(file: string, parents: readonly string[]): UnknownObject[] {
+  const identity = realpathSync(file)
+  if (parents.includes(identity)) throw new Error(`${file} includes itself. Remove the cycle from its resources.`)
+  const kustomized = readKustomization(file)
+  if ('yaml' in kustomized) return parse(kustomized.yaml, `the output of ${file}`)
+  const paths = parents.length === 0 ? withUnlistedFiles(file, kustomized.paths) : kustomized.paths
+  return paths.flatMap((path) => readPath(path, [...parents, identity]))
+}
+
+/** If a kustomization lists only files of its own directory, programs for earlier releases rely on getting all files of that directory. */
+function withUnlistedFiles(kustomization: string, listed: readonly string[]): readonly string[] {
+  const files = filesIn(resolve(dirname(kustomization)))
+  if (!listed.every((path) => files.includes(path))) return listed
+  for (const file of files.filter((each) => !listed.includes(each)))
+    warn(`apply: ${file} is applied although ${kustomization} does not list it. List the file, or move it to another directory.`)
+  return files
 }
 
 function parse(text: string, source: string): UnknownObject[] {
-  const documents = parseYamlDocuments(text, source)
+  const onDuplicateKey = (message: string): void => warn(`apply: ${message}. As in kubectl, the last value is used.`)
+  const documents = splitJsonStream(text).flatMap((part) => parseYamlDocuments(part, source, { onDuplicateKey }))
   return documents.flatMap((document, at) => objectsIn(document, documents.length > 1 ? `document ${at + 1} of ${source}` : source))
+}
+
+/** Splits JSON objects that follow each other, as jq prints them. Any other text stays in one piece. */
+function splitJsonStream(text: string): string[] {
+  const parts: string[] = []
+  let start = 0
+  let depth = 0
+  for (let at = 0; at < text.length; at++) {
+    const character = text.charAt(at)
+    if (character === '{') depth++
+    else if (depth === 0) {
+      if (/\S/.test(character)) return [text]
+    } else if (character === '"') {
+      at = endOfString(text, at)
+      if (at < 0) return [text]
+    } else if (character === '}' && --depth === 0) {
+      parts.push(text.slice(start, at + 1))
+      start = at + 1
+    }
+  }
+  return depth === 0 ? parts : [text]
 }
 
 function objectsIn(value: unknown, source: string): UnknownObject[] {
   if (!isRecord(value) || typeof value.apiVersion !== 'string' || typeof value.kind !== 'string')
     throw new TypeError(`${source} is not a Kubernetes object: it needs an apiVersion and a kind`)
-  if (value.kind.endsWith('List') && Array.isArray(value.items))
-    return value.items.flatMap((item, at) => objectsIn(item, `item ${at + 1} of ${source}`))
+  if (value.kind.endsWith('List') && (Array.isArray(value.items) || value.items === null)) {
+    // The API server leaves the type out of the items of a typed list, such as a ConfigMapList.
+    const type = value.kind === 'List' ? {} : { apiVersion: value.apiVersion, kind: value.kind.slice(0, -'List'.length) }
+    const items: unknown[] = value.items ?? []
+    return items.flatMap((item, at) => objectsIn(isRecord(item) ? { ...type, ...item } : item, `item ${at + 1} of ${source}`))
+  }
   const { metadata } = value as Partial<UnknownObject>
   if (!metadata?.name && !metadata?.generateName) throw new TypeError(`${source} has no metadata.name`)
   return [value as UnknownObject]

@@ -1,0 +1,55 @@
+/**
+ * Reads Kustomize directories. Quorate follows a kustomization that only lists local resources, such as Kubebuilder's `config/crd`, so
+ * that tests need no binary for it. Kustomize itself builds every other one.
+ */
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
+import { readTextFile } from '../../base/node/text-file.js'
+import { isRecord } from '../../base/record.js'
+
+export const kustomizationNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization']
+
+/** These fields change no object. `configurations` only adjusts the transformers that other fields enable. */
+const plainFields = new Set(['apiVersion', 'kind', 'metadata', 'resources', 'bases', 'configurations'])
+const builders = [
+  ['kustomize', 'build'],
+  ['kubectl', 'kustomize'],
+] as const
+const buildTimeoutMs = 120_000
+const outputMaxBytes = 64 * 2 ** 20
+
+/** A kustomization yields either the absolute paths of its resources, or the YAML that Kustomize has built. */
+export type Kustomized = { readonly paths: readonly string[] } | { readonly yaml: string }
+
+/** Returns the path of a directory's kustomization file, if it has one. */
+export function kustomizationIn(directory: string): string | undefined {
+  return kustomizationNames.map((name) => join(directory, name)).find((file) => existsSync(file))
+}
+
+export function readKustomization(file: string): Kustomized {
+  const kustomization = parseYamlFile(readTextFile(file), file) ?? {}
+  if (!isRecord(kustomization)) throw new TypeError(`${file} is not a kustomization: it must be a map with fields such as resources`)
+  const isSet = (value: unknown): boolean => value !== null && !(Array.isArray(value) && value.length === 0)
+  const field = Object.keys(kustomization).find((key) => !plainFields.has(key) && isSet(kustomization[key]))
+  if (field) return { yaml: build(file, `uses ${field}`) }
+  const entries = [kustomization.resources ?? [], kustomization.bases ?? []].flat().map(String)
+  const remote = entries.find((entry) => !existsSync(resolve(dirname(file), entry)))
+  if (remote !== undefined) return { yaml: build(file, `lists ${remote}, which is not a local file or directory`) }
+  return { paths: entries.map((entry) => resolve(dirname(file), entry)) }
+}
+
+function build(file: string, reason: string): string {
+  for (const [binary, command] of builders) {
+    const { error, status, stdout, stderr } = spawnSync(binary, [command, resolve(dirname(file))], {
+      encoding: 'utf8',
+      timeout: buildTimeoutMs,
+      maxBuffer: outputMaxBytes,
+    })
+    if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT') continue
+    if (status === 0) return stdout
+    throw new Error(`${binary} cannot build ${file}: ${error?.message ?? stderr.trim()}`)
+  }
+  throw new Error(`${file} ${reason}, so it needs Kustomize. Install kustomize or kubectl in your PATH, or apply the built YAML.`)
+}
