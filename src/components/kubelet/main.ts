@@ -1,6 +1,6 @@
 /**
  * Starts `quorate kubelet`. With a CRI runtime, all pods run in it, including those whose `quorate/NAME` images name Quorate's components.
- * Otherwise those components run in this process, and other images run as host processes (the endpoint `process:`) or are simulated.
+ * Otherwise static pods of those components run in this process, and other pods run as host processes (the endpoint `process:`) or are simulated.
  */
 import { hostname, uptime } from 'node:os'
 import type { Metrics } from '../../base/metrics.js'
@@ -9,10 +9,11 @@ import type { Container, Pod } from '../../api/types/core-v1.js'
 import type { Client } from '../../client/client.js'
 import { ManifestDirectory } from '../../kubelet/files/manifest-directory.js'
 import { type Kubelet, startKubelet } from '../../kubelet/kubelet.js'
-import { configSourceAnnotation, runAsAnnotation } from '../../api/well-known.js'
+import { runAsAnnotation } from '../../api/well-known.js'
 import { KubeletMetrics } from '../../kubelet/metrics/kubelet-metrics.js'
 import type { ProbeMetrics } from '../../kubelet/metrics/probe-metrics.js'
 import { statusOfNode } from '../../kubelet/nodes/node-object.js'
+import { isStaticPod } from '../../kubelet/pods/source.js'
 import { containerProbe } from '../../kubelet/runtimes/cri/container-probe.js'
 import { isNativePod, NativeRuntime } from '../../kubelet/runtimes/native/native-runtime.js'
 import { networkProbe } from '../../kubelet/runtimes/native/network-probe.js'
@@ -178,7 +179,7 @@ async function start(
   const node = real?.node ?? description
   const features = real?.features
   const simulation = real ? undefined : new SimRuntime({ clock, version: packageVersion })
-  const inProcess = hasMachine ? isUnmarkedControlPlane : real ? isNativeOnHost : isNativePod
+  const inProcess = hasMachine ? isUnmarkedControlPlane : real ? isNativeOnHost : isStaticComponent
   const mixed = new MixedRuntime(runtime, real?.runtime ?? (simulation as SimRuntime), inProcess)
   const probe = containerProbe({ clock, runtime: mixed, network: (target) => probes.probe(target) })
   const kubelet = startKubelet({
@@ -255,13 +256,17 @@ async function otherRuntime(endpoint: string | undefined, options: ProcessNodeOp
   return (await import('../../kubelet/host/cri-node.js')).openCriNode({ ...options, endpoint, components: containerComponents() })
 }
 
+/** A component in this process has the kubelet's files and credentials, so a pod from the API never runs there. */
+function isStaticComponent(pod: Pod): boolean {
+  return isStaticPod(pod) && isNativePod(pod)
+}
+
 /**
  * Static pods with the host's network: the control plane, which is there before an API is. All others have volumes and an environment
  * that come from the API, and are the real node's.
  */
 function isNativeOnHost(pod: Pod): boolean {
-  const source = pod.metadata.annotations?.[configSourceAnnotation] ?? 'api'
-  return isNativePod(pod) && pod.spec?.hostNetwork === true && source !== 'api'
+  return isStaticComponent(pod) && pod.spec?.hostNetwork === true
 }
 
 /** Earlier releases wrote manifests without the annotation. They may lack mounts or capabilities, so they do not run in containers. */

@@ -10,6 +10,7 @@ import type { Client } from '../../client/client.js'
 import { environmentOf } from '../environment/environment.js'
 import { expand, unknownNames } from '../environment/expansion.js'
 import { isMaster, masterServiceKey, servicesFor } from '../environment/service-variables.js'
+import { isStaticPod } from '../pods/source.js'
 import { RuntimeError } from '../runtime.js'
 import { expandClaimed } from './claim-expansion.js'
 import { claimedVolume } from './claims.js'
@@ -194,10 +195,9 @@ export class NodeVolumes implements PodResources {
     hostIps: readonly string[],
   ): Promise<readonly EnvironmentVariable[]> {
     const { objects, node, services } = this.#options
-    const { namespace = '', annotations } = pod.metadata
-    const isStatic = annotations?.['kubernetes.io/config.source'] !== undefined && annotations['kubernetes.io/config.source'] !== 'api'
+    const { namespace = '' } = pod.metadata
     // A static pod may be what the Services are read from.
-    if (!services.synced && !isStatic) throw configError('services have not yet been read at least once, cannot construct envvars')
+    if (!services.synced && !isStaticPod(pod)) throw configError('services have not yet been read at least once, cannot construct envvars')
     this.#options.objects.use(pod)
     const links = pod.spec?.enableServiceLinks ?? true
     try {

@@ -8,6 +8,7 @@ import { currentAttempt, isActive, isTerminalPhase } from '../pods/containers.js
 import { shareOf } from '../pods/node-usage.js'
 import { type ContainerStart, type ContainerStop, type PodPlan, type PodView, type ProbeResults, planRun, planStop } from '../pods/plan.js'
 import { RestartBackoff } from '../pods/restart-backoff.js'
+import { withApiSource } from '../pods/source.js'
 import { statusOf, type Verdict, type Waiting } from '../pods/status.js'
 import { PodResizes } from '../resize/pod-resizes.js'
 import { allocatedPod } from '../resize/resize.js'
@@ -108,13 +109,13 @@ export class PodWorkers {
     const uid = pod.metadata.uid ?? ''
     const record = this.#records.get(uid)
     if (!record) {
-      this.#add(newRecord(uid, host, pod, pod, false))
+      this.#add(newRecord(uid, host, withApiSource(pod), pod, false))
     } else {
       // An event that the answer to our own write has overtaken says nothing new.
       if (record.apiPod && isNewer(record.apiPod, pod)) return
       const isOwnWrite = record.apiPod?.metadata.resourceVersion === pod.metadata.resourceVersion
       this.#resizes.noticed(record, pod)
-      record.pod = pod
+      record.pod = withApiSource(pod)
       record.apiPod = pod
       // What the answer has told already. The object is taken all the same: the cache keeps it anyhow.
       if (isOwnWrite) return
@@ -273,7 +274,7 @@ export class PodWorkers {
     const { host, apiPod } = record
     const hasStarted = (apiPod?.status?.containerStatuses ?? []).some(({ containerID }) => containerID)
     if (record.isStatic || !apiPod || host.rebooted || !hasStarted || runtime.pod(record.uid)) return
-    if (runtime.adoptPod?.(apiPod, this.#sandboxOf(record))) {
+    if (runtime.adoptPod?.(record.pod, this.#sandboxOf(record))) {
       record.admitted = true
       host.usage.add(record.uid, shareOf(allocatedPod(record.pod, record.resize)))
     }
@@ -561,7 +562,7 @@ export class PodWorkers {
         if (!record.apiPod || !isNewer(record.apiPod, written)) {
           record.apiPod = written
           this.#resizes.noticed(record, written)
-          if (!record.isStatic) record.pod = written
+          if (!record.isStatic) record.pod = withApiSource(written)
         }
       } catch (error) {
         // It has been replaced or deleted meanwhile: the watch will say so.

@@ -9,7 +9,7 @@ import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import type { NodeStatus, Pod, ResourceRequirements } from '../../../api/types/core-v1.js'
-import { configSourceAnnotation } from '../../../api/well-known.js'
+import { isStaticPod } from '../../pods/source.js'
 import {
   type ByteStream,
   type CommandResult,
@@ -235,8 +235,9 @@ export class CriRuntime implements Runtime {
    * A manifest that changed while the kubelet was down leaves its previous pod running, with the ports that the new one needs. The
    * regular cleanup waits for the API server, which may be that very pod.
    */
-  async #removeReplaced({ metadata }: Pod): Promise<void> {
-    if (metadata.annotations?.[configSourceAnnotation] !== 'file') return
+  async #removeReplaced(pod: Pod): Promise<void> {
+    if (!isStaticPod(pod)) return
+    const { metadata } = pod
     for (const { uid, namespace, name } of [...this.#cache.values()])
       if (namespace === metadata.namespace && name === metadata.name && !this.#specs.has(uid)) await this.removePod(uid)
   }
