@@ -15,6 +15,20 @@ export interface InformerHandler<T extends KubeObject> {
   onAdd?(object: T, initial: boolean): void
   onUpdate?(object: T, old: T): void
   onDelete?(object: T): void
+  /**
+   * Called after each list but the first, when the cache holds the new state and before the differences are reported. That state is
+   * authoritative even if it is older than a version that the handler has seen, and it can lack the handler's own earlier writes.
+   */
+  onRelist?(relist: Relist): void
+}
+
+export interface Relist {
+  /** The version of the cache before the list. */
+  readonly previousVersion: string
+  /** When the list was requested, on the monotonic clock. It includes every write that had succeeded by then, unless the store lost it. */
+  readonly requestedAtMs: number
+  /** True if the list proves that the store went back in time. A restore that only removed objects looks like deletions. */
+  readonly isRestore: boolean
 }
 
 /** A local copy of one resource, kept current by list and watch, shared by everyone in the process. */

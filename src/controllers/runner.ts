@@ -19,6 +19,8 @@ export interface RunControllersOptions extends ComponentDeps {
   clockOf?(controller: Controller): Clock
   /** Shared with others of the process; made (and stopped) by the runner when left out. */
   readonly informers?: InformerFactory
+  /** Called when the runner's own informers find that the store has gone back in time. */
+  readonly onRestore?: () => void
   readonly controllers: readonly Controller[]
   /** How many keys at once, by controller name; the controller's own figure where it is not named. */
   readonly workers?: Readonly<Record<string, number>>
@@ -43,8 +45,8 @@ export interface RunningControllers {
 const workersDefault = 5
 
 export function runControllers(options: RunControllersOptions): RunningControllers {
-  const { client, clock, random, logger, controllers, signal } = options
-  const informers = options.informers ?? informerFactory({ client, clock, random, logger, signal, transform: dropManagedFields })
+  const { client, clock, random, logger, controllers, signal, onRestore } = options
+  const informers = options.informers ?? informerFactory({ client, clock, random, logger, signal, onRestore, transform: dropManagedFields })
   const endings = controllers.map(() => new AbortController())
   const end = () => {
     for (const ending of endings) ending.abort(signal.reason)

@@ -1,4 +1,5 @@
 import type { ComponentDeps } from '../base/component.js'
+import { keyOf } from '../api/object.js'
 import type { Node, Pod } from '../api/types/core-v1.js'
 import type { Client } from '../client/client.js'
 import type { EventRecorder } from '../client/event-recorder.js'
@@ -8,11 +9,12 @@ import { resources } from '../client/resources.js'
 import type { KubeletMetrics } from './metrics/kubelet-metrics.js'
 import { NodeKeeper } from './nodes/node-keeper.js'
 import type { NodeDescription } from './nodes/node-object.js'
-import { NodeRecord } from './nodes/node-record.js'
+import { type NodeEvent, NodeRecord } from './nodes/node-record.js'
 import { Prober, type ProbeTarget } from './probes/prober.js'
 import type { Verdict } from './pods/status.js'
 import type { Runtime } from './runtime.js'
 import { isMirror, StaticPods } from './static-pods/static-pods.js'
+import { CsiNode } from './volumes/csi/csi-node.js'
 import { References, type ReferencesOptions } from './volumes/references.js'
 import type { PodClaims, PodWorkersOptions } from './worker/options.js'
 import { PodWorkers } from './worker/pod-workers.js'
@@ -35,6 +37,8 @@ export interface KubeletOptions extends ComponentDeps {
   /** Devices that are given back before anybody hears that a pod is over. */
   readonly claims?: PodClaims
   readonly devices?: PodWorkersOptions['devices']
+  /** Reports the node's CSI drivers. Defaults to a CSINode without drivers. */
+  readonly csiNode?: CsiNode
   /** crashLoopBackOff.maxContainerRestartPeriod */
   readonly restartMsMax?: number
   readonly metrics?: KubeletMetrics
@@ -47,6 +51,8 @@ export interface Kubelet {
   readonly keeper: NodeKeeper
   readonly node: NodeRecord
   readonly recorder: EventRecorder
+  /** Records an event about the node. An event from before the registration waits for the Node's UID. */
+  readonly nodeEvent: (...event: NodeEvent) => void
   /** Whether all pods of the node are known. */
   readonly synced: boolean
   /** All static pods there are to be from now on. */
@@ -106,6 +112,8 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     onForget(record) {
       statics.forgotten(record)
       metrics?.forget(record)
+      const restored = podInformer.lister.get(keyOf(record.pod))
+      if (restored?.metadata.uid === record.uid) podSeen(restored)
     },
   })
   const statics = new StaticPods({ host: node, workers, pods, writes, logger })
@@ -120,6 +128,9 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     onRegistered: () => statics.syncMirrors(),
   })
 
+  const { csiNode = new CsiNode(client, name) } = options
+  const syncCsiNode = () => writes.put('csinode', () => csiNode.sync())
+
   const podInformer = informers.informer<Pod>(resources.pods, { fieldSelector: `spec.nodeName=${name}` })
   const nodeInformer = informers.informer<Node>(resources.nodes, { fieldSelector: `metadata.name=${name}` })
   const nodeSeen = (seen: Node) => {
@@ -133,11 +144,26 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     metrics?.starts.seen(pod)
     workers.observed(pod, node)
   }
-  nodeInformer.addHandler({ onAdd: nodeSeen, onUpdate: nodeSeen, onDelete: () => keeper.vanished(name) })
+  nodeInformer.addHandler({
+    onAdd(seen) {
+      nodeSeen(seen)
+      syncCsiNode()
+    },
+    onUpdate: nodeSeen,
+    onDelete: () => keeper.vanished(name),
+    onRelist(relist) {
+      keeper.relisted(nodeInformer.lister, relist)
+      if (nodeInformer.lister.get(name)) syncCsiNode()
+    },
+  })
   podInformer.addHandler({
     onAdd: podSeen,
     onUpdate: podSeen,
     onDelete: (pod) => (isMirror(pod) ? statics.mirrorGone(pod) : workers.vanished(pod.metadata.uid ?? '')),
+    onRelist() {
+      workers.relisted(podInformer.lister)
+      statics.relisted(podInformer.lister.list().filter(isMirror))
+    },
   })
   runtime.healthChanges?.(() => {
     keeper.stateChanged(name)
@@ -151,6 +177,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     keeper,
     node,
     recorder,
+    nodeEvent: (...event) => keeper.event(node, ...event),
     get synced() {
       return podInformer.synced
     },

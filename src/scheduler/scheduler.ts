@@ -13,6 +13,7 @@ import type { Client } from '../client/client.js'
 import type { ActionRecorder } from '../client/event-recorder.js'
 import type { Lister } from '../client/informer.js'
 import { type InformerFactory, informerFactory } from '../client/informers/informers.js'
+import { restartOnRestore } from '../client/informers/restart-on-restore.js'
 import { resources } from '../client/resources.js'
 import { Cache } from './cache/cache.js'
 import type { PodInfo } from './cache/pod-info.js'
@@ -42,7 +43,7 @@ const flushEveryMs = 30_000
 
 export interface SchedulerOptions extends ComponentDeps {
   readonly client: Client
-  /** Shared with others of the process; made (and stopped) by the scheduler when left out. */
+  /** Shared with others of the process; made (and stopped) by the scheduler when left out. Only its own detect a restore. */
   readonly informers?: InformerFactory
   readonly events: ActionRecorder
   readonly config: SchedulerConfig
@@ -59,11 +60,24 @@ export interface RunningScheduler {
 }
 
 export function runScheduler(options: SchedulerOptions): RunningScheduler {
-  const scheduler = new Scheduler(options)
-  const synced = scheduler.start()
-  // Stopped before the caches were filled: `stopped` says it.
-  synced.catch(() => undefined)
-  return { synced, stopped: scheduler.stopped }
+  const { metrics = new Metrics() } = options
+  const counted = schedulerMetrics(metrics)
+  let scheduler: Scheduler
+  metrics.gaugeOf('scheduler_pending_pods', 'Number of pending pods, by queue.', ['queue'], () =>
+    (['active', 'backoff', 'unschedulable', 'gated'] as const).map((place) => [[place], scheduler.queue.count(place)] as const),
+  )
+  metrics.gaugeOf('scheduler_cache_size', 'Number of nodes, pods and assumed pods in the cache.', ['type'], () => [
+    [['nodes'], scheduler.cache.nodes.order.length],
+    [['pods'], scheduler.cache.podCount],
+    [['assumed_pods'], scheduler.cache.assumedCount],
+  ])
+  return restartOnRestore(options, (signal, onRestore) => {
+    scheduler = new Scheduler({ ...options, signal }, counted, onRestore)
+    const synced = scheduler.start()
+    // Stopped before the caches were filled: `stopped` says it.
+    synced.catch(() => undefined)
+    return { synced, stopped: scheduler.stopped }
+  })
 }
 
 class Scheduler {
@@ -87,34 +101,43 @@ class Scheduler {
   #cancelDue: Cancel | undefined
   #cancelFlush: Cancel | undefined
 
-  constructor(options: SchedulerOptions) {
+  constructor(options: SchedulerOptions, metrics: SchedulerMetrics, onRestore: () => void) {
     this.#options = options
     const { client, clock, logger, random, events, signal, config } = options
     this.stopped = new Promise((resolve) => {
       this.#onStopped = resolve
     })
     signal.addEventListener('abort', () => this.#stop(), { once: true })
-    this.#informers = options.informers ?? informerFactory({ client, clock, logger, random, signal })
+    this.#informers = options.informers ?? informerFactory({ client, clock, logger, random, signal, onRestore })
     const namespaces = this.#informers.informer<Namespace>(resources.namespaces).lister
     const namespaceLabels = (name: string) => namespaces.get(name)?.metadata.labels
     this.#cache = new Cache(namespaceLabels)
     this.#snapshot = { nodes: this.#cache.nodes, index: this.#cache.index, namespaceLabels, cache: this.#cache }
     const deps: PluginDeps = { client, clock, logger, random, events, namespaceLabels, informer: (of) => this.#informers.informer(of) }
     this.#profiles = profilesOf(config, deps)
-    this.#metrics = schedulerMetrics(options.metrics ?? new Metrics())
+    this.#metrics = metrics
     this.#queue = this.#makeQueue()
-    this.#pods = this.#informers.informer<Pod>(resources.pods, livePods).lister
+    const pods = this.#informers.informer<Pod>(resources.pods, livePods)
+    this.#pods = pods.lister
     this.#budgets = this.#informers.informer<PodDisruptionBudget>(resources.podDisruptionBudgets).lister
     this.#cycle = new Cycle(this.#snapshot, this.#nominator, random)
     this.#statuses = new PodStatusWriter({ client, clock, logger, signal })
-    options.metrics?.gaugeOf('scheduler_pending_pods', 'Number of pending pods, by queue.', ['queue'], () =>
-      (['active', 'backoff', 'unschedulable', 'gated'] as const).map((place) => [[place], this.#queue.count(place)] as const),
-    )
-    options.metrics?.gaugeOf('scheduler_cache_size', 'Number of nodes, pods and assumed pods in the cache.', ['type'], () => [
-      [['nodes'], this.#cache.nodes.order.length],
-      [['pods'], this.#cache.podCount],
-      [['assumed_pods'], this.#cache.assumedCount],
-    ])
+    if (options.informers) return
+    // A lost binding changes no object if the watch never showed it.
+    pods.addHandler({ onRelist: ({ requestedAtMs }) => this.#cache.boundBy(requestedAtMs).some((info) => this.#isUnbound(info)) && onRestore() })
+  }
+
+  get cache(): Cache {
+    return this.#cache
+  }
+
+  get queue(): SchedulingQueue {
+    return this.#queue
+  }
+
+  #isUnbound({ key, uid }: PodInfo): boolean {
+    const pod = this.#pods.get(key)
+    return pod?.metadata.uid === uid && !pod.spec?.nodeName
   }
 
   async start(): Promise<void> {

@@ -22,6 +22,8 @@ export interface InformerFactoryOptions {
   readonly transform?: (object: KubeObject) => void
   /** Receives each error of a list or watch. The informer then retries with a back-off. */
   readonly onError?: (error: unknown) => void
+  /** Called when an informer finds that the store has gone back in time. */
+  readonly onRestore?: (() => void) | undefined
 }
 
 export interface InformerFactory {
@@ -50,6 +52,7 @@ export function informerFactory({
   random = realRandom(),
   transform,
   onError,
+  onRestore,
 }: InformerFactoryOptions): InformerFactory {
   const entries = new Map<string, Entry>()
   const ending = new AbortController()
@@ -64,6 +67,7 @@ export function informerFactory({
 
   const make = (of: GroupVersionResource, selection: Selection): Entry => {
     const informer = new SharedInformer<KubeObject>(logger, transform)
+    if (onRestore) informer.addHandler({ onRelist: ({ isRestore }) => isRestore && onRestore() })
     const resource = client.resource<KubeObject>(of)
     const own = new AbortController()
     if (ending.signal.aborted) own.abort(ending.signal.reason)

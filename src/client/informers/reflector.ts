@@ -1,7 +1,7 @@
 /**
  * Keeps a shared informer equal to the server: the state by a watch that starts with it (KEP-3157) or, where a server does not
- * offer that, by a list in pages; then every change by watch. A watch that ends is resumed where it stood; only when the server
- * no longer has that past (410) the state is read anew.
+ * offer that, by a list in pages; then every change by watch. A watch that ends is resumed where it stood. The reflector relists
+ * if the server no longer has that history (410), and after an outage, during which the store may have been restored.
  */
 import type { KubeObject } from '../../api/object.js'
 import { StatusError } from '../../api/status.js'
@@ -46,6 +46,9 @@ export class Reflector<T extends KubeObject> {
   #watchList = true
   /** Whether the present try has brought anything. */
   #worked = false
+  /** True if a connection was lost and no response has arrived since. */
+  #wasLost = false
+  #attemptAtMs = 0
   #endBackoff: (() => void) | undefined
 
   constructor(options: ReflectorOptions<T>) {
@@ -55,9 +58,10 @@ export class Reflector<T extends KubeObject> {
 
   /** Ends when the signal is aborted; never throws. */
   async run(): Promise<void> {
-    const { signal, onError } = this.#options
+    const { clock, signal, onError } = this.#options
     while (!signal.aborted) {
       this.#worked = false
+      this.#attemptAtMs = clock.monotonic()
       try {
         await this.#once()
         // A server that ends watches at once must not be asked in a tight loop.
@@ -140,7 +144,7 @@ export class Reflector<T extends KubeObject> {
 
   async #replace(objects: readonly T[], resourceVersion: string): Promise<void> {
     const { informer, signal } = this.#options
-    for (const _ of informer.replace(objects, resourceVersion)) {
+    for (const _ of informer.replace(objects, resourceVersion, this.#attemptAtMs)) {
       await nextTurn()
       signal.throwIfAborted()
     }
@@ -148,6 +152,7 @@ export class Reflector<T extends KubeObject> {
 
   #works(): void {
     this.#worked = true
+    this.#wasLost = false
     this.#backoff.succeeded()
   }
 
@@ -155,8 +160,11 @@ export class Reflector<T extends KubeObject> {
     const { resource, logger } = this.#options
     const wasCurrent = this.#current
     const isRefusal = error instanceof StatusError
-    // A lost connection and a busy server say nothing of the past; anything else might mean that it has been lost.
-    this.#current &&= error instanceof ConnectionError || (isRefusal && error.code === 429)
+    // A restored store reuses versions, so a server would resume the watch in a different history. That takes an outage, which one lost
+    // connection or a busy server is not.
+    const isLost = error instanceof ConnectionError
+    this.#current &&= (isLost && !this.#wasLost) || (isRefusal && error.code === 429)
+    this.#wasLost = isLost
     if (wasCurrent && isRefusal && error.code === 410) {
       logger.info('The resource version of the watch has expired; relisting', { resource: resource.of.resource })
       return 'at once'

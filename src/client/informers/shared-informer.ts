@@ -3,6 +3,7 @@
  * every change in one order, at once, after the cache shows it. A handler that throws is logged and stays.
  */
 import { keyOf, type KubeObject } from '../../api/object.js'
+import { sameJson } from '../../api/same-json.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import type { WatchEvent } from '../client.js'
@@ -50,6 +51,7 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
       onAdd: (object, initial) => handler.onAdd?.(object, initial),
       onUpdate: (object, old) => handler.onUpdate?.(object, old),
       onDelete: (object) => handler.onDelete?.(object),
+      onRelist: (relist) => handler.onRelist?.(relist),
     }
     if (this.#late) this.#late.add(entry)
     else this.#welcome(entry)
@@ -74,8 +76,10 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
    * The whole state anew (a first list, or one after a gap): what is missing in it was deleted unseen. A step at a time, between which
    * others may run; few objects are one. Handlers hear of it once all of it is in the cache.
    */
-  *replace(objects: Iterable<T>, resourceVersion: string): Generator<void, void> {
+  *replace(objects: Iterable<T>, resourceVersion: string, requestedAtMs = 0): Generator<void, void> {
     const initial = !this.#synced
+    const previousVersion = this.#resourceVersion
+    let isRestore = Number(resourceVersion) < Number(previousVersion)
     const late = new Set<InformerHandler<T>>()
     this.#late = late
     const changes: [object: T | undefined, old: T | undefined][] = []
@@ -85,7 +89,9 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
       this.#transform?.(object)
       gone.delete(keyOf(object))
       const old = this.#store.set(object)
-      if (!old || !isSame(old, object)) changes.push([object, old])
+      // A store that was restored reuses versions, so equal versions do not imply equal objects.
+      if (!sameJson(old, object)) changes.push([object, old])
+      isRestore ||= isRestored(object, old, previousVersion)
       if (++count % objectsPerStep === 0) yield
     }
     for (const key of gone) changes.push([undefined, this.#store.delete(key)])
@@ -93,6 +99,7 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
     const handlers = [...this.#handlers]
     this.#late = undefined
     for (const handler of late) this.#welcome(handler)
+    if (!initial) for (const handler of handlers) this.#call(() => handler.onRelist?.({ previousVersion, requestedAtMs, isRestore }))
     for (const [object, old] of changes) {
       this.#tell(object, old, { initial, to: handlers.filter((handler) => this.#handlers.has(handler)) })
       if (++count % objectsPerStep === 0) yield
@@ -133,6 +140,8 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
   }
 }
 
-function isSame(a: KubeObject, b: KubeObject): boolean {
-  return a.metadata.uid === b.metadata.uid && a.metadata.resourceVersion === b.metadata.resourceVersion
+/** The cache has seen every change up to `cacheVersion`, so only a restore can bring an unknown version that is not after it. */
+function isRestored({ metadata }: KubeObject, old: KubeObject | undefined, cacheVersion: string): boolean {
+  const version = Number(metadata.resourceVersion)
+  return metadata.resourceVersion !== old?.metadata.resourceVersion && version > 0 && version <= Number(cacheVersion)
 }

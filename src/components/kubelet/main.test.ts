@@ -19,7 +19,7 @@ const kubeconfig = {
   'current-context': 'test',
   contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
   clusters: [{ name: 'test', cluster: { server: 'https://127.0.0.1:1' } }],
-  users: [{ name: 'test', user: { token: 'test' } }],
+  users: [{ name: 'test', user: {} }],
 }
 
 describe.each([

@@ -198,6 +198,7 @@ async function start(
       ? {
           refuses: (pod: Pod) => features.refuses(pod),
           claims: features.claims,
+          csiNode: features.csiNode,
           devices: (pod: Pod, container: Container) => [
             ...features.devices.healthOf(pod.metadata.uid ?? '', container.name),
             ...features.claims.healthOf(pod, container),

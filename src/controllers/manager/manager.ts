@@ -5,6 +5,7 @@
 import type { ComponentDeps } from '../../base/component.js'
 import type { Client } from '../../client/client.js'
 import { eventRecorder } from '../../client/event-recorder/recorder.js'
+import { restartOnRestore } from '../../client/informers/restart-on-restore.js'
 import { electLeader, type LeaderElection, type LeaderElectionOptions } from '../../client/leader-election/leader-election.js'
 import type { Controller } from '../controller.js'
 import { runControllers, type RunControllersOptions, type RunningControllers } from '../runner.js'
@@ -12,7 +13,7 @@ import { runControllers, type RunControllersOptions, type RunningControllers } f
 export interface ControllerManagerOptions
   extends ComponentDeps,
     Pick<RunControllersOptions, 'client' | 'clientOf' | 'workers' | 'observerOf'> {
-  /** Called when the controllers are to run. */
+  /** Called when the controllers are to run, and again after the store has been restored. */
   makeControllers(): readonly Controller[]
   /** Without it the controllers run at once, whoever else runs some. */
   readonly election?: Election
@@ -98,16 +99,22 @@ class Manager implements ControllerManager {
   }
 
   #run(): void {
+    const { logger } = this.#options
+    this.#running = restartOnRestore({ signal: this.#working.signal, logger }, (signal, onRestore) => this.#start(signal, onRestore))
+  }
+
+  #start(signal: AbortSignal, onRestore: () => void): RunningControllers {
     const { client, clientOf, workers, observerOf, clock, random, logger } = this.#options
     const controllers = this.#options.makeControllers()
     logger.info('Starting controllers', { controllers: controllers.map(({ name }) => name).join(',') })
-    this.#running = runControllers({
+    return runControllers({
       client,
       clock,
       random,
       logger,
       controllers,
-      signal: this.#working.signal,
+      signal,
+      onRestore,
       ...(clientOf ? { clientOf } : {}),
       ...(workers ? { workers } : {}),
       ...(observerOf ? { observerOf } : {}),

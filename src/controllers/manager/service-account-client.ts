@@ -86,7 +86,12 @@ function serviceAccountClient(account: string, { root, transport, userAgent, clo
       tokens.drop()
       return send(request, (each) => transport.request(each))
     },
-    stream: (request) => send(request, (each) => transport.stream(each)),
+    async stream(request) {
+      const stream = await send(request, (each) => transport.stream(each))
+      // A controller that only watches needs a new token too, for example after a restore has removed its account.
+      if (stream.status === 401) tokens.drop()
+      return stream
+    },
     // The transport is the other accounts' too.
     close: () => Promise.resolve(),
   }

@@ -1,6 +1,6 @@
 import type { Cancel, Clock } from '../../base/clock.js'
 import type { ComponentDeps } from '../../base/component.js'
-import type { KubeObject } from '../../api/object.js'
+import { keyOf, type KubeObject } from '../../api/object.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { kwokNodeAnnotation } from '../../api/well-known.js'
 import type { Client } from '../../client/client.js'
@@ -97,6 +97,10 @@ class RunningFleet implements Fleet {
       eventAllowance,
       references: new References(client, clock, { permissive: options.permissive }),
       recorder,
+      onForget: ({ uid, pod }) => {
+        const restored = this.#pods.lister.get(keyOf(pod))
+        if (restored?.metadata.uid === uid) this.#podSeen(restored)
+      },
     })
     this.keeper = new NodeKeeper({
       clock: options.heartbeatClock ?? clock,
@@ -121,11 +125,13 @@ class RunningFleet implements Fleet {
       onAdd: (node) => this.#nodeSeen(node),
       onUpdate: (node) => this.#nodeSeen(node),
       onDelete: (node) => this.#nodeGone(node),
+      onRelist: (relist) => this.keeper.relisted(this.#nodes.lister, relist),
     })
     this.#pods.addHandler({
       onAdd: (pod) => this.#podSeen(pod),
       onUpdate: (pod) => this.#podSeen(pod),
       onDelete: (pod) => this.workers.vanished(pod.metadata.uid ?? ''),
+      onRelist: () => this.workers.relisted(this.#pods.lister),
     })
     informers.start()
     await informers.synced()

@@ -2,6 +2,7 @@
  * Assembles the services that a node with real containers needs in addition to its runtime: volumes, cgroups, devices, pressure
  * conditions, eviction, image garbage collection and graceful shutdown. They are opened before the kubelet and started with it.
  */
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { allContainers } from '../../api/pods/containers.js'
 import { quantityMilliValue, quantityValue } from '../../api/quantity.js'
@@ -35,6 +36,7 @@ import { isActive, isTerminalPhase } from '../pods/containers.js'
 import type { Verdict } from '../pods/status.js'
 import { sysctlRefusal } from '../pods/sysctls.js'
 import type { Runtime } from '../runtime.js'
+import { CsiNode } from '../volumes/csi/csi-node.js'
 import { CsiDrivers } from '../volumes/csi/registration.js'
 import { followKernelLog, type OomVictim } from '../machine/kernel-log.js'
 import { Logind } from '../machine/logind.js'
@@ -76,6 +78,7 @@ export interface NodeFeaturesOptions {
 
 export interface NodeFeatures {
   readonly volumes: NodeVolumes
+  readonly csiNode: CsiNode
   readonly machine: LinuxMachine
   readonly uses: PodUses
   readonly cgroupVersion: 1 | 2
@@ -130,7 +133,8 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     stats: (uid) => runtime?.stats(uid) ?? [],
   })
   const connect = (socketPath: string) => new GrpcClient({ socketPath, clock })
-  const csi = new CsiDrivers({ client, logger, nodeName: options.nodeName, connect })
+  const csiNode = new CsiNode(client, options.nodeName)
+  const csi = new CsiDrivers({ client, clock, random, logger, csiNode, connect })
   const dynamic = openDynamicResources(
     { rootDir, client, nodeName: options.nodeName, connect, onHealth: () => kubelet?.workers.wakeAll() },
     deps,
@@ -159,7 +163,8 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     types: options.imageFiles ? [imageVolume(systemMounter(rootDir), options.imageFiles)] : [],
     csi: {
       nodeName: options.nodeName,
-      driver: (name) => csi.driver(name),
+      drivers: csi,
+      hasSeLinux: existsSync('/sys/fs/selinux/enforce'),
       isReported: (volume) => kubelet?.node.node?.status?.volumesInUse?.includes(volume) ?? false,
     },
     onInUse: () => kubelet?.keeper.stateChanged(options.nodeName),
@@ -214,6 +219,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   })
   return {
     volumes,
+    csiNode,
     machine,
     uses,
     resources,
@@ -260,8 +266,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
       runtime = of
       images = store && imageCollector(store, options, started)
       sampler.start()
-      const { workers, keeper, recorder } = started
-      const about = { apiVersion: 'v1', kind: 'Node', metadata: { name: options.nodeName, uid: options.nodeName } }
+      const { workers, keeper, nodeEvent } = started
       const runs = (uid: string) => of.pod(uid)?.containers.some(isActive) ?? false
       const host = {
         evict: (uid: string, verdict: Verdict) => workers.evict(uid, verdict),
@@ -271,22 +276,22 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
         ...host,
         nodeName: options.nodeName,
         isActive: (uid) => volumes.holds(uid) || runs(uid),
-        event: (type, reason, message) => recorder.event(about, type, reason, message),
+        event: nodeEvent,
       })
       shutdown.start({
         ...host,
         isActive: runs,
         pods: () => activePods(started),
-        event: (message) => recorder.event(about, 'Normal', 'Shutdown', message),
+        event: (message) => nodeEvent('Normal', 'Shutdown', message),
       })
       images?.start()
       stopKernelLog = tellOfMemory(deps, ({ process: name, pid }) => {
-        recorder.event(about, 'Warning', 'SystemOOM', `System OOM encountered, victim process: ${name}, pid: ${pid}`)
+        nodeEvent('Warning', 'SystemOOM', `System OOM encountered, victim process: ${name}, pid: ${pid}`)
       })
       // Upstream's kubelet would not start on such a machine unless it is told to (failCgroupV1).
-      if (tree.version === 1) recorder.event(about, 'Warning', 'CgroupV1', 'cgroup v1 support is deprecated, please migrate to cgroup v2')
+      if (tree.version === 1) nodeEvent('Warning', 'CgroupV1', 'cgroup v1 support is deprecated, please migrate to cgroup v2')
       if (limits && configuration.enforceNodeAllocatable.includes('pods'))
-        recorder.event(about, 'Normal', 'NodeAllocatableEnforced', 'Updated Node Allocatable limit across pods')
+        nodeEvent('Normal', 'NodeAllocatableEnforced', 'Updated Node Allocatable limit across pods')
       const pods = {
         active: () => activePods(started),
         find: (namespace: string, name: string) => workers.find(namespace, name)?.pod,
@@ -351,10 +356,9 @@ async function haveOwnFileSystem(machine: LinuxMachine, rootDir: string, imagesD
 
 function imageCollector(
   store: ImageStore,
-  { deps: { clock, logger }, configuration, nodeName }: NodeFeaturesOptions,
+  { deps: { clock, logger }, configuration }: NodeFeaturesOptions,
   kubelet: Kubelet,
 ): ImageCollector {
-  const about = { apiVersion: 'v1', kind: 'Node', metadata: { name: nodeName, uid: nodeName } }
   return new ImageCollector({
     clock,
     logger,
@@ -363,7 +367,7 @@ function imageCollector(
     lowPercent: configuration.imageGCLowThresholdPercent,
     minAgeMs: configuration.imageMinimumGCAge,
     maxAgeMs: configuration.imageMaximumGCAge,
-    onFault: (reason, message) => kubelet.recorder.event(about, 'Warning', reason, message),
+    onFault: (reason, message) => kubelet.nodeEvent('Warning', reason, message),
   })
 }
 

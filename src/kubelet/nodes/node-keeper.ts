@@ -1,19 +1,20 @@
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
 import type { Random } from '../../base/random.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, StatusError } from '../../api/status.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node, NodeStatus } from '../../api/types/core-v1.js'
 import { nodeLeaseNamespace } from '../../api/well-known.js'
 import type { Client, ResourceClient } from '../../client/client.js'
 import type { EventRecorder } from '../../client/event-recorder.js'
+import type { Lister, Relist } from '../../client/informer.js'
 import { resources } from '../../client/resources.js'
 import { parseResponse } from '../../client/rest-client.js'
 import { Agenda } from '../agenda.js'
 import type { WriteQueue } from '../write-queue.js'
 import { leasePath, newLease, renewBody, renewMs, renewPeriodMs, versionIn } from './lease-body.js'
 import { annotationsOf, saysWhatIs, newNode, nodeStatusPatch, standardLabels, statusOfNode } from './node-object.js'
-import type { NodeRecord } from './node-record.js'
+import type { NodeEvent, NodeRecord } from './node-record.js'
 
 /**
  * Keeps nodes registered, Ready and alive: creates the Node, renews its lease every ten seconds and its status every five
@@ -37,6 +38,7 @@ export interface NodeKeeperOptions {
 /** nodeStatusReportFrequency. */
 const reportMs = 300_000
 const fewNodes = 10
+const heldEventsMax = 100
 /** Many nodes renew their Leases in batches at this interval. A batch shares its system calls, its wake-ups and its sync of the store. */
 const renewBatchMs = 250
 const healthyReasons = ['NodeHasSufficientMemory', 'NodeHasNoDiskPressure', 'NodeHasSufficientPID', 'NodeReady']
@@ -92,8 +94,9 @@ export class NodeKeeper {
     const first = record.node === undefined
     const wasCordoned = record.node?.spec?.unschedulable ?? false
     const isCordoned = node.spec?.unschedulable ?? false
-    if (wasCordoned !== isCordoned) this.#tellState(record.name, isCordoned ? 'NodeNotSchedulable' : 'NodeSchedulable')
     record.node = node
+    for (const event of record.heldEvents.splice(0)) this.event(record, ...event)
+    if (wasCordoned !== isCordoned) this.#tellState(record, isCordoned ? 'NodeNotSchedulable' : 'NodeSchedulable')
     record.registered = true
     const { clock, random } = this.#options
     const nowMs = clock.now()
@@ -115,12 +118,46 @@ export class NodeKeeper {
     this.#agenda.delete(record)
   }
 
+  /** Compares every node with a new list, which lacks the node's earlier reports or its registration if the store has been restored. */
+  relisted(nodes: Lister<Node>, relist: Relist): void {
+    for (const record of this.#records.values()) {
+      if (!record.node) continue
+      const node = nodes.get(record.name)
+      if (node && this.#needsStatus(record, node)) this.stateChanged(record.name)
+      if (node) this.observed(node)
+      else if (record.registers) this.#options.writes.put(`registration/${record.name}`, () => this.#registerIfLost(record, relist))
+    }
+  }
+
+  async #registerIfLost(record: NodeRecord, { isRestore, previousVersion }: Relist): Promise<void> {
+    const wasDeleted = !isRestore && (await this.#existedAt(record.name, previousVersion))
+    if (!wasDeleted && this.#records.get(record.name) === record) await this.#register(record)
+  }
+
+  /** A deleted Node is still in the store's history, and a Node that a restore lost is not. Returns false if that history is gone. */
+  async #existedAt(name: string, resourceVersion: string): Promise<boolean> {
+    try {
+      const { items } = await this.#nodes.list({ fieldSelector: `metadata.name=${name}`, resourceVersion, resourceVersionMatch: 'Exact' })
+      return items.length > 0
+    } catch (error) {
+      if (error instanceof StatusError && error.code === 410) return false
+      throw error
+    }
+  }
+
   /** What a node says of itself has changed: it is written at once. */
   stateChanged(name: string): void {
     const record = this.#records.get(name)
     if (!record?.node) return
     record.nextStatusMs = this.#options.clock.now()
     this.#plan(record)
+  }
+
+  /** Records an event about a node. `kubectl describe node` selects events by UID, so the event is held until the Node is known. */
+  event(record: NodeRecord, ...event: NodeEvent): void {
+    const { name, node, heldEvents } = record
+    if (node) this.#options.recorder?.event({ apiVersion: 'v1', kind: 'Node', metadata: { name, uid: node.metadata.uid } }, ...event)
+    else if (heldEvents.length < heldEventsMax) heldEvents.push(event)
   }
 
   stop(): void {
@@ -184,11 +221,11 @@ export class NodeKeeper {
     let node: Node
     try {
       node = await this.#nodes.create(newNode(record.description, clock.now()))
-      this.#say(logger, 'Successfully registered node', name)
+      this.#say(logger, 'Successfully registered node', record)
     } catch (error) {
       if (!hasReason(error, 'AlreadyExists')) throw error
       node = await this.#nodes.get('', name)
-      this.#say(logger, 'Node was previously registered', name)
+      this.#say(logger, 'Node was previously registered', record)
     }
     if (this.#records.get(name) !== record) return
     if (!record.node) this.observed(node)
@@ -196,22 +233,24 @@ export class NodeKeeper {
   }
 
   /** A line a node is worth reading where there are few. */
-  #say(logger: Logger, message: string, node: string): void {
+  #say(logger: Logger, message: string, record: NodeRecord): void {
+    const node = record.name
     if (this.#records.size > fewNodes) return logger.debug(message, { node })
     logger.info(message, { node })
-    this.#options.recorder?.event(aboutNode(node), 'Normal', 'Starting', 'Starting kubelet.')
-    for (const reason of healthyReasons) this.#tellState(node, reason)
+    this.event(record, 'Normal', 'Starting', 'Starting kubelet.')
+    for (const reason of healthyReasons) this.#tellState(record, reason)
   }
 
-  #tellReboot({ name, description }: NodeRecord, { status }: Node): void {
+  #tellReboot(record: NodeRecord, { status }: Node): void {
+    const { name, description } = record
     const { bootID } = description.info
     if (!status?.nodeInfo?.bootID || status.nodeInfo.bootID === bootID || this.#records.size > fewNodes) return
-    this.#options.recorder?.event(aboutNode(name), 'Warning', 'Rebooted', `Node ${name} has been rebooted, boot id: ${bootID}`)
+    this.event(record, 'Warning', 'Rebooted', `Node ${name} has been rebooted, boot id: ${bootID}`)
   }
 
-  #tellState(node: string, reason: string): void {
+  #tellState(record: NodeRecord, reason: string): void {
     if (this.#records.size > fewNodes) return
-    this.#options.recorder?.event(aboutNode(node), 'Normal', reason, `Node ${node} status is now: ${reason}`)
+    this.event(record, 'Normal', reason, `Node ${record.name} status is now: ${reason}`)
   }
 
   async #writeStatus(record: NodeRecord): Promise<void> {
@@ -226,7 +265,7 @@ export class NodeKeeper {
       const written = await this.#nodes.patch('', name, { type: 'strategic', body }, { subresource: 'status' })
       if (record.node) record.node = written
       const ready = readyOf(wanted)
-      if (readyOf(node.status) !== ready) this.#tellState(name, ready === 'True' ? 'NodeReady' : 'NodeNotReady')
+      if (readyOf(node.status) !== ready) this.#tellState(record, ready === 'True' ? 'NodeReady' : 'NodeNotReady')
     } catch (error) {
       if (!hasReason(error, 'NotFound')) throw error
     }
@@ -278,11 +317,6 @@ export class NodeKeeper {
       record.leaseVersion = written.metadata.resourceVersion
     }
   }
-}
-
-/** Upstream's kubelet names its node by name alone. */
-function aboutNode(name: string): Node {
-  return { apiVersion: 'v1', kind: 'Node', metadata: { name, uid: name } }
 }
 
 function readyOf(status: NodeStatus | undefined): string | undefined {

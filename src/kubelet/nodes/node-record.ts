@@ -3,6 +3,8 @@ import { NodeUsage } from '../pods/node-usage.js'
 import type { PodHost } from '../worker/pod-record.js'
 import type { NodeDescription } from './node-object.js'
 
+export type NodeEvent = [type: 'Normal' | 'Warning', reason: string, message: string]
+
 /** One node of this process. Mutable, owned by NodeKeeper. */
 export class NodeRecord implements PodHost {
   readonly usage = new NodeUsage()
@@ -16,6 +18,8 @@ export class NodeRecord implements PodHost {
   node: Node | undefined
   /** Once registered, a Node that is deleted is not made again. */
   registered = false
+  /** Events that wait for the Node's UID. */
+  readonly heldEvents: NodeEvent[] = []
   leaseVersion: string | undefined
   nextRenewMs = 0
   nextStatusMs = 0

@@ -78,6 +78,13 @@ export class StaticPods {
     this.#syncMirror(name)
   }
 
+  /** Replaces the known mirrors. A restore can undo the creation or deletion of a mirror before the watch has shown it. */
+  relisted(mirrors: readonly Pod[]): void {
+    this.#mirrors.clear()
+    for (const mirror of mirrors) this.#mirrors.set(nameOf(mirror), mirror)
+    this.syncMirrors()
+  }
+
   syncMirrors(): void {
     for (const name of new Set([...this.#wanted.keys(), ...this.#mirrors.keys()])) this.#syncMirror(name)
   }

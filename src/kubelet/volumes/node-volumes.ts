@@ -20,7 +20,7 @@ import { hostsFile } from './hosts-file.js'
 import type { Mounter } from './mounter.js'
 import type { ObjectWatch } from './objects/object-watch.js'
 import type { Device, EnvironmentVariable, Mount, PodResources } from './pod-resources.js'
-import { podDirectory } from './pod-resources.js'
+import { attachLimitExceeded, podDirectory } from './pod-resources.js'
 import { unprocessed, usedVolumes, type VolumeUse } from './pod-volumes.js'
 import { bindSubPath, placeOfSubPath, unbindSubPath } from './sub-path/sub-path.js'
 import type { TokenManager } from './tokens/token-manager.js'
@@ -289,6 +289,8 @@ export class NodeVolumes implements PodResources {
       if (result.status === 'fulfilled') volumes.set(result.value.spec.name, result.value)
       else failures.push(result.reason)
     }
+    const rejection = failures.find((failure) => failure instanceof RuntimeError && failure.reason === attachLimitExceeded)
+    if (rejection) throw rejection
     // The caller hears of the first that says what is wrong; each of the others is told, too.
     const [first = failures[0], ...others] = failures.filter(
       (failure) => failure instanceof RuntimeError && failure.reason === 'FailedMount',
@@ -330,6 +332,7 @@ export class NodeVolumes implements PodResources {
       spec,
       directory: join(this.#podDirectory(pod.metadata.uid ?? ''), 'volumes', pluginFolder(type.plugin), specName(spec)),
       fsGroup: fsGroup === undefined ? undefined : { id: fsGroup, policy },
+      isRemount: this.#pods.get(pod.metadata.uid ?? '')?.volumes.has(spec.name) ?? false,
     }
   }
 
@@ -430,7 +433,7 @@ export class NodeVolumes implements PodResources {
       if (!state.mounted || this.#stopped) return
       for (const { spec, type } of state.volumes.values()) {
         if (type.expand && spec.persistent && !spec.readOnly) await this.#expand(state.pod, spec, type)
-        if (!type.follows) continue
+        if (!type.follows && !type.requiresRemount?.(spec)) continue
         await this.#setUpOne(state.pod, { ...spec, volume: volumeOf(state.pod, spec) }, type).catch((error: unknown) => {
           const { onFault, logger } = this.#options
           logger.warn('Failed to update the files of a volume', { pod: state.pod.metadata.name, error: messageOf(error) })

@@ -30,7 +30,7 @@ export interface PodResourcesOptions {
   readonly types?: readonly VolumeType[]
   readonly recursiveReadOnly?: boolean
   /** CSI drivers of this node, where it has any. */
-  readonly csi?: Pick<CsiVolumeOptions, 'nodeName' | 'driver' | 'isReported'>
+  readonly csi?: Pick<CsiVolumeOptions, 'nodeName' | 'drivers' | 'isReported' | 'hasSeLinux'>
   readonly onInUse?: () => void
   readonly onFault?: (pod: Pod, reason: string, message: string) => void
   readonly changed?: NodeVolumesOptions['changed']
@@ -48,7 +48,7 @@ export function openPodResources(options: PodResourcesOptions): NodeVolumes {
   const objects = new ObjectWatch({ client, clock, random, logger, onChange: (uids) => volumes.objectsChanged(uids) })
   const tokens = new TokenManager({ client, clock, random })
   const withMounter = mounter ? { mounter } : {}
-  const csi = options.csi ? [csiVolume({ client, tokens, rootDir, ...options.csi })] : []
+  const csi = options.csi ? [csiVolume({ client, tokens, rootDir, onFault: options.onFault, ...options.csi })] : []
   const { recursiveReadOnly, onFault, onInUse, changed } = options
   const volumes: NodeVolumes = new NodeVolumes({
     client,

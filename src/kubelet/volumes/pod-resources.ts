@@ -69,3 +69,6 @@ export interface EnvironmentVariable {
 export function podDirectory(rootDir: string, uid: string): string {
   return `${rootDir}/pods/${uid}`
 }
+
+/** The reason of the RuntimeError for a volume that exceeds the node's attachment limit. The pod fails with that reason. */
+export const attachLimitExceeded = 'VolumeAttachmentLimitExceeded'

@@ -19,6 +19,8 @@ export interface VolumeType {
   attachable?(spec: VolumeSpec): string | undefined
   /** Whether its content follows objects of the API, so that `setUp` is called again when they change. */
   readonly follows?: boolean
+  /** Whether `setUp` must be repeated for this volume while it is in use, although the type does not follow objects. */
+  requiresRemount?(spec: VolumeSpec): boolean
 }
 
 export interface VolumeSpec {
@@ -39,6 +41,8 @@ export interface VolumeRequest {
   /** …/pods/UID/volumes/PLUGIN~/NAME: its place, which may not be there yet. */
   readonly directory: string
   readonly fsGroup: { readonly id: number; readonly policy: Ownership['policy'] } | undefined
+  /** True if this process has already set up the volume for the pod. */
+  readonly isRemount?: boolean
 }
 
 export interface VolumeReady {

@@ -2,11 +2,12 @@ import { hasReason } from '../../api/status.js'
 import type { Pod, PodStatus } from '../../api/types/core-v1.js'
 import type { ResourceClient } from '../../client/client.js'
 import { kubeletConditions } from '../pods/conditions.js'
-import { currentAttempt } from '../pods/containers.js'
+import { currentAttempt, isTerminalPhase } from '../pods/containers.js'
+import { withApiSource } from '../pods/source.js'
 import type { Waiting } from '../pods/status.js'
 import { statusPatch } from '../pods/status-patch.js'
 import type { RuntimePod } from '../runtime.js'
-import type { PodRecord } from './pod-record.js'
+import { isNewer, type PodRecord } from './pod-record.js'
 
 /** A pod as the API has it, beside what its worker knows. */
 
@@ -26,6 +27,32 @@ export function patchOf({ apiPod, status }: PodRecord) {
 }
 
 const own = new Set<string>(kubeletConditions)
+
+/** Records the pod's current API object, which is older than the previous one if the store has been restored. */
+export function setApiPod(record: PodRecord, pod: Pod): void {
+  const { apiPod: before, isStatic } = record
+  if (before && !isStatic && cannotContinue(before, pod)) {
+    record.gone = true
+    return
+  }
+  const lostItsEnd = isTerminalPhase(before?.status?.phase) && !isTerminalPhase(pod.status?.phase)
+  // The last report has facts that the runtime does not, such as the start time and the result of a pod whose containers were removed.
+  if (before?.status && (lostItsEnd || isNewer(before, pod))) record.status ??= kubeletStatus(before.status)
+  record.apiPod = pod
+  if (!isStatic) record.pod = withApiSource(pod)
+}
+
+/** Only a restore undoes a deletion or a binding. The pod's containers must then end, and the pod starts over with a new record. */
+function cannotContinue(before: Pod, pod: Pod): boolean {
+  const isUndeleted = before.metadata.deletionTimestamp !== undefined && pod.metadata.deletionTimestamp === undefined
+  return isUndeleted || before.spec?.nodeName !== pod.spec?.nodeName
+}
+
+/** Returns a status without the parts that other components write. */
+function kubeletStatus(status: PodStatus): PodStatus {
+  const { nominatedNodeName: _node, resourceClaimStatuses: _claims, extendedResourceClaimStatus: _extended, conditions = [], ...rest } = status
+  return { ...rest, conditions: conditions.filter(({ type }) => own.has(type)) }
+}
 
 /** The status as last computed, with the conditions of others as the API has them. */
 export function knownStatus({ status, apiPod }: PodRecord): PodStatus {

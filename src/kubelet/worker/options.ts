@@ -38,7 +38,7 @@ export interface PodWorkersOptions {
   readonly claims?: PodClaims
   /** How the devices of a container are. `wakeAll` when that changes. */
   readonly devices?: (pod: Pod, container: Container) => readonly ResourceStatus[]
-  /** Told when a pod is forgotten. */
+  /** Told when a pod is forgotten. If a restore has brought the pod back in the meantime, the caller must observe it again. */
   readonly onForget?: (record: PodRecord) => void
   readonly observer?: PodObserver
 }

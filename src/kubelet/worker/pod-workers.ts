@@ -1,8 +1,9 @@
 import { goDuration } from '../../base/duration.js'
 import { messageOf } from '../../base/errors.js'
 import { keyOf } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { sameJson } from '../../api/same-json.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
+import type { Lister } from '../../client/informer.js'
 import { Agenda } from '../agenda.js'
 import { currentAttempt, isActive, isTerminalPhase } from '../pods/containers.js'
 import { shareOf } from '../pods/node-usage.js'
@@ -14,9 +15,10 @@ import { PodResizes } from '../resize/pod-resizes.js'
 import { allocatedPod } from '../resize/resize.js'
 import { RuntimeError } from '../runtime.js'
 import { ignoredReferenceReason, withSimulationAdvice } from '../volumes/missing-reference.js'
+import { attachLimitExceeded } from '../volumes/pod-resources.js'
 import { environmentNeeds, volumeNeeds } from '../volumes/references.js'
 import { admissionOf, preemption } from './admission.js'
-import { deletePod, keepWaiting, knownStatus, patchOf, restartsBefore } from './api-pod.js'
+import { keepWaiting, knownStatus, restartsBefore, setApiPod } from './api-pod.js'
 import { graceMsOf, type StopReason, stopMessages } from './container-stop.js'
 import type { PodWorkersOptions } from './options.js'
 import { PodEvents, podText } from './pod-events.js'
@@ -32,9 +34,9 @@ import {
   resizeKey,
   restartKey,
   sandboxKey,
-  settled,
   wanted,
 } from './pod-record.js'
+import { PodReporter } from './pod-reporter.js'
 import { hasImage, imageCame, mountRetry, noFailures, sandboxFailure, startFailed, waitingOf } from './start-failures.js'
 
 /** Simulated probes: the runtime itself says. */
@@ -58,7 +60,7 @@ export class PodWorkers {
   readonly #options: PodWorkersOptions
   readonly #events: PodEvents
   readonly #probes: ProbeResults
-  readonly #statusDelayMs: number
+  readonly #reporter: PodReporter
   readonly #records = new Map<string, PodRecord>()
   /** "namespace/name" → uid of the one that was seen last. */
   readonly #names = new Map<string, string>()
@@ -73,7 +75,7 @@ export class PodWorkers {
     this.#options = options
     this.#events = new PodEvents(options.recorder, options.clock, options.eventAllowance)
     this.#probes = options.probes ?? runtimeSays
-    this.#statusDelayMs = options.statusDelayMs ?? 200
+    this.#reporter = new PodReporter({ ...options, onWritten: (record, pod) => this.#update(record, pod), wake: (uid) => this.wake(uid) })
     this.#agenda = new Agenda(options.clock, (uid) => this.wake(uid))
     this.#unsubscribe = options.runtime.events((uid) => this.wake(uid))
     this.#resizes = new PodResizes({
@@ -114,13 +116,28 @@ export class PodWorkers {
       // An event that the answer to our own write has overtaken says nothing new.
       if (record.apiPod && isNewer(record.apiPod, pod)) return
       const isOwnWrite = record.apiPod?.metadata.resourceVersion === pod.metadata.resourceVersion
-      this.#resizes.noticed(record, pod)
-      record.pod = withApiSource(pod)
-      record.apiPod = pod
+      this.#update(record, pod)
       // What the answer has told already. The object is taken all the same: the cache keeps it anyhow.
       if (isOwnWrite) return
     }
     this.wake(uid)
+  }
+
+  /** Takes every pod from a new list, even if it is older than the known one, because the store may have been restored. */
+  relisted(pods: Lister<Pod>): void {
+    for (const record of this.#records.values()) {
+      const pod = pods.get(keyOf(record.pod))
+      if (!pod || pod.metadata.uid !== record.apiPod?.metadata.uid) continue
+      if (!record.deleteSent && sameJson(pod, record.apiPod)) continue
+      record.deleteSent = false
+      this.#update(record, pod)
+      this.wake(record.uid)
+    }
+  }
+
+  #update(record: PodRecord, pod: Pod): void {
+    this.#resizes.noticed(record, pod)
+    setApiPod(record, pod)
   }
 
   #add(record: PodRecord): void {
@@ -220,7 +237,7 @@ export class PodWorkers {
     const pod = allocatedPod(record.pod, record.resize)
     runtime.observed?.(pod)
     this.#options.probes?.observe(pod, runtime.pod(record.uid))
-    const ended = isTerminalPhase(record.apiPod?.status?.phase)
+    const ended = isTerminalPhase(record.apiPod?.status?.phase) || (record.sandboxEnded && isTerminalPhase(record.status?.phase))
     if (!record.gone && !ended && !record.pod.metadata.deletionTimestamp) {
       if (!record.admitted) this.#admit(record)
       this.#checkDeadline(record, nowMs)
@@ -250,7 +267,7 @@ export class PodWorkers {
       return
     }
     if (idle && isTerminalPhase((record.status ?? record.apiPod?.status)?.phase)) this.#release(record)
-    this.#report(record, idle && ending, nowMs)
+    this.#reporter.report(record, idle && ending, nowMs)
     if (Number.isFinite(record.dueMs)) this.#agenda.set(record.uid, record.dueMs)
   }
 
@@ -375,6 +392,8 @@ export class PodWorkers {
     if (failure && failure.retryAtMs > nowMs) return wanted(record, failure.retryAtMs)
     const run = () => this.#options.runtime.runPod(pod, this.#sandboxOf(record))
     this.#operate(record, sandboxKey, run, (error) => {
+      if (error instanceof RuntimeError && error.reason === attachLimitExceeded)
+        return this.evict(record.uid, { reason: error.reason, message: `Pod was rejected: ${error.message}` })
       const { reason, message, retry, isTold } = sandboxFailure(error)
       fail(record, sandboxKey, startFailed(failure, { reason, message }, this.#options.clock.now(), retry))
       if (isTold) this.#events.tell(record, reason, message)
@@ -530,54 +549,6 @@ export class PodWorkers {
   #giveBack({ host, uid }: PodRecord): void {
     host.usage.delete(uid)
     this.#resizes.freed(host)
-  }
-
-  /** Puts a write on the queue when the API has to hear of something. */
-  #report(record: PodRecord, over: boolean, nowMs: number): void {
-    const { apiPod } = record
-    if (!apiPod) return
-    if (over && !record.isStatic && record.pod.metadata.deletionTimestamp && !record.deleteSent) return this.#write(record)
-    const patch = patchOf(record)
-    if (!patch) return settled(record)
-    record.unwrittenSinceMs ??= nowMs
-    const dueMs = record.status?.phase === 'Pending' ? record.unwrittenSinceMs + this.#statusDelayMs : nowMs
-    if (dueMs > nowMs) wanted(record, dueMs)
-    else this.#write(record)
-  }
-
-  #write(record: PodRecord): void {
-    this.#options.writes.put(record.uid, () => this.#writeNow(record))
-  }
-
-  async #writeNow(record: PodRecord): Promise<void> {
-    const { pods, runtime, claims, finalStatus = 'always' } = this.#options
-    if (record.gone || !record.apiPod) return
-    const { namespace = '', name = '', deletionTimestamp, finalizers } = record.apiPod.metadata
-    const over = !record.busy?.size && !runtime.pod(record.uid)?.containers.some(isActive) && !claims?.holds(record.uid)
-    const deletes = !record.isStatic && over && deletionTimestamp !== undefined
-    const patch = patchOf(record)
-    if (patch && !(deletes && finalStatus === 'when-kept' && !finalizers?.length)) {
-      try {
-        const written = await pods.patch(namespace, name, { type: 'strategic', body: patch }, { subresource: 'status' })
-        if (!record.apiPod || !isNewer(record.apiPod, written)) {
-          record.apiPod = written
-          this.#resizes.noticed(record, written)
-          if (!record.isStatic) record.pod = withApiSource(written)
-        }
-      } catch (error) {
-        // It has been replaced or deleted meanwhile: the watch will say so.
-        if (!hasReason(error, 'NotFound') && !hasReason(error, 'Conflict')) throw error
-        return
-      }
-      record.unwrittenSinceMs = undefined
-    }
-    if (deletes && !record.deleteSent) {
-      record.deleteSent = true
-      await deletePod(pods, record.apiPod).catch((error: unknown) => {
-        record.deleteSent = false
-        throw error
-      })
-    } else if (!deletes) this.wake(record.uid)
   }
 
   async #forget(record: PodRecord): Promise<void> {

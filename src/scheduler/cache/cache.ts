@@ -84,6 +84,12 @@ export class Cache {
     return this.#pods.has(key)
   }
 
+  /** Returns the assumed pods whose binding had succeeded by that time. */
+  boundBy(atMs: number): PodInfo[] {
+    const assumed = [...this.#assumed].flatMap((key) => this.#pods.get(key) ?? [])
+    return assumed.filter(({ assumedUntilMs = Infinity }) => assumedUntilMs <= atMs + assumedMsMax).map(({ info }) => info)
+  }
+
   /** Gives up what was bound long ago and never shown. */
   expire(nowMs: number): readonly PodInfo[] {
     const gone: PodInfo[] = []

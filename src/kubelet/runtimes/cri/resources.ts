@@ -3,6 +3,7 @@ import { quantityMilliValue, quantityValue } from '../../../api/quantity.js'
 import { podUsage } from '../../../api/resource-usage/pod.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import { isSidecar } from '../../pods/containers.js'
+import { isCritical } from '../../pods/critical.js'
 import { unitsOf } from '../../pods/node-usage.js'
 import { qosClassOf } from '../../pods/qos.js'
 import type { Resources } from './api/types.js'
@@ -78,8 +79,8 @@ function shareOfWhole(pod: Pod): number {
   return Math.trunc((whole - (ofContainers ? unitsOf('memory', ofContainers) : 0)) / (containers.length + initContainers.length))
 }
 
-function isNodeCritical({ spec, metadata }: Pod): boolean {
-  return spec?.priorityClassName === 'system-node-critical' && metadata.namespace === 'kube-system'
+function isNodeCritical(pod: Pod): boolean {
+  return pod.spec?.priorityClassName === 'system-node-critical' && isCritical(pod)
 }
 
 /** "hugepages-2Mi" → "2MB", as cgroups name it. */

@@ -4,17 +4,19 @@ import { dirname, join } from 'node:path'
 import { Buffer } from 'node:buffer'
 import type { CSIPersistentVolumeSource, Pod, Secret } from '../../../api/types/core-v1.js'
 import type { CSIDriver as CsiDriverObject, VolumeAttachment } from '../../../api/types/storage-v1.js'
+import { allContainers } from '../../../api/pods/containers.js'
 import { hasReason } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { RuntimeError } from '../../runtime.js'
-import { notAttached } from '../pod-resources.js'
+import { attachLimitExceeded, notAttached } from '../pod-resources.js'
 import { setOwnership } from '../files/ownership.js'
 import type { TokenManager } from '../tokens/token-manager.js'
 import { specName, type VolumeReady, type VolumeRequest, type VolumeSpec, type VolumeType } from '../volume-type.js'
 import type { CsiDriver } from './driver.js'
 import { type AccessMode, accessModes, nodeCapabilities, type VolumeCapability } from './messages.js'
+import type { CsiDrivers } from './registration.js'
 
 /**
  * Volumes of CSI drivers (csi.v1): attached by the control plane where the driver wants that, staged once on the node, published to each
@@ -25,7 +27,11 @@ export interface CsiVolumeOptions {
   readonly tokens: TokenManager
   readonly rootDir: string
   readonly nodeName: string
-  driver(name: string): CsiDriver | undefined
+  readonly drivers: Pick<CsiDrivers, 'driver' | 'spec' | 'update'>
+  /** True if SELinux is enabled on the host. */
+  readonly hasSeLinux?: boolean
+  /** Records a Warning event for a pod. */
+  readonly onFault?: ((pod: Pod, reason: string, message: string) => void) | undefined
   /** Whether the node's status says that the volume is in use, so that it is not detached under it. Default: it does. */
   isReported?(volume: string): boolean
 }
@@ -50,6 +56,8 @@ interface Volume {
 
 export const csiPlugin = 'kubernetes.io/csi'
 const dataFile = 'vol_data.json'
+/** The gRPC status code RESOURCE_EXHAUSTED. */
+const resourceExhausted = 8
 
 export function csiVolume(options: CsiVolumeOptions): VolumeType {
   return {
@@ -57,6 +65,7 @@ export function csiVolume(options: CsiVolumeOptions): VolumeType {
     handles: ({ volume, persistent }) => volume.csi !== undefined || persistent?.spec?.csi !== undefined,
     attachable: ({ persistent }) => (persistent?.spec?.csi ? uniqueName(persistent.spec.csi) : undefined),
     setUp: (request) => setUp(options, request),
+    requiresRemount: ({ volume, persistent }) => options.drivers.spec((volume.csi ?? persistent?.spec?.csi)?.driver ?? '')?.requiresRepublish === true,
     expand: (request, bytes) => expand(options, request, bytes),
     tearDown: (directory) => tearDown(options, directory),
   }
@@ -72,17 +81,26 @@ async function setUp(options: CsiVolumeOptions, request: VolumeRequest): Promise
   const publishContext = await attachment(options, volume, spec)
   const staging = stagingOf(options, volume)
   const common = { volumeId: data.volumeHandle, publishContext, stagingPath: staging, capability }
-  if (staging !== '') await stage(options, volume, common)
-  await mkdir(directory, { recursive: true, mode: 0o750 })
-  // Before the driver is asked: whatever comes of it can be undone.
-  await writeFile(join(directory, dataFile), JSON.stringify(data), { mode: 0o600 })
+  if (!request.isRemount) {
+    if (staging !== '') await stage(options, volume, common)
+    await mkdir(directory, { recursive: true, mode: 0o750 })
+    // Before the driver is asked: whatever comes of it can be undone.
+    await writeFile(join(directory, dataFile), JSON.stringify(data), { mode: 0o600 })
+  }
+  const tokens = await podTokens(options, volume, pod)
+  // Drivers log the volume context, but not the secrets (KEP-5538).
+  const tokensAreSecret = volume.object?.spec?.serviceAccountTokenInSecrets
   await driver.publish({
     ...common,
     targetPath,
     readOnly,
-    secrets: await publishSecrets(options, pod, spec),
-    volumeContext: { ...source.volumeAttributes, ...(await podContext(options, volume, pod)) },
+    secrets: { ...(await publishSecrets(options, pod, spec)), ...(tokensAreSecret ? tokens : {}) },
+    volumeContext: { ...source.volumeAttributes, ...podInfo(volume, pod), ...(tokensAreSecret ? {} : tokens) },
   })
+  if (options.hasSeLinux && !request.isRemount && expectsContextMount(volume, request)) {
+    const message = `Volume "${specName(spec)}" is relabeled recursively, because this kubelet cannot mount with an SELinux context. Set seLinuxChangePolicy to Recursive to accept that.`
+    options.onFault?.(pod, 'SELinuxMountUnsupported', message)
+  }
   if (request.fsGroup && !spec.block && !readOnly && !capability.mount?.group && ownedByGroup(volume, spec))
     await setOwnership(targetPath, { fsGroup: request.fsGroup.id, policy: request.fsGroup.policy, readOnly })
   return { path: targetPath, readOnly, selinuxRelabel: !spec.block }
@@ -104,7 +122,7 @@ async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: Volum
   const source: CSIPersistentVolumeSource | undefined =
     spec.persistent?.spec?.csi ?? (inline ? { ...inline, volumeHandle: `csi-${sha256(uid + spec.name)}` } : undefined)
   if (!source) throw new Error('the volume is not a CSI volume')
-  const driver = options.driver(source.driver)
+  const driver = options.drivers.driver(source.driver)
   if (!driver)
     throw new Error(
       `kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: driver name ${source.driver} not found in the list of registered CSI drivers`,
@@ -112,9 +130,10 @@ async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: Volum
   const [object, capabilities] = await Promise.all([driverObject(options.client, source.driver), driver.capabilities()])
   const mode = spec.persistent ? 'Persistent' : 'Ephemeral'
   const modes = object?.spec?.volumeLifecycleModes ?? ['Persistent']
-  if (object && !modes.includes(mode))
+  const reason = object ? `only supports [${modes.map((each) => `"${each}"`).join(' ')}]` : 'no CSIDriver object'
+  if (!modes.includes(mode))
     throw new Error(
-      `kubernetes.io/csi: mounter.SetupAt failed: volume mode "${mode}" not supported by driver ${source.driver} (only supports [${modes.map((each) => `"${each}"`).join(' ')}])`,
+      `kubernetes.io/csi: mounter.SetupAt failed: volume mode "${mode}" not supported by driver ${source.driver} (${reason})`,
     )
   const group = fsGroup && capabilities.has(nodeCapabilities.mountGroup) ? { group: String(fsGroup.id) } : {}
   const mount = { fsType: source.fsType ?? '', flags: spec.persistent?.spec?.mountOptions ?? [], ...group }
@@ -154,7 +173,7 @@ async function stage(
 
 /** What the attacher said, once the control plane has attached the volume; drivers that need no attaching say nothing. */
 async function attachment(
-  { client, nodeName, isReported = () => true }: CsiVolumeOptions,
+  { client, nodeName, drivers, isReported = () => true }: CsiVolumeOptions,
   { object, data, source }: Volume,
   spec: VolumeSpec,
 ): Promise<Readonly<Record<string, string>>> {
@@ -167,6 +186,12 @@ async function attachment(
       if (hasReason(error, 'NotFound')) return undefined
       throw error
     })
+  if (found?.status?.attachError?.errorCode === resourceExhausted && object?.spec?.nodeAllocatableUpdatePeriodSeconds) {
+    // With the corrected limit, the scheduler places the pod's replacement on another node (KEP-4876).
+    await drivers.update(data.driverName)
+    const message = `Node has reached its volume attachment limit, rejecting pod. Cannot attach volume "${specName(spec)}": ${found.status.attachError.message}`
+    throw new RuntimeError(attachLimitExceeded, message)
+  }
   if (found?.status?.attachError)
     throw new RuntimeError(
       'FailedMount',
@@ -187,27 +212,30 @@ async function driverObject(client: Client, name: string): Promise<CsiDriverObje
     })
 }
 
-/** What a driver asked to be told of the pod (podInfoOnMount, tokenRequests). */
-async function podContext({ tokens }: CsiVolumeOptions, { object, data }: Volume, pod: Pod): Promise<Record<string, string>> {
+/** Returns the volume context that `podInfoOnMount` adds. */
+function podInfo({ object, data }: Volume, { metadata, spec }: Pod): Record<string, string> {
+  if (!object?.spec?.podInfoOnMount) return {}
+  return {
+    'csi.storage.k8s.io/pod.name': metadata.name ?? '',
+    'csi.storage.k8s.io/pod.namespace': metadata.namespace ?? '',
+    'csi.storage.k8s.io/pod.uid': metadata.uid ?? '',
+    'csi.storage.k8s.io/serviceAccount.name': spec?.serviceAccountName || 'default',
+    'csi.storage.k8s.io/ephemeral': String(data.volumeLifecycleMode === 'Ephemeral'),
+  }
+}
+
+/** Returns the entry with the ServiceAccount tokens of `tokenRequests`. */
+async function podTokens({ tokens }: CsiVolumeOptions, { object }: Volume, pod: Pod): Promise<Record<string, string>> {
   const { namespace = '', name = '', uid = '' } = pod.metadata
   const serviceAccount = pod.spec?.serviceAccountName || 'default'
-  const context: Record<string, string> = {}
-  if (object?.spec?.podInfoOnMount)
-    Object.assign(context, {
-      'csi.storage.k8s.io/pod.name': name,
-      'csi.storage.k8s.io/pod.namespace': namespace,
-      'csi.storage.k8s.io/pod.uid': uid,
-      'csi.storage.k8s.io/serviceAccount.name': serviceAccount,
-      'csi.storage.k8s.io/ephemeral': String(data.volumeLifecycleMode === 'Ephemeral'),
-    })
   const wanted = object?.spec?.tokenRequests ?? []
-  if (wanted.length === 0) return context
+  if (wanted.length === 0) return {}
   const made: Record<string, object> = {}
   for (const { audience = '', expirationSeconds = 3_600 } of wanted as readonly { audience?: string; expirationSeconds?: number }[]) {
     const token = await tokens.token({ namespace, serviceAccount, podName: name, podUid: uid, audience, expirationSeconds })
     made[audience] = { token: token.token, expirationTimestamp: new Date(token.expiresAtMs).toISOString() }
   }
-  return { ...context, 'csi.storage.k8s.io/serviceAccount.tokens': JSON.stringify(made) }
+  return { 'csi.storage.k8s.io/serviceAccount.tokens': JSON.stringify(made) }
 }
 
 function publishSecrets({ client }: CsiVolumeOptions, pod: Pod, { persistent, volume }: VolumeSpec): Promise<Record<string, string>> {
@@ -238,8 +266,15 @@ function accessModeOf({ persistent }: VolumeSpec, capabilities: ReadonlySet<numb
 function ownedByGroup({ object, source }: Volume, { persistent }: VolumeSpec): boolean {
   const policy = object?.spec?.fsGroupPolicy ?? 'ReadWriteOnceWithFSType'
   if (policy !== 'ReadWriteOnceWithFSType') return policy === 'File'
-  const single = (persistent?.spec?.accessModes ?? []).some((mode) => mode === 'ReadWriteOnce' || mode === 'ReadWriteOncePod')
+  const single = !persistent || (persistent.spec?.accessModes ?? []).some((mode) => mode === 'ReadWriteOnce' || mode === 'ReadWriteOncePod')
   return single && Boolean(source.fsType)
+}
+
+/** Whether upstream would mount the volume with `-o context` instead of relabeling its files (KEP-1710). */
+function expectsContextMount({ object }: Volume, { pod, spec }: VolumeRequest): boolean {
+  const context = pod.spec?.securityContext
+  if (!object?.spec?.seLinuxMount || !spec.persistent || spec.block || context?.seLinuxChangePolicy === 'Recursive') return false
+  return [context, ...allContainers(pod.spec).map(({ securityContext }) => securityContext)].some((each) => each?.seLinuxOptions?.level)
 }
 
 /** As a node's status names it. */
@@ -270,7 +305,7 @@ function stagingPath(rootDir: string, { driverName, volumeHandle, specVolID, blo
 async function tearDown(options: CsiVolumeOptions, directory: string): Promise<void> {
   const data = await readData(directory)
   if (!data) return
-  const driver = options.driver(data.driverName)
+  const driver = options.drivers.driver(data.driverName)
   if (!driver)
     throw new Error(
       `kubernetes.io/csi: Unmounter.TearDownAt failed to get CSI client: driver name ${data.driverName} not found in the list of registered CSI drivers`,
