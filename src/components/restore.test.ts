@@ -19,7 +19,11 @@ import { runScheduler } from '../scheduler/scheduler.js'
 import { RestorableApi } from './testdata/restorable-api.js'
 
 const identity = { kubeletVersion: 'v1', runtimeVersion: 'sim://0', architecture: 'amd64' }
-const spec: PodSpec = { automountServiceAccountToken: false, containers: [{ name: 'main', image: 'app:1' }], tolerations: [{ operator: 'Exists' }] }
+const spec: PodSpec = {
+  automountServiceAccountToken: false,
+  containers: [{ name: 'main', image: 'app:1' }],
+  tolerations: [{ operator: 'Exists' }],
+}
 const metadata = (name: string) => ({ name, namespace: 'default' })
 
 let clock: VirtualClock
@@ -50,7 +54,7 @@ function runFleet(): void {
 function runControlPlane(): void {
   const ending = new AbortController()
   runScheduler({ ...deps(), events: { event: () => undefined }, config: defaultConfig, signal: ending.signal })
-  const controllers = () => makeControllers(new Set(['job-controller']), defaultControllerOptions)
+  const controllers = () => makeControllers(new Set(['cronjob-controller']), defaultControllerOptions)
   const manager = startControllerManager({ ...deps(), makeControllers: controllers, shutdownTimeoutMs: 0 })
   stops.push(
     () => ending.abort(),
@@ -99,7 +103,8 @@ describe.each(['lower', 'reused', 'bumped'] as const)('after a restore with a %s
     it('runs a pod whose deletion was undone, and deletes a pod whose removal was undone', async () => {
       run()
       const annotations = { [`${simulationPrefix}stop-after`]: '3s' }
-      for (const name of ['kept', 'removed']) await pods().create({ metadata: { ...metadata(name), annotations }, spec: { ...spec, nodeName: 'n1' } })
+      for (const name of ['kept', 'removed'])
+        await pods().create({ metadata: { ...metadata(name), annotations }, spec: { ...spec, nodeName: 'n1' } })
       await pass(1)
       await pods().delete('default', 'removed')
       const snapshot = api.snapshot()
@@ -155,17 +160,18 @@ describe.each(['lower', 'reused', 'bumped'] as const)('after a restore with a %s
     expect(csiNode.metadata.ownerReferences?.[0]?.uid).toBe((await nodes().get('', 'n1')).metadata.uid)
   })
 
-  it('the Job controller runs a Job again whose completion was lost', async () => {
-    const jobs = () => api.client.resource(resources.jobs)
-    await jobs().create({ metadata: metadata('once'), spec: { template: { spec: { ...spec, restartPolicy: 'Never' } } } })
+  it('the CronJob controller forgets a run that was lost', async () => {
+    const jobTemplate = { spec: { template: { spec: { ...spec, restartPolicy: 'Never' as const } } } }
+    await api.client.resource(resources.cronJobs).create({ metadata: metadata('report'), spec: { schedule: '* * * * *', jobTemplate } })
     const snapshot = api.snapshot()
-    runFleet()
+    const jobs = async () => (await api.client.resource(resources.jobs).list()).items
     runControlPlane()
-    await pass(5)
-    expect((await jobs().get('default', 'once')).status?.succeeded).toBe(1)
+    await pass(1)
+    await clock.advance(60_000)
+    expect(await jobs()).toHaveLength(1)
     await api.restore(snapshot, revision)
-    await pass(15)
-    expect((await jobs().get('default', 'once')).status?.succeeded).toBe(1)
+    await pass(10)
+    expect(await jobs()).toHaveLength(1)
   })
 
   it('the scheduler frees the room of a pod whose binding was lost', async () => {

@@ -215,3 +215,34 @@ test('a mirror that is deleted comes back and its pod is not touched; a mirror w
   await expect(mirror()).rejects.toMatchObject({ reason: 'NotFound' })
   expect([...runtime.pods()]).toEqual([])
 })
+
+test("node events have the Node's UID, also those from before the registration", async () => {
+  kubelet.nodeEvent('Warning', 'Early', 'recorded before the Node exists')
+  await turns(1_000)
+  const { uid } = (await api.client.resource<Node>(resources.nodes).get('', 'cp-1')).metadata
+  const { items } = await api.client.resource(resources.events).list({ fieldSelector: `involvedObject.uid=${uid}` })
+  expect(items.map(({ reason }) => reason)).toEqual(expect.arrayContaining(['Early', 'Starting', 'NodeReady']))
+})
+
+test('a kubelet without CSI drivers creates a CSINode that its Node owns', async () => {
+  await turns(1_000)
+  const { uid } = (await api.client.resource<Node>(resources.nodes).get('', 'cp-1')).metadata
+  const csiNode = await api.client.resource(resources.csiNodes).get('', 'cp-1')
+  expect(csiNode.metadata.ownerReferences).toEqual([{ apiVersion: 'v1', kind: 'Node', name: 'cp-1', uid }])
+})
+
+test('a pod from the API cannot preempt other pods by claiming to be static', async () => {
+  await api.client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
+  const pods = api.client.resource<Pod>(resources.pods)
+  const container = { name: 'main', image: 'quorate/daemon:v1', resources: { requests: { cpu: '3' } } }
+  for (const [name, source] of [
+    ['first', 'api'],
+    ['forged', 'file'],
+  ] as const) {
+    const metadata = { name, namespace: 'default', annotations: { 'kubernetes.io/config.source': source } }
+    await pods.create({ metadata, spec: { nodeName: 'cp-1', containers: [container] } })
+    await turns(1_000)
+  }
+  expect((await pods.get('default', 'first')).status?.phase).toBe('Running')
+  expect((await pods.get('default', 'forged')).status?.reason).toBe('OutOfcpu')
+})

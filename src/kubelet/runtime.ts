@@ -173,6 +173,8 @@ export interface Streams {
   stderr(chunk: Uint8Array): void
   /** True if the client uses a terminal, in which case it reads only `stdout`. */
   readonly tty?: boolean
+  /** True if the client that attaches has created the pod, and will wait for it to finish. */
+  readonly awaitsExit?: boolean
   /** Yields the terminal size each time that it changes. */
   readonly resizes?: AsyncIterable<{ readonly width: number; readonly height: number }>
   readonly signal?: AbortSignal

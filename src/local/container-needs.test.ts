@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type ContainerMachine, checkContainerNeeds, missingNeeds } from './container-needs.js'
+import { type ContainerMachine, checkContainerNeeds, containerWarnings, missingNeeds } from './container-needs.js'
 
 const bridgeSetting = '/proc/sys/net/bridge/bridge-nf-call-iptables'
 const whole: ContainerMachine = {
@@ -10,6 +10,7 @@ const whole: ContainerMachine = {
   hasProgram: () => true,
   read: (path) => (path.startsWith('/etc/sub') ? 'me:100000:65536\n' : path === bridgeSetting ? '0\n' : undefined),
   canMakeNamespaces: () => true,
+  canOpenTun: () => true,
 }
 
 describe('what a machine needs for containers', () => {
@@ -42,4 +43,13 @@ describe('what a machine needs for containers', () => {
     expect(missingNeeds(root)).toEqual([])
     expect(missingNeeds({ ...whole, os: 'darwin' })[0]?.remedy).toContain('--runtime process')
   })
+})
+
+it.each<[Partial<ContainerMachine>, RegExp[]]>([
+  [{ isRoot: true }, []],
+  [{}, [/limits are not enforced/]],
+  [{ canOpenTun: () => false }, [/limits are not enforced/, /no outbound network access.*\/dev\/net\/tun/]],
+  [{ isRoot: true, hasProgram: (name) => name !== 'slirp4netns' }, [/no outbound network access.*install slirp4netns/]],
+])('warns about the features that pods lack on a machine with %o', (machine, expected) => {
+  expect(containerWarnings({ ...whole, ...machine })).toEqual(expected.map((pattern) => expect.stringMatching(pattern)))
 })

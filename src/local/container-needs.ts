@@ -1,6 +1,6 @@
 /** What a machine needs so that `quorate up --runtime cri` can run containers on it. Everything that is missing is said at once. */
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { accessSync, constants, existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { QuorateError } from '../base/errors.js'
@@ -19,6 +19,8 @@ export interface ContainerMachine {
   read(path: string): string | undefined
   /** Whether this user can make a user namespace and, as its root, a network in it. */
   canMakeNamespaces(): boolean
+  /** Whether this user can open /dev/net/tun, which slirp4netns needs. */
+  canOpenTun(): boolean
 }
 
 export interface Need {
@@ -105,6 +107,22 @@ export function checkContainerNeeds(machine: ContainerMachine): void {
   )
 }
 
+/** Returns a warning for each feature that pods would silently lack on this machine. */
+export function containerWarnings(machine: ContainerMachine): string[] {
+  const warnings: string[] = []
+  if (!machine.isRoot)
+    warnings.push('CPU, memory and process limits are not enforced without root. To enforce them, create the cluster as root.')
+  if (!machine.hasProgram('slirp4netns'))
+    warnings.push(
+      'pods have no outbound network access, because slirp4netns is not installed. To fix this, run: sudo apt-get install slirp4netns',
+    )
+  else if (!machine.canOpenTun())
+    warnings.push(
+      'pods have no outbound network access, because you cannot open /dev/net/tun. Ask for read and write access to that device.',
+    )
+  return warnings
+}
+
 /** Programs of the system are not on the PATH of every user. */
 export function programPath(path = ''): string {
   return [...new Set([...path.split(':').filter((dir) => dir !== ''), '/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'])].join(
@@ -129,5 +147,15 @@ export function thisContainerMachine({ os }: Platform): ContainerMachine {
     read: readIfPresent,
     hasProgram: (program) => env.PATH.split(':').some((dir) => existsSync(join(dir, program))),
     canMakeNamespaces: () => spawnSync('unshare', ['--user', '--map-root-user', '--net', 'true'], { env, stdio: 'ignore' }).status === 0,
+    canOpenTun,
+  }
+}
+
+function canOpenTun(): boolean {
+  try {
+    accessSync('/dev/net/tun', constants.R_OK | constants.W_OK)
+    return true
+  } catch {
+    return false
   }
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { QuorateError } from '../base/errors.js'
 import { connectAsSuperAdmin } from './api-access.js'
 import { type ControlPlane, nodeNames, reservedBlocks, type RuntimeKind, type StoreKind } from './cluster-state.js'
-import { checkContainerNeeds, thisContainerMachine } from './container-needs.js'
+import { checkContainerNeeds, containerWarnings, thisContainerMachine } from './container-needs.js'
 import { findCluster, type LocalCluster, type LocalContext, withClusterLock } from './context.js'
 import { checkWorkers, createCluster } from './create.js'
 import { apiUrl } from './credentials.js'
@@ -101,7 +101,11 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   const { progress } = options
   const existing = findCluster(context, options.name)
   if (existing) checkUnchanged(existing, options)
-  if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') checkContainerNeeds(thisContainerMachine(context.platform))
+  if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') {
+    const machine = thisContainerMachine(context.platform)
+    checkContainerNeeds(machine)
+    for (const warning of containerWarnings(machine)) progress.done(`Warning: ${warning}`)
+  }
   if (!existing) {
     const ownsDirectory = !existsSync(clusterPaths(context.home, options.name).dir)
     return { cluster: await create(context, options, claims), created: true, ownsDirectory, hasMoved: false, renewed: [] }

@@ -124,7 +124,9 @@ class Scheduler {
     this.#statuses = new PodStatusWriter({ client, clock, logger, signal })
     if (options.informers) return
     // A lost binding changes no object if the watch never showed it.
-    pods.addHandler({ onRelist: ({ requestedAtMs }) => this.#cache.boundBy(requestedAtMs).some((info) => this.#isUnbound(info)) && onRestore() })
+    pods.addHandler({
+      onRelist: ({ requestedAtMs }) => this.#cache.boundBy(requestedAtMs).some((info) => this.#isUnbound(info)) && onRestore(),
+    })
   }
 
   get cache(): Cache {

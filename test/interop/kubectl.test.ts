@@ -150,6 +150,12 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
     expect(watched.stdout).toContain('settings')
   })
 
+  it('ends run --attach on a simulated pod, and shows the events of a node', async () => {
+    const run = kubectl('run', 'once', '--image=example.com/once:1', '--restart=Never', '--attach', '--rm')
+    await expect(run).rejects.toThrow(/terminated \(Error\)/)
+    expect(await kubectl('describe', 'node', 'cp-1')).toContain('Starting kubelet.')
+  })
+
   it('drains and cordons', async () => {
     const [worker = ''] = (await kubectl('get', 'nodes', '-l', '!node-role.kubernetes.io/control-plane', '-o', 'name')).split('\n')
     await kubectl('drain', worker, '--ignore-daemonsets', '--delete-emptydir-data', '--force', '--timeout=60s')

@@ -95,12 +95,25 @@ describe('informers', () => {
     listen()
     factory.start()
     await factory.synced()
+    transport.cut()
+    await api.client.resource<ConfigMap>(resources.configMaps).create(map('unseen'))
+    await heard('+unseen')
+    expect(transport.paths.filter((path) => path.includes('sendInitialEvents'))).toHaveLength(1)
+  })
+
+  it('relists after an outage, because the store may have been restored', async () => {
+    const informer = listen()
+    const onRelist = vi.fn()
+    informer.addHandler({ onRelist })
+    factory.start()
+    await factory.synced()
     transport.down = true
     transport.cut()
+    await vi.waitUntil(() => transport.paths.length > 1, { interval: 2, timeout: 5_000 })
     await api.client.resource<ConfigMap>(resources.configMaps).create(map('unseen'))
     transport.down = false
     await heard('+unseen')
-    expect(transport.paths.filter((path) => path.includes('sendInitialEvents'))).toHaveLength(1)
+    expect(onRelist).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ isRestore: false }))
   })
 
   it('reads the state anew when its past is gone (410), and tells of what was deleted meanwhile', async () => {

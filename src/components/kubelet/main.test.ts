@@ -14,7 +14,13 @@ import { type KubeletComponent, startKubeletComponent } from './main.js'
 
 const waiting = { timeout: 20_000, interval: 10 }
 const component: Container = { name: 'main', image: 'quorate/lb:v1', command: ['lb', '--no-such-flag'] }
-const spec = { nodeName: 'n1', hostNetwork: true, restartPolicy: 'Never' as const, automountServiceAccountToken: false, containers: [component] }
+const spec = {
+  nodeName: 'n1',
+  hostNetwork: true,
+  restartPolicy: 'Never' as const,
+  automountServiceAccountToken: false,
+  containers: [component],
+}
 const kubeconfig = {
   'current-context': 'test',
   contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
@@ -34,7 +40,10 @@ describe.each([
   beforeEach(async () => {
     root = mkdtempSync(join(tmpdir(), 'kubelet-main-'))
     mkdirSync(join(root, 'manifests'))
-    writeFileSync(join(root, 'manifests/static.yaml'), JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'static' }, spec }))
+    writeFileSync(
+      join(root, 'manifests/static.yaml'),
+      JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'static' }, spec }),
+    )
     writeFileSync(join(root, 'kubeconfig'), JSON.stringify(kubeconfig))
     api = await testApiServer()
     pods = api.client.resource<Pod>(resources.pods)
@@ -76,7 +85,10 @@ describe.each([
     for (const metadata of cases) await pods.create({ metadata, spec })
     for (const { namespace, name } of cases) expect(await outcomeOf(namespace, name), name).toMatch(outcome)
 
-    await pods.create({ metadata: { namespace: 'default', name: 'mirror', annotations: { ...forged, [configMirrorAnnotation]: 'hash' } }, spec })
+    await pods.create({
+      metadata: { namespace: 'default', name: 'mirror', annotations: { ...forged, [configMirrorAnnotation]: 'hash' } },
+      spec,
+    })
     await vi.waitFor(() => expect(pods.get('default', 'mirror')).rejects.toMatchObject({ reason: 'NotFound' }), waiting)
     expect(kubelet.staticPods().map(({ metadata }) => metadata.name)).toEqual(['static-n1'])
   })

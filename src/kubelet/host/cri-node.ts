@@ -17,6 +17,7 @@ import { nodeImages } from '../nodes/node-images.js'
 import type { NodeState } from '../nodes/node-object.js'
 import type { RuntimeHealth } from '../runtime.js'
 import { CriClient } from '../runtimes/cri/api/client.js'
+import { cdiWarning } from '../runtimes/cri/cdi-support.js'
 import { chooseDriver, reportedDriver } from '../runtimes/cri/cgroup-driver.js'
 import type { ComponentOptions } from '../runtimes/cri/components/component-container.js'
 import { sharedImport } from '../runtimes/cri/components/sandbox-image.js'
@@ -135,7 +136,13 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     async grantsOf(pod, container) {
       const cdiDevices = features.claims.devicesOf(pod, container)
       const ofClaims = cdiDevices.length > 0 ? [{ envs: {}, mounts: [], devices: [], annotations: {}, cdiDevices }] : []
-      return [...(await features.devices.grantsOf(pod, container)), ...ofClaims]
+      const grants = [...(await features.devices.grantsOf(pod, container)), ...ofClaims]
+      const warning = cdiWarning(
+        { name: runtimeName, version: runtimeVersion },
+        grants.flatMap((grant) => grant.cdiDevices),
+      )
+      if (warning) features.warn(pod, 'CDIUnsupported', warning)
+      return grants
     },
     widen: (before, after) => features.widen(before, after),
     relisted: (list) => counted.relisted(list),

@@ -89,6 +89,8 @@ export interface NodeFeatures {
   readonly devices: DeviceManager
   /** Devices of claims: for KubeletOptions.claims, and what containers are given. */
   readonly claims: DynamicResources
+  /** Records a Warning event for a pod. */
+  warn(pod: Pod, reason: string, message: string): void
   /** For KubeletOptions.refuses. */
   refuses(pod: Pod): Verdict | undefined
   /** The cgroup that a pod's sandbox is made in. */
@@ -151,6 +153,8 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     resolve: resolvePath,
     handlers: { CSIPlugin: csi, DRAPlugin: dynamic.drivers, DevicePlugin: plugins.manager },
   })
+  const warn: NodeFeatures['warn'] = (pod, reason, message) =>
+    kubelet?.recorder.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', reason, message)
   const volumes = openPodResources({
     client,
     clock,
@@ -169,7 +173,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     },
     onInUse: () => kubelet?.keeper.stateChanged(options.nodeName),
     changed: (plugin, operation, change) => counted.volumeChanged(plugin, operation, change),
-    onFault: (pod, reason, message) => kubelet?.recorder.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', reason, message),
+    onFault: warn,
   })
   await volumes.recognise()
   const pressure = new NodePressure({
@@ -220,6 +224,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   return {
     volumes,
     csiNode,
+    warn,
     machine,
     uses,
     resources,

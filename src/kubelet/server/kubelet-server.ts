@@ -158,9 +158,14 @@ export class KubeletServer {
     await serveCommand(socket, (streams) => this.#options.runtime.exec(record.uid, container, { ...asked(streams, query), command }))
   }
 
-  async #attach(record: PodRecord, container: string, { query }: ServerRequest, reply: ServerReply): Promise<void> {
+  async #attach(record: PodRecord, container: string, request: ServerRequest, reply: ServerReply): Promise<void> {
     const socket = await acceptChannels(reply)
-    if (socket) await serveCommand(socket, (streams) => this.#options.runtime.attach(record.uid, container, asked(streams, query)))
+    if (!socket) return
+    // kubectl names its subcommand in this header (KEP-859).
+    const awaitsExit = request.headerValues('kubectl-command').some((command) => command.endsWith(' run'))
+    await serveCommand(socket, (streams) =>
+      this.#options.runtime.attach(record.uid, container, { ...asked(streams, request.query), awaitsExit }),
+    )
   }
 
   async #portForward(record: PodRecord, request: ServerRequest, reply: ServerReply): Promise<void> {

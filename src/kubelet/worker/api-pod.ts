@@ -50,7 +50,13 @@ function cannotContinue(before: Pod, pod: Pod): boolean {
 
 /** Returns a status without the parts that other components write. */
 function kubeletStatus(status: PodStatus): PodStatus {
-  const { nominatedNodeName: _node, resourceClaimStatuses: _claims, extendedResourceClaimStatus: _extended, conditions = [], ...rest } = status
+  const {
+    nominatedNodeName: _node,
+    resourceClaimStatuses: _claims,
+    extendedResourceClaimStatus: _extended,
+    conditions = [],
+    ...rest
+  } = status
   return { ...rest, conditions: conditions.filter(({ type }) => own.has(type)) }
 }
 

@@ -58,16 +58,17 @@ export class PodEvents {
   }
 
   tell(record: PodRecord, reason: PodEventReason, message: string, warning = warnings.has(reason)): void {
-    this.#tell(record, { reason, message, warning })
+    if (record.host.tellsEvents) this.notice(record, { reason, message, warning })
   }
 
   /** Of a container of the pod, which the message need not name. */
   tellOf(container: string, record: PodRecord, reason: PodEventReason, message: string, warning = warnings.has(reason)): void {
-    this.#tell(record, { reason, message, warning, container })
+    if (record.host.tellsEvents) this.notice(record, { reason, message, warning, container })
   }
 
-  #tell(record: PodRecord, { reason, message, warning, container }: Notice): void {
-    if (!record.host.tellsEvents || !(warning ? this.#warnings : this.#normal).allow(this.#clock.now())) return
+  /** Records a runtime's notice, also on a node that records no routine events. */
+  notice(record: PodRecord, { reason, message, warning, container }: Notice): void {
+    if (!(warning ? this.#warnings : this.#normal).allow(this.#clock.now())) return
     const fieldPath = container === undefined ? undefined : fieldPathOf(record.pod, container)
     this.#recorder.event(about(record), warning ? 'Warning' : 'Normal', reason, message, fieldPath)
   }

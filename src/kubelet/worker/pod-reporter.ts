@@ -6,7 +6,8 @@ import { deletePod, patchOf } from './api-pod.js'
 import type { PodWorkersOptions } from './options.js'
 import { isNewer, type PodRecord, settled, wanted } from './pod-record.js'
 
-export interface PodReporterOptions extends Pick<PodWorkersOptions, 'pods' | 'writes' | 'runtime' | 'claims' | 'finalStatus' | 'statusDelayMs'> {
+export interface PodReporterOptions
+  extends Pick<PodWorkersOptions, 'pods' | 'writes' | 'runtime' | 'claims' | 'finalStatus' | 'statusDelayMs'> {
   /** Receives the pod that a write returned. */
   onWritten(record: PodRecord, pod: Pod): void
   wake(uid: string): void

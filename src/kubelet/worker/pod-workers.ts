@@ -86,11 +86,9 @@ export class PodWorkers {
       operate: (record, run, failed, succeeded) => this.#operate(record, resizeKey, run, failed, succeeded),
       restart: (record, container) => this.#stopContainer(record, container, 'resized'),
     })
-    options.runtime.notices?.((uid, { container, reason, message, warning }) => {
+    options.runtime.notices?.((uid, notice) => {
       const record = this.#records.get(uid)
-      if (!record) return
-      if (container === undefined) this.#events.tell(record, reason, message, warning)
-      else this.#events.tellOf(container, record, reason, message, warning)
+      if (record) this.#events.notice(record, notice)
     })
   }
 

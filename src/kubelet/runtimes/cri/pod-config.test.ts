@@ -54,6 +54,12 @@ describe('resources of a container', () => {
       oomScoreAdj: -997,
     })
   })
+  it('only a pod of the class system-node-critical gets the critical OOM score, in any namespace', () => {
+    const scoreOf = (priorityClassName: string, priority: number) =>
+      oomScoreOf(podWith({ priorityClassName, priority }), container, node.memoryBytes)
+    expect(scoreOf('system-node-critical', 2_000_001_000)).toBe(-997)
+    expect(scoreOf('system-cluster-critical', 2_000_000_000)).toBe(1000)
+  })
   it('who asks for nothing goes first, then who asked for little', () => {
     const asks = { ...container, resources: { requests: { memory: '1Gi' } } }
     expect(oomScoreOf(podWith({}), container, node.memoryBytes)).toBe(1000)

@@ -1,12 +1,13 @@
 import { parseDurationMs } from '../../../base/duration.js'
-import type { Container, Pod } from '../../../api/types/core-v1.js'
-import { quantityMilliValue, quantityValue } from '../../../api/quantity.js'
+import type { Container, LifecycleHandler, Pod } from '../../../api/types/core-v1.js'
+import { allContainers } from '../../../api/pods/containers.js'
+import { isQuantity, quantityMilliValue, quantityValue } from '../../../api/quantity.js'
 import { simulationPrefix } from '../../../api/well-known.js'
 import { isSidecar } from '../../pods/containers.js'
 
 /**
  * What a simulated container does, as its pod's annotations say it (docs/simulation.md): `sim.quorate.dev/KEY` for every
- * container of the pod, `sim.quorate.dev/CONTAINER.KEY` for one. A value that cannot be read counts as absent. Pure.
+ * container of the pod, `sim.quorate.dev/CONTAINER.KEY` for one. An invalid value counts as absent, and `scriptProblems` reports it. Pure.
  */
 export interface ContainerScript {
   /** From the start of the attempt to the moment at which it runs. */
@@ -39,30 +40,77 @@ export interface ScriptDefaults {
 export function scriptOf(pod: Pod, container: Container, init: boolean, defaults: ScriptDefaults): ContainerScript {
   const annotations = pod.metadata.annotations
   const text = (key: string) => annotations?.[`${simulationPrefix}${container.name}.${key}`] ?? annotations?.[`${simulationPrefix}${key}`]
-  // Only what is scripted for an init container by name makes it run for long or fail: a key for all means the main ones.
-  const ownText = (key: string) => (init ? annotations?.[`${simulationPrefix}${container.name}.${key}`] : text(key))
+  const isEphemeral = pod.spec?.ephemeralContainers?.some(({ name }) => name === container.name) ?? false
+  // Only what is scripted for an init or ephemeral container by name makes it fail: a key for all means the main ones.
+  const ownText = (key: string) => (init || isEphemeral ? annotations?.[`${simulationPrefix}${container.name}.${key}`] : text(key))
   const oom = isTrue(ownText('oom'))
   const code = integerOf(ownText('exit-code'))
   const failures = integerOf(ownText('failures'))
   const exits = oom || code !== undefined || failures !== undefined
-  const runsToEnd = init ? !isSidecar(container) : endsByItself(pod)
+  const runsToEnd = init ? !isSidecar(container) : !isEphemeral && endsByItself(pod)
   const exitAfterMs = timeOf(ownText('exit-after')) ?? (runsToEnd ? (init ? 0 : defaults.jobDurationMs) : exits ? 1_000 : undefined)
+  const [cpu, memory] = [quantityOf(text('cpu')), quantityOf(text('memory'))]
   return {
-    startDelayMs: timeOf(text('start-delay')) ?? defaults.startDelayMs,
+    startDelayMs: timeOf(text('start-delay')) ?? defaults.startDelayMs + sleepMs(container.lifecycle?.postStart),
     readyAfterMs: timeOf(ownText('ready-after')) ?? 0,
     exitAfterMs,
     exitCode: oom ? 137 : (code ?? (failures === undefined ? 0 : 1)),
     oom,
     failures,
-    stopAfterMs: timeOf(text('stop-after')) ?? 0,
+    stopAfterMs: timeOf(text('stop-after')) ?? sleepMs(container.lifecycle?.preStop),
     imagePullError: ownText('image-pull-error'),
     logs: text('logs'),
     execReply: text('exec-reply'),
     execCode: integerOf(text('exec-code')) ?? 0,
     message: ownText('message'),
-    cpuMillis: text('cpu') === undefined ? undefined : quantityMilliValue(text('cpu')),
-    memoryBytes: text('memory') === undefined ? undefined : quantityValue(text('memory')),
+    cpuMillis: cpu === undefined ? undefined : quantityMilliValue(cpu),
+    memoryBytes: memory === undefined ? undefined : quantityValue(memory),
   }
+}
+
+interface ValueRule {
+  readonly expected: string
+  isValid(text: string): boolean
+}
+
+const duration: ValueRule = { expected: 'a duration such as 500ms or 10s', isValid: (text) => timeOf(text) !== undefined }
+const count: ValueRule = { expected: 'a non-negative integer', isValid: (text) => integerOf(text) !== undefined }
+const quantity: ValueRule = { expected: 'a quantity such as 250m or 64Mi', isValid: (text) => quantityOf(text) !== undefined }
+const anyText: ValueRule = { expected: 'text', isValid: () => true }
+const rules: ReadonlyMap<string, ValueRule> = new Map([
+  ['start-delay', duration],
+  ['ready-after', duration],
+  ['exit-after', duration],
+  ['stop-after', duration],
+  ['exit-code', count],
+  ['exec-code', count],
+  ['failures', count],
+  ['oom', { expected: '"true" or "false"', isValid: (text) => isTrue(text) || text.trim() === 'false' }],
+  ['cpu', quantity],
+  ['memory', quantity],
+  ['message', anyText],
+  ['image-pull-error', anyText],
+  ['logs', anyText],
+  ['exec-reply', anyText],
+])
+
+/** Returns a message for each `sim.quorate.dev/` annotation that has no effect. */
+export function scriptProblems(pod: Pod): string[] {
+  const problems: string[] = []
+  for (const [annotation, value] of Object.entries(pod.metadata.annotations ?? {})) {
+    const problem = annotation.startsWith(simulationPrefix) ? problemOf(pod, annotation.slice(simulationPrefix.length), value) : undefined
+    if (problem) problems.push(`The annotation ${annotation} is ignored: ${problem}.`)
+  }
+  return problems
+}
+
+function problemOf(pod: Pod, name: string, value: string): string | undefined {
+  const dot = name.lastIndexOf('.')
+  const rule = rules.get(name.slice(dot + 1))
+  if (!rule) return `the key is unknown. Use one of ${[...rules.keys()].join(', ')}`
+  const containers = allContainers(pod.spec).map((container) => container.name)
+  if (dot >= 0 && !containers.includes(name.slice(0, dot))) return `the pod has no such container. Use one of ${containers.join(', ')}`
+  return rule.isValid(value) ? undefined : `its value must be ${rule.expected}`
 }
 
 /** After how long, and how, this attempt ends by itself; undefined: it does not. */
@@ -76,11 +124,10 @@ export function exitOf(script: ContainerScript, attempt: number, runsToEnd: bool
 export const cannotRun = 126
 
 /**
- * Returns the code with which a container exits when its only client detaches, or undefined if it keeps running. `kubectl run -i` sets
- * `stdinOnce` and waits for the pod to finish. With `OnFailure`, a failure would restart the container, and kubectl would wait forever.
+ * Returns the code with which a container exits when its only client detaches, or undefined if it keeps running. `kubectl run`
+ * waits for the pod to finish. With `OnFailure`, a failure would restart the container, and kubectl would wait forever.
  */
-export function exitCodeAtDetach({ spec }: Pod, { stdinOnce }: Container): number | undefined {
-  if (!stdinOnce) return undefined
+export function exitCodeAtDetach({ spec }: Pod): number | undefined {
   if (spec?.restartPolicy === 'Never') return cannotRun
   return spec?.restartPolicy === 'OnFailure' ? 0 : undefined
 }
@@ -102,6 +149,16 @@ function timeOf(text: string | undefined): number | undefined {
 
 function integerOf(text: string | undefined): number | undefined {
   return text !== undefined && /^\s*\d{1,9}\s*$/.test(text) ? Number(text) : undefined
+}
+
+function quantityOf(text: string | undefined): string | undefined {
+  const trimmed = text?.trim() ?? ''
+  return isQuantity(trimmed) && !trimmed.startsWith('-') ? trimmed : undefined
+}
+
+/** A `sleep` hook is the only kind that needs no code. */
+function sleepMs(hook: LifecycleHandler | undefined): number {
+  return (hook?.sleep?.seconds ?? 0) * 1_000
 }
 
 function isTrue(text: string | undefined): boolean {

@@ -2,13 +2,14 @@ import type { Clock } from '../../../base/clock.js'
 import { realContainersAdvice } from '../../../api/simulation.js'
 import type { Container, ContainerStatus, Pod } from '../../../api/types/core-v1.js'
 import { Agenda } from '../../agenda.js'
-import { isSidecar } from '../../pods/containers.js'
+import { ephemeralContainers, isSidecar } from '../../pods/containers.js'
 import {
   type ByteStream,
   type ContainerStats,
   type ExecRequest,
   type ExitStatus,
   type LogOptions,
+  type Notice,
   type Runtime,
   type RuntimeContainer,
   RuntimeError,
@@ -21,7 +22,16 @@ import { imageNameFault } from '../cri/image-name.js'
 import { PodAddresses } from './addresses.js'
 import { simLogs, simulationNotice } from './logs.js'
 import { digest, fullImageName, imageIdOf } from './names.js'
-import { type ContainerScript, cannotRun, endsByItself, exitCodeAtDetach, exitOf, scriptOf, type ScriptDefaults } from './script.js'
+import {
+  type ContainerScript,
+  cannotRun,
+  endsByItself,
+  exitCodeAtDetach,
+  exitOf,
+  scriptOf,
+  type ScriptDefaults,
+  scriptProblems,
+} from './script.js'
 import { statsOf } from './stats.js'
 
 /**
@@ -43,6 +53,7 @@ interface SimContainer extends Mutable<RuntimeContainer> {
   /** What the script says of this attempt's end. */
   readonly exit: { readonly afterMs: number; readonly code: number } | undefined
   readonly exitCodeAtDetach: number | undefined
+  readonly stdinOnce: boolean
   readonly startsAtMs: number
   /** When it ends because it was asked to. */
   killedAtMs?: number
@@ -76,6 +87,7 @@ export class SimRuntime implements Runtime {
   readonly #agenda: Agenda<SimContainer>
   readonly #images = new Set<string>()
   #handler: (uid: string) => void = () => undefined
+  #notice: (uid: string, notice: Notice) => void = () => undefined
 
   constructor({ clock, version, startDelayMs = 100, jobDurationMs = 1_000, fallbackCidr = '10.0.0.0/16' }: SimRuntimeOptions) {
     this.version = version
@@ -100,6 +112,10 @@ export class SimRuntime implements Runtime {
     }
   }
 
+  notices(handler: (uid: string, notice: Notice) => void): void {
+    this.#notice = handler
+  }
+
   stop(): void {
     this.#agenda.stop()
   }
@@ -112,6 +128,7 @@ export class SimRuntime implements Runtime {
     if (cidr !== undefined && address === undefined)
       return Promise.reject(new RuntimeError('FailedCreatePodSandBox', `no IP addresses available in range set: ${cidr}`))
     this.#add(pod, cidr, address === undefined ? sandbox.hostIps : [address])
+    for (const message of scriptProblems(pod)) this.#notice(uid, { reason: 'InvalidSimulationAnnotation', message, warning: true })
     return done
   }
 
@@ -138,6 +155,7 @@ export class SimRuntime implements Runtime {
     }
     adopt(pod.spec?.initContainers, pod.status?.initContainerStatuses, true)
     adopt(pod.spec?.containers, pod.status?.containerStatuses, false)
+    adopt(ephemeralContainers(pod), pod.status?.ephemeralContainerStatuses, false)
     return true
   }
 
@@ -194,7 +212,8 @@ export class SimRuntime implements Runtime {
       attempt,
       name: container.name,
       exit: exitOf(script, attempt, init ? !isSidecar(container) : endsByItself(pod)),
-      exitCodeAtDetach: exitCodeAtDetach(pod, container),
+      exitCodeAtDetach: exitCodeAtDetach(pod),
+      stdinOnce: container.stdinOnce ?? false,
       startsAtMs: this.#clock.now() + script.startDelayMs,
       id: `sim://${digest(`${owner.uid}/${container.name}/${attempt}`)}`,
       imageId: imageIdOf(image),
@@ -313,7 +332,8 @@ export class SimRuntime implements Runtime {
     const container = this.#running(uid, name)
     if (!container.exit || container.script.logs === undefined) printNotice(streams, simulationNotice(name))
     if (!container.exit) {
-      if (streams.stdin && container.exitCodeAtDetach !== undefined) this.#endNow(container, container.exitCodeAtDetach)
+      const awaitsExit = streams.stdin ? container.stdinOnce : streams.awaitsExit
+      if (awaitsExit && container.exitCodeAtDetach !== undefined) this.#endNow(container, container.exitCodeAtDetach)
       // kubectl takes any other code for a failure to attach, and prints the log instead.
       return { exitCode: 0 }
     }

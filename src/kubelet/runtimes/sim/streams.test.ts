@@ -79,3 +79,11 @@ test('a terminal receives the message of exec on the only stream that it reads',
   expect(await runtime.exec('p', 'main', { ...streams, command: ['sh'], tty: true })).toEqual({ exitCode: 126 })
   expect(printed).toEqual({ stdout: expect.stringMatching(/simulated.*--runtime cri.*\r\n$/), stderr: '' })
 })
+
+test('kubectl run --attach does not wait for a pod that never finishes', async () => {
+  const { runtime, streams, container } = await start({}, { restartPolicy: 'Never' })
+  await runtime.attach('p', 'main', streams)
+  expect(container()?.state).toBe('running')
+  await runtime.attach('p', 'main', { ...streams, awaitsExit: true })
+  expect(container()).toMatchObject({ state: 'exited', exitCode: 126 })
+})

@@ -16,6 +16,7 @@ import { FakeCsiDriver } from '../testdata/csi-driver.js'
 import { TokenManager } from '../tokens/token-manager.js'
 import type { VolumeRequest } from '../volume-type.js'
 import { csiVolume, csiVolumesOnDisk } from './csi.js'
+import { CsiNode } from './csi-node.js'
 import { CsiDrivers } from './registration.js'
 
 describe('CSI drivers', () => {
@@ -31,7 +32,8 @@ describe('CSI drivers', () => {
     await api.client.resource<Node>(resources.nodes).create({ metadata: { name: 'n1' } })
     const directory = join(root, 'plugins_registry')
     const connect = (socketPath: string) => new GrpcClient({ socketPath, clock })
-    drivers = new CsiDrivers({ client: api.client, logger: silentLogger, nodeName: 'n1', connect })
+    const { client } = api
+    drivers = new CsiDrivers({ client, clock, random: seededRandom(1), logger: silentLogger, csiNode: new CsiNode(client, 'n1'), connect })
     plugins = new PluginWatcher({
       clock,
       logger: silentLogger,
@@ -59,7 +61,7 @@ describe('CSI drivers', () => {
       client: api.client,
       rootDir: root,
       nodeName: 'n1',
-      driver: (name: string) => drivers.driver(name),
+      drivers,
       tokens: new TokenManager({ client: api.client, clock, random: seededRandom(1) }),
     })
   const noAttach = (spec: object = {}) =>

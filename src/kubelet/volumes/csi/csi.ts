@@ -65,7 +65,8 @@ export function csiVolume(options: CsiVolumeOptions): VolumeType {
     handles: ({ volume, persistent }) => volume.csi !== undefined || persistent?.spec?.csi !== undefined,
     attachable: ({ persistent }) => (persistent?.spec?.csi ? uniqueName(persistent.spec.csi) : undefined),
     setUp: (request) => setUp(options, request),
-    requiresRemount: ({ volume, persistent }) => options.drivers.spec((volume.csi ?? persistent?.spec?.csi)?.driver ?? '')?.requiresRepublish === true,
+    requiresRemount: ({ volume, persistent }) =>
+      options.drivers.spec((volume.csi ?? persistent?.spec?.csi)?.driver ?? '')?.requiresRepublish === true,
     expand: (request, bytes) => expand(options, request, bytes),
     tearDown: (directory) => tearDown(options, directory),
   }
@@ -132,9 +133,7 @@ async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: Volum
   const modes = object?.spec?.volumeLifecycleModes ?? ['Persistent']
   const reason = object ? `only supports [${modes.map((each) => `"${each}"`).join(' ')}]` : 'no CSIDriver object'
   if (!modes.includes(mode))
-    throw new Error(
-      `kubernetes.io/csi: mounter.SetupAt failed: volume mode "${mode}" not supported by driver ${source.driver} (${reason})`,
-    )
+    throw new Error(`kubernetes.io/csi: mounter.SetupAt failed: volume mode "${mode}" not supported by driver ${source.driver} (${reason})`)
   const group = fsGroup && capabilities.has(nodeCapabilities.mountGroup) ? { group: String(fsGroup.id) } : {}
   const mount = { fsType: source.fsType ?? '', flags: spec.persistent?.spec?.mountOptions ?? [], ...group }
   return {

@@ -105,6 +105,8 @@ export class CsiDrivers implements PluginHandler {
     this.#scheduleUpdate(driver.name)
     await csiNode
       .setDriver(driver.name, undefined)
-      .catch((error: unknown) => logger.warn('Failed to remove a CSI driver from the CSINode object', { driver: driver.name, error: messageOf(error) }))
+      .catch((error: unknown) =>
+        logger.warn('Failed to remove a CSI driver from the CSINode object', { driver: driver.name, error: messageOf(error) }),
+      )
   }
 }

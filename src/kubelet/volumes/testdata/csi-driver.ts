@@ -9,6 +9,8 @@ export class FakeCsiDriver {
   /** Makes the next call of a method fail. */
   failure: { readonly method: string; readonly code: number; readonly message: string } | undefined
   registered: boolean | undefined
+  /** The limit that NodeGetInfo reports. Zero means no limit. */
+  volumesMax = 0
   readonly #server: Http2Server
   readonly #sessions = new Set<ServerHttp2Session>()
   readonly #name: string
@@ -69,6 +71,8 @@ export class FakeCsiDriver {
     } else if (method === 'NotifyRegistrationStatus') this.registered = fields.get(2) === undefined
     else if (method === 'NodeGetInfo') {
       text(1, 'node-id-7')
+      writer.tag(2, wire.varint)
+      writer.varint(this.volumesMax)
       writer.tag(3, wire.bytes)
       writer.message(() => {
         writer.tag(1, wire.bytes)

@@ -1,0 +1,54 @@
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { SimKubelet } from '../../testdata/sim-kubelet.js'
+import { SimRuntime } from './sim-runtime.js'
+
+let node: SimKubelet
+beforeEach(async () => {
+  node = await SimKubelet.start((options) => new SimRuntime(options))
+})
+afterEach(() => node.stop())
+
+const main = { name: 'main', image: 'app' }
+const scripted = (script: Record<string, string>) =>
+  Object.fromEntries(Object.entries(script).map(([key, value]) => [`sim.quorate.dev/${key}`, value]))
+const warningsOf = async (name: string) =>
+  (await node.eventsOf(name)).filter(({ type }) => type === 'Warning').map(({ message }) => message)
+
+test('each annotation that has no effect gets a Warning event, and the pod runs', async () => {
+  await node.run('good', { containers: [main] }, scripted({ 'main.ready-after': '1s', oom: 'false', cpu: '250m', logs: '' }))
+  await node.run('bad', { containers: [main] }, scripted({ 'exit-after': '10', 'exit-cod': '1', 'mian.oom': 'true', memory: '1GB' }))
+  expect(await warningsOf('good')).toEqual([])
+  expect((await warningsOf('bad')).sort()).toEqual([
+    expect.stringMatching(/exit-after is ignored: its value must be a duration/),
+    expect.stringMatching(/exit-cod is ignored: the key is unknown/),
+    expect.stringMatching(/memory is ignored: its value must be a quantity/),
+    expect.stringMatching(/mian.oom is ignored: the pod has no such container. Use one of main/),
+  ])
+  expect((await node.get('bad')).status?.phase).toBe('Running')
+})
+
+test('an ephemeral container runs, ignores the script of the main containers, and is adopted', async () => {
+  await node.run('web', { containers: [main] }, scripted({ 'exit-after': '2s' }))
+  const body = { spec: { ephemeralContainers: [{ name: 'debug', image: 'busybox' }] } }
+  await node.pods.patch('default', 'web', { type: 'strategic', body }, { subresource: 'ephemeralcontainers' })
+  await node.turns()
+  await node.turns(5_000)
+  const pod = await node.get('web')
+  expect(pod.status?.ephemeralContainerStatuses?.[0]?.state).toHaveProperty('running')
+  const next = new SimRuntime({ clock: node.clock, version: '0' })
+  next.adoptPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'n1' })
+  expect(next.pod(pod.metadata.uid ?? '')?.containers.map(({ name }) => name)).toEqual(['main', 'debug'])
+  next.stop()
+})
+
+test('sleep hooks delay the start and the deletion of a pod', async () => {
+  const hook = { sleep: { seconds: 10 } }
+  await node.run('web', { terminationGracePeriodSeconds: 30, containers: [{ ...main, lifecycle: { postStart: hook, preStop: hook } }] })
+  expect((await node.get('web')).status?.phase).toBe('Pending')
+  await node.turns(11_000)
+  await node.pods.delete('default', 'web')
+  await node.turns(5_000)
+  expect((await node.get('web')).status?.phase).toBe('Running')
+  await node.turns(11_000)
+  await expect(node.get('web')).rejects.toMatchObject({ reason: 'NotFound' })
+})
