@@ -46,7 +46,7 @@ export class Reflector<T extends KubeObject> {
   #watchList = true
   /** Whether the present try has brought anything. */
   #worked = false
-  /** True if a connection was lost and no response has arrived since. */
+  /** True if a connection was lost and no data has arrived since. */
   #wasLost = false
   #attemptAtMs = 0
   #endBackoff: (() => void) | undefined
