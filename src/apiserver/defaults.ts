@@ -32,6 +32,7 @@ import { nodeRules } from './bootstrap/objects.js'
 import { claimStatusRights } from './admission/claim-status-rights/claim-status-rights.js'
 import { parameterAccess } from './admission/policies/parameter-access.js'
 import { deviceAdminAccess } from './admission/device-admin-access/device-admin-access.js'
+import { faultRuleAuthorPlugins } from './faults/author.js'
 import { buildStrategies } from './registry/strategies.js'
 import type { Strategy } from './registry/strategy.js'
 import { podBindings, podEviction } from './virtual/eviction.js'
@@ -234,7 +235,7 @@ export function defaultAuthorizers(choices: readonly AuthorizerChoice[], { acces
 /** The admission chain, in order. Rules of single kinds judge before any plugin does; RBAC's own comes with RBAC and last. */
 export function defaultAdmission(deps: AdmissionDeps, rbac: RbacAuthorizer | undefined, choice: AdmissionChoice = {}): AdmissionPlugin[] {
   const ofKinds = [parameterAccess(deps), deviceAdminAccess(deps.access), claimStatusRights(deps.authorizer)]
-  return [...ofKinds, ...buildAdmission(deps, choice), ...(rbac ? [rbacEscalation(rbac, deps.authorizer)] : [])]
+  return [...ofKinds, ...buildAdmission(deps, choice), ...faultRuleAuthorPlugins(deps.authorizer), ...(rbac ? [rbacEscalation(rbac, deps.authorizer)] : [])]
 }
 
 /** Reviews, token requests and evictions by `virtualKey`. */

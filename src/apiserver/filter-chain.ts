@@ -139,7 +139,7 @@ export class FilterChain {
       const user = impersonated ? await impersonated : real
       once.user = user
       if (user !== real) audit?.impersonated(user)
-      if (isWatch || !isLongRunning) {
+      if ((isWatch || !isLongRunning) && !request.isNested) {
         once.place = flowControl.classify({ request, info, user, stored: served?.stored.cacher })
         const entering = once.place.enter()
         admitted = entering instanceof Promise ? await entering : entering

@@ -16,6 +16,11 @@ export interface ApiRequest {
   body(): Promise<Uint8Array>
   /** Set by callers inside the process: authentication is skipped. */
   readonly user?: UserInfo
+  /**
+   * Is set if the server sends this request while it serves another one. FaultRules do not apply to it, and neither does flow control,
+   * because it could wait for the seat that the outer request holds.
+   */
+  readonly isNested?: true
   readonly remoteAddress?: string
   /** Aborted when the caller has gone away. */
   readonly signal: AbortSignal

@@ -10,7 +10,7 @@ export interface Handle {
 }
 
 /** Who calls: a user that needs no proof, or what would be shown on a connection. */
-export type Caller = { readonly user: UserInfo } | Pick<Credentials, 'certificate' | 'frontProxyCertificate'>
+export type Caller = { readonly user: UserInfo; readonly isNested?: true } | Pick<Credentials, 'certificate' | 'frontProxyCertificate'>
 
 export function inProcessTransport(handle: Handle, caller: Caller, options: { maxRequestBytes: number }): Transport {
   let closed = false
@@ -88,6 +88,7 @@ function apiRequest(request: TransportRequest, caller: Caller, maxRequestBytes: 
       return body
     },
     user: 'user' in caller ? caller.user : undefined,
+    isNested: 'user' in caller ? caller.isNested : undefined,
     signal: request.signal ?? never,
     disconnect,
   }

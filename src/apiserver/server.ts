@@ -225,7 +225,8 @@ export class ApiServer {
       options.authentication.requestHeader,
       options.fallbackApis?.(access),
     )
-    const faults = options.faults ? new FaultInjector({ access, clock, random, logger, resources: this.resources }) : undefined
+    const clientAs = (user: UserInfo): Client => restClient(this.transportOf({ user, isNested: true }), { userAgent: 'competing-writer' })
+    const faults = options.faults ? new FaultInjector({ access, clock, random, logger, clientAs, resources: this.resources }) : undefined
     this.faults = faults
     const handle: Serve = (request) => dispatch(request, dispatched)
     const withFaults: Serve = faults ? (request) => faults.serve(request, handle) : handle

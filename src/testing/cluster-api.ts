@@ -54,7 +54,10 @@ export interface Cluster extends AsyncDisposable {
 
   /** Installs an admission webhook that runs in the test's process. It resolves to a function that removes the webhook. */
   webhook<T = UnknownObject>(webhook: Webhook<T>): Promise<() => Promise<void>>
-  /** Creates a FaultRule, which is in effect when the promise resolves. Unless the rule is `optional`, `stop` rejects if it never fired. */
+  /**
+   * Creates a FaultRule, which is in effect when the promise resolves. Unless the rule is `optional`, `stop` rejects if it never fired or
+   * if its write failed.
+   */
   inject(rule: FaultRuleSpec, options?: { readonly optional?: boolean }): Promise<Fault>
 
   /**

@@ -147,9 +147,7 @@ async function reportOf(runtime: Runtime, helpers: Helpers, faults: Faults): Pro
 }
 
 async function stopAll(runtime: Runtime, faults: Faults, closeEndpoint: () => Promise<void>): Promise<void> {
-  const unfired = faults.unfired()
+  const missed = faults.missed()
   await runtime.stop(closeEndpoint)
-  if (unfired.length === 0) return
-  const advice = 'The test did not cover this fault. Correct the selectors of the rule, or pass { optional: true } to inject.'
-  throw new Error(['a FaultRule never fired:', ...unfired.map((line) => `  ${line}`), advice].join('\n'))
+  if (missed.length > 0) throw new Error(missed.join('\n'))
 }

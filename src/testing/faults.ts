@@ -70,11 +70,19 @@ export class Faults {
     return this.#injected.map((each) => this.#describe(each))
   }
 
-  /** Returns one line for each rule that should have fired, but has not. */
-  unfired(): string[] {
-    return this.#injected
-      .filter(({ name, isOptional }) => !isOptional && this.#statusOf(name).fired === 0)
-      .map((each) => this.#describe(each))
+  /** Returns the lines of a report on the rules that should have injected their fault, but have not. */
+  missed(): string[] {
+    const required = this.#injected.filter(({ isOptional }) => !isOptional)
+    const report = (title: string, rules: readonly Injected[], fix: string): string[] => {
+      const advice = `The test did not cover this fault. ${fix}, or pass { optional: true } to inject.`
+      return rules.length === 0 ? [] : [title, ...rules.map((each) => `  ${this.#describe(each)}`), advice]
+    }
+    const unfired = required.filter(({ name }) => this.#statusOf(name).fired === 0)
+    const failed = required.filter(({ name }) => this.#statusOf(name).writeError)
+    return [
+      ...report('a FaultRule never fired:', unfired, 'Correct the selectors of the rule'),
+      ...report('a FaultRule could not write:', failed, 'Correct the patch of the rule'),
+    ]
   }
 
   async #reload(): Promise<void> {
@@ -86,7 +94,8 @@ export class Faults {
   }
 
   #describe({ name, spec }: Injected): string {
-    const { matched, fired } = this.#statusOf(name)
-    return `${name} ${JSON.stringify(spec)} matched ${counted(matched, 'request')} and fired on ${fired}`
+    const { matched, fired, writeError } = this.#statusOf(name)
+    const failure = writeError ? `, but its write failed: ${writeError}` : ''
+    return `${name} ${JSON.stringify(spec)} matched ${counted(matched, 'request')} and fired on ${fired}${failure}`
   }
 }

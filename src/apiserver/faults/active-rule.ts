@@ -1,12 +1,17 @@
 import { hasReason } from '../../api/status.js'
 import type { ResourceClient } from '../../client/client.js'
+import type { UserInfo } from '../authn/authenticator.js'
+import { authorOf } from './author.js'
 import type { FaultRule, FaultRuleSpec } from './fault-rule.js'
 import { firesOn, firingsMax } from './selection.js'
+
+const writeErrorLengthMax = 1024
 
 /** A rule that exists. Its counts are in its status, so that "the third request" means the same on every API server. */
 export class ActiveRule {
   readonly name: string
   readonly spec: FaultRuleSpec
+  readonly author: UserInfo | undefined
   /** Resolves when the rule has been deleted. */
   readonly removed: Promise<void>
   readonly remove: () => void
@@ -15,9 +20,11 @@ export class ActiveRule {
   #counting: Promise<unknown> = Promise.resolve()
   #isSpent = false
 
-  constructor({ metadata, spec }: FaultRule, rules: ResourceClient<FaultRule>) {
+  constructor(rule: FaultRule, rules: ResourceClient<FaultRule>) {
+    const { metadata, spec } = rule
     this.name = metadata.name ?? ''
     this.spec = spec
+    this.author = authorOf(rule)
     this.#uid = metadata.uid
     this.#rules = rules
     let remove = (): void => undefined
@@ -32,6 +39,13 @@ export class ActiveRule {
     return result
   }
 
+  async recordWriteError(message: string): Promise<void> {
+    const body = { status: { writeError: message.slice(0, writeErrorLengthMax) } }
+    await this.#rules.patch('', this.name, { type: 'merge', body }, { subresource: 'status' }).catch((error: unknown) => {
+      if (!hasReason(error, 'NotFound')) throw error
+    })
+  }
+
   async #count(): Promise<boolean> {
     while (!this.#isSpent)
       try {
@@ -40,7 +54,7 @@ export class ActiveRule {
         this.#isSpent = rule.metadata.uid !== this.#uid || fired >= firingsMax(this.spec)
         if (this.#isSpent) return false
         const fires = firesOn(this.spec, matched + 1)
-        await this.#rules.updateStatus({ ...rule, status: { matched: matched + 1, fired: fired + Number(fires) } })
+        await this.#rules.updateStatus({ ...rule, status: { ...rule.status, matched: matched + 1, fired: fired + Number(fires) } })
         return fires
       } catch (error) {
         // After a conflict, another API server has counted a request.

@@ -59,6 +59,19 @@ const spec = {
   ],
 }
 
+const strings = { type: 'array', items: { type: 'string' } }
+
+const author = {
+  type: 'object',
+  description: 'The user who wrote the spec. The API server sets it, and CompetingWrite and LoseLease write as this user.',
+  properties: {
+    username: { type: 'string', description: 'The name of the user.' },
+    uid: { type: 'string', description: 'The UID of the user.' },
+    groups: { ...strings, description: 'The groups of the user.' },
+    extra: { type: 'object', additionalProperties: strings, description: 'Additional attributes from the authenticator.' },
+  },
+}
+
 const status = {
   type: 'object',
   default: {},
@@ -69,6 +82,7 @@ const status = {
       description: 'The number of requests that have matched, until the rule fired for the last time.',
     },
     fired: { type: 'integer', default: 0, description: 'The number of requests that got the fault.' },
+    writeError: { type: 'string', description: 'Why a write of CompetingWrite or LoseLease last failed.' },
   },
 }
 
@@ -94,13 +108,14 @@ export const faultRuleDefinition: CustomResourceDefinition = {
           column('Matched', 'integer', '.status.matched'),
           column('Fired', 'integer', '.status.fired'),
           column('Age', 'date', '.metadata.creationTimestamp'),
+          column('Error', 'string', '.status.writeError'),
         ],
         schema: {
           openAPIV3Schema: {
             type: 'object',
             description: 'A FaultRule injects a fault into the API requests that it matches, for as long as it exists.',
             required: ['spec'],
-            properties: { spec, status },
+            properties: { spec, author, status },
           },
         },
       },

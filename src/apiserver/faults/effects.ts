@@ -1,18 +1,16 @@
 /** The effects of a rule on one request. Those on an open watch are in faulty-watch.ts. */
-import type { KubeObject } from '../../api/object.js'
-import { conflict, forbidden, hasReason, internalError, serviceUnavailable, tooManyRequests } from '../../api/status.js'
+import { conflict, forbidden, internalError, serviceUnavailable, tooManyRequests } from '../../api/status.js'
 import { type Clock, microTimestamp } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
-import { messageOf } from '../../base/errors.js'
 import type { Random } from '../../base/random.js'
-import type { Client } from '../../client/client.js'
 import type { Responder } from '../handler.js'
 import type { RestRequest } from '../rest/context.js'
 import type { ActiveRule } from './active-rule.js'
+import { type ClientAs, compete } from './competing-write.js'
 import { faultRules } from './fault-rule.js'
 
 export interface EffectDeps {
-  readonly client: Client
+  readonly clientAs: ClientAs
   readonly clock: Clock
   readonly random: Random
 }
@@ -47,10 +45,10 @@ export async function applyEffect(rule: ActiveRule, rest: RestRequest, deps: Eff
       await wait(rule, deps.clock)
       return rest
     case 'CompetingWrite':
-      await compete(rest, rule.spec.patch ?? touch(deps), deps)
+      await compete(rule, rest, rule.spec.patch ?? touch(deps), deps.clientAs)
       return rest
     case 'LoseLease':
-      await compete(rest, takeover(rule, deps), deps)
+      await compete(rule, rest, takeover(rule, deps), deps.clientAs)
       return rest
     default:
       return rest
@@ -86,16 +84,4 @@ function touch({ random }: EffectDeps): Record<string, unknown> {
 function takeover({ name }: ActiveRule, { clock }: EffectDeps): Record<string, unknown> {
   const now = microTimestamp(clock.now())
   return { spec: { holderIdentity: `faultrule/${name}`, acquireTime: now, renewTime: now } }
-}
-
-async function compete({ served, info }: RestRequest, patch: Readonly<Record<string, unknown>>, { client }: EffectDeps): Promise<void> {
-  const objects = client.resource<KubeObject>(served.info)
-  const subresources = 'status' in patch && served.info.subresources.has('status') ? ['', 'status'] : ['']
-  const namespace = served.info.namespaced ? info.namespace : ''
-  try {
-    for (const subresource of subresources)
-      await objects.patch(namespace, info.name, { type: 'merge', body: patch }, { subresource, fieldManager: 'competing-writer' })
-  } catch (error) {
-    if (!hasReason(error, 'NotFound')) throw internalError(`the competing write of a FaultRule failed: ${messageOf(error)}`)
-  }
 }

@@ -1,5 +1,6 @@
 /** The FaultRule resource. docs/faults.md describes it for users. */
 import type { TypedResource } from '../../api/object.js'
+import type { UserInfo } from '../../api/types/authentication-v1.js'
 import type { ObjectMeta } from '../../api/types/meta-v1.js'
 
 const writeVerbs = ['create', 'update', 'patch', 'delete', 'deletecollection'] as const
@@ -63,8 +64,10 @@ export interface FaultRule {
   kind?: string
   metadata: ObjectMeta
   spec: FaultRuleSpec
-  /** Counts the requests that have matched, and those among them that got the fault. */
-  status?: { matched: number; fired: number }
+  /** Identifies the user who wrote the spec. The API server sets it, and `CompetingWrite` and `LoseLease` write as this user. */
+  author?: UserInfo
+  /** Counts the requests that have matched, and those among them that got the fault. `writeError` says why a write last failed. */
+  status?: { matched: number; fired: number; writeError?: string }
 }
 
 /** Identifies the FaultRule resource, which exists only in a cluster that was started with faults enabled. */

@@ -13,9 +13,11 @@ import type { Responder } from '../handler.js'
 import type { Resources } from '../resources.js'
 import { parseBody } from '../rest/body.js'
 import type { RestRequest } from '../rest/context.js'
+import { deletionOptions } from '../rest/deletion-options.js'
 import { negotiate } from '../rest/negotiation.js'
 import { watchForm } from '../rest/watch-forms.js'
 import { ActiveRule } from './active-rule.js'
+import type { ClientAs } from './competing-write.js'
 import { faultRuleDefinition } from './definition.js'
 import { applyEffect } from './effects.js'
 import { type FaultRule, faultRules } from './fault-rule.js'
@@ -25,6 +27,7 @@ import { endsOnlyOpenWatches, type FaultTarget, matches } from './selection.js'
 export interface InjectorDeps extends ComponentDeps {
   readonly access: ServerAccess
   readonly resources: Resources
+  readonly clientAs: ClientAs
 }
 
 export type Serve = (rest: RestRequest) => Promise<void>
@@ -63,7 +66,8 @@ export class FaultInjector {
   }
 
   serve(rest: RestRequest, serve: Serve): Promise<void> {
-    const { info, user } = rest
+    const { request, info, user } = rest
+    if (request.isNested) return serve(rest)
     if (user.name !== 'system:apiserver' && info.group === faultRules.group) return this.#serveRules(rest, serve)
     if (exemptUsers.has(user.name) || (this.#rules.size === 0 && info.verb !== 'watch')) return serve(rest)
     return this.#serveWithRules(rest, serve)
@@ -117,8 +121,11 @@ export class FaultInjector {
     const { request, responder, info, warnings } = rest
     if (request.method === 'GET') return serve(rest)
     if (request.method === 'DELETE')
-      for (const { metadata, status } of (await this.#client.list()).items)
-        if (!status?.fired && (info.name === '' || info.name === metadata.name)) warnings.push(`FaultRule ${metadata.name} never fired`)
+      for (const { metadata, status } of (await this.#client.list()).items) {
+        if (info.name !== '' && info.name !== metadata.name) continue
+        if (!status?.fired) warnings.push(`FaultRule ${metadata.name} never fired`)
+        if (status?.writeError) warnings.push(`a write of FaultRule ${metadata.name} failed: ${status.writeError}`)
+      }
     let respond = (): void => undefined
     const waiting: Responder = {
       respond: (...response) => void (respond = () => responder.respond(...response)),
@@ -136,13 +143,20 @@ export class FaultInjector {
     for (const rule of [...this.#rules.values()]) {
       if (!matches(rule.spec, target) || endsOnlyOpenWatches(rule.spec) || !(await rule.take())) continue
       if (isForWatches(rule)) forWatch.push(rule)
-      else rest = await applyEffect(rule, rest, { ...this.#deps, client: this.#deps.access.client })
+      else rest = await applyEffect(rule, rest, this.#deps)
     }
     return serve(target.verb === 'watch' ? { ...rest, responder: this.#watchResponder(rest, target, forWatch) } : rest)
   }
 
   async #targetOf({ request, info, user, served }: RestRequest): Promise<FaultTarget> {
-    const target = { ...info, user: user.name, userAgent: userAgentOf(request), isFromKubernetes: isFromKubernetes(user, request) }
+    const target = {
+      ...info,
+      user: user.name,
+      userAgent: userAgentOf(request),
+      isFromKubernetes: isFromKubernetes(user, request),
+      // A deletion can have its options in the body. The body of a proxy request is not for this server.
+      isDryRun: info.verb === 'delete' && info.subresource === '' ? (await deletionOptions(request)).dryRun : request.query.has('dryRun'),
+    }
     if (info.verb !== 'create' || info.name !== '' || ![...this.#rules.values()].some(({ spec }) => spec.name)) return target
     // The name of a new object is only in the body.
     const object = parseBody(await request.body(), request.credentials.header('content-type'), { kind: served.info.kind })

@@ -7,6 +7,7 @@ export interface FaultTarget {
   readonly user: string
   readonly userAgent: string
   readonly isFromKubernetes: boolean
+  readonly isDryRun: boolean
   readonly verb: string
   readonly group: string
   readonly resource: string
@@ -22,6 +23,7 @@ export function matches(spec: FaultRuleSpec, target: FaultTarget): boolean {
   if (!verbs.includes(target.verb) || !target.userAgent.startsWith(spec.userAgent ?? '')) return false
   if (target.isFromKubernetes && spec.user === undefined && spec.userAgent === undefined) return false
   if (spec.effect === 'LoseLease' && target.resource !== 'leases') return false
+  if (target.isDryRun && (spec.effect === 'CompetingWrite' || spec.effect === 'LoseLease')) return false
   return exactSelectors.every((key) => spec[key] === undefined || spec[key] === target[key])
 }
 
