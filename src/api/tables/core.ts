@@ -55,13 +55,12 @@ export function nodeCells({ metadata, spec, status }: Node): unknown[] {
           ? [labels[key]]
           : [],
     )
-    .sort()
   const address = (kind: string) => status?.addresses?.find(({ type }) => type === kind)?.address ?? '<none>'
   const { kubeletVersion, osImage, kernelVersion, containerRuntimeVersion, architecture } = status?.nodeInfo ?? {}
   return [
     metadata.name ?? '',
     words.join(','),
-    roles.join(',') || '<none>',
+    [...new Set(roles)].sort().join(',') || '<none>',
     ageOf(metadata.creationTimestamp),
     kubeletVersion ?? '',
     address('InternalIP'),

@@ -1,4 +1,5 @@
 /** The cells of each kind, in the order of its columns (facts: tables). Kinds without an entry show their name and age. */
+import { newestDefault } from '../newest.js'
 import type { KubeObject } from '../object.js'
 import type { LabelSelector } from '../types/meta-v1.js'
 import { defaultStorageClassAnnotations } from '../well-known.js'
@@ -93,9 +94,8 @@ function apiServiceCells(object: ApiService): unknown[] {
 
 type Class = KubeObject & { provisioner?: string; reclaimPolicy?: string; volumeBindingMode?: string; allowVolumeExpansion?: boolean }
 function storageClassCells(object: Class): unknown[] {
-  const shown = isDefaultClass(object) ? `${name(object)} (default)` : name(object)
   return [
-    shown,
+    name(object),
     object.provisioner ?? '',
     object.reclaimPolicy ?? 'Delete',
     object.volumeBindingMode ?? 'Immediate',
@@ -103,9 +103,6 @@ function storageClassCells(object: Class): unknown[] {
     age(object),
   ]
 }
-
-const isDefaultClass = ({ metadata: { annotations = {} } }: Class) =>
-  defaultStorageClassAnnotations.some((name) => annotations[name] === 'true')
 
 type Driver = KubeObject & {
   spec?: {
@@ -193,7 +190,7 @@ export const printers: Readonly<Record<string, Printer>> = {
     object: KubeObject & { spec?: { parentRef?: { group?: string; resource: string; namespace?: string; name: string } } },
   ) => {
     const { group, resource, namespace, name: parent } = object.spec?.parentRef ?? { resource: '', name: '' }
-    return [name(object), [resource + (group ? `.${group}` : ''), namespace, parent].filter(Boolean).join('/'), age(object)]
+    return [name(object), [(resource + (group ? `.${group}` : '')).toLowerCase(), namespace, parent].filter(Boolean).join('/'), age(object)]
   },
   'networking.k8s.io/servicecidrs': (object: KubeObject & { spec?: { cidrs?: string[] } }) => [
     name(object),
@@ -291,6 +288,11 @@ export const printers: Readonly<Record<string, Printer>> = {
       age(object),
     ]
   },
+}
+
+/** Picks the object whose name a list marks with "(default)". That depends on the other objects, so a single object has no mark. */
+export const listDefaults: Readonly<Record<string, (objects: readonly KubeObject[]) => KubeObject | undefined>> = {
+  'storage.k8s.io/storageclasses': (classes) => newestDefault(classes, defaultStorageClassAnnotations),
 }
 
 /** Lists whose rows are not in the order of their names. */

@@ -11,7 +11,7 @@ function cells(resource: string, columns: readonly string[], objects: readonly o
   const info = builtinResources().find((each) => each.resource === resource)
   if (!info) throw new Error(resource)
   const named = objects.map((object, i) => ({ metadata: { name: `o${i}`, creationTimestamp: madeAt(0) }, ...object }) as UnknownObject)
-  const { rows } = tableOf(info, named, {}, { nowMs, includeObject: 'None' }) as { rows: { cells: unknown[] }[] }
+  const { rows } = tableOf(info, named, {}, { nowMs, includeObject: 'None', isList: true }) as { rows: { cells: unknown[] }[] }
   return rows.map((row) => columns.map((name) => row.cells[info.columns.findIndex((column) => column.name === name)]))
 }
 
@@ -76,16 +76,26 @@ it.each([
   ['ingresses', 'Hosts', { spec: { rules: [{ host: 'a' }, {}, { host: 'b' }, { host: 'c' }, { host: 'd' }] } }, 'a,b,c + 2 more...'],
   ['endpoints', 'Endpoints', { subsets: [{ addresses: [{ ip: 'fd00::1' }], ports: [{ port: 80 }] }] }, '[fd00::1]:80'],
   ['certificatesigningrequests', 'Condition', { status: { conditions: [{ type: 'Failed' }] } }, 'Pending,Failed'],
+  [
+    'nodes',
+    'Roles',
+    { metadata: { labels: { 'node-role.kubernetes.io/worker': '', 'kubernetes.io/role': 'worker', 'node-role.kubernetes.io/gpu': '' } } },
+    'gpu,worker',
+  ],
+  ['ipaddresses', 'ParentRef', { spec: { parentRef: { group: 'Example.com', resource: 'Gateways', name: 'A' } } }, 'gateways.example.com/A'],
   ['priorityclasses', 'Global-Default', {}, false],
   ['resourceslices', 'Driver', { spec: { driver: 'gpu.example.com' } }, 'gpu.example.com'],
 ])('shows %s: %s', (resource, column, object, expected) => {
   expect(cells(resource, [column], [object])).toEqual([[expected]])
 })
 
-it('marks every storage class that calls itself the default', () => {
+it.each([
+  ['the newest', [1, 3, 2], ['c0', 'c1 (default)', 'c2']],
+  ['the first by name of the newest', [1, 3, 3], ['c0', 'c1 (default)', 'c2']],
+])('marks only the default StorageClass that is in effect: %s', (_, minutes, expected) => {
   const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' }
-  const classes = [1, 3, 2].map((minute) => ({ metadata: { name: `c${minute}`, annotations, creationTimestamp: madeAt(minute) } }))
-  expect(cells('storageclasses', ['Name'], classes)).toEqual(classes.map(({ metadata: { name } }) => [`${name} (default)`]))
+  const classes = minutes.map((minute, i) => ({ metadata: { name: `c${i}`, annotations, creationTimestamp: madeAt(minute) } }))
+  expect(cells('storageclasses', ['Name'], classes).flat()).toEqual(expected)
 })
 
 it('lists flow schemas in the order in which they are asked', () => {

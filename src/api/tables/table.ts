@@ -2,12 +2,14 @@
 import type { ResourceInfo } from '../kinds.js'
 import type { UnknownObject } from '../object.js'
 import { ageOf, type TimedCell } from './human-duration.js'
-import { printers, rowOrders } from './printers.js'
+import { listDefaults, printers, rowOrders } from './printers.js'
 
 export interface TableOptions {
   readonly nowMs: number
   /** What of each object comes along with its row. */
   readonly includeObject: 'None' | 'Metadata' | 'Object'
+  /** Is true for the response to a list request, and false for one object or a watch event. */
+  readonly isList?: boolean
   /** A watch has told of its columns with its first event. */
   readonly withoutColumns?: boolean
   /** An object as its row carries it whole; without it, as it is. */
@@ -24,7 +26,7 @@ export interface Row {
 /** How the objects of a resource are shown. */
 export interface TableLayout {
   readonly columnDefinitions: readonly unknown[]
-  /** Each row stands where its object does in the list. */
+  /** Is true if neither the position nor the cells of a row depend on the other objects. */
   readonly isPlain: boolean
   row(object: UnknownObject): Row
 }
@@ -34,7 +36,7 @@ export function tableLayout(info: ResourceInfo): TableLayout {
   const print = info.print ?? (printers[name] as AnyPrinter | undefined) ?? byColumns(info)
   return {
     columnDefinitions: columnsOf(info),
-    isPlain: !(name in rowOrders),
+    isPlain: !(name in rowOrders || name in listDefaults),
     row: (object) => ({ cells: print(object), ...rowConditions(object) }),
   }
 }
@@ -53,10 +55,13 @@ export function tableOf(
   const order = [...objects.keys()]
   const compare = rowOrders[`${info.group}/${info.resource}`] as ((a: UnknownObject, b: UnknownObject) => number) | undefined
   if (compare) order.sort((a, b) => compare(objects[a] as UnknownObject, objects[b] as UnknownObject))
+  const marked = options.isList ? listDefaults[`${info.group}/${info.resource}`]?.(objects) : undefined
   const rows = order.map((index) => {
     const object = objects[index] as UnknownObject
     const shown = row(object)
-    return { ...shown, cells: cellsAt(shown, options.nowMs), object: rowObject(object, index, options) }
+    const cells = cellsAt(shown, options.nowMs)
+    if (object === marked) cells[0] = `${object.metadata.name} (default)`
+    return { ...shown, cells, object: rowObject(object, index, options) }
   })
   return {
     kind: 'Table',

@@ -83,7 +83,7 @@ export async function renderList(rendering: Rendering & { readonly page: Page; r
     return responder.respond(200, withWarnings({ ...jsonHeaders, 'content-type': contentType }, warnings), chunks)
   }
   const stored = page.cells.map((cell) => objectOf<UnknownObject>(cell))
-  if (table) return send(rendering, 200, tableForm(served, stored, metadata, table))
+  if (table) return send(rendering, 200, tableForm(served, stored, metadata, { ...table, isList: true }))
   if (accepted.as === 'object') {
     const objects = stored.map((object) => shown(served, object))
     const items = served.info.typeId === 'custom' ? objects : objects.map(({ kind: _, apiVersion: __, ...item }) => item)

@@ -2,6 +2,7 @@ import { conflict, type FieldError, invalid } from '../../../api/status.js'
 import type { UnknownObject } from '../../../api/object.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Binding, Pod, PodCondition } from '../../../api/types/core-v1.js'
+import { subdomainErrors } from '../../../api/validation/name-errors.js'
 import type { StrategyContext } from '../strategy.js'
 
 /** POST of a Binding: the scheduler's word where a pod runs. It holds for good, and only for a pod that may run. */
@@ -45,5 +46,8 @@ function targetFaults({ target }: Binding): FieldError[] {
       detail: 'supported values: "Node", "<empty>"',
     })
   if (!target?.name) faults.push({ path: 'target.name', reason: 'FieldValueRequired', detail: '' })
+  else if (faults.length === 0)
+    for (const detail of subdomainErrors(target.name))
+      faults.push({ path: 'target.name', reason: 'FieldValueInvalid', value: target.name, detail })
   return faults
 }
