@@ -6,7 +6,12 @@ const rbac = 'rbac.authorization.k8s.io'
 const alice = { name: 'alice', groups: ['system:authenticated'] }
 const forged = { username: 'admin', groups: ['system:masters'] }
 const merge = (body: object) => ({ type: 'merge', body }) as const
-const rule = (spec: Partial<FaultRuleSpec>): FaultRule => ({ apiVersion: 'test.quorate.dev/v1', kind: 'FaultRule', metadata: { name: 'rule' }, spec: { effect: 'CompetingWrite', ...spec } })
+const rule = (spec: Partial<FaultRuleSpec>): FaultRule => ({
+  apiVersion: 'test.quorate.dev/v1',
+  kind: 'FaultRule',
+  metadata: { name: 'rule' },
+  spec: { effect: 'CompetingWrite', ...spec },
+})
 
 /** Alice can manage FaultRules and the resources in `granted`. */
 async function setUp(...granted: string[]) {

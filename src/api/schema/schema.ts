@@ -105,8 +105,19 @@ const structs = new Map<string, StructSchema>()
 export function kindSchema(of: { group: string; version: string; kind: string }): StructSchema | undefined {
   const short = typeByKind[`${of.group}/${of.version}/${of.kind}`]
   if (short !== undefined) return structOf(short)
+  if (of.group === '' && connectKinds.has(of.kind)) return typeSchema(`io.k8s.api.core.v1.${of.kind}`)
   return metaKinds.has(of.kind) ? structOf(`${metaPackage}.${of.kind}`) : undefined
 }
+
+/** The options of CONNECT requests. No resource has these kinds, but admission can change them. */
+const connectKinds = new Set([
+  'PodAttachOptions',
+  'PodExecOptions',
+  'PodPortForwardOptions',
+  'PodProxyOptions',
+  'NodeProxyOptions',
+  'ServiceProxyOptions',
+])
 
 /** Kinds of meta/v1 that may come with any apiVersion. */
 const metaKinds = new Set([

@@ -21,6 +21,15 @@ import { parseProxyName } from './proxy-targets.js'
 const clock = realClock()
 const nodeIp = '172.18.0.9'
 
+const set = (path: string, value: unknown) => ({ op: 'add', path, value })
+/** The responses of the mutating webhook, by the kind of the options. */
+const patches: Record<string, object[]> = {
+  PodExecOptions: [set('/command/0', 'audited'), set('/container', 'gone'), { op: 'remove', path: '/stdin' }],
+  PodAttachOptions: [set('/stdin', false), set('/stderr', true)],
+  PodPortForwardOptions: [set('/ports/-', 8080)],
+  NodeProxyOptions: [set('/path', '/other page')],
+}
+
 describe('kubelet connector', () => {
   let kubelet: Server
   let server: ApiServer
@@ -60,6 +69,11 @@ describe('kubelet connector', () => {
         tokenFile: 'admin,admin,1,system:masters\nviewer,viewer,2',
       },
       authorizationModes: ['RBAC'],
+      webhooks: async ({ body }) => {
+        const { apiVersion, kind, request: review } = JSON.parse(body)
+        const response = { uid: review.uid, allowed: true, patchType: 'JSONPatch', patch: btoa(JSON.stringify(patches[review.kind.kind])) }
+        return JSON.stringify({ apiVersion, kind, response })
+      },
       connect: (access) =>
         kubeletConnector(access, {
           random: seededRandom(1),
@@ -163,6 +177,39 @@ describe('kubelet connector', () => {
     await vi.waitFor(async () => expect(await get(api('web/exec?command=sh&command=-i&tty=1'))).toMatchObject(refused))
     expect(await get(api('none/proxy/secret'))).toMatchObject(refused)
     expect(await get(api('none/proxy/other'))).toMatchObject({ status: 404 })
+  })
+
+  it('connects with the options as a mutating webhook has changed them', async () => {
+    const client = restClient(server.transport({ name: 'admin', groups: ['system:masters'] }))
+    const rule = { operations: ['CONNECT'], apiGroups: [''], apiVersions: ['v1'], resources: ['*/*'] }
+    const webhook = { name: 'options.example.com', sideEffects: 'None', admissionReviewVersions: ['v1'], rules: [rule] }
+    await client
+      .resource(resources.mutatingWebhookConfigurations)
+      .create({ metadata: { name: 'options' }, webhooks: [{ ...webhook, clientConfig: { url: 'https://127.0.0.1/' } }] })
+    await server.catchUp()
+    for (const path of [
+      'two/exec?command=sh&command=-i&stdin=1&stdout=1&container=app',
+      'web/attach?stdin=1',
+      'web/portforward?ports=80',
+    ]) {
+      const socket = new WebSocket(`wss://127.0.0.1:${listening.port}${api(path)}`, { headers, rejectUnauthorized: false })
+      await new Promise((resolve, reject) => socket.once('open', resolve).once('error', reject))
+      socket.terminate()
+    }
+    await get('/api/v1/nodes/n1/proxy/secret?a=b')
+    expect(seen.map(({ url }) => url)).toEqual([
+      '/exec/default/two/gone?output=1&command=audited&command=sh&command=-i',
+      '/attach/default/web/app?error=1',
+      '/portForward/default/web?port=80%2C8080',
+      '/other%20page?a=b',
+    ])
+  })
+
+  it('rejects a dry run, because a connection cannot be one', async () => {
+    const rejected = { status: 400, text: expect.stringContaining('dryRun is not supported') as string }
+    expect(await get('/api/v1/nodes/n1/proxy/run?dryRun=All', 'POST')).toMatchObject(rejected)
+    expect(await get(api('web/exec?command=ls&dryRun=All'))).toMatchObject(rejected)
+    expect(seen).toEqual([])
   })
 
   it('splices a WebSocket through to the kubelet, subprotocol and all', async () => {

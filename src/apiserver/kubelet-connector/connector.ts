@@ -10,9 +10,9 @@ import { badRequest, methodNotSupported } from '../../api/status.js'
 import type { Random } from '../../base/random.js'
 import type { ServerAccess } from '../access.js'
 import { resources } from '../../client/resources.js'
+import type { ConnectOptions } from '../rest/admit-connection.js'
 import type { RestRequest } from '../rest/context.js'
 import type { Connector } from '../rest/dispatch.js'
-import { isFlagSet } from '../rest/queries.js'
 import { requestedContainer } from './container.js'
 import { type Dialer, dialer, type DialOptions, type SentHeaders } from './dial.js'
 import { exchange } from './exchange.js'
@@ -43,19 +43,19 @@ export function kubeletConnector(access: ServerAccess, options: KubeletConnector
     dialer: dialer(options),
     preferredAddressTypes: options.preferredAddressTypes,
   }
-  const streams: Readonly<Record<string, (rest: RestRequest, pod: Pod) => string>> = {
-    exec: (rest, pod) => execPath('exec', rest, pod),
-    attach: (rest, pod) => execPath('attach', rest, pod),
+  const streams: Readonly<Record<string, (pod: Pod, admitted: ConnectOptions) => string>> = {
+    exec: (pod, admitted) => execPath('exec', pod, admitted),
+    attach: (pod, admitted) => execPath('attach', pod, admitted),
     portforward: portForwardPath,
   }
-  return async (rest) => {
+  return async (rest, admitted) => {
     const { info } = rest
     if (info.subresource === 'log') return serveLog(rest, deps)
-    if (info.subresource === 'proxy') return serveProxy(rest, deps)
+    if (info.subresource === 'proxy') return serveProxy(rest, admitted, deps)
     const pathOf = streams[info.subresource]
     if (!pathOf) throw methodNotSupported(rest.served.info, info.verb)
     const pod = await deps.access.client.resource<Pod>(resources.pods).get(info.namespace, info.name)
-    const path = pathOf(rest, pod)
+    const path = pathOf(pod, admitted)
     if (!pod.spec?.nodeName) throw badRequest(`pod ${info.name} does not have a host assigned`)
     const endpoint = await kubeletEndpoint(deps, pod.spec.nodeName)
     const takeOver = rest.responder.takeOver
@@ -81,24 +81,23 @@ async function serveLog(rest: RestRequest, deps: ConnectorDeps): Promise<void> {
   await exchange(deps.dialer, endpoint, { method: 'GET', path, headers, refusalsAsStatus: true }, rest)
 }
 
-function execPath(kind: 'exec' | 'attach', { info, request }: RestRequest, pod: Pod): string {
-  const { query } = request
-  const container = requestedContainer(pod, query.get('container') ?? '')
+function execPath(kind: 'exec' | 'attach', pod: Pod, options: ConnectOptions): string {
+  const container = requestedContainer(pod, options.container ?? '')
   const sent = new URLSearchParams()
   // The kubelet's words for the same things.
-  const flags = { stdin: 'input', stdout: 'output', stderr: 'error', tty: 'tty' } as const
-  for (const [name, kubeletName] of Object.entries(flags)) if (isFlagSet(query.get(name))) sent.append(kubeletName, '1')
-  if (kind === 'exec') for (const word of query.getAll('command')) sent.append('command', word)
-  return `/${kind}/${info.namespace}/${info.name}/${container}?${sent.toString()}`
+  const flags = { input: options.stdin, output: options.stdout, error: options.stderr, tty: options.tty }
+  for (const [name, isSet] of Object.entries(flags)) if (isSet) sent.append(name, '1')
+  for (const word of options.command ?? []) sent.append('command', word)
+  return `/${kind}/${pod.metadata.namespace}/${pod.metadata.name}/${container}?${sent.toString()}`
 }
 
-function portForwardPath({ info, request }: RestRequest): string {
+function portForwardPath({ metadata }: Pod, { ports = [] }: ConnectOptions): string {
   // SPDY streams, alone or in a WebSocket, name their ports themselves.
-  const sent = new URLSearchParams(request.query.getAll('ports').map((port): [string, string] => ['port', port]))
-  return `/portForward/${info.namespace}/${info.name}${sent.size > 0 ? `?${sent.toString()}` : ''}`
+  const sent = new URLSearchParams(ports.length > 0 ? { port: ports.join(',') } : {})
+  return `/portForward/${metadata.namespace}/${metadata.name}${sent.size > 0 ? `?${sent.toString()}` : ''}`
 }
 
-async function serveProxy(rest: RestRequest, deps: ConnectorDeps): Promise<void> {
+async function serveProxy(rest: RestRequest, options: ConnectOptions, deps: ConnectorDeps): Promise<void> {
   const { info, request, responder } = rest
   const targets = { nodes: nodeTarget, pods: podTarget, services: serviceTarget } as const
   const targetOf = targets[info.resource as keyof typeof targets]
@@ -106,10 +105,10 @@ async function serveProxy(rest: RestRequest, deps: ConnectorDeps): Promise<void>
   const endpoint = await targetOf(deps, info.namespace, info.name)
   const query = request.query.toString()
   // Relative links of a page need a path that ends in "/".
-  const isBare = info.rest === '' && !request.path.endsWith('/')
+  const isBare = !options.path && !request.path.endsWith('/')
   if (isBare && !responder.takeOver && (request.method === 'GET' || request.method === 'HEAD'))
     return responder.respond(301, { location: `${request.path}/${query ? `?${query}` : ''}` }, [])
-  const path = `/${info.rest.split('/').map(encodeURIComponent).join('/')}${query ? `?${query}` : ''}`
+  const path = `/${(options.path ?? '').replace(/^\//, '').split('/').map(encodeURIComponent).join('/')}${query ? `?${query}` : ''}`
   const { takeOver } = responder
   if (takeOver) return splice(deps.dialer, endpoint, { path, headers: upgradeHeaders(request), takeOver }, rest)
   const prefix = request.path.slice(0, request.path.length - info.rest.length).replace(/\/$/, '')

@@ -5,7 +5,7 @@ import { pathSegmentErrors } from '../../api/validation/name-errors.js'
 import { trackCreated } from '../registry/field-tracking.js'
 import type { ObservedResource } from '../virtual/observed-resource.js'
 import { virtualKey, type VirtualResource } from '../virtual/virtual-resource.js'
-import { admitConnection } from './admit-connection.js'
+import { admitConnection, type ConnectOptions } from './admit-connection.js'
 import type { RestDeps, RestRequest } from './context.js'
 import { readObserved } from './observed.js'
 import { virtualAnswer } from './forms.js'
@@ -39,7 +39,7 @@ const subresourceHandlers: Readonly<Record<string, Handler>> = {
 }
 
 /** Serves streams of a pod or node (log, exec, proxy ...): a kubelet has them. */
-export type Connector = (rest: RestRequest) => Promise<void>
+export type Connector = (rest: RestRequest, options: ConnectOptions) => Promise<void>
 
 export interface Dispatch {
   readonly rest: RestDeps
@@ -84,10 +84,7 @@ function handlerOf(request: RestRequest, { rest, virtual, observed, connect }: D
     // OPTIONS has no verb: who may do anything may send it to what is behind a proxy.
     const isPassedOn = subresource.verbs.includes(info.verb) || (info.subresource === 'proxy' && request.request.method === 'OPTIONS')
     if (!connect || !isPassedOn) throw notAllowed(request)
-    return async () => {
-      await admitConnection(request, rest, subresource.kind ?? served.info)
-      return connect(request)
-    }
+    return async () => connect(request, await admitConnection(request, rest, subresource.kind ?? served.info))
   }
   if (!subresource.verbs.includes(info.verb)) throw notAllowed(request)
   if (info.subresource === 'scale') return () => serveScale(request, rest)

@@ -43,7 +43,7 @@ export class TestFeatures {
   serverOptions(): Pick<ApiServerOptions, 'faults' | 'connect'> {
     const faults = this.#flags.bool('enable-fault-injection')
     if (this.#flags.int('simulated-nodes') === 0) return { faults }
-    return { faults, connect: (access) => async (request) => this.#nodes?.connect(access, request) }
+    return { faults, connect: (access) => async (request, options) => this.#nodes?.connect(access, request, options) }
   }
 
   /** Starts the server and then the components. envtest waits for /healthz, which fails until they all run. */

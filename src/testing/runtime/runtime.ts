@@ -201,7 +201,7 @@ export class Runtime {
       authorizationModes: ['Node', 'RBAC'],
       allocation: { serviceCidrs },
       self: { ip, port: 6443 },
-      connect: (access) => async (request) => this.#simulation?.connect(access, request),
+      connect: (access) => async (request, options) => this.#simulation?.connect(access, request, options),
       aggregate: (access) => remoteServers(access, { random: this.#deps.random, route }),
       webhooks: this.webhooks.caller(route),
       simulation: { permissive, route },

@@ -52,6 +52,8 @@ const nameIn = (request: AdmissionRequest): string => (request.ofCollection ? 'U
 export function replaceMembers(object: UnknownObject, by: UnknownObject): void {
   const { metadata } = object
   put(object, by)
+  // The options of a CONNECT request have no metadata.
+  if (!metadata) return
   put(metadata, by.metadata)
   object.metadata = metadata
 }
