@@ -1,6 +1,6 @@
 /** What the proxy subresources lead to. A name is [scheme:]name[:port], as in nodes/https:cp-1:10250/proxy. */
 import type { Endpoints, Node, Pod, Service } from '../../api/types/core-v1.js'
-import type { EndpointSlice } from '../../api/types/discovery-v1.js'
+import type { EndpointConditions, EndpointSlice } from '../../api/types/discovery-v1.js'
 import { badRequest, hasReason, notFound, serviceUnavailable } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
@@ -42,11 +42,21 @@ export async function podTarget({ access }: ConnectorDeps, namespace: string, te
   return { scheme: scheme || 'http', host: pod.status.podIP, port: number ?? (scheme === 'https' ? 443 : 80) }
 }
 
-/** A ready endpoint of the Service, any of them. */
+/** Returns the slices with only the endpoints that can receive a request. */
+export type UsableEndpoints = (slices: readonly EndpointSlice[]) => readonly EndpointSlice[]
+
+export function withEndpoints(slices: readonly EndpointSlice[], test: (conditions: EndpointConditions) => boolean): EndpointSlice[] {
+  return slices.map((slice) => ({ ...slice, endpoints: (slice.endpoints ?? []).filter(({ conditions = {} }) => test(conditions)) }))
+}
+
+export const readyEndpoints: UsableEndpoints = (slices) => withEndpoints(slices, ({ ready }) => ready !== false)
+
+/** Returns a random usable endpoint of the Service. */
 export async function serviceTarget(
   { access, random }: Pick<ConnectorDeps, 'access' | 'random'>,
   namespace: string,
   text: string,
+  usable: UsableEndpoints = readyEndpoints,
 ): Promise<Endpoint> {
   const { scheme, name, port } = parseProxyName(text)
   const service = await access.client.resource<Service>(resources.services).get(namespace, name)
@@ -54,8 +64,9 @@ export async function serviceTarget(
   const wanted = port === '' && ports.length === 1 ? ports[0] : ports.find((known) => known.name === port || String(known.port) === port)
   if (!wanted && /^\d+$/.test(port)) throw serviceUnavailable(`no service port ${port} found for service ${JSON.stringify(name)}`)
   const portName = wanted ? (wanted.name ?? '') : port
-  const slices = await readyInSlices(access, namespace, name, portName)
-  const ready = slices ?? (await readyInEndpoints(access, namespace, name, portName))
+  const labelSelector = `kubernetes.io/service-name=${name}`
+  const { items } = await access.client.resource<EndpointSlice>(resources.endpointSlices).list({ namespace, labelSelector })
+  const ready = items.length > 0 ? addressesIn(usable(items), portName) : await readyInEndpoints(access, namespace, name, portName)
   // Nobody has said yet where the Service leads to.
   if (!ready) throw notFound(resources.services, name)
   const chosen = ready[Math.floor(random.next() * ready.length)]
@@ -68,14 +79,10 @@ interface Address {
   readonly port: number
 }
 
-async function readyInSlices(access: ServerAccess, namespace: string, name: string, portName: string): Promise<Address[] | undefined> {
-  const labelSelector = `kubernetes.io/service-name=${name}`
-  const { items } = await access.client.resource<EndpointSlice>(resources.endpointSlices).list({ namespace, labelSelector })
-  if (items.length === 0) return undefined
-  return items.flatMap(({ endpoints, ports }) => {
+function addressesIn(slices: readonly EndpointSlice[], portName: string): Address[] {
+  return slices.flatMap(({ endpoints, ports }) => {
     const port = ports?.find((open) => (open.name ?? '') === portName)?.port
-    const ready = (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false)
-    return port === undefined ? [] : ready.flatMap(({ addresses }) => addresses.map((host) => ({ host, port })))
+    return port === undefined ? [] : (endpoints ?? []).flatMap(({ addresses }) => addresses.map((host) => ({ host, port })))
   })
 }
 

@@ -7,11 +7,16 @@ import { serviceAddress } from './service-address.js'
 
 const metadata = { name: 'hook', namespace: 'ns', labels: { 'kubernetes.io/service-name': 'hook' } }
 
-function addressOf(spec: object | undefined) {
+const sliceOf = (address: string, conditions: object = { ready: true }) => ({
+  addressType: address.includes(':') ? 'IPv6' : 'IPv4',
+  endpoints: [{ addresses: [address], conditions }],
+  ports: [{ name: '', port: 8444 }],
+})
+
+function addressOf(spec: object | undefined, slices: object[] = [sliceOf('10.0.0.2')]) {
   const access = new FakeAccess()
   if (spec) access.add(resources.services, { metadata, spec } as KubeObject)
-  const endpoints = [{ addresses: ['10.0.0.2'], conditions: { ready: true } }]
-  access.add(resources.endpointSlices, { metadata, endpoints, ports: [{ name: '', port: 8444 }] } as KubeObject)
+  for (const [i, slice] of slices.entries()) access.add(resources.endpointSlices, { metadata: { ...metadata, name: `s${i}` }, ...slice })
   return serviceAddress({ access, random: seededRandom(1) }, { namespace: 'ns', name: 'hook', port: 443 })
 }
 
@@ -20,6 +25,23 @@ it('a Service with an address leads to one of its endpoints', async () => {
     host: '10.0.0.2',
     port: 8444,
   })
+})
+
+it('picks an endpoint as kube-proxy does for the cluster IP', async () => {
+  const spec = { clusterIP: '10.96.0.7', ports: [{ port: 443 }] }
+  const draining = sliceOf('10.0.0.3', { ready: false, serving: true, terminating: true })
+  expect(await addressOf(spec, [draining, sliceOf('10.0.0.2')])).toMatchObject({ host: '10.0.0.2' })
+  expect(await addressOf(spec, [draining, sliceOf('fd00::2')])).toMatchObject({ host: '10.0.0.3' })
+  await expect(addressOf(spec, [sliceOf('10.0.0.4', { ready: false, serving: false, terminating: true })])).rejects.toThrow('no endpoints')
+})
+
+it('uses the TCP port if a UDP port has the same number', async () => {
+  const ports = [
+    { name: 'quic', protocol: 'UDP', port: 443 },
+    { name: 'https', protocol: 'TCP', port: 443 },
+  ]
+  const slice = { ...sliceOf('10.0.0.2'), ports: ports.map((each, i) => ({ ...each, port: 8443 + i })) }
+  expect(await addressOf({ clusterIP: '10.96.0.7', ports }, [slice])).toMatchObject({ port: 8444 })
 })
 
 it('an external name is dialled as it is, at the port that was asked for', async () => {

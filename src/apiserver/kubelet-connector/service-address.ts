@@ -1,12 +1,13 @@
 /**
- * Where a webhook or an aggregated API server that is named by its Service is dialled. The Service's own address leads to one of its
- * endpoints that are ready, so that one is dialled at once: no rule of a kube-proxy is needed on the API server's machine.
+ * Finds the address of a webhook or an aggregated API server that is named by its Service. It picks an endpoint as kube-proxy would for the
+ * cluster IP, so the API server's host needs no kube-proxy.
  */
 import type { Service } from '../../api/types/core-v1.js'
+import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import { hasReason, notFound } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
 import type { ConnectorDeps } from './connector.js'
-import { serviceTarget } from './proxy-targets.js'
+import { readyEndpoints, serviceTarget, withEndpoints } from './proxy-targets.js'
 
 export interface ServicePort {
   readonly namespace: string
@@ -28,5 +29,15 @@ export async function serviceAddress(
   // A name outside of the cluster, as developers give one to their own machine. It has no ports to choose from.
   if (spec?.type === 'ExternalName') return { host: spec.externalName ?? '', port }
   if (spec?.clusterIP === 'None') throw new Error('cannot route to service with ClusterIP "None"')
-  return serviceTarget(deps, namespace, `https:${name}:${port}`)
+  // A UDP port can have the same number.
+  const portName = spec?.ports?.find((each) => each.port === port && (each.protocol ?? 'TCP') === 'TCP')?.name
+  return serviceTarget(deps, namespace, `https:${name}:${portName || port}`, (slices) => behindClusterIp(spec?.clusterIP ?? '', slices))
+}
+
+/** A cluster IP leads only to its own address family. Without a ready endpoint, it leads to the ones that still serve as they terminate. */
+function behindClusterIp(clusterIp: string, slices: readonly EndpointSlice[]): readonly EndpointSlice[] {
+  const family = slices.filter(({ addressType }) => addressType === (clusterIp.includes(':') ? 'IPv6' : 'IPv4'))
+  const ready = readyEndpoints(family)
+  if (ready.some(({ endpoints }) => endpoints?.length)) return ready
+  return withEndpoints(family, ({ serving, terminating }) => serving !== false && terminating === true)
 }
