@@ -1,6 +1,7 @@
 /** Calls the audit, authentication and authorization webhooks that kubeconfig files describe, and fetches OIDC discovery documents. */
 import { readFileSync } from 'node:fs'
 import type { WebhookCaller } from '../admission/webhooks/caller.js'
+import type { Fetch } from '../authn/jwt/issuer-keys.js'
 import { webhookCaller } from './webhook-caller.js'
 import type { Clock } from '../../base/clock.js'
 import { badKubeconfig } from '../../client/kubeconfig/config.js'
@@ -48,13 +49,14 @@ export function remoteOf({ file, timeoutMs, clock, call, resolvePath }: RemoteOp
 const pageTimeoutMs = 30_000
 
 /** Pages over HTTPS, from servers that the given authorities vouch for ('': the machine's own). */
-export function pageFetcher({ clock, route }: HostedDeps): (authorities: string) => (url: string) => Promise<string> {
+export function pageFetcher({ clock, route }: HostedDeps): (authorities: string) => Fetch {
   const call = webhookCaller(route)
-  return (authority) => async (url) => {
+  return (authority) => async (url, bearerToken) => {
     const { hostname, port, pathname, search } = new URL(url)
     const target = { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? 443 : Number(port), path: pathname + search }
+    const headers: Record<string, string> = bearerToken ? { authorization: `Bearer ${bearerToken}` } : {}
     return inTime(clock, pageTimeoutMs, (signal) =>
-      call({ ...target, method: 'GET', body: '', ...(authority ? { authority } : {}) }, signal),
+      call({ ...target, method: 'GET', headers, body: '', ...(authority ? { authority } : {}) }, signal),
     )
   }
 }

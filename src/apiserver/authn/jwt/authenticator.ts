@@ -1,9 +1,11 @@
-import { decodeJwt, jwtVerify } from 'jose'
+import { decodeJwt, type JWTPayload, jwtVerify } from 'jose'
+import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import { agnosticAudiences, type TokenAuthenticator, TokenRefusal } from '../token-authenticator.js'
 import type { JwtConfiguration } from './configuration.js'
+import { withDistributedClaim } from './distributed-claims.js'
 import { type Fetch, IssuerKeys } from './issuer-keys.js'
 import { claimsToUser } from './mapping.js'
 
@@ -18,6 +20,8 @@ export interface JwtDeps {
 
 export const signingAlgorithms = ['RS256', 'RS384', 'RS512', 'ES256', 'ES384', 'ES512', 'PS256', 'PS384', 'PS512']
 
+const claimIssuersMax = 64
+
 /** Tokens of one issuer (OpenID Connect ID tokens, or any JWT with iss, aud and exp). */
 export function jwtTokens(
   configuration: JwtConfiguration,
@@ -25,7 +29,23 @@ export function jwtTokens(
   algorithms: readonly string[] = signingAlgorithms,
 ): TokenAuthenticator {
   const { url, discoveryURL, certificateAuthority, audiences } = configuration.issuer
-  const keys = new IssuerKeys({ url, discoveryUrl: discoveryURL, fetch: fetchFrom(certificateAuthority), clock, logger })
+  const fetch = fetchFrom(certificateAuthority)
+  const keys = new IssuerKeys({ url, discoveryUrl: discoveryURL, fetch, clock, logger })
+  const claimIssuers = new LRUCache<string, IssuerKeys>({
+    max: claimIssuersMax,
+    memoMethod: (issuer) => new IssuerKeys({ url: issuer, discoveryUrl: '', fetch, clock, logger }),
+  })
+  const verify = async (token: string, issuer: string): Promise<JWTPayload> => {
+    const { payload } = await jwtVerify(token, (issuer === url ? keys : claimIssuers.memo(issuer)).keyOf, {
+      issuer,
+      audience: [...audiences],
+      algorithms: [...algorithms],
+      requiredClaims: ['exp'],
+      currentDate: new Date(clock.now()),
+    })
+    return payload
+  }
+  const groupsClaim = configuration.claimMappings.groups.claim
   const userOf = claimsToUser(configuration)
   // Most issuers are there when the server starts, and the first user need not wait for them.
   void keys.refresh()
@@ -35,14 +55,9 @@ export function jwtTokens(
       if (issuerOf(token) !== url) return undefined
       const answered = agnosticAudiences(asked, own)
       if (!answered) return undefined
-      return jwtVerify(token, keys.keyOf, {
-        issuer: url,
-        audience: [...audiences],
-        algorithms: [...algorithms],
-        requiredClaims: ['exp'],
-        currentDate: new Date(clock.now()),
-      })
-        .then(({ payload }) => ({ user: userOf(payload), audiences: answered }))
+      return verify(token, url)
+        .then((claims) => (groupsClaim ? withDistributedClaim(claims, groupsClaim, { fetch, verify }) : claims))
+        .then((claims) => ({ user: userOf(claims), audiences: answered }))
         .catch((error: unknown) => {
           // The client is told nothing of why.
           logger.warn('Unable to authenticate the request', { issuer: url, error: messageOf(error) })

@@ -5,7 +5,7 @@ import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 
 /** The text of a page, fetched over HTTPS. */
-export type Fetch = (url: string) => Promise<string>
+export type Fetch = (url: string, bearerToken?: string) => Promise<string>
 
 export interface IssuerKeysOptions {
   readonly url: string
