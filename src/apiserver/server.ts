@@ -12,6 +12,7 @@ import { within } from '../base/within.js'
 import { hasReason, internalError, StatusError, serviceUnavailable, timeout } from '../api/status.js'
 import type { Client, Transport } from '../client/client.js'
 import { restClient } from '../client/rest-client.js'
+import { UnreadableValueError } from '../storage/encryption/transformer.js'
 import { type Store, StoreUnavailableError } from '../storage/store.js'
 import type { ServerAccess } from './access.js'
 import { measuredAuthenticator, measuredAuthorizer } from './access-metrics.js'
@@ -204,6 +205,7 @@ export class ApiServer {
     const isEnabled = options.isEnabled ?? (() => true)
     const rest = {
       objects: this.objects,
+      store,
       clock,
       routineClock,
       random,
@@ -295,7 +297,7 @@ export class ApiServer {
 
   /** Runs the post-start hooks; resolves when the server is ready. Rejects with the first hook that fails. */
   async start(): Promise<void> {
-    await this.#synced()
+    await this.#insist(this.#synced)
     this.#hasSynced = true
     await Promise.all(
       this.#hooks.map(async (hook) => {
@@ -312,16 +314,17 @@ export class ApiServer {
     await Promise.all(this.#cachers().map((cacher) => this.#insist(() => cacher.fresh())))
   }
 
-  /** A store that is away for a moment must not end a server that has just begun. */
+  /** A starting server waits for a store that is unavailable. It also waits for an unreadable object, so that a client can delete it. */
   async #insist(work: () => Promise<void>): Promise<void> {
     const { clock, logger } = this.#options
     for (;;) {
       try {
         return await work()
       } catch (error) {
-        if (this.#abort.signal.aborted || !storeReasons.some((reason) => hasReason(statusOf(error), reason))) throw error
+        const isUnreadable = error instanceof UnreadableValueError
+        if (this.#abort.signal.aborted || !(isUnreadable || storeReasons.some((reason) => hasReason(statusOf(error), reason)))) throw error
         if (!this.#pause) {
-          logger.warn('Waiting for the store to become available', { error: messageOf(error) })
+          logger.warn(isUnreadable ? unreadableAdvice : 'Waiting for the store to become available', { error: messageOf(error) })
           this.#pause = clock.sleep(storeRetryMs, this.#abort.signal).finally(() => (this.#pause = undefined))
         }
         await this.#pause
@@ -442,6 +445,8 @@ function decisionCounter(metrics: Metrics): (choice: AuthorizerChoice) => (decis
 /** What comes of a store that does not answer, or answers late. */
 const storeReasons = ['ServiceUnavailable', 'Timeout'] as const
 const storeRetryMs = 500
+const unreadableAdvice =
+  'Cannot decrypt a stored object. Restore its key, or delete it with the option ignoreStoreReadErrorWithClusterBreakingPotential'
 
 /** Roles, service accounts and bootstrap tokens come from the store. Before they are loaded, a denial says nothing about the client. */
 function statusBeforeSync(error: unknown): StatusError {

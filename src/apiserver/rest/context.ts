@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.js'
 import type { Random } from '../../base/random.js'
+import type { Store } from '../../storage/store.js'
 import type { Annotate } from '../audit/event.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { Authorizer } from '../authz/authorizer.js'
@@ -12,6 +13,8 @@ import type { RequestInfo } from '../request-info.js'
 /** What the handlers of a server share. */
 export interface RestDeps {
   readonly objects: ObjectStore
+  /** Gives access to the values that cannot be read as objects. */
+  readonly store: Store
   readonly clock: Clock
   /** Times the watches of Kubernetes' own components, which renew them all the time. */
   readonly routineClock: Clock

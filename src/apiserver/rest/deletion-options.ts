@@ -13,7 +13,9 @@ interface DeletionWords {
   readonly dryRun?: readonly string[]
   readonly orphanDependents?: boolean
 }
-type GivenOptions = Omit<DeletionOptions, 'propagationPolicy'> & DeletionWords
+type GivenOptions = Omit<DeletionOptions, 'propagationPolicy'> & DeletionWords & { readonly [unsafeOption]?: boolean }
+
+const unsafeOption = 'ignoreStoreReadErrorWithClusterBreakingPotential'
 
 const policies: readonly string[] = ['Foreground', 'Background', 'Orphan']
 
@@ -22,6 +24,8 @@ export interface GivenDeletion {
   readonly dryRun: boolean
   /** Asked for by the older word (orphanDependents), a deletion that is yet to end is answered as accepted. */
   readonly cascades?: true
+  /** Is set by ignoreStoreReadErrorWithClusterBreakingPotential. */
+  readonly isUnsafe?: true
 }
 
 /** Throws BadRequest for what are no such options, Invalid for values that cannot be. */
@@ -31,8 +35,9 @@ export async function deletionOptions(request: ApiRequest): Promise<GivenDeletio
     bytes.length > 0
       ? ofBody(parseBody(bytes, request.credentials.header('content-type'), { kind: 'DeleteOptions' }))
       : ofQuery(request.query)
-  const { dryRun = [], orphanDependents, propagationPolicy, ...options } = given
+  const { dryRun = [], orphanDependents, propagationPolicy, [unsafeOption]: isUnsafe, ...options } = given
   assertDeletionWords(given)
+  if (isUnsafe) assertUnsafeAlone(given)
   if (options.gracePeriodSeconds !== undefined && !Number.isInteger(options.gracePeriodSeconds))
     throw badRequest('gracePeriodSeconds must be a whole number')
   const policy = propagationPolicy ?? (orphanDependents === undefined ? undefined : orphanDependents ? 'Orphan' : 'Background')
@@ -40,7 +45,20 @@ export async function deletionOptions(request: ApiRequest): Promise<GivenDeletio
     options: { ...options, ...(policy ? { propagationPolicy: policy as NonNullable<DeletionOptions['propagationPolicy']> } : {}) },
     dryRun: dryRun.length > 0,
     ...(orphanDependents === false ? { cascades: true } : {}),
+    ...(isUnsafe ? { isUnsafe } : {}),
   }
+}
+
+/** Returns the error for a use of ignoreStoreReadErrorWithClusterBreakingPotential that is not allowed. */
+export function unsafeOptionError(detail: string, parent = ''): FieldError {
+  return { path: parent + unsafeOption, reason: 'FieldValueInvalid', value: true, detail }
+}
+
+function assertUnsafeAlone(given: GivenOptions): void {
+  const errors = (['propagationPolicy', 'orphanDependents', 'gracePeriodSeconds', 'preconditions'] as const)
+    .filter((name) => given[name] !== undefined)
+    .map((name) => unsafeOptionError(`cannot be set together with .${name}`))
+  if (errors.length > 0) throw invalidQuery('DeleteOptions', ...errors)
 }
 
 /** Throws Invalid for words that there are not, and for two on the same matter. */
@@ -75,6 +93,7 @@ function ofQuery(query: URLSearchParams): GivenOptions {
   const [uid, resourceVersion] = [text('uid'), text('resourceVersion')]
   return {
     dryRun: query.getAll('dryRun'),
+    [unsafeOption]: isFlagSet(query.get(unsafeOption)),
     ...(grace ? { gracePeriodSeconds: Number(grace) } : {}),
     ...(policy ? { propagationPolicy: policy } : {}),
     ...(orphan === null ? {} : { orphanDependents: isFlagSet(orphan) }),

@@ -12,12 +12,14 @@ import type { Stored, WriteRequest } from '../registry/object-store.js'
 import { authorizeCreate } from './authorize-create.js'
 import { fieldValidationOf, parseBody } from './body.js'
 import type { RestDeps, RestRequest } from './context.js'
-import { deletionOptions } from './deletion-options.js'
+import { deletionOptions, unsafeOptionError } from './deletion-options.js'
 import { shown } from './shown.js'
 import { renderList, writeAnswer } from './forms.js'
 import { negotiate } from './negotiation.js'
+import { invalidQuery } from './queries.js'
 import { pageOf } from './read.js'
 import { respondValue } from './respond.js'
+import { deleteUnreadable } from './unsafe-delete.js'
 import { bindName, decodeBodyAs, decodeSent, fieldWriter, toStored, writeRequest } from './write-request.js'
 
 /** Deletions that a collection request runs at once. */
@@ -111,21 +113,30 @@ async function givenOptions({ request, served, warnings }: RestRequest): ReturnT
 export async function deleteObject(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, info } = rest
   const answer = writeAnswer(rest, deps)
-  const { options, dryRun, cascades } = await givenOptions(rest)
+  const { options, dryRun, cascades, isUnsafe } = await givenOptions(rest)
+  if (isUnsafe) {
+    await deleteUnreadable(rest, deps, dryRun)
+    return respondDeleted(rest, { details: { name: info.name, kind: served.info.kind }, code: 200 })
+  }
   const write = { ...writeRequest(rest), dryRun, options: { ...options } }
   const { object, gone } = await deps.objects.delete(write, options)
   if (!gone || returnsDeleted(served.info)) return answer(!gone && cascades ? 202 : 200, { object })
   const { resource, group } = served.info
-  const details = { name: info.name, ...(group ? { group } : {}), kind: resource, uid: object.metadata.uid }
+  respondDeleted(rest, { details: { name: info.name, ...(group ? { group } : {}), kind: resource, uid: object.metadata.uid } })
+}
+
+function respondDeleted(rest: RestRequest, fields: { readonly details: object; readonly code?: number }): void {
   // Spelled as the object would have been, in whatever form of it.
-  const { encoding } = negotiate(rest.request.credentials.header('accept'), { custom: served.info.typeId === 'custom' })
-  respondValue(rest, 200, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details }, encoding)
+  const { encoding } = negotiate(rest.request.credentials.header('accept'), { custom: rest.served.info.typeId === 'custom' })
+  respondValue(rest, 200, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', ...fields }, encoding)
 }
 
 export async function deleteCollection(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, request, responder, warnings } = rest
   const accepted = negotiate(request.credentials.header('accept'), { custom: served.info.typeId === 'custom', list: true })
-  const { options, dryRun } = await givenOptions(rest)
+  const { options, dryRun, isUnsafe } = await givenOptions(rest)
+  if (isUnsafe)
+    throw invalidQuery('DeleteOptions', unsafeOptionError('is not allowed with DELETECOLLECTION, try again after removing the option'))
   const page = await pageOf(rest)
   const found = page.cells
   const write = { ...writeRequest(rest), dryRun, ofCollection: true } as const

@@ -1,6 +1,6 @@
 import { cloneJson } from '../../api/clone-json.js'
 import type { UnknownObject } from '../../api/object.js'
-import { badRequest, conflict, forbidden, hasReason, StatusError, tooManyRequests } from '../../api/status.js'
+import { badRequest, conflict, forbidden, hasReason, invalid, StatusError, tooManyRequests } from '../../api/status.js'
 import type { Pod, PodCondition } from '../../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../../api/types/policy-v1.js'
 import { type Clock, timestamp } from '../../base/clock.js'
@@ -8,7 +8,7 @@ import type { DeleteOptions } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
-import { assertDeletionWords } from '../rest/deletion-options.js'
+import { assertDeletionWords, unsafeOptionError } from '../rest/deletion-options.js'
 import type { VirtualResource } from './virtual-resource.js'
 
 const triesMax = 10
@@ -112,6 +112,10 @@ function tooManyBudgets(): StatusError {
 
 function deleteOptions(object: UnknownObject, dryRun: boolean): DeleteOptions {
   const given = (object['deleteOptions'] ?? {}) as Omit<DeleteOptions, 'dryRun'> & { dryRun?: string[] }
+  if ('ignoreStoreReadErrorWithClusterBreakingPotential' in given && given.ignoreStoreReadErrorWithClusterBreakingPotential)
+    throw invalid({ group: 'policy', kind: 'Eviction' }, object.metadata.name ?? '', [
+      unsafeOptionError('can not be set for pod eviction, try after removing the option', 'deleteOptions.'),
+    ])
   assertDeletionWords(given)
   const { gracePeriodSeconds, propagationPolicy, preconditions } = given
   return {

@@ -55,8 +55,6 @@ describe('encryption at rest', () => {
       expect((await read(without, path)).json()).toMatchObject({ code: 500, message: expect.stringContaining(why) })
     expect((await read(without, 'configmaps/c')).status).toBe(200)
     await without.stop()
-    // Who has to read them before it serves anybody does not begin.
-    await expect(start('--enable-bootstrap-token-auth')).rejects.toThrow(why)
   })
 
   it('asks a KMS plugin, whose health is part of the server’s', async () => {

@@ -13,9 +13,9 @@ export interface EncryptionOptions {
  * for UnreadableValueError where no provider knows a value.
  */
 export function encryptedStore(store: Store, { transformerOf, pathOf }: EncryptionOptions): Store {
-  const opened = <E extends { readonly key: string; readonly value: Uint8Array }>(transformer: Transformer, entry: E): E | Promise<E> => {
+  const opened = <E extends Entry>(transformer: Transformer, entry: E): E | Promise<E> => {
     const { key, value } = entry
-    const refuse = (cause: unknown) => new UnreadableValueError(key, cause instanceof Error ? cause.message : String(cause), { cause })
+    const refuse = (cause: unknown) => new UnreadableValueError(entry, cause instanceof Error ? cause.message : String(cause), { cause })
     const shown = (found: Decrypted): E => ({ ...entry, value: found.value })
     try {
       const found = transformer.decrypt(value, pathOf(key))

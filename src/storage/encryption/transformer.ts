@@ -17,8 +17,11 @@ export interface Decrypted {
 /** Nothing that is configured can read a value. The store has it unharmed. */
 export class UnreadableValueError extends Error {
   override readonly name = 'UnreadableValueError'
-  constructor(key: string, why: string, options?: { cause: unknown }) {
+  /** Holds the revision of the value, so that a caller can delete exactly this one. */
+  readonly revision: number
+  constructor({ key, revision }: { readonly key: string; readonly revision: number }, why: string, options?: { cause: unknown }) {
     super(`unable to transform key ${JSON.stringify(key)}: ${why}`, options)
+    this.revision = revision
   }
 }
 
