@@ -30,6 +30,11 @@ describe('canonicalQuantity', () => {
     ['1.5G', '1500M'],
     ['1.500G', '1.500G'],
     ['25Pi', '25Pi'],
+    // Only binary suffixes are capped.
+    ['7Ei', '7Ei'],
+    ['8Ei', '9223372036854775807'],
+    ['-9000Pi', '-9223372036854775807'],
+    ['10E', '10E'],
   ])('%s → %s', (text, canonical) => expect(canonicalQuantity(text)).toBe(canonical))
 
   it.each(['', 'abc', '1 Gi', '1GiB', '--1', '1.2.3'])('refuses %j', (text) => {

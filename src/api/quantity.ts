@@ -5,7 +5,7 @@
 import { formatAmount, parseAmount, powerOfTen } from './resource-usage/amount.js'
 
 /** Already canonical, and by far the most usual spellings: at most three digits that need no shortening, with a suffix or none. */
-const plain = /^(?:[1-9]\d{0,2}(?:[mkMGTPE]|[KMGTPE]i)?|0)$/
+const plain = /^(?:[1-9]\d{0,2}(?:[mkMGTPE]|[KMGTP]i)?|0)$/
 
 /** How the API writes a quantity: "0.5" → "500m", "1024Mi" → "1Gi". Throws when the text is not a quantity. */
 export function canonicalQuantity(text: string): string {

@@ -3,12 +3,13 @@ import { builtinResources } from '../api/registry.js'
 import { conversionOf, storedVersionOf } from '../api/conversion/conversion.js'
 import type { ResourceInfo } from '../api/kinds.js'
 import { apiVersionOf, type UnknownObject } from '../api/object.js'
-import { kindCodec } from '../api/scheme.js'
+import { type KindCodec, kindCodec } from '../api/scheme.js'
 import type { KindRules } from '../api/validation/kind-rules.js'
 import { kindRules } from '../api/validation/kinds.js'
 import { Cacher, type CacherOptions } from './cacher/cacher.js'
 import { layoutOf } from './cacher/cell.js'
-import { type ObjectCodec, storePrefix, type StoredResource } from './registry/resource.js'
+import { storePrefix, type StoredResource } from './registry/resource.js'
+import { withCappedQuantities } from './registry/stored-quantities.js'
 import type { Strategy } from './registry/strategy.js'
 import type { Resources } from './resources.js'
 
@@ -48,7 +49,8 @@ const deprecations: Readonly<Record<string, string>> = {
 }
 
 function storedResource(info: ResourceInfo, strategy: Strategy, deps: CacherDeps): StoredResource {
-  return makeStored(info, strategy, storePrefix(info, strategy), deps)
+  const normalize = (object: UnknownObject, value?: Uint8Array) => value && withCappedQuantities(builtinCodec(info), object, value)
+  return { ...makeStored(info, strategy, storePrefix(info, strategy), { ...deps, normalize }), normalize }
 }
 
 /** Also for custom resources. */
@@ -69,7 +71,7 @@ export function makeStored(info: ResourceInfo, strategy: Strategy, prefix: strin
   }
 }
 
-function builtinCodec(info: ResourceInfo): ObjectCodec {
+function builtinCodec(info: ResourceInfo): KindCodec {
   const codec = kindCodec(info)
   if (!codec) throw new Error(`assertion failed: no codec for ${apiVersionOf(info)} ${info.kind}`)
   return codec

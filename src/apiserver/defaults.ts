@@ -235,7 +235,12 @@ export function defaultAuthorizers(choices: readonly AuthorizerChoice[], { acces
 /** The admission chain, in order. Rules of single kinds judge before any plugin does; RBAC's own comes with RBAC and last. */
 export function defaultAdmission(deps: AdmissionDeps, rbac: RbacAuthorizer | undefined, choice: AdmissionChoice = {}): AdmissionPlugin[] {
   const ofKinds = [parameterAccess(deps), deviceAdminAccess(deps.access), claimStatusRights(deps.authorizer)]
-  return [...ofKinds, ...buildAdmission(deps, choice), ...faultRuleAuthorPlugins(deps.authorizer), ...(rbac ? [rbacEscalation(rbac, deps.authorizer)] : [])]
+  return [
+    ...ofKinds,
+    ...buildAdmission(deps, choice),
+    ...faultRuleAuthorPlugins(deps.authorizer),
+    ...(rbac ? [rbacEscalation(rbac, deps.authorizer)] : []),
+  ]
 }
 
 /** Reviews, token requests and evictions by `virtualKey`. */

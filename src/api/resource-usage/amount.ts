@@ -21,6 +21,8 @@ const charactersMax = 32
 /** Millions of digits take seconds to convert. The value has the lower limit, so that every canonical form can be parsed again. */
 const textLengthMax = 4096
 const nanosLimit = 10n ** 2009n
+/** Kubernetes caps a quantity with a binary suffix at the largest 64-bit integer. */
+const binaryNanosMax = (2n ** 63n - 1n) * 10n ** 9n
 
 /** undefined when the text is not a quantity. Finer than a billionth is rounded up, as upstream does. */
 export function parseAmount(text = ''): Amount | undefined {
@@ -45,7 +47,8 @@ function readAmount(text: string): Amount | undefined {
   const unit = power >= 0 ? 1n << BigInt(10 * (power + 1)) : 1n
   const positive = scale >= 0 ? digits * unit * 10n ** BigInt(scale) : divideUp(digits * unit, 10n ** BigInt(-scale))
   if (positive >= nanosLimit) return undefined
-  return { nanos: sign === '-' ? -positive : positive, format: power >= 0 ? 'binary' : isExponent ? 'exponent' : 'decimal' }
+  const capped = power >= 0 && positive > binaryNanosMax ? binaryNanosMax : positive
+  return { nanos: sign === '-' ? -capped : capped, format: power >= 0 ? 'binary' : isExponent ? 'exponent' : 'decimal' }
 }
 
 /** Of a suffix that is not binary, in a text that is a quantity: 3 for "k" and for "e3", 0 for none. */

@@ -47,14 +47,13 @@ export function nodeCells({ metadata, spec, status }: Node): unknown[] {
     ...(spec?.unschedulable ? ['SchedulingDisabled'] : []),
   ]
   const labels = metadata.labels ?? {}
-  const roles = Object.keys(labels)
-    .flatMap((key) =>
-      key.startsWith(rolePrefix) && key.length > rolePrefix.length
-        ? [key.slice(rolePrefix.length)]
-        : key === 'kubernetes.io/role' && labels[key]
-          ? [labels[key]]
-          : [],
-    )
+  const roles = Object.keys(labels).flatMap((key) =>
+    key.startsWith(rolePrefix) && key.length > rolePrefix.length
+      ? [key.slice(rolePrefix.length)]
+      : key === 'kubernetes.io/role' && labels[key]
+        ? [labels[key]]
+        : [],
+  )
   const address = (kind: string) => status?.addresses?.find(({ type }) => type === kind)?.address ?? '<none>'
   const { kubeletVersion, osImage, kernelVersion, containerRuntimeVersion, architecture } = status?.nodeInfo ?? {}
   return [

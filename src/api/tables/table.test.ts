@@ -82,7 +82,12 @@ it.each([
     { metadata: { labels: { 'node-role.kubernetes.io/worker': '', 'kubernetes.io/role': 'worker', 'node-role.kubernetes.io/gpu': '' } } },
     'gpu,worker',
   ],
-  ['ipaddresses', 'ParentRef', { spec: { parentRef: { group: 'Example.com', resource: 'Gateways', name: 'A' } } }, 'gateways.example.com/A'],
+  [
+    'ipaddresses',
+    'ParentRef',
+    { spec: { parentRef: { group: 'Example.com', resource: 'Gateways', name: 'A' } } },
+    'gateways.example.com/A',
+  ],
   ['priorityclasses', 'Global-Default', {}, false],
   ['resourceslices', 'Driver', { spec: { driver: 'gpu.example.com' } }, 'gpu.example.com'],
 ])('shows %s: %s', (resource, column, object, expected) => {

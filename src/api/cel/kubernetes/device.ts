@@ -3,6 +3,7 @@
  * without a domain belongs to the driver's.
  */
 import type { Device, DeviceAttribute } from '../../types/resource-v1.js'
+import type { Range } from '../cost.js'
 import type { Environment, Program } from '../environment.js'
 import { boolType, dynType, mapOf, objectType, stringType, typeText } from '../types.js'
 import { ArrayList, CelError, type CelMap, type CelValue, KeyedMap } from '../values.js'
@@ -29,6 +30,24 @@ export function compileDeviceExpression(expression: string): CompiledExpression 
   return type.kind === 'bool' || type.kind === 'dyn'
     ? compiled
     : { fault: `must evaluate to bool or the unknown type, not ${typeText(type)}` }
+}
+
+/** The largest sizes that a ResourceSlice allows, by the path under `device`. */
+const sizesMax: readonly (readonly [RegExp, number])[] = [
+  [/^(driver|(attributes|capacity)\/@keys)$/, 63],
+  [/^(attributes|capacity)(\/@values(\/@keys)?)?$/, 32],
+  [/^attributes\/@values\/[^/]+$/, 64],
+  [/^capacity\/@values\/@values$/, 0],
+]
+
+function sizeAt([variable, ...path]: readonly string[]): Range | undefined {
+  const found = variable === 'device' ? sizesMax.find(([pattern]) => pattern.test(path.join('/'))) : undefined
+  return found && { min: 0, max: found[1] }
+}
+
+/** Returns true if the expression could exceed its cost limit on the largest possible device. */
+export function isTooCostly(program: Program): boolean {
+  return program.estimate(sizeAt).max > perCallCostLimit
 }
 
 /** Throws an Error when the expression fails on this device: it names an attribute that the device lacks, for example. */

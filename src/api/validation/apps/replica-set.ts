@@ -1,14 +1,15 @@
 /** ReplicaSets (apps/v1). */
 import type { ReplicaSet } from '../../types/apps-v1.js'
 import { immutableField, notMoreThan, selectedTemplateFaults, statusNumbers, workloadWarnings } from '../core/workload-template.js'
-import { ratchetOf } from '../core/pod-template.js'
+import { inheritedFrom, ratchetOf } from '../core/pod-template.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 
-function replicaSetFaults(faults: FieldErrors, { spec }: ReplicaSet, old?: ReplicaSet): void {
+function replicaSetFaults(faults: FieldErrors, { metadata, spec }: ReplicaSet, old?: ReplicaSet): void {
   faults.nonNegative('spec.replicas', spec?.replicas)
   faults.nonNegative('spec.minReadySeconds', spec?.minReadySeconds)
-  selectedTemplateFaults(faults, 'spec', spec ?? {}, { owner: 'ReplicaSet', ...ratchetOf(old?.spec?.template?.spec) })
+  const tolerated = old ? ratchetOf(old.spec?.template?.spec) : inheritedFrom('Deployment', metadata)
+  selectedTemplateFaults(faults, 'spec', spec ?? {}, { owner: 'ReplicaSet', ...tolerated })
 }
 
 export const replicaSetRules: KindRules<ReplicaSet> = {

@@ -3,7 +3,7 @@ import type { Job, JobSpec } from '../../types/batch-v1.js'
 import type { PodSpec } from '../../types/core-v1.js'
 import { immutableField, isReadable, matchFaults } from '../core/workload-template.js'
 import { oddName } from '../core/pod-warnings.js'
-import { ratchetOf } from '../core/pod-template.js'
+import { inheritedFrom, ratchetOf } from '../core/pod-template.js'
 import { labelSelectorOf } from '../../selectors/label.js'
 import { sameJson } from '../../same-json.js'
 import { FieldErrors } from '../field-errors.js'
@@ -19,16 +19,16 @@ function jobFaults(faults: FieldErrors, job: Job, old?: Job): void {
   const { spec = empty } = job
   if (spec.manualSelector !== true && spec.selector) generatedSelectorFaults(faults, job, old)
   const ofSpec = new FieldErrors()
-  wholeSpecFaults(ofSpec, spec, old)
+  wholeSpecFaults(ofSpec, job, old)
   faults.addAll(ofSpec.list)
   hostNameFaults(faults, job)
   // Upstream judges the spec of a Job that changes twice: as that of a new one, and with what may not change.
   if (old) faults.addAll(ofSpec.list)
 }
 
-function wholeSpecFaults(faults: FieldErrors, spec: JobSpec, old: Job | undefined): void {
+function wholeSpecFaults(faults: FieldErrors, { metadata, spec = empty }: Job, old: Job | undefined): void {
   const { selector } = spec
-  jobSpecFaults(faults, 'spec', spec, ratchetOf(old?.spec?.template?.spec))
+  jobSpecFaults(faults, 'spec', spec, old ? ratchetOf(old.spec?.template?.spec) : inheritedFrom('CronJob', metadata))
   if (!selector) faults.required('spec.selector')
   else labelSelectorFaults(faults, 'spec.selector', selector)
   if (!selector || !isEmptySelector(selector)) matchFaults(faults, 'spec.template', selector, spec.template)

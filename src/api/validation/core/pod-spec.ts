@@ -20,6 +20,7 @@ export interface PodSpecOptions {
   readonly anySelectorValue?: boolean
   readonly anyNodeValue?: boolean
   readonly anySpreadSelector?: boolean
+  readonly anyImageReference?: boolean
 }
 
 // Supported values are told in upstream's order.

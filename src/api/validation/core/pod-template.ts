@@ -1,5 +1,6 @@
 /** Templates of pods, in workloads and alone (core/v1). */
 import type { PodSpec, PodTemplate, PodTemplateSpec } from '../../types/core-v1.js'
+import type { ObjectMeta } from '../../types/meta-v1.js'
 import { sameJson } from '../../same-json.js'
 import type { KindRules } from '../kind-rules.js'
 import type { FieldErrors } from '../field-errors.js'
@@ -36,7 +37,16 @@ export function ratchetOf(old: PodSpec | undefined): PodSpecOptions {
   const anySelectorValue = terms.some((term) => hasOddValues(term?.labelSelector) || hasOddValues(term?.namespaceSelector))
   const anySpreadSelector = topologySpreadConstraints?.some(({ labelSelector }) => hasOddValues(labelSelector)) ?? false
   const anyNodeValue = hasOddTermValues(affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution)
-  return { anySelectorValue, anySpreadSelector, anyNodeValue }
+  const anyImageReference = old.volumes?.some(({ image }) => image && !image.reference) ?? false
+  return { anySelectorValue, anySpreadSelector, anyNodeValue, anyImageReference }
+}
+
+/**
+ * A Deployment or CronJob that an earlier release stored can have an image volume without a reference, for a webhook to fill in. It keeps
+ * working only if its controller can still copy that template.
+ */
+export function inheritedFrom(kind: 'Deployment' | 'CronJob', { ownerReferences }: ObjectMeta): PodSpecOptions {
+  return ownerReferences?.some((owner) => owner.controller && owner.kind === kind) ? { anyImageReference: true } : {}
 }
 
 export const podTemplateRules: KindRules<PodTemplate> = {

@@ -19,8 +19,8 @@ export type SourceRule<T> = (faults: FieldErrors, path: string, source: T, of: S
 export interface SourceOwner {
   /** Of the volume. */
   readonly name: string
-  /** The volume is of a pod itself, not of a template. */
-  readonly isPod?: boolean
+  /** Allows an image volume without a reference. */
+  readonly anyImageReference?: boolean
   readonly isPersistent?: boolean
 }
 

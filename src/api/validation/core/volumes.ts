@@ -109,14 +109,18 @@ const rules: { readonly [K in keyof Sources]-?: SourceRule<NonNullable<Sources[K
     else mustBeSubdomain(faults, `${path}.name`, nodePublishSecretRef.name)
   },
   ephemeral: ephemeralFaults,
-  image: (faults, path, { reference, pullPolicy }: ImageVolumeSource, { isPod }) => {
-    // Earlier releases accepted a template without it, because a webhook can fill it in.
-    if (isPod) faults.text(`${path}.reference`, reference)
+  image: (faults, path, { reference, pullPolicy }: ImageVolumeSource, { anyImageReference }) => {
+    if (!anyImageReference) faults.text(`${path}.reference`, reference)
     faults.word(`${path}.pullPolicy`, pullPolicy, pullPolicies)
   },
 }
 
 const sourceNames = Object.keys(rules) as (keyof Sources)[]
+
+interface VolumeOptions {
+  readonly podName?: string
+  readonly anyImageReference?: boolean
+}
 
 /**
  * `podName`: of a pod, whose claims will be named after it. Returns the volumes without fault, by name: only these can be mounted.
@@ -125,9 +129,10 @@ export function volumesFaults(
   faults: FieldErrors,
   path: string,
   volumes: readonly Volume[] | undefined,
-  { podName, isPod = false }: { readonly podName?: string; readonly isPod?: boolean },
+  options: VolumeOptions,
 ): ReadonlyMap<string, Volume> {
   if (!volumes || volumes.length === 0) return noVolumes
+  const { podName } = options
   const good = new Map<string, Volume>()
   const ownClaims = lazily(() => new Set(volumes.filter(({ ephemeral }) => ephemeral).map(({ name }) => `${podName}-${name}`)))
   for (let i = 0; i < volumes.length; i++) {
@@ -135,7 +140,7 @@ export function volumesFaults(
     const at = `${path}[${i}]`
     const name = volume.name ?? ''
     const before = faults.count
-    sourceFaults(faults, at, volume, { podName, isPod })
+    sourceFaults(faults, at, volume, options)
     if (name === '') faults.required(`${at}.name`)
     else mustBeLabel(faults, `${at}.name`, name)
     if (good.has(name)) faults.duplicate(`${at}.name`, name)
@@ -149,12 +154,7 @@ export function volumesFaults(
 
 const noVolumes: ReadonlyMap<string, Volume> = new Map()
 
-function sourceFaults(
-  faults: FieldErrors,
-  path: string,
-  volume: Volume,
-  { podName, isPod }: { readonly podName: string | undefined; readonly isPod: boolean },
-): void {
+function sourceFaults(faults: FieldErrors, path: string, volume: Volume, { podName, anyImageReference }: VolumeOptions): void {
   let found = false
   const given = Object.keys(volume).filter((name) => Object.hasOwn(rules, name)) as typeof sourceNames
   // Of several, the first in upstream's order counts.
@@ -163,7 +163,7 @@ function sourceFaults(
     if (source === undefined) continue
     if (found) faults.forbidden(`${path}.${extraNames[name] ?? name}`, 'may not specify more than 1 volume type')
     else {
-      ;(rules[name] as SourceRule<unknown>)(faults, `${path}.${name}`, source, { name: volume.name ?? '', isPod })
+      ;(rules[name] as SourceRule<unknown>)(faults, `${path}.${name}`, source, { name: volume.name ?? '', anyImageReference })
       if (name === 'ephemeral' && podName && volume.name) ownClaimFaults(faults, `${path}.name`, volume.name, `${podName}-${volume.name}`)
     }
     found = true

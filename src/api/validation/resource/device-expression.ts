@@ -1,4 +1,4 @@
-import { compileDeviceExpression } from '../../cel/kubernetes/device.js'
+import { compileDeviceExpression, isTooCostly } from '../../cel/kubernetes/device.js'
 import type { FieldErrors } from '../field-errors.js'
 import { utf8Length } from '../names.js'
 
@@ -9,4 +9,5 @@ export function deviceExpressionFaults(faults: FieldErrors, path: string, expres
   if (utf8Length(expression) > expressionBytesMax) return faults.tooLong(path, expressionBytesMax)
   const compiled = compileDeviceExpression(expression)
   if ('fault' in compiled) faults.invalid(path, expression, compiled.fault)
+  else if (isTooCostly(compiled.program)) faults.forbidden(path, 'too complex, exceeds cost limit')
 }

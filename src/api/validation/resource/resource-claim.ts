@@ -95,8 +95,10 @@ function templateFaults(faults: FieldErrors, { spec }: ResourceClaimTemplate): v
 export const resourceClaimTemplateRules: KindRules<ResourceClaimTemplate> = {
   create: templateFaults,
   update(faults, template, old) {
+    // A stored template stays valid even if its selectors are too costly for a new one.
+    if (sameJson(template.spec, old.spec)) return
     templateFaults(faults, template)
-    if (!sameJson(template.spec, old.spec)) faults.invalid('spec', template.spec, immutable)
+    faults.invalid('spec', template.spec, immutable)
   },
 }
 

@@ -21,6 +21,10 @@ describe('resource.k8s.io', () => {
       'expressions see a device',
       selecting('device.attributes["gpu.example.com"].memory > 5 && device.capacity["a.b"].c.isGreaterThan(quantity("1"))'),
     ],
+    [
+      'a selector can loop over all attributes',
+      selecting('device.attributes.exists(d, device.attributes[d].exists(n, device.attributes[d][n].matches("^a+$") && n.contains(d)))'),
+    ],
     ['and nothing else', selecting('object.spec'), 'Invalid spec.selectors[0].cel.expression'],
     ['they say yes or no', selecting('1 + 1'), 'Invalid spec.selectors[0].cel.expression'],
   ])
