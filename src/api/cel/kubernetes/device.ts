@@ -5,6 +5,7 @@
 import type { Device, DeviceAttribute } from '../../types/resource-v1.js'
 import type { Range } from '../cost.js'
 import type { Environment, Program } from '../environment.js'
+import { bindingsLibrary } from '../library/two-variables.js'
 import { boolType, dynType, mapOf, objectType, stringType, typeText } from '../types.js'
 import { ArrayList, CelError, type CelMap, type CelValue, KeyedMap } from '../values.js'
 import { compileExpression, type CompiledExpression } from './admission.js'
@@ -22,7 +23,7 @@ const device = objectType('kubernetes.DRADevice', {
 let environment: Environment | undefined
 
 export function compileDeviceExpression(expression: string): CompiledExpression {
-  environment ??= kubernetesEnvironment(compatibleMinor).extend({ variables: { device } })
+  environment ??= kubernetesEnvironment(compatibleMinor).extend({ libraries: [bindingsLibrary], variables: { device } })
   const compiled = compileExpression(environment, expression)
   if ('fault' in compiled) return compiled
   // What an attribute is shows when there is a device.

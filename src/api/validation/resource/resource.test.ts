@@ -25,6 +25,7 @@ describe('resource.k8s.io', () => {
       'a selector can loop over all attributes',
       selecting('device.attributes.exists(d, device.attributes[d].exists(n, device.attributes[d][n].matches("^a+$") && n.contains(d)))'),
     ],
+    ['a selector can bind a variable', selecting('cel.bind(gpu, device.attributes["a.b"], gpu.model.contains("a100") && gpu.count > 1)')],
     ['and nothing else', selecting('object.spec'), 'Invalid spec.selectors[0].cel.expression'],
     ['they say yes or no', selecting('1 + 1'), 'Invalid spec.selectors[0].cel.expression'],
   ])
