@@ -36,7 +36,7 @@ export async function serviceAddress(
 
 /** A cluster IP leads only to its own address family. Without a ready endpoint, it leads to the ones that still serve as they terminate. */
 function behindClusterIp(clusterIp: string, slices: readonly EndpointSlice[]): readonly EndpointSlice[] {
-  const family = slices.filter(({ addressType }) => addressType === (clusterIp.includes(':') ? 'IPv6' : 'IPv4'))
+  const family = slices.filter(({ addressType }) => addressType !== (clusterIp.includes(':') ? 'IPv4' : 'IPv6'))
   const ready = readyEndpoints(family)
   if (ready.some(({ endpoints }) => endpoints?.length)) return ready
   return withEndpoints(family, ({ serving, terminating }) => serving !== false && terminating === true)
