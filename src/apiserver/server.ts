@@ -67,6 +67,7 @@ import { Resources } from './resources.js'
 import { serverAccess } from './server-access.js'
 import { type ComponentProbes, componentStatuses } from './virtual/component-statuses.js'
 import type { FallbackApi } from './aggregation/fallback-api.js'
+import { forbidPrivileged } from './registry/core/privileged-containers.js'
 
 export interface ApiServerOptions {
   readonly store: Store
@@ -104,6 +105,8 @@ export interface ApiServerOptions {
   readonly identity?: { readonly name: string; readonly hostname: string }
   readonly authenticationInfo?: AuthenticationInfo
   readonly eventTtlSeconds?: number
+  /** If false, validation rejects privileged containers. Defaults to true. */
+  readonly allowPrivileged?: boolean
   /** "v1.36.0+quorate.0.1.0" */
   readonly gitVersion: string
   readonly platform: string
@@ -180,7 +183,8 @@ export class ApiServer {
     this.access = access
     const deps = { access, clock, random }
     const allocators = defaultAllocators(deps, store, options.allocation)
-    addBuiltinResources(this.resources, defaultStrategies(deps, allocators, options.eventTtlSeconds), this.cacherDeps)
+    const strategies = defaultStrategies(deps, allocators, options.eventTtlSeconds)
+    addBuiltinResources(this.resources, options.allowPrivileged === false ? forbidPrivileged(strategies) : strategies, this.cacherDeps)
     // Who looks at resources comes after them: they begin to look when they are made.
     const authentication = defaultAuthenticators(options.authentication, { ...deps, metrics: this.metrics, logger })
     const authorization = defaultAuthorizers(options.authorizers ?? choicesOf(options.authorizationModes ?? ['AlwaysAllow']), {

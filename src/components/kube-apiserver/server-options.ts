@@ -112,6 +112,8 @@ export function serverOptions(
       ...(requestHeaderCa ? { requestHeader: { clientCa: requestHeaderCa, ...headerNames(flags) } } : {}),
     },
     eventTtlSeconds: flags.durationMs('event-ttl') / 1000,
+    // The default of Kubernetes is false, but earlier releases allowed privileged containers without the flag.
+    allowPrivileged: !flags.has('allow-privileged') || flags.bool('allow-privileged'),
     gitVersion: reportedVersion(flags),
     platform: platformName,
     metrics,

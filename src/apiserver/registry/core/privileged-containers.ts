@@ -1,0 +1,67 @@
+/**
+ * The validation that --allow-privileged=false adds to pods and pod templates. Unlike Kubernetes, it exempts the images of Quorate's
+ * kube-proxy and pod network in kube-system, so that a cluster with the flag still has a network.
+ */
+import type { UnknownObject } from '../../../api/object.js'
+import type { PodSpec } from '../../../api/types/core-v1.js'
+import { everyContainer } from '../../../api/validation/core/pod-spec.js'
+import type { FieldErrors } from '../../../api/validation/field-errors.js'
+import type { KindRules } from '../../../api/validation/kind-rules.js'
+import { isRecord } from '../../../base/record.js'
+import type { Strategy } from '../strategy.js'
+
+const podSpecPaths: Readonly<Record<string, string>> = {
+  '/pods': 'spec',
+  '/podtemplates': 'template.spec',
+  '/replicationcontrollers': 'spec.template.spec',
+  'apps/daemonsets': 'spec.template.spec',
+  'apps/deployments': 'spec.template.spec',
+  'apps/replicasets': 'spec.template.spec',
+  'apps/statefulsets': 'spec.template.spec',
+  'batch/cronjobs': 'spec.jobTemplate.spec.template.spec',
+  'batch/jobs': 'spec.template.spec',
+}
+
+const addOnImage = /^quorate\/(kube-proxy|network):[\w.-]+$/
+
+/** Returns the strategies with rules that also reject privileged and HostProcess containers. */
+export function forbidPrivileged(strategies: ReadonlyMap<string, Strategy>): ReadonlyMap<string, Strategy> {
+  return new Map(
+    [...strategies].map(([key, strategy]) => {
+      const path = podSpecPaths[key]
+      return [key, path && strategy.rules ? { ...strategy, rules: withCheck(strategy.rules, path) } : strategy]
+    }),
+  )
+}
+
+type UpdateRule = KindRules<UnknownObject>['update']
+
+function withCheck(rules: KindRules<UnknownObject>, path: string): KindRules<UnknownObject> {
+  const checked =
+    (rule: UpdateRule): UpdateRule =>
+    (faults, object, old) => {
+      rule(faults, object, old)
+      check(faults, object, path)
+    }
+  return {
+    ...rules,
+    create(faults, object) {
+      rules.create(faults, object)
+      check(faults, object, path)
+    },
+    update: checked((faults, object, old) => rules.update(faults, object, old)),
+    subresources: Object.fromEntries(Object.entries(rules.subresources ?? {}).map(([name, rule]) => [name, checked(rule)])),
+  }
+}
+
+function check(faults: FieldErrors, object: UnknownObject, path: string): void {
+  const spec = path.split('.').reduce<unknown>((at, key) => (isRecord(at) ? at[key] : undefined), object) as PodSpec | undefined
+  if (!spec) return
+  let hasHostProcess = false
+  for (const [{ image = '', securityContext }, at] of everyContainer(path, spec)) {
+    const isAddOn = object.metadata.namespace === 'kube-system' && addOnImage.test(image)
+    if (securityContext?.privileged && !isAddOn) faults.forbidden(`${at}.securityContext.privileged`, 'disallowed by cluster policy')
+    if (securityContext?.windowsOptions?.hostProcess ?? spec.securityContext?.windowsOptions?.hostProcess) hasHostProcess = true
+  }
+  if (hasHostProcess) faults.forbidden(path, 'hostProcess containers are disallowed by cluster policy')
+}
