@@ -15,6 +15,14 @@ export interface Logger {
 /** LogFields are the named values of a log entry. */
 export type LogFields = Readonly<Record<string, unknown>>
 
+/** The settings of a component's log. */
+export interface LogSettings {
+  /** Debug messages are logged at 4 and above. */
+  readonly verbosity?: number
+  /** "json" selects JSON lines. Any other value selects text. */
+  readonly format?: string
+}
+
 export const logLevels = ['debug', 'info', 'warn', 'error'] as const
 export type LogLevel = (typeof logLevels)[number]
 

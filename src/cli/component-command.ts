@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { klogLogger } from '../base/node/klog-logger.js'
 import { stderrWriter } from '../base/node/process-log.js'
 import { realRandom } from '../base/random.js'
 import { realClock } from '../base/real-clock.js'
 import { escapeLine } from '../base/terminal-text.js'
 import type { ComponentMain } from '../node/components/component.js'
+import { componentLogging } from '../node/components/component-logging.js'
 import { componentMain } from '../node/components/mains.js'
 import { importImages } from '../local/container-host/ctr.js'
 import { pauseImage } from '../local/container-host/pause-image.js'
@@ -26,11 +26,10 @@ export async function runComponent(name: string, argv: readonly string[]): Promi
   nameProcess(name)
   const clock = realClock(hostname())
   const write = stderrWriter()
-  const logger = klogLogger({ clock, name, write, verbosity: verbosityOf(argv) })
   const component = main.start(argv, {
     clock,
     random: realRandom(),
-    logger,
+    ...componentLogging({ clock, name, write }, argv),
     resolvePath: (path) => path,
     output: (line) => write(`${escapeLine(line)}\n`),
     // A kubelet can run the control plane of its node in this process.
@@ -49,10 +48,4 @@ function nameProcess(name: string): void {
   } catch {
     // The component works without its name, for example where /proc is not mounted.
   }
-}
-
-/** klog's --v=N, -v=N and -v N. */
-export function verbosityOf(argv: readonly string[]): number {
-  const [, given = '0'] = /(?:^| )--?v[= ](\d+)(?: |$)/.exec(argv.join(' ')) ?? []
-  return Number(given)
 }

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import type { Command } from 'commander'
-import { klogLogger } from '../base/node/klog-logger.js'
 import type { LossyWrite } from '../base/node/log-writer.js'
 import { stderrWriter } from '../base/node/process-log.js'
 import { realRandom } from '../base/random.js'
@@ -12,6 +11,7 @@ import { startContainerHost } from '../local/container-host/host.js'
 import { startGuest } from '../local/container-host/guest.js'
 import { type InnerGatewayConfig, type OuterGatewayConfig, startInnerGateway, startOuterGateway } from '../local/lab/gateway.js'
 import { type MachineConfig, startMachine } from '../local/node-process/machine.js'
+import { componentLogging } from '../node/components/component-logging.js'
 import { runInForeground } from './foreground.js'
 
 type Config =
@@ -33,8 +33,8 @@ async function runMachine(file: string): Promise<void> {
   const config = JSON.parse(readFileSync(file, 'utf8')) as Config
   const clock = realClock(hostname())
   const write = stderrWriter()
-  const logger = klogLogger({ clock, name: 'kubelet', write })
-  await runInForeground(start(config, { clock, random: realRandom(), logger }, write), clock)
+  const logging = componentLogging({ clock, name: 'kubelet', write }, 'kubeletFlags' in config ? config.kubeletFlags : [])
+  await runInForeground(start(config, { clock, random: realRandom(), ...logging }, write), clock)
   // What a machine has started may hold its process open.
   if (config.kind) process.exit()
 }

@@ -5,8 +5,8 @@
 import { setMaxListeners } from 'node:events'
 import { CommanderError } from 'commander'
 import { messageOf, QuorateError } from '../base/errors.js'
+import { logSettingsIn } from '../node/components/component-logging.js'
 import { plainBooleans } from './boolean-flags.js'
-import { verbosityOf } from './component-command.js'
 import { rejectForeignCommand } from './habits.js'
 import { createProgram } from './program.js'
 import { errorText, escapeConsole } from './safe-output.js'
@@ -41,7 +41,7 @@ run(process.argv.slice(2)).catch((error: unknown) => {
   }
   console.error(`quorate: ${errorText(error)}`)
   if (error instanceof QuorateError && error.remedy) console.error(error.remedy)
-  if (error instanceof Error && verbosityOf(process.argv) >= stackVerbosity) console.error(error.stack)
+  if (error instanceof Error && (logSettingsIn(process.argv).verbosity ?? 0) >= stackVerbosity) console.error(error.stack)
   if (wantsJson) console.error(errorJson(error))
   process.exitCode ||= error instanceof QuorateError && usageCodes.has(error.code) ? 2 : 1
 })

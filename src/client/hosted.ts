@@ -1,5 +1,6 @@
 /** The services that a process provides to the components that it hosts: path and address mapping, and access to in-process servers. */
 import type { ComponentDeps } from '../base/component.js'
+import type { LogSettings } from '../base/logger.js'
 import type { Transport } from './client.js'
 import type { SharedEvents } from './shared-events.js'
 import type { Dial } from '../base/node/dialing-agent.js'
@@ -8,6 +9,8 @@ import type { Dial } from '../base/node/dialing-agent.js'
 export interface HostedDeps extends ComponentDeps {
   /** Writes a line that is already formatted, such as a child process's output. Returns false if the line was dropped. */
   output?(line: string): boolean
+  /** Applies the `logging` section of a configuration file to the logger. Logging flags take precedence. */
+  configureLogging?(settings: LogSettings): void
   /** Maps a path in a flag or configuration file to its path on disk. Each node of a local cluster has its own root directory. */
   resolvePath(path: string): string
   /**

@@ -10,6 +10,7 @@ import { type Client, ConnectionError } from '../client/client.js'
 import { listAll } from '../client/list-all.js'
 import { resources } from '../client/resources.js'
 import type { Subject } from './subject.js'
+import { asKlogText } from './json-log.js'
 
 /** Enough for the exception above a stack trace. */
 export const logLines = 50
@@ -112,7 +113,7 @@ export function viewCluster(client: Client, { nowMs, namespace, local }: Cluster
 
 async function readLog(client: Client, path: string): Promise<readonly string[]> {
   const answer = await client.raw({ method: 'GET', path, timeoutMs: kubeletTimeoutMs }).catch(() => undefined)
-  return answer?.status === 200 ? linesOf(answer.body) : []
+  return answer?.status === 200 ? linesOf(answer.body).map(asKlogText) : []
 }
 
 async function askKubelet(client: Client, path: string): Promise<TextResponse | undefined> {

@@ -5,7 +5,7 @@ import { untilAborted } from '../../base/until-aborted.js'
 import type { Client } from '../../client/client.js'
 import { type Fleet, leaseWritesMax, startFleet } from '../../kubelet/fleet/fleet.js'
 import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
-import { type FlagDefinition, FlagError, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import { type FlagDefinition, FlagError, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import { gitVersion, packageVersion, platformName } from '../../api/version.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
@@ -40,6 +40,7 @@ const definitions: readonly FlagDefinition[] = [
   },
   permissivePodsFlag,
   verbosityFlag,
+  loggingFormatFlag,
 ]
 
 const table: DocumentedFlags = {

@@ -5,7 +5,7 @@ import { hostPathProvisioner } from '../../controllers/host-path-provisioner/hos
 import { hostPathManifests } from '../../controllers/host-path-provisioner/manifests.js'
 import { provisionerName } from '../../controllers/host-path-provisioner/objects.js'
 import { startControllerManager } from '../../controllers/manager/manager.js'
-import { type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import { type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectInCluster } from '../../client/kubeconfig/in-cluster.js'
@@ -39,6 +39,7 @@ const definitions: readonly FlagDefinition[] = [
   { name: 'leader-elect', type: 'bool', help: 'Use leader election, so that only one replica provisions volumes.' },
   { name: 'shutdown-timeout', type: 'duration', default: '5s', help: 'Maximum time to wait for work in progress during shutdown.' },
   verbosityFlag,
+  loggingFormatFlag,
 ]
 
 const table: DocumentedFlags = {

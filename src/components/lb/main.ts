@@ -7,7 +7,7 @@ import { readServers, writeServers } from '../../lb/api-servers/file.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import { type Backend, type Balancer, balancerMessages, startBalancer } from '../../lb/balancer.js'
 import { readyzCheck } from '../../lb/readyz.js'
-import { FlagError, type FlagDefinition, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import { FlagError, type FlagDefinition, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
@@ -55,6 +55,7 @@ const definitions: readonly FlagDefinition[] = [
     help: 'Time between health checks of a healthy API server.',
   },
   verbosityFlag,
+  loggingFormatFlag,
 ]
 
 const table: DocumentedFlags = {

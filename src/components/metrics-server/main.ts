@@ -3,7 +3,7 @@ import { Metrics } from '../../base/metrics.js'
 import { Health } from '../../apiserver/health.js'
 import { patientTransport } from '../../client/patient-transport.js'
 import { restClient } from '../../client/rest-client.js'
-import { type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import { type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import { metricsServerManifests, outsideManifests } from '../../metrics-server/manifests.js'
 import { Scraper } from '../../metrics-server/scraper.js'
 import { UsageStore } from '../../metrics-server/usage.js'
@@ -50,6 +50,7 @@ const definitions: readonly FlagDefinition[] = [
     help: 'Print the manifests that install this component in a cluster, and exit. With --through-api-server, the manifests only register a metrics-server that you run on the same host as the API servers.',
   },
   verbosityFlag,
+  loggingFormatFlag,
 ]
 
 const table: DocumentedFlags = {

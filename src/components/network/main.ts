@@ -8,7 +8,7 @@ import { localHost } from '../../network/host/local-host.js'
 import { type NetworkOptions, removeNetwork, runNetwork } from '../../network/agent.js'
 import { pluginsNeeded } from '../../network/cni/conflist.js'
 import { isBackend } from '../../network/routes/plan.js'
-import { FlagError, type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import { FlagError, type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
@@ -78,6 +78,7 @@ const definitions: readonly FlagDefinition[] = [
     help: 'Address to serve /healthz, /livez, /readyz and /metrics on, as IP:PORT.',
   },
   verbosityFlag,
+  loggingFormatFlag,
 ]
 
 const table: DocumentedFlags = {

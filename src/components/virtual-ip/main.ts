@@ -7,7 +7,7 @@ import { isAnyReady, readyzCheck } from '../../lb/readyz.js'
 import { linkAddress, linkFor } from '../../lb/virtual-ip/address.js'
 import { holdVirtualIp } from '../../lb/virtual-ip/virtual-ip.js'
 import { localHost } from '../../network/host/local-host.js'
-import { FlagError, type FlagDefinition, type Flags, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import { FlagError, type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
@@ -58,6 +58,7 @@ const definitions: readonly FlagDefinition[] = [
     help: 'Time between attempts to acquire or renew the Lease.',
   },
   verbosityFlag,
+  loggingFormatFlag,
 ]
 
 const table: DocumentedFlags = {

@@ -1,5 +1,6 @@
 /** Reads the logs of static pods from a host's files, which works while the API and the kubelet are down. */
 import type { HostView } from './view.js'
+import { asKlogText } from '../json-log.js'
 
 const podLogs = '/var/log/pods'
 const linesRead = 50
@@ -23,7 +24,7 @@ export async function lastLinesOn(view: HostView, component: string): Promise<re
   const text = newest ? await view.file(newest.path) : undefined
   return (text ?? '')
     .split('\n')
-    .map((line) => line.replace(logHead, ''))
+    .map((line) => asKlogText(line.replace(logHead, '')))
     .filter((line) => line.trim() !== '')
     .slice(-linesRead)
 }

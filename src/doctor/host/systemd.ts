@@ -1,5 +1,6 @@
 /** Reads the state, the command line and the journal of a systemd service. */
 import { type HostView, unreadable } from './view.js'
+import { asKlogText } from '../json-log.js'
 
 /** A service as systemd has loaded it, which differs from its files until `systemctl daemon-reload`. */
 export interface Unit {
@@ -82,7 +83,7 @@ export async function journalOf(view: HostView, { name, invocation }: Unit, with
   const { code, stdout, stderr } = await view.run(['journalctl', '--no-pager', '--output=cat', `--lines=${journalLines}`, ...match])
   if (stdout === '' && (code !== 0 || /not seeing messages|insufficient permissions/.test(stderr)))
     throw unreadable(`no permission to read the journal of ${name}`)
-  return stdout.split('\n').filter((line) => line.trim() !== '' && line !== '-- No entries --')
+  return stdout.split('\n').filter((line) => line.trim() !== '' && line !== '-- No entries --').map(asKlogText)
 }
 
 /** Returns the journal of a service that does not work. If systemd has just restarted it, the run that failed is the one that counts. */

@@ -1,11 +1,11 @@
 /** Turns components into the programs that the kubelet runs for `quorate/NAME` images. */
 import { realpathSync } from 'node:fs'
-import { klogLogger } from '../../base/node/klog-logger.js'
 import type { ComponentOptions } from '../../kubelet/runtimes/cri/components/component-container.js'
 import { hostProcess } from '../../kubelet/runtimes/native/host-process.js'
 import { componentProgram, type Program } from '../../kubelet/runtimes/native/program.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { kubeletHeap, smallAllocator } from '../small-memory.js'
+import { componentLogging } from './component-logging.js'
 import { componentMain, componentPurposes } from './mains.js'
 
 /** Returns what the kubelet needs to run the components of this installation in containers. */
@@ -19,8 +19,8 @@ export function programOf(name: string, deps: HostedDeps): Promise<Program> | un
   if (name === 'etcd-host') return Promise.resolve(hostEtcd(deps))
   return componentMain(name)?.then((main) =>
     componentProgram(name, (argv, write) => {
-      const logger = klogLogger({ clock: deps.clock, name, write: (line) => write('stderr', line), verbosity: verbosityOf(argv) })
-      return main.start(argv, { ...deps, logger, output: (line) => write('stdout', `${line}\n`) })
+      const logging = componentLogging({ clock: deps.clock, name, write: (line) => write('stderr', line) }, argv)
+      return main.start(argv, { ...deps, ...logging, output: (line) => write('stdout', `${line}\n`) })
     }),
   )
 }
@@ -34,9 +34,4 @@ function hostEtcd({ resolvePath }: HostedDeps): Program {
       return match ? `${match[1]}${resolvePath(match[2] as string)}` : argument
     },
   })
-}
-
-function verbosityOf(argv: readonly string[]): number {
-  const given = argv.find((argument) => /^--?v=\d+$/.test(argument))
-  return given ? Number(given.split('=')[1]) : 0
 }

@@ -37,6 +37,15 @@ export const verbosityFlag: FlagDefinition = {
   help: 'Log verbosity. 4 or more adds debug messages.',
 }
 
+/** The --logging-format flag of Quorate's own components, which is read in the same way. */
+export const loggingFormatFlag: FlagDefinition = {
+  name: 'logging-format',
+  type: 'string',
+  default: 'text',
+  section: 'logging',
+  help: 'Log format: text or json.',
+}
+
 /** An error in a command line. Its code is BadFlag, so the command exits with status 2. */
 export class FlagError extends QuorateError {
   constructor(message: string, remedy?: string) {

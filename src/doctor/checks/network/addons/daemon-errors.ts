@@ -114,7 +114,7 @@ export function daemonErrors(cluster: ClusterView, addon: Addon): readonly LogRu
       }),
     },
     {
-      pattern: /Failed to sync the pod network.*?error="?(.*?)"?$/,
+      pattern: /Failed to sync the pod network.*?err(?:or)?="?(.*?)"?$/,
       explain: ([error = ''], pod) => ({
         cause: `${name} cannot set up the pod network on ${nodeOf(pod)}: ${clipped(error)}`,
         remedy: 'Correct the problem on the node. The add-on retries automatically.',
