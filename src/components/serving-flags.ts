@@ -6,12 +6,14 @@ import { connectKubeconfig } from '../client/kubeconfig/connect.js'
 import type { ServeOptions } from '../apiserver/component-server/serve.js'
 import { requestHeaderOptions } from './request-header-flags.js'
 import { readFlagFile } from '../node/flags/flag-files.js'
+import { tlsFlags, tlsLimits } from './tls-limits.js'
 
 export const servingFlags: readonly string[] = [
   'bind-address',
   'secure-port',
   'tls-cert-file',
   'tls-private-key-file',
+  ...tlsFlags,
   'cert-dir',
   'http2-max-streams-per-connection',
   'client-ca-file',
@@ -33,7 +35,7 @@ export const servingFlags: readonly string[] = [
 
 export type FlagServing = Pick<
   ServeOptions,
-  'host' | 'port' | 'cert' | 'key' | 'certDir' | 'clientCa' | 'frontProxyCa' | 'maxStreams' | 'auth' | 'lookupAuthorities'
+  'host' | 'port' | 'cert' | 'key' | 'certDir' | 'clientCa' | 'frontProxyCa' | 'maxStreams' | 'tls' | 'auth' | 'lookupAuthorities'
 >
 
 /** `client`: asked for reviews when no kubeconfig of its own is given for that, as upstream's in-cluster fallback. */
@@ -64,6 +66,7 @@ export function servingOf(flags: Flags, deps: HostedDeps, component: string): Fl
     ...(clientCa ? { clientCa } : {}),
     ...(frontProxyCa ? { frontProxyCa } : {}),
     ...(flags.int('http2-max-streams-per-connection') > 0 ? { maxStreams: flags.int('http2-max-streams-per-connection') } : {}),
+    tls: tlsLimits(flags),
     lookupAuthorities: !flags.bool('authentication-skip-lookup'),
     auth: {
       ...(authenticationClient ? { authenticationClient } : {}),

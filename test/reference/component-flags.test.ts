@@ -1,11 +1,12 @@
 // Generates docs/component-flags.md from the components' flag tables, and fails when the page is out of date.
 import { expect, test } from 'vitest'
 import { switchedGates } from '../../src/components/kube-apiserver/flags.js'
-import { supportedFields } from '../../src/components/kubelet/config.js'
+import { supportedFields } from '../../src/components/kubelet/supported-fields.js'
 import { componentMain, componentPurposes } from '../../src/node/components/mains.js'
 import { featureGates, gatesWithoutEffect } from '../../src/node/features/feature-gates.js'
 import { equivalentValues, type FlagDefinition, parseFlags } from '../../src/node/flags/flags.js'
 import type { DocumentedFlags } from '../../src/node/flags/usage.js'
+import { flagsWithoutEffect } from '../../src/node/ignored/ignored-flags.js'
 import { kubernetesMinor } from '../../src/api/version.js'
 
 const code = (text: string) => `\`${text}\``
@@ -14,22 +15,7 @@ const flagNames = (definitions: readonly FlagDefinition[]) => codes(definitions.
 const byName = (a: FlagDefinition, b: FlagDefinition) => (a.name < b.name ? -1 : 1)
 
 /** Kubernetes flags that are accepted with any value although no component acts on them. */
-const withoutEffect = new Set([
-  'allow-privileged',
-  'audit-log-truncate-max-batch-size',
-  'audit-webhook-truncate-max-batch-size',
-  'authentication-tolerate-lookup-failure',
-  'cluster-name',
-  'config-sync-period',
-  'configure-cloud-routes',
-  'enable-aggregator-routing',
-  'fail-swap-on',
-  'kube-api-burst',
-  'kube-api-content-type',
-  'kube-api-qps',
-  'logging-format',
-  'profiling',
-])
+const withoutEffect = new Set([...Object.keys(flagsWithoutEffect), 'cluster-name', 'configure-cloud-routes', 'kube-api-content-type'])
 
 /** The command handles these before it parses the other flags. */
 const handledByCommand = new Set(['help', 'version'])
@@ -54,14 +40,15 @@ const configuration: Record<string, string[]> = {
     'See [security.md](security.md) for how to use these files.',
   ],
   'kube-scheduler': [
-    '`--config` names a KubeSchedulerConfiguration (`kubescheduler.config.k8s.io/v1`). Unknown fields are logged and ignored. Leader election flags override the file.',
+    '`--config` names a KubeSchedulerConfiguration (`kubescheduler.config.k8s.io/v1`). Leader election flags override the file. `extenders` is an error. Unknown fields get a warning, and so do `parallelism`, rate limits, profiling, `filterTimeout`, and changes to the sorting and binding plugins.',
   ],
   kubelet: [
     '`--config` names a KubeletConfiguration (`kubelet.config.k8s.io/v1beta1`). The `*.conf` files under `--config-dir` override it in name order, and flags override both. An unknown field is an error.',
-    `The supported fields are ${codes([...supportedFields].sort())}. Of these, \`logging\` and \`memorySwap\` have no effect. The kubelet ignores the other fields, and logs a warning if one has a non-zero value.`,
+    `The supported fields are ${codes([...supportedFields].sort())}. Any other field gets a warning if it differs from the default, unless its value describes what the kubelet does anyway, such as \`failSwapOn: false\`.`,
+    'Some values of supported fields also get a warning: `logging` fields other than `format`, `verbosity` and `flushFrequency`, TLS versions before 1.2, unsupported cipher suites, `LimitedSwap`, an empty `resolvConf`, and `enforceNodeAllocatable` for anything but pods. The kubelet never changes kernel settings. With `protectKernelDefaults`, it warns about those that differ, where the kubelet of Kubernetes exits.',
   ],
   'kube-proxy': [
-    '`--config` names a KubeProxyConfiguration (`kubeproxy.config.k8s.io/v1alpha1`). The file replaces all configuration flags except `--hostname-override`. Unknown fields are logged and ignored. Fields for other proxy modes have no effect.',
+    '`--config` names a KubeProxyConfiguration (`kubeproxy.config.k8s.io/v1alpha1`). The file replaces all configuration flags except `--hostname-override` and the logging flags. Unknown fields get a warning, and so do the fields of other proxy modes, rate limits, profiling, `configSyncPeriod` and `oomScoreAdj`.',
   ],
   coredns: ['`--conf` names a Corefile. See [dns.md](dns.md) for the supported plugins.'],
   fleet: [
@@ -72,7 +59,7 @@ const configuration: Record<string, string[]> = {
 /** Differences from Kubernetes that the flag tables do not show. */
 const differences: Record<string, string> = {
   'kube-apiserver':
-    'Privileged containers are allowed whatever the value of `--allow-privileged`. Use Pod Security admission to restrict them. The default of `--cert-dir` is not used: without the flag, a generated certificate is kept only in memory.',
+    'Privileged containers are allowed unless you pass `--allow-privileged=false`, whereas Kubernetes forbids them by default. `--runtime-config=api/all=true` gets a warning that names the API versions that are not served. The default of `--cert-dir` is not used: without the flag, a generated certificate is kept only in memory.',
   kubelet:
     'The default of `--container-runtime-endpoint` is not used: the kubelet connects to a runtime only if the flag or the configuration file names one. With `--config`, the defaults of KubeletConfiguration replace those of the flags. They disable anonymous requests and enable webhook authentication and authorization.',
 }
@@ -149,12 +136,17 @@ function page() {
     ),
     'Write a flag as `--name=value` or `--name value`. A boolean flag takes its value only after `=`, and means true without one. Durations are written like `500ms` or `1h30m`. Every component accepts `--help`, and the five Kubernetes components and `etcd` also accept `--version`.',
     `The Kubernetes components recognize every flag of Kubernetes v1.${kubernetesMinor}. If you set a flag that Quorate does not implement to a value other than its default, the component exits with an error that names the flag.`,
+    '## Settings without effect',
+    'Some flags, feature gates and configuration fields are accepted but have no effect. If you set one to a value that would change the behavior of Kubernetes, the component logs `Ignoring a setting`. `up`, `init`, `join`, `upgrade` and `config validate` print the same warning on the terminal.',
+    '## Log format',
+    'Components log text in the format of klog. `--logging-format=json` selects one JSON object for each line, and so does `logging.format` in the configuration file of the kubelet or kube-proxy. The keys are those of Kubernetes: `ts` (milliseconds), `caller`, `msg`, `err`, and `v` on every line that is not an error. `caller` is the name of the component. The error with which a component exits is always text.',
     '## Feature gates',
     'The Kubernetes components accept `--feature-gates` and recognize every gate of Kubernetes. You can set any gate to its default value. Any other value is an error, with these exceptions:',
     [
       `- kube-apiserver implements both values of ${changeable(switchedGates)}.`,
       '- A setting that an earlier release of Quorate accepted, such as `HPAScaleToZero=false`, is ignored with a warning.',
-      `- Gates for Kubernetes internals and for Windows nodes accept both values and have no effect: ${changeable(gatesWithoutEffect)}.`,
+      `- Gates for Kubernetes internals and for Windows nodes accept the other value with a warning: ${changeable(gatesWithoutEffect)}.`,
+      '- In the `featureGates` field of a kubelet or kube-proxy configuration file, a setting that the flag would reject gets a warning instead.',
     ].join('\n'),
     ...components.flatMap(({ name, flags }) => section(name, flags)),
   ]

@@ -13,11 +13,13 @@ import { forbiddenRequest } from '../authz/forbidden.js'
 import { type ApiRequest, jsonHeaders, type Responder } from '../handler.js'
 import type { Health } from '../health.js'
 import { ClientCertificates } from '../http/certificate.js'
-import { listen } from '../http/listen.js'
+import { listen, type ListenOptions } from '../http/listen.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { followAuthenticationInfo } from './authentication-info.js'
 import { type DelegatedAuth, type DelegatedAuthOptions, delegatedAuth } from './delegated-auth.js'
 import { ownCertificate } from './own-certificate.js'
+
+export type TlsLimits = Pick<ListenOptions, 'minVersion' | 'ciphers'>
 
 export interface ServeOptions {
   readonly component: string
@@ -35,6 +37,7 @@ export interface ServeOptions {
   readonly clientCa?: string
   readonly frontProxyCa?: string
   readonly maxStreams?: number
+  readonly tls?: TlsLimits
   readonly auth: Omit<DelegatedAuthOptions, 'clock'>
   /** Authorities that are not given are taken from the cluster (kube-system/extension-apiserver-authentication). */
   readonly lookupAuthorities?: boolean
@@ -96,6 +99,7 @@ export async function serve(options: ServeOptions): Promise<Serving> {
     host: options.host,
     port: options.port,
     ...(await pairOf(options)),
+    ...options.tls,
     maxRequestBytes,
     askForCertificates: lookup,
     ...(lookup ? {} : { clientCertificates: certificatesOf({ clientCa, frontProxyCa }, deps.clock) }),

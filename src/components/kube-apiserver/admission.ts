@@ -52,7 +52,7 @@ export function admissionOf(flags: Flags, deps: HostedDeps, isEnabled: (gate: st
 }
 
 /** Reads the configurations of the plugins. An entry for a plugin that takes no configuration in Quorate is an error. */
-function pluginSettings(flags: Flags, deps: HostedDeps, onStop: OnStop): PluginSettings {
+export function pluginSettings(flags: Flags, deps: HostedDeps, onStop: OnStop): PluginSettings {
   const flag = 'admission-control-config-file'
   const file = readFlagFile(flags, flag, deps.resolvePath)
   if (file === undefined) return {}

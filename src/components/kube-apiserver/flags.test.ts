@@ -114,6 +114,38 @@ describe('flags of the API server', () => {
     }
   })
 
+  it('reject privileged containers only with --allow-privileged=false', async () => {
+    const spec = (image = 'web') => ({ containers: [{ name: 'main', image, securityContext: { privileged: true } }] })
+    const metadata = { name: 'a' }
+    const template = (image?: string) => ({ metadata, template: { spec: spec(image) } })
+    const jobTemplate = { spec: { template: { spec: { ...spec(), restartPolicy: 'Never' } } } }
+    const answers = async (...flags: string[]) => {
+      const server = await host.apiserver('--disable-admission-plugins=ServiceAccount', ...flags)
+      const create = async (path: string, body: object) => {
+        const answer = await server.ask(`${path}?dryRun=All`, { method: 'POST', client: host.admin, body })
+        return answer.status === 201 ? 'created' : answer.json<{ message: string }>().message
+      }
+      const results = [
+        await create('/api/v1/namespaces/default/pods', { metadata, spec: spec() }),
+        await create('/apis/batch/v1/namespaces/default/cronjobs', { metadata, spec: { schedule: '@daily', jobTemplate } }),
+        await create('/api/v1/namespaces/default/podtemplates', template('quorate/kube-proxy:v1')),
+        await create('/api/v1/namespaces/kube-system/podtemplates', template()),
+        await create('/api/v1/namespaces/kube-system/podtemplates', template('quorate/kube-proxy:v1')),
+      ]
+      await server.stop()
+      return results
+    }
+    const forbidden = 'containers[0].securityContext.privileged: Forbidden: disallowed by cluster policy'
+    expect(await answers('--allow-privileged=false')).toEqual([
+      `Pod "a" is invalid: spec.${forbidden}`,
+      `CronJob.batch "a" is invalid: spec.jobTemplate.spec.template.spec.${forbidden}`,
+      `PodTemplate "a" is invalid: template.spec.${forbidden}`,
+      `PodTemplate "a" is invalid: template.spec.${forbidden}`,
+      'created',
+    ])
+    expect(await answers()).toEqual(Array(5).fill('created'))
+  })
+
   it('are refused where Quorate has no such thing', async () => {
     await expect(host.apiserver('--runtime-config=api/alpha=true')).rejects.toThrow('enables by default')
     await expect(host.apiserver('--runtime-config=example.com/v1=true')).rejects.toThrow('unknown api groups')

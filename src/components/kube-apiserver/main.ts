@@ -12,14 +12,14 @@ import { silentLogger } from '../../base/logger.js'
 import { featuresOf } from '../../node/features/feature-gates.js'
 import { FlagError, type Flags, parseFlags } from '../../node/flags/flags.js'
 import { versionLine } from '../../api/version.js'
-import { allowedOrigins, namedCertificates, tlsLimits } from './serving-options.js'
+import { allowedOrigins, namedCertificates } from './serving-options.js'
 import { checkAuditFlags } from './audit.js'
 import { checkAuthenticationFlags } from './authentication.js'
 import { authorizationOf, checkAuthorizationFlags } from './authorization.js'
 import { componentProbes } from '../../apiserver/virtual/component-probes.js'
 import { openEncryption } from './encryption.js'
 import { readFlagFile } from '../../node/flags/flag-files.js'
-import { runtimeConfig } from './runtime-config.js'
+import { runtimeConfig, unservedApis } from './runtime-config.js'
 import { reportedVersion } from './reported-version.js'
 import type { HostedApiServer, HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../node/components/component.js'
@@ -31,6 +31,10 @@ import { switchedGates, table } from './flags.js'
 import { type End, maxRequestBytes, serverOptions, shutdownGraceMs } from './server-options.js'
 import { usage } from '../../node/flags/usage.js'
 import { checkTestFlags, TestFeatures } from './test-features.js'
+import { ignoredFlags } from '../../node/ignored/ignored-flags.js'
+import { type IgnoredSetting, logIgnored } from '../../node/ignored/ignored-settings.js'
+import { tlsLimits } from '../tls-limits.js'
+import { fileChecks } from './file-checks.js'
 
 export const kubeApiserver: ComponentMain = {
   name: 'kube-apiserver',
@@ -49,6 +53,8 @@ export const kubeApiserver: ComponentMain = {
     (flags) => runtimeConfig(flags.list('runtime-config')),
     (flags) => checkPluginNames(flags.list('enable-admission-plugins'), flags.list('disable-admission-plugins')),
   ],
+  ignoredFlags: ignoredOf,
+  fileChecks,
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
@@ -76,6 +82,10 @@ export const kubeApiserver: ComponentMain = {
   },
 }
 
+function ignoredOf(flags: Flags): IgnoredSetting[] {
+  return [...ignoredFlags(flags, { component: 'kube-apiserver', switched: switchedGates }), ...unservedApis(flags.list('runtime-config'))]
+}
+
 async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping: AbortSignal): Promise<void> {
   const { clock, logger, resolvePath } = deps
   const read = (name: string) => readFlagFile(flags, name, resolvePath)
@@ -89,6 +99,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   const metrics = componentMetrics(reportedVersion(flags))
   const { isEnabled, measure } = featuresOf(flags, { component: 'kube-apiserver', switched: switchedGates, logger })
   measure(metrics)
+  logIgnored(logger, ignoredOf(flags))
   const encryption = await openEncryption(flags, deps, metrics)
   ends.push(() => encryption?.close())
   const storeAddress: StoreAddress = {

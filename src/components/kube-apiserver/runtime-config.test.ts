@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { builtinResource } from '../../api/registry.js'
-import { runtimeConfig } from './runtime-config.js'
+import { runtimeConfig, unservedApis } from './runtime-config.js'
 
 const isServed = (config: string[], group: string, version: string, resource: string) => {
   const info = builtinResource({ group, version, resource })
@@ -22,4 +22,13 @@ it('--runtime-config: refuses what it does not know and what it cannot switch on
   expect(() => runtimeConfig(['batch/v9=true'])).toThrow('Quorate does not serve it')
   expect(() => runtimeConfig(['api/beta=true'])).toThrow('enables by default')
   expect(runtimeConfig(['batch/v1beta1=false', 'api/beta=false'])).toBeDefined()
+})
+
+it('--runtime-config: names the versions that api/all=true does not enable', () => {
+  const [all] = unservedApis(['api/all=true'])
+  expect(all).toEqual({ setting: '--runtime-config=api/all=true', reason: expect.stringMatching(/resource.k8s.io\/v1alpha3.*v1beta1/) })
+  expect(unservedApis(['api/all', 'api/alpha=false', 'resource.k8s.io/v1beta1=false'])[0]?.reason).not.toMatch(/alpha|resource.k8s.io\/v1beta1/)
+  expect(unservedApis(['api/all=true', 'api/alpha=false', 'api/beta=false'])).toEqual([])
+  expect(unservedApis(['api/all=false', 'api/ga=true'])).toEqual([])
+  expect(() => runtimeConfig(['api/beta=true'])).toThrow('resource.k8s.io/v1beta2')
 })

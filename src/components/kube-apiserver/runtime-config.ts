@@ -2,6 +2,7 @@
 import type { ResourceInfo } from '../../api/kinds.js'
 import { builtinResources } from '../../api/registry.js'
 import { FlagError } from '../../node/flags/flags.js'
+import type { IgnoredSetting } from '../../node/ignored/ignored-settings.js'
 
 type Test = (info: ResourceInfo) => boolean
 
@@ -13,6 +14,34 @@ const families: Readonly<Record<string, RegExp>> = {
   'api/alpha': /^v\d+alpha\d+$/,
 }
 
+/** The API versions that Kubernetes can serve but disables by default. Quorate does not have them. */
+export const versionsOffByDefault: readonly string[] = [
+  'admissionregistration.k8s.io/v1alpha1',
+  'admissionregistration.k8s.io/v1beta1',
+  'certificates.k8s.io/v1beta1',
+  'coordination.k8s.io/v1alpha2',
+  'coordination.k8s.io/v1beta1',
+  'internal.apiserver.k8s.io/v1alpha1',
+  'lifecycle.k8s.io/v1alpha1',
+  'resource.k8s.io/v1alpha3',
+  'resource.k8s.io/v1beta1',
+  'resource.k8s.io/v1beta2',
+  'scheduling.k8s.io/v1alpha3',
+  'scheduling.k8s.io/v1beta1',
+  'storagemigration.k8s.io/v1beta1',
+]
+
+/** Reports api/all=true with the versions that it fails to enable. It is not an error, because earlier releases started with it. */
+export function unservedApis(entries: readonly string[]): IgnoredSetting[] {
+  const settings = new Map(entries.map(settingOf))
+  const entry = entries.findLast((each) => settingOf(each)[0] === 'api/all')
+  const missing = versionsOffByDefault.filter(
+    (version) => settings.get(version) ?? settings.get(version.includes('alpha') ? 'api/alpha' : 'api/beta') ?? settings.get('api/all'),
+  )
+  if (entry === undefined || missing.length === 0) return []
+  return [{ setting: `--runtime-config=${entry}`, reason: `Quorate does not serve ${missing.join(', ')}` }]
+}
+
 /** Tells whether a resource is served; undefined: everything is. Throws FlagError for what is unknown or cannot be switched on. */
 export function runtimeConfig(entries: readonly string[]): Test | undefined {
   if (entries.length === 0) return undefined
@@ -22,11 +51,13 @@ export function runtimeConfig(entries: readonly string[]): Test | undefined {
     const enabled = settings.get(family)
     settings.delete(family)
     if (enabled === undefined) continue
-    if (enabled && (family === 'api/beta' || family === 'api/alpha'))
+    if (enabled && (family === 'api/beta' || family === 'api/alpha')) {
+      const missing = versionsOffByDefault.filter((version) => version.includes(family.slice('api/'.length)))
       throw new FlagError(
-        `--runtime-config: cannot enable ${family}: Quorate serves only the API versions that Kubernetes enables by default`,
+        `--runtime-config: cannot enable ${family}: Quorate serves only the API versions that Kubernetes enables by default, not ${missing.join(', ')}`,
         'Remove the entry.',
       )
+    }
     rules.push([({ version }) => pattern.test(version), enabled])
   }
   const byLength = [...settings].toSorted(([a], [b]) => a.split('/').length - b.split('/').length)

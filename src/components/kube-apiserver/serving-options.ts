@@ -1,58 +1,12 @@
-/** How the server speaks: which TLS (Go's names for what OpenSSL calls otherwise), with which certificates, to pages of which origins. */
+/** Parses the API server's flags for additional serving certificates and for cross-origin requests. */
 import { createSecureContext } from 'node:tls'
 import { originPatternFault } from '../../apiserver/http/cors.js'
 import type { NamedCertificate } from '../../apiserver/http/named-certificates.js'
 import { FlagError, type Flags } from '../../node/flags/flags.js'
 import { readFlagPath } from '../../node/flags/flag-files.js'
+import { tlsFlags } from '../tls-limits.js'
 
-export const servingFlags = ['tls-min-version', 'tls-cipher-suites', 'tls-sni-cert-key', 'cors-allowed-origins']
-
-const versions: Readonly<Record<string, 'TLSv1.2' | 'TLSv1.3'>> = { VersionTLS12: 'TLSv1.2', VersionTLS13: 'TLSv1.3' }
-
-/** Of TLS 1.2. Those of 1.3 are always offered, as Go has it. */
-const suites: Readonly<Record<string, string>> = {
-  TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256: 'ECDHE-ECDSA-AES128-GCM-SHA256',
-  TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384: 'ECDHE-ECDSA-AES256-GCM-SHA384',
-  TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256: 'ECDHE-ECDSA-CHACHA20-POLY1305',
-  TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305: 'ECDHE-ECDSA-CHACHA20-POLY1305',
-  TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA: 'ECDHE-ECDSA-AES128-SHA',
-  TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA: 'ECDHE-ECDSA-AES256-SHA',
-  TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256: 'ECDHE-RSA-AES128-GCM-SHA256',
-  TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384: 'ECDHE-RSA-AES256-GCM-SHA384',
-  TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256: 'ECDHE-RSA-CHACHA20-POLY1305',
-  TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305: 'ECDHE-RSA-CHACHA20-POLY1305',
-  TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA: 'ECDHE-RSA-AES128-SHA',
-  TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA: 'ECDHE-RSA-AES256-SHA',
-}
-const alwaysOffered = ['TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256']
-
-export interface TlsLimits {
-  readonly minVersion?: 'TLSv1.2' | 'TLSv1.3'
-  /** OpenSSL's list. */
-  readonly ciphers?: string
-}
-
-export function tlsLimits(flags: Flags): TlsLimits {
-  const version = flags.string('tls-min-version')
-  const minVersion = versions[version]
-  if (version !== '' && !minVersion)
-    throw new FlagError(
-      `--tls-min-version: unknown or unsupported TLS version ${JSON.stringify(version)}`,
-      `Specify ${Object.keys(versions).join(' or ')}.`,
-    )
-  const names = flags.list('tls-cipher-suites')
-  const ciphers = names.flatMap((name) => {
-    if (alwaysOffered.includes(name)) return []
-    const suite = Object.hasOwn(suites, name) ? suites[name] : undefined
-    if (!suite)
-      throw new FlagError(`Cipher suite ${name} not supported or doesn't exist`, `Choose from: ${Object.keys(suites).join(', ')}.`)
-    return [suite]
-  })
-  return {
-    ...(minVersion ? { minVersion } : {}),
-    ...(names.length > 0 ? { ciphers: [...alwaysOffered, ...ciphers].join(':') } : {}),
-  }
-}
+export const servingFlags = [...tlsFlags, 'tls-sni-cert-key', 'cors-allowed-origins']
 
 /** --tls-sni-cert-key=CERTIFICATE,KEY or =CERTIFICATE,KEY:NAME,NAME */
 export function namedCertificates(flags: Flags, resolvePath: (path: string) => string): NamedCertificate[] {

@@ -23,6 +23,9 @@ import { versionLine } from '../../api/version.js'
 import { componentMetrics } from '../../node/process-metrics.js'
 import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 import { controllerManagerOwnFlags } from '../../node/flags/own-flags.js'
+import { ignoredFlags } from '../../node/ignored/ignored-flags.js'
+import { logIgnored } from '../../node/ignored/ignored-settings.js'
+import { tlsLimits } from '../tls-limits.js'
 
 const name = 'kube-controller-manager'
 const definitions = [...(definitionsJson as readonly FlagDefinition[]), ...controllerManagerOwnFlags]
@@ -68,7 +71,9 @@ export const kubeControllerManager: ComponentMain = {
     enabledControllers,
     checkElection,
     loadBalancerRange,
+    tlsLimits,
   ],
+  ignoredFlags: (flags) => ignoredFlags(flags, { component: name }),
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
@@ -111,6 +116,7 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
   const { clock, random, logger } = deps
   const metrics = componentMetrics()
   featuresOf(flags, { component: name, logger }).measure(metrics)
+  logIgnored(logger, ignoredFlags(flags, { component: name }))
   const observeQueue = queueMetrics(metrics, clock)
   const observe = requestMetrics(metrics, clock)
   const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])

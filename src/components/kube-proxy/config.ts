@@ -6,6 +6,9 @@ import type { Flags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { configOf, type Document, type KubeProxyConfig } from '../../proxy/config.js'
 import { parseFlagPath } from '../../node/flags/flag-files.js'
+import { isRecord } from '../../base/record.js'
+import { logIgnored } from '../../node/ignored/ignored-settings.js'
+import { ignoredProxyFields } from './ignored-fields.js'
 
 const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
 
@@ -15,7 +18,7 @@ export function kubeProxyConfig(flags: Flags, deps: HostedDeps): KubeProxyConfig
   return configOf(document, flags.string('hostname-override'))
 }
 
-function readDocument(file: string, { resolvePath, logger }: HostedDeps): Document {
+function readDocument(file: string, { resolvePath, logger, configureLogging }: HostedDeps): Document {
   // Upstream decodes this version leniently: a field of a newer release must not stop a node's Services.
   const parse = (text: string) => parseShapedFile(text, file, { shape: kubeProxyConfigShape, logger })
   const document = parseFlagPath('config', resolvePath(file), parse, 'BadConfig')
@@ -24,6 +27,9 @@ function readDocument(file: string, { resolvePath, logger }: HostedDeps): Docume
       'BadConfig',
       `--config: invalid file ${file}: it must have kind KubeProxyConfiguration and apiVersion ${apiVersion}`,
     )
+  const { format, verbosity } = isRecord(document.logging) ? document.logging : {}
+  configureLogging?.({ format: typeof format === 'string' ? format : 'text', verbosity: Number(verbosity ?? 0) })
+  logIgnored(logger, ignoredProxyFields(document))
   return document
 }
 

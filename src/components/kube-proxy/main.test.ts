@@ -12,6 +12,7 @@ import { type FlagDefinition, parseFlags } from '../../node/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { kubeProxy } from './main.js'
 import { kubeProxyConfig } from './config.js'
+import { table as proxyFlags } from './flags.js'
 
 describe('quorate kube-proxy', () => {
   let dir: string
@@ -36,6 +37,17 @@ describe('quorate kube-proxy', () => {
     return config('--config=/config.conf', ...argv)
   }
   const withoutDocument = ({ document: _document, ...rest }: ReturnType<typeof config>) => rest
+
+  it('applies the logging section of its file, and logs the fields without effect', () => {
+    const seen: unknown[] = []
+    write({ logging: { format: 'json', verbosity: 4 }, iptables: { masqueradeAll: true }, featureGates: { KMSv1: true } })
+    kubeProxyConfig(parseFlags(proxyFlags, ['--config=/config.conf']), {
+      ...deps,
+      configureLogging: (settings) => seen.push(settings),
+      logger: { ...silentLogger, warn: (_, fields) => seen.push(fields?.setting) },
+    })
+    expect(seen).toEqual([{ format: 'json', verbosity: 4 }, 'iptables.masqueradeAll', 'featureGates.KMSv1'])
+  })
 
   it("has upstream's defaults of the mode nftables, by flags and by an empty file alike", () => {
     const standard = {

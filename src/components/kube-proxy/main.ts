@@ -24,6 +24,9 @@ import { kubeProxyConfig } from './config.js'
 import { addressFamilies, prepareKernel, removeTables } from '../../proxy/kernel-setup.js'
 import { table } from './flags.js'
 import { usage } from '../../node/flags/usage.js'
+import { ignoredFlags } from '../../node/ignored/ignored-flags.js'
+import { logIgnored } from '../../node/ignored/ignored-settings.js'
+import { silentLogger } from '../../base/logger.js'
 
 const name = 'kube-proxy'
 
@@ -31,11 +34,15 @@ export const kubeProxy: ComponentMain = {
   name,
   version: versionLine,
   flags: table,
+  flagChecks: [(flags) => featuresOf(flags, { component: name, logger: silentLogger })],
+  ignoredFlags: (flags) => ignoredFlags(flags, { component: name }),
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
-    const features = featuresOf(flags, { component: name, logger: deps.logger })
+    const ignored = ignoredFlags(flags, { component: name })
     const config = kubeProxyConfig(flags, deps)
+    const features = featuresOf(flags, { component: name, logger: deps.logger, configured: config.document.featureGates })
+    logIgnored(deps.logger, ignored)
     if (flags.bool('cleanup')) return task(removeTables(deps))
     if (flags.bool('init-only')) return task(prepareKernel(config, deps))
     if (config.kubeconfig === '')

@@ -1,12 +1,10 @@
 /** `quorate kube-scheduler`: upstream's flags and configuration file around the scheduler. */
 import { hostname } from 'node:os'
-import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { QuorateError } from '../../base/errors.js'
 import { Health } from '../../apiserver/health.js'
 import { actionRecorder, eventRecorder } from '../../client/event-recorder/recorder.js'
 import { electLeader, type LeaderElection } from '../../client/leader-election/leader-election.js'
-import { defaultConfig, defaultSchedulerName, type SchedulerConfig, schedulerConfigOf } from '../../scheduler/config/config.js'
-import { schedulerConfigShape } from '../../scheduler/config/shape.js'
+import { defaultConfig, defaultSchedulerName, type SchedulerConfig } from '../../scheduler/config/config.js'
 import { type RunningScheduler, runScheduler } from '../../scheduler/scheduler.js'
 import definitions from '../../node/flags/data/kube-scheduler.json' with { type: 'json' }
 import { silentLogger } from '../../base/logger.js'
@@ -22,6 +20,10 @@ import { versionLine } from '../../api/version.js'
 import { componentMetrics } from '../../node/process-metrics.js'
 import { parseFlagPath } from '../../node/flags/flag-files.js'
 import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
+import { ignoredFlags } from '../../node/ignored/ignored-flags.js'
+import { logIgnored } from '../../node/ignored/ignored-settings.js'
+import { tlsLimits } from '../tls-limits.js'
+import { parseSchedulerFile, schedulerFileOf } from './config-file.js'
 
 const name = 'kube-scheduler'
 
@@ -54,7 +56,15 @@ export const kubeScheduler: ComponentMain = {
   name,
   version: versionLine,
   flags: table,
-  flagChecks: [(flags) => featuresOf(flags, { component: name, logger: silentLogger }), checkElectionFlags],
+  flagChecks: [(flags) => featuresOf(flags, { component: name, logger: silentLogger }), checkElectionFlags, tlsLimits],
+  ignoredFlags: (flags) => ignoredFlags(flags, { component: name }),
+  fileChecks: {
+    config({ text, source, flags }, ignore) {
+      const { config, ignored } = schedulerFileOf(parseSchedulerFile(text, source, silentLogger))
+      electionOf(flags, config)
+      ignore(ignored)
+    },
+  },
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
@@ -79,6 +89,7 @@ async function startScheduler(flags: Flags, deps: HostedDeps, fail: (error: Erro
     })
   const metrics = componentMetrics()
   featuresOf(flags, { component: name, logger }).measure(metrics)
+  logIgnored(logger, ignoredFlags(flags, { component: name }))
   const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])
   const client = connectKubeconfig(kubeconfig, deps, {
     userAgent: name,
@@ -131,10 +142,9 @@ function readConfig(flags: Flags, { resolvePath, logger }: HostedDeps): Schedule
   const unschedulableMsMax = flags.durationMs('pod-max-in-unschedulable-pods-duration')
   const file = flags.string('config')
   if (file === '') return { ...defaultConfig, unschedulableMsMax }
-  const document = parseFlagPath('config', resolvePath(file), (text) =>
-    parseShapedFile(text, file, { shape: schedulerConfigShape, logger }),
-  )
-  return { ...schedulerConfigOf(document), unschedulableMsMax }
+  const { config, ignored } = schedulerFileOf(parseFlagPath('config', resolvePath(file), (text) => parseSchedulerFile(text, file, logger)))
+  logIgnored(logger, ignored)
+  return { ...config, unschedulableMsMax }
 }
 
 /** A configuration file may supply the durations that the flags leave out, so the flags can be checked only without one. */

@@ -14,13 +14,14 @@ import { flagPaths, type KubeletConfiguration, kubeletFields } from '../../kubel
 import { type Document, isDocument, isStringField, merged, readFields, withPath } from '../../kubelet/configuration/read.js'
 import { configurationFaults } from '../../kubelet/configuration/validate.js'
 import { parseFlagPath } from '../../node/flags/flag-files.js'
+import { parseBool } from '../../base/parse-bool.js'
 
 export interface ReadConfiguration {
   readonly configuration: KubeletConfiguration
   /** The whole of it as a document, for /configz. */
   readonly document: Document
-  /** Fields that the files set. */
-  readonly given: readonly string[]
+  /** The fields that the files set. */
+  readonly given: Document
 }
 
 const apiVersion = 'kubelet.config.k8s.io/v1beta1'
@@ -40,7 +41,7 @@ export function readKubeletConfiguration({ flags, definitions, resolvePath }: Re
   let document: Document = file === '' ? laxDefaults : readDocument('config', resolvePath(file))
   for (const dropIn of directory === '' ? [] : dropIns(resolvePath(directory)))
     document = merged(document, readDocument('config-dir', dropIn))
-  const given = Object.keys(document)
+  const given = file === '' ? {} : document
   const { configuration, faults, ...read } = withFlagValues(document, flags, definitions)
   if (faults.length > 0) throw new QuorateError('BadConfiguration', `failed to validate kubelet configuration, error: ${list(faults)}`)
   return { configuration, document: { apiVersion, kind, ...read.document }, given }
@@ -52,13 +53,18 @@ export function withFlagValues(
   flags: Flags,
   definitions: readonly FlagDefinition[],
 ): { configuration: KubeletConfiguration; document: Document; faults: readonly string[] } {
-  let document = base
-  for (const [flag, path, field] of fieldsOfFlags(definitions))
-    if (flags.has(flag)) document = withPath(document, path, flagValue(flags, flag, field))
+  const document = flagDocuments(flags, definitions).reduce((all, each) => merged(all, each.document), base)
   const read = readFields(kubeletFields, withDefaultEvictions(document))
   const configuration = read.values as unknown as KubeletConfiguration
   const faults = [...read.faults, ...(read.faults.length === 0 ? configurationFaults(configuration) : [])]
   return { configuration, document: read.document, faults }
+}
+
+/** Returns a document with one field for each given flag that stands for a field. Throws as `withFlagValues` does. */
+export function flagDocuments(flags: Flags, definitions: readonly FlagDefinition[]): { flag: string; document: Document }[] {
+  return [...fieldsOfFlags(definitions)]
+    .filter(([flag]) => flags.has(flag))
+    .map(([flag, path, field]) => ({ flag, document: withPath({}, path, flagValue(flags, flag, field)) }))
 }
 
 /** What holds without a file, for the sake of old command lines (upstream's applyLegacyDefaults). */
@@ -129,6 +135,7 @@ function flagValue(flags: Flags, flag: string, field: Field): unknown {
     case 'map':
       return Object.fromEntries(flags.list(flag).map((pair) => pairOf(flag, pair)))
     case 'any':
+      if (flag === 'feature-gates') return Object.fromEntries(flags.list(flag).map(gateOf))
       return flag === 'register-with-taints' ? flags.list(flag).map(taintOf) : flags.string(flag)
     case 'duration':
       if (parseDurationMs(flags.string(flag)) === undefined) throw new FlagError(`--${flag}: invalid duration`)
@@ -136,6 +143,11 @@ function flagValue(flags: Flags, flag: string, field: Field): unknown {
     default:
       return flags.string(flag)
   }
+}
+
+function gateOf(text: string): [string, boolean] {
+  const [name, value] = pairOf('feature-gates', text)
+  return [name, parseBool(value) === true]
 }
 
 /** "memory.available<100Mi" of eviction thresholds, "cpu=100m" of the rest. */

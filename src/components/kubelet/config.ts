@@ -6,6 +6,8 @@ import type { Taint } from '../../api/types/core-v1.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readKubeletConfiguration } from './config-sources.js'
 import type { KubeletConfiguration } from '../../kubelet/configuration/kubelet-fields.js'
+import { logIgnored } from '../../node/ignored/ignored-settings.js'
+import { ignoredKubeletFields } from './ignored-fields.js'
 
 export interface KubeletConfig {
   readonly address: string
@@ -35,75 +37,11 @@ export interface KubeletConfig {
   readonly document: Readonly<Record<string, unknown>>
 }
 
-/** The top-level fields that a file may set without a warning. */
-export const supportedFields = new Set([
-  'address',
-  'port',
-  'healthzBindAddress',
-  'healthzPort',
-  'staticPodPath',
-  'fileCheckFrequency',
-  'tlsCertFile',
-  'tlsPrivateKeyFile',
-  'authentication',
-  'authorization',
-  'maxPods',
-  'registerNode',
-  'registerWithTaints',
-  'providerID',
-  'cgroupDriver',
-  'clusterDNS',
-  'clusterDomain',
-  'containerRuntimeEndpoint',
-  'rotateCertificates',
-  'serverTLSBootstrap',
-  'logging',
-  'memorySwap',
-  'crashLoopBackOff',
-  'runtimeRequestTimeout',
-  'imageServiceEndpoint',
-  'cgroupRoot',
-  'cgroupsPerQOS',
-  'cpuCFSQuota',
-  'cpuCFSQuotaPeriod',
-  'podPidsLimit',
-  'podLogsDir',
-  'resolvConf',
-  'seccompDefault',
-  'containerLogMaxSize',
-  'containerLogMaxFiles',
-  'serializeImagePulls',
-  'enableSystemLogHandler',
-  'kubeReserved',
-  'systemReserved',
-  'evictionHard',
-  'podsPerCore',
-  'enforceNodeAllocatable',
-  'evictionSoft',
-  'evictionSoftGracePeriod',
-  'evictionMinimumReclaim',
-  'evictionPressureTransitionPeriod',
-  'evictionMaxPodGracePeriod',
-  'mergeDefaultEvictionSettings',
-  'shutdownGracePeriod',
-  'shutdownGracePeriodCriticalPods',
-  'shutdownGracePeriodByPodPriority',
-  'imageGCHighThresholdPercent',
-  'imageGCLowThresholdPercent',
-  'imageMinimumGCAge',
-  'imageMaximumGCAge',
-  'imagePullCredentialsVerificationPolicy',
-  'preloadedImagesVerificationAllowlist',
-  'nodeStatusMaxImages',
-  'allowedUnsafeSysctls',
-  'userNamespaces',
-])
-
-export function readKubeletConfig(flags: Flags, { resolvePath, logger }: HostedDeps): KubeletConfig {
+export function readKubeletConfig(flags: Flags, { resolvePath, logger, configureLogging }: HostedDeps): KubeletConfig {
   const read = readKubeletConfiguration({ flags, definitions: definitions as readonly FlagDefinition[], resolvePath })
   const { configuration, document } = read
-  const ignored = read.given.filter((field) => !supportedFields.has(field) && !isZero(document[field]))
-  if (ignored.length > 0) logger.warn('Ignoring KubeletConfiguration fields that Quorate does not implement', { fields: ignored.join(',') })
+  configureLogging?.({ format: configuration.logging.format, verbosity: configuration.logging.verbosity })
+  logIgnored(logger, ignoredKubeletFields(read.given))
   const { authentication, authorization } = configuration
   return {
     address: configuration.address,
@@ -126,14 +64,10 @@ export function readKubeletConfig(flags: Flags, { resolvePath, logger }: HostedD
     taints: configuration.registerWithTaints,
     providerId: configuration.providerID,
     runtimeEndpoint:
-      flags.has('container-runtime-endpoint') || read.given.includes('containerRuntimeEndpoint')
+      flags.has('container-runtime-endpoint') || Object.hasOwn(read.given, 'containerRuntimeEndpoint')
         ? configuration.containerRuntimeEndpoint
         : undefined,
     configuration,
     document,
   }
-}
-
-function isZero(value: unknown): boolean {
-  return value === '' || value === '0s' || value === 0 || value === false || value === null
 }

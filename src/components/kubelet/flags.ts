@@ -3,6 +3,7 @@ import type { FlagDefinition } from '../../node/flags/flags.js'
 import definitions from '../../node/flags/data/kubelet.json' with { type: 'json' }
 import type { DocumentedFlags } from '../../node/flags/usage.js'
 import { permissivePodsFlag } from '../../node/flags/own-flags.js'
+import { tlsFlags } from '../tls-limits.js'
 
 export const table: DocumentedFlags = {
   component: 'kubelet',
@@ -28,6 +29,10 @@ export const table: DocumentedFlags = {
     'port',
     'tls-cert-file',
     'tls-private-key-file',
+    ...tlsFlags,
+    'enable-server',
+    'enable-debugging-handlers',
+    'protect-kernel-defaults',
     'client-ca-file',
     'healthz-bind-address',
     'healthz-port',

@@ -47,6 +47,10 @@ import { table } from './flags.js'
 import { componentMetrics } from '../../node/process-metrics.js'
 import { readFlagPath } from '../../node/flags/flag-files.js'
 import { usage } from '../../node/flags/usage.js'
+import { logIgnored } from '../../node/ignored/ignored-settings.js'
+import { supportedTlsLimits, tlsLimits } from '../tls-limits.js'
+import { flagDocuments } from './config-sources.js'
+import { ignoredKubeletFlags } from './ignored-fields.js'
 
 /** A kubelet, and what the process around it may do to what it runs. */
 export interface KubeletComponent extends RunningComponent {
@@ -62,7 +66,8 @@ export const kubelet: ComponentMain = {
   name: 'kubelet',
   version: versionLine,
   flags: table,
-  flagChecks: [(flags) => featuresOf(flags, { component: 'kubelet', logger: silentLogger }), labelsOf],
+  flagChecks: [(flags) => featuresOf(flags, { component: 'kubelet', logger: silentLogger }), labelsOf, tlsLimits, (flags) => flagDocuments(flags, table.definitions)],
+  ignoredFlags: ignoredKubeletFlags,
   help: () => usage(table),
   start: startKubeletComponent,
 }
@@ -131,10 +136,14 @@ async function start(
   { fail, signal }: Life,
 ): Promise<Parts & { stop(how?: { crash?: boolean }): Promise<void> }> {
   const { clock, random, logger, resolvePath } = deps
-  const gates = featuresOf(flags, { component: 'kubelet', logger })
+  // Unlike the fields of a file, the flags must name only supported TLS settings.
+  tlsLimits(flags)
   const config = readKubeletConfig(flags, deps)
+  const gates = featuresOf(flags, { component: 'kubelet', logger, configured: config.configuration.featureGates })
+  logIgnored(logger, ignoredKubeletFlags(flags))
+  const hasServer = config.configuration.enableServer && config.port > 0
   // Another kubelet may have it, with the pods of this very node.
-  if (config.port > 0) await assertPortFree({ component: 'kubelet', host: config.address, port: config.port })
+  if (hasServer) await assertPortFree({ component: 'kubelet', host: config.address, port: config.port })
   const granted = bootstrap(flags, deps, signal)
   // With rotation its static pods do not wait for the certificate, as upstream's do not: what grants it may be one of them.
   if (config.configuration.rotateCertificates) granted?.catch(fail)
@@ -239,7 +248,7 @@ async function start(
     metrics.gauge('kubelet_node_name', 'Name of the node, in the "node" label. The value is always 1.', ['node']).set([node.name], 1)
     const { certDir } = credentials
     const served = { kubelet, runtime: mixed, client, deps, measured, certificates, certDir, metrics, probes: counted.probes }
-    const api = config.port > 0 ? await serveApi(config, served) : undefined
+    const api = hasServer ? await serveApi(config, served) : undefined
     if (api) servers.push(api)
     certificates.start(api)
     if (config.healthzPort > 0) servers.push(await serveHealthz(config.healthzBindAddress, config.healthzPort))
@@ -294,6 +303,7 @@ async function serveApi(
   const read = (flag: string, file: string) => (file === '' ? undefined : readFlagPath(flag, deps.resolvePath(file)))
   const [cert, key] = [read('tls-cert-file', config.tlsCertFile), read('tls-private-key-file', config.tlsPrivateKeyFile)]
   const clientCa = read('client-ca-file', config.clientCaFile)
+  const { tlsMinVersion, tlsCipherSuites, enableDebuggingHandlers } = config.configuration
   const { name: nodeName, ips: ipAddresses } = kubelet.node.description
   // With serverTLSBootstrap, a self-signed certificate is used only until the cluster issues one, so it is not stored.
   const ownPair = () =>
@@ -316,7 +326,8 @@ async function serveApi(
     nodes: () => [kubelet.node],
     ...(measured ? { measured } : {}),
     ...(measured && config.configuration.enableSystemLogHandler ? { systemLogs: '/var/log' } : {}),
-    configz: () => ({ kubeletconfig: config.document }),
+    tls: supportedTlsLimits(tlsMinVersion, tlsCipherSuites),
+    ...(enableDebuggingHandlers ? { configz: () => ({ kubeletconfig: config.document }) } : { withoutDebugging: true }),
   })
 }
 

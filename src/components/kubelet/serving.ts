@@ -7,7 +7,7 @@ import { servedRequests } from '../../kubelet/metrics/served-requests.js'
 import { KubeletServer, type KubeletServerOptions } from '../../kubelet/server/kubelet-server.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { KubeletConfig } from './config.js'
-import { serve, type Serving } from '../../apiserver/component-server/serve.js'
+import { serve, type Serving, type TlsLimits } from '../../apiserver/component-server/serve.js'
 
 export interface KubeletServingOptions extends KubeletServerOptions {
   readonly component: string
@@ -16,6 +16,7 @@ export interface KubeletServingOptions extends KubeletServerOptions {
   readonly cert?: string
   readonly key?: string
   readonly clientCa?: string
+  readonly tls?: TlsLimits
   readonly ipAddresses: readonly string[]
   readonly access: Pick<
     KubeletConfig,
@@ -42,6 +43,7 @@ export function serveKubelet(options: KubeletServingOptions): Promise<Serving> {
     ipAddresses,
     deps,
     health,
+    tls: options.tls ?? {},
     metrics: {
       async text() {
         await measured?.volumes()

@@ -137,6 +137,7 @@ export const kubeletFields = {
   kubeReservedCgroup: text(),
   enforceNodeAllocatable: texts('pods'),
   allowedUnsafeSysctls: texts(),
+  defaultPodSysctls: map(),
   volumePluginDir: text('/usr/libexec/kubernetes/kubelet-plugins/volume/exec/'),
   providerID: text(),
   kernelMemcgNotification: bool(),

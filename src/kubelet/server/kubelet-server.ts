@@ -32,6 +32,8 @@ export interface KubeletServerOptions {
   /** What was measured of a real node, and of its pods' disks. */
   readonly measured?: MeasuredNode
   readonly probes?: { text(): string }
+  /** True if enableDebuggingHandlers is false. */
+  readonly withoutDebugging?: boolean
 }
 
 export interface MeasuredNode {
@@ -44,6 +46,8 @@ export interface MeasuredNode {
   /** Measures volumes for /metrics. */
   volumes(): Promise<void>
 }
+
+const debuggingPaths = new Set(['run', 'exec', 'attach', 'portForward', 'containerLogs', 'runningpods', 'logs'])
 
 export class KubeletServer {
   readonly #options: KubeletServerOptions
@@ -64,6 +68,10 @@ export class KubeletServer {
   /** False: not one of the kubelet's paths. */
   async handle(request: ServerRequest, reply: ServerReply): Promise<boolean> {
     const [, verb = '', namespace = '', pod = '', third = ''] = request.path.split('/')
+    if (this.#options.withoutDebugging && debuggingPaths.has(verb)) {
+      replyText(reply, 405, 'Debug endpoints are disabled.\n')
+      return true
+    }
     switch (verb) {
       case 'containerLogs':
         return this.#withPod(namespace, pod, reply, (record) => serveContainerLogs(this.#options, record, third, request, reply))

@@ -1,33 +1,76 @@
 /** Checks additional flags of a component before it exists, with the component's own flag table and validators. */
 import { QuorateError } from '../../base/errors.js'
 import { type FlagDefinition, type Flags, parseFlags } from '../flags/flags.js'
+import { readFlagPath } from '../flags/flag-files.js'
+import type { IgnoredSetting } from '../ignored/ignored-settings.js'
+import type { FlagFile } from './component.js'
 import { componentMain } from './mains.js'
 
 export interface CheckedArgs {
   /** One line for each flag or combination of flags that the component would reject. */
   readonly faults: readonly string[]
+  /** The flags that it would accept without acting on them. */
+  readonly ignored: readonly IgnoredSetting[]
   /** The flags that its parser accepts. */
   readonly flags: Flags
   readonly definitions: readonly FlagDefinition[]
 }
 
-export async function checkArgs(
-  component: string,
-  args: readonly { readonly name: string; readonly value: string }[],
-): Promise<CheckedArgs> {
-  const { flags: table, flagChecks = [] } = (await componentMain(component)) ?? {}
+export function checkArgs(component: string, args: readonly { readonly name: string; readonly value: string }[]): Promise<CheckedArgs> {
+  return checkCommandLine(
+    component,
+    args.map(({ name, value }) => `--${name}=${value}`),
+  )
+}
+
+/** Like `checkArgs`, for the arguments of a command. */
+export async function checkCommandLine(component: string, argv: readonly string[]): Promise<CheckedArgs> {
+  const { flags: table, flagChecks = [], ignoredFlags } = (await componentMain(component)) ?? {}
   if (!table) throw new Error(`assertion failed: ${component} has no flag table`)
   const faults: string[] = []
   const accepted: string[] = []
-  for (const { name, value } of args) {
-    const word = `--${name}=${value}`
-    const found = rejections(() => parseFlags(table, [word]))
-    if (found.length === 0) accepted.push(word)
+  for (const words of wordsByFlag(argv)) {
+    const found = rejections(() => parseFlags(table, words))
+    if (found.length === 0) accepted.push(...words)
     faults.push(...found)
   }
   const flags = parseFlags(table, accepted)
-  faults.push(...flagChecks.flatMap((check) => rejections(() => check(flags))))
-  return { faults, flags, definitions: table.definitions }
+  const invalid = flagChecks.flatMap((check) => rejections(() => check(flags)))
+  const ignored = invalid.length === 0 && ignoredFlags ? ignoredFlags(flags) : []
+  return { faults: [...faults, ...invalid], ignored, flags, definitions: table.definitions }
+}
+
+/** Keeps a value that is a word of its own together with its flag, so that each flag can be parsed separately. */
+function wordsByFlag(argv: readonly string[]): string[][] {
+  const groups: string[][] = []
+  for (const word of argv) {
+    const last = groups.at(-1)
+    if (last?.length === 1 && !last[0]?.includes('=') && !/^--?[a-z]/i.test(word)) last.push(word)
+    else groups.push([word])
+  }
+  return groups
+}
+
+export interface CheckedFile {
+  readonly faults: readonly string[]
+  readonly ignored: readonly IgnoredSetting[]
+}
+
+/** Validates the file that a flag names. Returns undefined if the component has no validator for that file. */
+export async function checkFlagFile(
+  component: string,
+  flag: string,
+  { flags, resolvePath }: Pick<FlagFile, 'flags' | 'resolvePath'>,
+): Promise<CheckedFile | undefined> {
+  const check = (await componentMain(component))?.fileChecks?.[flag]
+  if (!check) return undefined
+  const path = flags.string(flag)
+  const ignored: IgnoredSetting[] = []
+  const faults = rejections(() => {
+    const file = { text: readFlagPath(flag, resolvePath(path)), source: `--${flag} ${path}`, flags, resolvePath }
+    check(file, (fields) => ignored.push(...fields.map(({ setting, reason }) => ({ setting: `${setting} in ${path}`, reason }))))
+  })
+  return { faults, ignored }
 }
 
 export function rejections(check: () => unknown): string[] {

@@ -8,6 +8,20 @@ import { nextTurn } from '../../base/next-turn.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { Flags } from '../flags/flags.js'
 import type { DocumentedFlags } from '../flags/usage.js'
+import type { IgnoredSetting } from '../ignored/ignored-settings.js'
+
+/** A file that a flag names. */
+export interface FlagFile {
+  readonly text: string
+  /** The flag and the path, for messages. */
+  readonly source: string
+  readonly flags: Flags
+  /** Maps a path that the file contains to its path on disk. */
+  readonly resolvePath: (path: string) => string
+}
+
+/** Throws a QuorateError if the component would reject the file. It can report fields that have no effect to `ignore`. */
+export type FileCheck = (file: FlagFile, ignore: (fields: readonly IgnoredSetting[]) => void) => unknown
 
 /** The entry point of a component. */
 export interface ComponentMain {
@@ -19,6 +33,10 @@ export interface ComponentMain {
    * before the component exists. Each throws a QuorateError for an invalid value.
    */
   readonly flagChecks?: readonly ((flags: Flags) => unknown)[]
+  /** Returns the flags that the component accepts but does not act on. The flags must have passed `flagChecks`. */
+  readonly ignoredFlags?: (flags: Flags) => readonly IgnoredSetting[]
+  /** The validators of configuration files, by the flag that names the file. They start nothing. */
+  readonly fileChecks?: Readonly<Record<string, FileCheck>>
   /** Returns the text that --help prints. */
   help(): string
   /** The text that --version prints. Absent if the component has no such flag or handles it in `start`. */

@@ -1,10 +1,14 @@
 /**
  * --feature-gates by the rules of upstream's component-base: the gates of the served release with their stages and defaults. A gate that Quorate
- * cannot switch is refused when it is given another value than its default, as a flag is.
+ * cannot switch is refused when it is given another value than its default, as a flag is. In a configuration file, such a gate is
+ * only reported, because earlier releases started with it.
  */
+import { kubernetesVersion } from '../../api/version.js'
 import type { Logger } from '../../base/logger.js'
 import type { Metrics } from '../../base/metrics.js'
+import { isRecord } from '../../base/record.js'
 import { FlagError, type Flags } from '../flags/flags.js'
+import type { IgnoredSetting } from '../ignored/ignored-settings.js'
 import earlierGroups from './earlier-gates.json' with { type: 'json' }
 import groups from './gates.json' with { type: 'json' }
 
@@ -30,7 +34,7 @@ export const featureGates: ReadonlyMap<string, FeatureGate> = new Map(gatesOf(gr
 /** Gates as earlier releases defined them, before Kubernetes removed them, locked them or changed their defaults. */
 const earlierGates = gatesOf(earlierGroups)
 
-/** Gates for Kubernetes internals, such as caching, queuing and logging, and for Windows nodes. Either value is accepted and has no effect. */
+/** Gates for Kubernetes internals, such as caching, queuing and logging, and for Windows nodes. Either value is accepted, but has no effect. */
 export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'APIServingWithRoutine',
   'ConcurrentWatchObjectDecode',
@@ -59,11 +63,16 @@ export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'WindowsHostNetwork',
 ])
 
-interface Switching {
+export interface GateOptions {
   readonly component: string
   /** Gates that the component asks `isEnabled` of. */
   readonly switched?: readonly string[]
+}
+
+interface Switching extends GateOptions {
   readonly logger: Logger
+  /** The `featureGates` field of the component's configuration file. The flag takes precedence. */
+  readonly configured?: unknown
 }
 
 export interface Features {
@@ -73,22 +82,17 @@ export interface Features {
 }
 
 /** Which gates are on, by the flag or by default. Throws FlagError, in upstream's words where upstream refuses too. */
-export function featuresOf(flags: Flags, { component, switched = [], logger }: Switching): Features {
+export function featuresOf(flags: Flags, { logger, configured, ...options }: Switching): Features {
   const given = new Map<string, boolean>()
-  for (const text of flags.list('feature-gates')) {
-    const { name, value } = parse(text)
-    const accepts = ({ enabled, locked }: FeatureGate) =>
-      value === enabled || (!locked && (switched.includes(name) || gatesWithoutEffect.has(name)))
+  for (const { name, value } of [...configuredGates(configured), ...flagGates(flags, options)]) {
     const gate = featureGates.get(name)
-    if (!gate || !accepts(gate)) {
-      if (!earlierGates.some((earlier) => earlier.name === name && accepts(earlier))) throw rejection(name, value, component)
-      logger.warn('Ignoring a feature gate setting that only an earlier Kubernetes release supported', { gate: text })
-      continue
-    }
+    if (!gate || typeof value !== 'boolean' || !accepts(gate, value, options)) continue
     const isStable = gate.stage === ''
     if (isStable || gate.stage === 'DEPRECATED')
-      logger.warn(`Setting ${isStable ? 'GA' : 'deprecated'} feature gate. It will be removed in a future release`, { gate: text })
-    given.set(gate.name, value)
+      logger.warn(`Setting ${isStable ? 'GA' : 'deprecated'} feature gate. It will be removed in a future release`, {
+        gate: `${name}=${value}`,
+      })
+    given.set(name, value)
   }
   const isEnabled = (name: string) => given.get(name) ?? featureGates.get(name)?.enabled ?? false
   return {
@@ -101,6 +105,50 @@ export function featuresOf(flags: Flags, { component, switched = [], logger }: S
       for (const { name, stage } of featureGates.values()) gauge.set([name, stage], isEnabled(name) ? 1 : 0)
     },
   }
+}
+
+/** Returns the items of --feature-gates that are accepted but have no effect. Throws as `featuresOf` does. */
+export function ignoredGates(flags: Flags, options: GateOptions): IgnoredSetting[] {
+  return flagGates(flags, options).flatMap((gate) => ignoredGate(gate, options))
+}
+
+/** Returns the entries of a file's `featureGates` field that have no effect, including those that the flag would reject. */
+export function ignoredConfiguredGates(configured: unknown, options: GateOptions): IgnoredSetting[] {
+  if (configured !== undefined && configured !== null && !isRecord(configured))
+    return [{ setting: 'featureGates', reason: 'it must map the names of gates to true or false' }]
+  return configuredGates(configured).flatMap((gate) => ignoredGate(gate, options))
+}
+
+interface GateSetting {
+  readonly setting: string
+  readonly name: string
+  readonly value: unknown
+}
+
+function configuredGates(configured: unknown): GateSetting[] {
+  return Object.entries(isRecord(configured) ? configured : {}).map(([name, value]) => ({ setting: `featureGates.${name}`, name, value }))
+}
+
+function flagGates(flags: Flags, options: GateOptions): GateSetting[] {
+  return flags.list('feature-gates').map((text) => {
+    const { name, value } = parse(text)
+    const definitions = [featureGates.get(name), ...earlierGates.filter((earlier) => earlier.name === name)]
+    if (!definitions.some((gate) => gate && accepts(gate, value, options))) throw rejection(name, value, options.component)
+    return { setting: `--feature-gates=${text}`, name, value }
+  })
+}
+
+function accepts({ name, enabled, locked }: FeatureGate, value: boolean, { switched = [] }: GateOptions): boolean {
+  return value === enabled || (!locked && (switched.includes(name) || gatesWithoutEffect.has(name)))
+}
+
+function ignoredGate({ setting, name, value }: GateSetting, { component, switched = [] }: GateOptions): IgnoredSetting | [] {
+  const gate = featureGates.get(name)
+  if (!gate) return { setting, reason: `Kubernetes ${kubernetesVersion} has no such feature gate` }
+  if (typeof value !== 'boolean') return { setting, reason: 'the value must be true or false' }
+  if (value === gate.enabled) return []
+  if (gate.locked) return { setting, reason: `the feature gate is locked to ${gate.enabled}` }
+  return switched.includes(name) ? [] : { setting, reason: `changing this gate is not implemented in Quorate's ${component}` }
 }
 
 const refusal = (why: string) => new FlagError(`invalid argument for "--feature-gates" flag: ${why}`)

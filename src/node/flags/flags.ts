@@ -164,6 +164,11 @@ export class Flags {
     return this.#given.has(name)
   }
 
+  /** Returns whether the flag's value is spelled like its default. */
+  isDefault(name: string): boolean {
+    return this.string(name) === (this.#definition(name).default ?? '')
+  }
+
   /** Returns the flag's last value, or its default, or '' if it has neither. */
   string(name: string): string {
     return this.#given.get(name)?.at(-1) ?? this.#definition(name).default ?? ''

@@ -81,7 +81,7 @@ export function profilesOf(config: SchedulerConfig, deps: PluginDeps): ReadonlyM
 }
 
 function profileOf(config: ProfileConfig, percentage: number, deps: SharedDeps): Profile {
-  checkNames(config)
+  checkPluginNames(config)
   const args = new Map(config.pluginConfig?.map((each) => [each.name, each.args ?? {}]))
   const plugins = new Map(defaults.map(({ name, make }) => [name, make(args.get(name) ?? {}, deps)]))
   const at = (...points: ExtensionPoint[]) =>
@@ -174,10 +174,11 @@ function ownerListers({ informer }: PluginDeps): OwnerListers {
   }
 }
 
-function checkNames({ plugins, pluginConfig }: ProfileConfig): void {
+/** Throws ConfigError for a plugin that does not exist. */
+export function checkPluginNames({ plugins, pluginConfig }: ProfileConfig): void {
   const known = (name: string) => defaults.some((each) => each.name === name)
   for (const [point, set] of Object.entries(plugins ?? {}))
-    for (const { name } of [...(set.enabled ?? []), ...(set.disabled ?? [])])
+    for (const { name } of [...(set?.enabled ?? []), ...(set?.disabled ?? [])])
       if (name !== '*' && !known(name)) throw new ConfigError(`plugins.${point}: the plugin "${name}" does not exist`)
   for (const { name } of pluginConfig ?? []) if (!known(name)) throw new ConfigError(`pluginConfig: the plugin "${name}" does not exist`)
 }

@@ -9,10 +9,12 @@ export interface ShapedFileOptions {
   readonly shape: Shape
   /** Receives warnings about unknown fields and duplicate keys. */
   readonly logger: Logger
+  /** Receives the paths of the unknown fields, in place of the logger. */
+  readonly onUnknown?: (paths: string[]) => void
 }
 
 /** Returns the known fields of the file. Throws as `parseYamlFile` does, or QuorateError BadConfig for values of the wrong type. */
-export function parseShapedFile(text: string, source: string, { shape, logger }: ShapedFileOptions): Record<string, unknown> {
+export function parseShapedFile(text: string, source: string, { shape, logger, onUnknown }: ShapedFileOptions): Record<string, unknown> {
   const document = parseYamlFile(text, source, {
     onDuplicateKey: (problem) => logger.warn('Using the last value of a duplicate key', { problem }),
     isString: ({ path }) => isStringInShape(shape, path),
@@ -21,6 +23,8 @@ export function parseShapedFile(text: string, source: string, { shape, logger }:
   const { value, faults, unknown } = shaped(shape, document)
   if (faults.length > 0)
     throw new QuorateError('BadConfig', `${source}: ${faults.map(({ path, detail }) => `${path}: ${detail}`).join('; ')}`)
-  if (unknown.length > 0) logger.warn(`Ignoring unknown fields in ${source}`, { fields: unknown.map(({ path }) => path).join(',') })
+  const paths = unknown.map(({ path }) => path)
+  if (onUnknown) onUnknown(paths)
+  else if (paths.length > 0) logger.warn(`Ignoring unknown fields in ${source}`, { fields: paths.join(',') })
   return value as Record<string, unknown>
 }

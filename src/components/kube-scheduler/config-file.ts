@@ -1,0 +1,72 @@
+/** Reads a KubeSchedulerConfiguration file, and finds the fields in it that have no effect. */
+import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
+import type { Logger } from '../../base/logger.js'
+import { type FieldRule, type IgnoredSetting, ignoredFields, noProfiler, noRateLimit } from '../../node/ignored/ignored-settings.js'
+import { type ProfileConfig, type SchedulerConfig, schedulerConfigOf } from '../../scheduler/config/config.js'
+import { checkPluginNames } from '../../scheduler/config/profiles.js'
+import { schedulerConfigShape } from '../../scheduler/config/shape.js'
+
+export interface ParsedSchedulerFile {
+  readonly document: Readonly<Record<string, unknown>>
+  /** The paths of the fields that the format does not have. */
+  readonly unknown: readonly string[]
+}
+
+const rules: Readonly<Record<string, FieldRule>> = {
+  parallelism: { reason: 'the scheduler evaluates nodes on one thread', accepted: [16, 1] },
+  'leaderElection.resourceLock': { reason: 'the scheduler always uses a Lease', accepted: ['leases'] },
+  'clientConnection.qps': { reason: noRateLimit, accepted: [0, 50] },
+  'clientConnection.burst': { reason: noRateLimit, accepted: [0, 100] },
+  enableProfiling: { reason: noProfiler, accepted: [false] },
+  enableContentionProfiling: { reason: noProfiler, accepted: [false] },
+}
+
+/** The extension points at which plugins cannot be switched, and the built-in steps that stand in for plugins there. */
+const fixedPoints = new Set(['queueSort', 'permit', 'bind', 'postBind', 'placementGenerate', 'placementScore'])
+const fixedPlugins = new Set(['PrioritySort', 'DefaultBinder'])
+
+/** The arguments that each plugin reads. */
+const pluginArgs: Readonly<Record<string, readonly string[]>> = {
+  DefaultPreemption: ['minCandidateNodesPercentage', 'minCandidateNodesAbsolute'],
+  DynamicResources: ['bindingTimeout'],
+  InterPodAffinity: ['hardPodAffinityWeight', 'ignorePreferredTermsOfExistingPods'],
+  NodeAffinity: ['addedAffinity'],
+  NodeResourcesBalancedAllocation: ['resources'],
+  NodeResourcesFit: ['ignoredResources', 'ignoredResourceGroups', 'scoringStrategy'],
+  PodTopologySpread: ['defaultConstraints', 'defaultingType'],
+  VolumeBinding: ['bindTimeoutSeconds', 'shape'],
+}
+
+/** Throws QuorateError for a syntax error or a value of the wrong type. */
+export function parseSchedulerFile(text: string, source: string, logger: Logger): ParsedSchedulerFile {
+  const unknown: string[] = []
+  const document = parseShapedFile(text, source, { shape: schedulerConfigShape, logger, onUnknown: (paths) => unknown.push(...paths) })
+  return { document, unknown }
+}
+
+/** Throws ConfigError for a configuration that the scheduler cannot run with. */
+export function schedulerFileOf({ document, unknown }: ParsedSchedulerFile): { config: SchedulerConfig; ignored: IgnoredSetting[] } {
+  const config = schedulerConfigOf(document)
+  config.profiles.forEach(checkPluginNames)
+  const ignored = [
+    ...unknown.map((setting) => ({ setting, reason: 'a KubeSchedulerConfiguration has no such field' })),
+    ...ignoredFields(document, rules),
+    ...config.profiles.flatMap((profile, index) => ignoredInProfile(profile, `profiles[${index}]`)),
+  ]
+  return { config, ignored }
+}
+
+function ignoredInProfile({ plugins, pluginConfig }: ProfileConfig, path: string): IgnoredSetting[] {
+  const points = Object.entries(plugins ?? {}).flatMap(([point, set]) => {
+    const { enabled, disabled } = set ?? {}
+    const isChanged =
+      disabled?.some(({ name }) => fixedPlugins.has(name)) || (fixedPoints.has(point) && enabled?.some(({ name }) => !fixedPlugins.has(name)))
+    return isChanged ? { setting: `${path}.plugins.${point}`, reason: 'the scheduler always sorts pods by priority and binds them itself' } : []
+  })
+  const args = (pluginConfig ?? []).flatMap(({ name, args: given }, index) =>
+    Object.keys(given ?? {})
+      .filter((key) => !['apiVersion', 'kind', ...(pluginArgs[name] ?? [])].includes(key))
+      .map((key) => ({ setting: `${path}.pluginConfig[${index}].args.${key}`, reason: `Quorate's ${name} plugin does not read it` })),
+  )
+  return [...points, ...args]
+}
