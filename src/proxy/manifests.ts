@@ -56,8 +56,11 @@ export function kubeProxyManifests(options: KubeProxyManifestOptions): KubeProxy
 }
 
 function configMap({ server, clusterCidr, config }: KubeProxyManifestOptions): ConfigMap {
+  const defaults = kubeProxyConfiguration(clusterCidr)
+  // A file that sets one field of clientConnection still needs the path of the kubeconfig.
+  const clientConnection = { ...(defaults.clientConnection as object), ...(config?.clientConnection as object | undefined) }
   const data = {
-    'config.conf': yaml({ ...kubeProxyConfiguration(clusterCidr), ...config }),
+    'config.conf': yaml({ ...defaults, ...config, clientConnection }),
     'kubeconfig.conf': yaml(accountKubeconfig(server)),
   }
   return {

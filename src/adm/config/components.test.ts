@@ -1,10 +1,15 @@
 import { spawnSync } from 'node:child_process'
-import { describe, expect, it } from 'vitest'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, it } from 'vitest'
 import { controlPlaneComponents } from '../../manifests/control-plane.js'
 import { componentMain } from '../../node/components/mains.js'
-import { componentFaults, type Scope, validateComponents } from './components.js'
+import { endpointApiVersion } from '../endpoint/configuration.js'
+import { nodeFiles } from '../machine/node-files.js'
+import { reviewComponents, type Scope, validateComponents } from './components.js'
 import { etcdArgErrors } from './etcd-args.js'
-import { loadInit } from './load.js'
+import { loadInit, loadJoin, validateAll } from './load.js'
 import { componentKinds, defaultsOf } from './print.js'
 
 // The checks load components on demand. Compiling them is slow here, and must not count as the time of a test.
@@ -18,9 +23,20 @@ const joining = document('kubeadm.k8s.io/v1beta4', 'JoinConfiguration')
 const kubelet = document('kubelet.config.k8s.io/v1beta1', 'KubeletConfiguration')
 const proxy = document('kubeproxy.config.k8s.io/v1alpha1', 'KubeProxyConfiguration')
 const args = (flags: Record<string, string>) => Object.entries(flags).map(([name, value]) => ({ name, value }))
-const faultsOf = (text: string, scope: Partial<Scope> = {}) =>
-  componentFaults(loadInit({ text, name: 'kubeadm.yaml' }, facts), { skipPhases: [], ...scope })
-const validate = (text: string) => validateComponents(text, 'kubeadm.yaml', facts)
+const root = mkdtempSync(join(tmpdir(), 'quorate-review-'))
+afterAll(() => rmSync(root, { recursive: true }))
+const files = nodeFiles(root)
+const faultsOf = async (text: string, scope: Partial<Scope> = {}) => [
+  ...(await reviewComponents({ ...loadInit({ text, name: 'kubeadm.yaml' }, facts), files }, { skipPhases: [], ...scope })).faults,
+]
+const validate = (text: string) => validateComponents(text, 'kubeadm.yaml', facts, files)
+const matching = (...patterns: RegExp[]) => patterns.map((pattern) => expect.stringMatching(pattern))
+/** Writes one patch to a directory of its own, and returns the InitConfiguration that names it. */
+function patch(name: string, file: string, content: unknown): string {
+  files.write(`/${name}/${file}`, JSON.stringify(content))
+  return init({ patches: { directory: `/${name}` } })
+}
+const addArgs = (...words: string[]) => ({ spec: { containers: [{ name: 'kube-apiserver', args: words }] } })
 const external = args({ 'cloud-provider': 'external' })
 
 describe('settings that a component would reject', () => {
@@ -85,7 +101,7 @@ describe('settings that a component would reject', () => {
   })
 
   it('do not include the defaults, files that do not exist yet, or fields that are valid together', async () => {
-    expect(await validate(defaultsOf.init(componentKinds))).toEqual({ warnings: [] })
+    expect(await validate(defaultsOf.init(componentKinds))).toEqual({ warnings: [], unchecked: [] })
     const text =
       cluster({ apiServer: { extraArgs: args({ 'audit-policy-file': '/missing/policy.yaml' }) } }) +
       init({ nodeRegistration: { kubeletExtraArgs: args({ 'image-gc-high-threshold': '95' }) } }) +
@@ -99,10 +115,87 @@ describe('settings that a component would reject', () => {
     const ipvs = proxy({ mode: 'ipvs' })
     const text = cluster({ controllerManager }) + ipvs
     expect(await faultsOf(cluster({ controllerManager, imageRepository: 'example.com/k8s', proxy: { disabled: true } }) + ipvs)).toEqual([])
-    expect(await faultsOf(text, { image: () => 'example.com/patched:1', skipPhases: ['addon/kube-proxy'] })).toEqual([])
+    const image = { spec: { containers: [{ name: 'kube-controller-manager', image: 'example.com/patched:1' }] } }
+    const patched = await validate(cluster({ controllerManager }) + patch('image', 'kube-controller-manager.json', image))
+    expect(patched.unchecked).toEqual(matching(/the pod does not run Quorate's kube-controller-manager/))
     expect(await faultsOf(text, { phase: 'upload-certs' })).toEqual([])
     expect(await faultsOf(text, { phase: 'addon' })).toEqual([expect.stringContaining('ipvs')])
   })
+})
+
+describe('the command line that a component gets', () => {
+  const apiServer = (flags: Record<string, string>, more: object = {}) => cluster({ apiServer: { extraArgs: args(flags), ...more } })
+
+  it('is checked together with the flags that init sets', async () => {
+    await expect(validate(apiServer({ 'disable-admission-plugins': 'NodeRestriction' }))).rejects.toThrow('both enabled and disabled')
+    expect((await validate(apiServer({ 'secure-port': '7443' }))).warnings).toEqual(matching(/probes use port 6443/))
+  })
+
+  it('is checked after patches', async () => {
+    const wrong = patch('flags', 'kube-apiserver.json', addArgs('--event-ttl', '2h', '--nonsense'))
+    await expect(validate(wrong)).rejects.toThrow(/valid:\n {2}the patches of kube-apiserver: unknown flag: --nonsense[^\n]*$/)
+    await expect(validate(patch('kubelet', 'kubeletconfiguration.json', { maxPods: -1 }))).rejects.toThrow('maxPods')
+  })
+
+  it('has the files that it names checked, at their paths on the host', async () => {
+    const extraVolumes = [{ name: 'audit', hostPath: '/srv/audit', mountPath: '/audit' }]
+    const text = apiServer({ 'audit-policy-file': '/audit/policy.yaml' }, { extraVolumes })
+    const policy = (level: string) => files.write('/srv/audit/policy.yaml', `{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: ${level}}]}`)
+    expect((await validate(text)).unchecked).toEqual(matching(/\/srv\/audit\/policy.yaml does not exist/))
+    policy('Everything')
+    await expect(validate(text)).rejects.toThrow('Everything')
+    policy('Metadata')
+    expect(await validate(text)).toEqual({ warnings: [], unchecked: [] })
+  })
+
+  it('is reported as unchecked where no check applies', async () => {
+    files.write('/tokens.csv', '')
+    const uncheckedIn = async (text: string) => (await validate(text)).unchecked
+    expect(await uncheckedIn(apiServer({ 'token-auth-file': '/tokens.csv' }))).toEqual(matching(/contents of \/tokens.csv/))
+    expect(await uncheckedIn(init({ patches: { directory: '/missing' } }))).toEqual(matching(/\/missing does not exist/))
+    const unmounted = patch('unmounted', 'kube-apiserver.json', addArgs('--token-auth-file=/tokens.csv'))
+    expect(await uncheckedIn(unmounted)).toEqual(matching(/no hostPath volume/))
+  })
+})
+
+describe('settings without effect', () => {
+  it('get a warning each, with their place', async () => {
+    const profiles = [{ plugins: { bind: { disabled: [{ name: 'DefaultBinder' }] } } }]
+    const head = { apiVersion: 'kubescheduler.config.k8s.io/v1', kind: 'KubeSchedulerConfiguration' }
+    files.write('/scheduler.yaml', JSON.stringify({ ...head, typo: 1, profiles }))
+    const text =
+      cluster({
+        dns: { imageTag: 'v1.12.0' },
+        apiServer: { extraArgs: args({ 'runtime-config': 'api/all=true', 'allow-privileged': 'false', profiling: 'false' }) },
+        controllerManager: { extraArgs: args({ 'logging-format': 'xml' }) },
+        scheduler: { extraArgs: args({ config: '/scheduler.yaml' }) },
+      }) +
+      kubelet({ localStorageCapacityIsolation: false, featureGates: { KMSv1: true } }) +
+      proxy({ typo: 1, ipvs: { strictARP: true }, featureGates: { Typo: true } })
+    expect((await validate(text)).warnings.map((line) => line.replace(/ is not honored: .*/, ''))).toEqual([
+      'ClusterConfiguration: dns.imageTag',
+      'ClusterConfiguration: apiServer.extraArgs: --runtime-config=api/all=true',
+      'ClusterConfiguration: apiServer.extraArgs: --allow-privileged=false (for the add-ons)',
+      'ClusterConfiguration: controllerManager.extraArgs: --logging-format',
+      'ClusterConfiguration: scheduler.extraArgs: typo in /scheduler.yaml',
+      'ClusterConfiguration: scheduler.extraArgs: profiles[0].plugins.bind in /scheduler.yaml',
+      'KubeletConfiguration: localStorageCapacityIsolation',
+      'KubeletConfiguration: featureGates.KMSv1',
+      'KubeProxyConfiguration: typo',
+      'KubeProxyConfiguration: ipvs.strictARP',
+      'KubeProxyConfiguration: featureGates.Typo',
+    ])
+  })
+
+  it('include the documents that join takes from the cluster', () => {
+    const text = joining({ discovery: { file: { kubeConfigPath: '/a.conf' } } }) + kubelet({ maxPods: 7 })
+    expect(loadJoin({ text, name: 'join.yaml' }, facts).warnings).toEqual(matching(/KubeletConfiguration is not honored.*kubelet-config/))
+  })
+})
+
+it('validates an EndpointConfiguration as init does', () => {
+  const text = document(endpointApiVersion, 'EndpointConfiguration')({ virtualIP: 'nowhere' })
+  expect(() => validateAll(text, 'kubeadm.yaml', facts)).toThrow('must be an IPv4 address')
 })
 
 describe('kubernetesVersion', () => {

@@ -1,29 +1,29 @@
 /**
- * Finds the settings that Quorate's own components would reject when they start, by running their flag tables and validators. It does
- * not check the files that flags name. Never apply it to the stored configuration of a cluster: `join` and `upgrade` must accept
- * whatever the cluster runs with.
+ * Finds the settings that Quorate's own components would reject or ignore, by running their flag tables and validators. For the stored
+ * configuration of a cluster, every finding is only a warning: `join` and `upgrade` must accept whatever the cluster runs with.
  */
-import { shaped } from '../../api/codec/config-shape.js'
+import { resolve } from 'node:path'
 import { kubernetesVersion } from '../../api/version.js'
-import { withFlagValues } from '../../components/kubelet/config-sources.js'
-import { type ControlPlaneComponentName, controlPlaneComponents } from '../../manifests/control-plane.js'
+import type { Document } from '../../kubelet/configuration/read.js'
+import { controlPlaneComponents } from '../../manifests/control-plane.js'
 import { nativeImage } from '../../manifests/images.js'
-import { type CheckedArgs, checkArgs, rejections, rejectionText } from '../../node/components/check-args.js'
-import { configOf } from '../../proxy/config.js'
-import { kubeProxyConfigShape } from '../../proxy/config-shape.js'
 import { kubeletConfiguration } from '../kubelet/config.js'
+import { type NodeFiles, nodeFiles } from '../machine/node-files.js'
 import { imageOf } from '../manifests/manifests.js'
+import { type PatchSet, readPatches } from '../patches/patches.js'
+import { hasSystemd } from '../service/choose.js'
 import { defaultCluster, defaultInit, defaultJoin, type MachineFacts } from './defaults.js'
-import { badConfig, faultText, readDocuments } from './documents.js'
+import { badConfig, readDocuments } from './documents.js'
 import { etcdArgErrors } from './etcd-args.js'
-import type { Arg, ClusterConfiguration, InitConfiguration, JoinConfiguration } from './types.js'
-
-type Document = Readonly<Record<string, unknown>>
+import { ignoredFieldWarnings } from './ignored-fields.js'
+import { type ControlPlaneSettings, reviewControlPlane } from './review/control-plane.js'
+import { Findings } from './review/findings.js'
+import { argvOf, reviewKubelet, reviewKubeProxy } from './review/node-components.js'
+import type { DocumentKind } from './schemas.js'
+import type { ClusterConfiguration, JoinConfiguration } from './types.js'
 
 /** The parts of a configuration that `init` passes on to components. */
-export interface ComponentSettings {
-  readonly init: InitConfiguration
-  readonly cluster: ClusterConfiguration
+export interface ComponentSettings extends ControlPlaneSettings {
   readonly kubelet?: Document
   readonly kubeProxy?: Document
 }
@@ -33,58 +33,60 @@ export interface Scope {
   /** The only phase that runs. Default: all phases. */
   readonly phase?: string | undefined
   readonly skipPhases: readonly string[]
-  /** Returns the image of a control plane component after patches. Default: the image that the ClusterConfiguration selects. */
-  readonly image?: (component: ControlPlaneComponentName) => string
 }
 
-const sections = { 'kube-apiserver': 'apiServer', 'kube-controller-manager': 'controllerManager', 'kube-scheduler': 'scheduler' } as const
-
-/** Returns one line for each setting that a component in `scope` would reject. */
-export async function componentFaults(settings: ComponentSettings, scope: Scope): Promise<string[]> {
-  const { cluster, kubeProxy } = settings
-  const { phase, skipPhases, image = (component) => imageOf(cluster, component) } = scope
+/** Checks the settings of the components in `scope`. Throws QuorateError BadPatch for a patch that cannot be applied. */
+export async function reviewComponents(settings: ComponentSettings, { phase, skipPhases }: Scope, findings = new Findings()): Promise<Findings> {
+  const { init, cluster, kubelet, kubeProxy, patches, files } = settings
   const runs = (path: string) => {
     const covers = (parent: string) => `${path}/`.startsWith(`${parent}/`)
     return phase === undefined ? !skipPhases.some(covers) : covers(phase)
   }
-  const faults: string[] = []
-  for (const component of controlPlaneComponents) {
-    const section = sections[component]
-    const { extraArgs = [] } = cluster[section]
-    if (extraArgs.length === 0 || !runs(`control-plane/${component.replace(/^kube-/, '')}`)) continue
-    if (image(component) !== nativeImage(component)) continue
-    faults.push(...(await checkArgsAt(component, extraArgs, `ClusterConfiguration: ${section}.extraArgs`)).faults)
+  for (const component of controlPlaneComponents)
+    if (runs(`control-plane/${component.replace(/^kube-/, '')}`)) await reviewControlPlane(component, settings, findings)
+  if (runs('etcd/local')) reviewEtcd(cluster, findings)
+  if (runs('kubelet-start') || runs('upload-config/kubelet')) {
+    const argv = argvOf(init.nodeRegistration.kubeletExtraArgs)
+    const isChanged = kubelet !== undefined || argv.length > 0 || patches?.targets.has('kubeletconfiguration')
+    const configuration = isChanged ? kubeletConfiguration(cluster, kubelet) : undefined
+    await reviewKubelet({ configuration, patches, argv, where: 'InitConfiguration: nodeRegistration.kubeletExtraArgs' }, findings)
+    reviewHostFields(kubelet ?? {}, init.nodeRegistration.criSocket, files, findings)
   }
-  if (runs('etcd/local'))
-    for (const error of etcdArgErrors(cluster.etcd.local?.extraArgs ?? []) ?? [])
-      faults.push(`ClusterConfiguration: etcd.local.extraArgs: ${error}`)
-  if (runs('kubelet-start') || runs('upload-config/kubelet')) faults.push(...(await kubeletFaults(settings)))
-  if (kubeProxy && cluster.proxy.disabled !== true && runs('addon/kube-proxy')) faults.push(...kubeProxyFaults(kubeProxy))
-  return faults
+  if (kubeProxy && cluster.proxy.disabled !== true && runs('addon/kube-proxy')) reviewKubeProxy(kubeProxy, findings)
+  return findings
+}
+
+/** Checks the kubelet flags of a node that joins. Its KubeletConfiguration comes from the cluster. */
+export async function reviewJoin({ nodeRegistration }: JoinConfiguration, findings = new Findings()): Promise<Findings> {
+  const argv = argvOf(nodeRegistration.kubeletExtraArgs)
+  await reviewKubelet({ argv, where: 'JoinConfiguration: nodeRegistration.kubeletExtraArgs' }, findings)
+  return findings
+}
+
+export interface Validation {
+  readonly warnings: readonly string[]
+  /** The settings that could not be checked. */
+  readonly unchecked: readonly string[]
 }
 
 /** Checks a file that `validateAll` has accepted. Throws QuorateError BadConfig with every setting that a component would reject. */
-export async function validateComponents(text: string, name: string, facts: MachineFacts): Promise<{ warnings: readonly string[] }> {
+export async function validateComponents(text: string, name: string, facts: MachineFacts, files = nodeFiles()): Promise<Validation> {
   const { kubeadm, ...documents } = readDocuments(text, name)
   const init = defaultInit(kubeadm.InitConfiguration ?? {}, facts)
   const cluster = defaultCluster(kubeadm.ClusterConfiguration ?? {})
-  const faults = await componentFaults({ ...documents, init, cluster }, { skipPhases: init.skipPhases ?? [] })
-  if (kubeadm.JoinConfiguration) faults.push(...(await joinFaults(defaultJoin(kubeadm.JoinConfiguration, facts))))
-  if (faults.length > 0) throw badConfig(name, faults)
-  return { warnings: [...versionWarnings(cluster), ...etcdWarnings(cluster)] }
-}
-
-/** Returns one line for each kubelet flag that would be rejected. The node's KubeletConfiguration comes from the cluster. */
-export async function joinFaults({ nodeRegistration: { kubeletExtraArgs = [] } }: JoinConfiguration): Promise<readonly string[]> {
-  if (kubeletExtraArgs.length === 0) return []
-  return (await checkArgsAt('kubelet', kubeletExtraArgs, 'JoinConfiguration: nodeRegistration.kubeletExtraArgs')).faults
-}
-
-function etcdWarnings({ etcd }: ClusterConfiguration): string[] {
-  const canRunEtcd = etcdArgErrors(etcd.local?.extraArgs?.slice(0, 1) ?? []) !== undefined
-  return canRunEtcd
-    ? []
-    : ['etcd.local.extraArgs was not checked, because etcd cannot be run on this host. Validate the file on a host with etcd.']
+  const findings = new Findings()
+  const patches = patchesIn(init.patches?.directory, files, findings)
+  await reviewComponents({ ...documents, init, cluster, files, patches }, { skipPhases: init.skipPhases ?? [] }, findings)
+  if (kubeadm.JoinConfiguration) {
+    const join = defaultJoin(kubeadm.JoinConfiguration, facts)
+    await reviewJoin(join, findings)
+    if (join.patches?.directory)
+      findings.unchecked.add("JoinConfiguration: the patches were not checked, because they apply to the cluster's configuration.")
+  }
+  if (findings.faults.size > 0) throw badConfig(name, [...findings.faults])
+  const ignored = Object.entries(kubeadm).flatMap(([kind, document]) => ignoredFieldWarnings(kind as DocumentKind, document))
+  const warnings = [...versionWarnings(cluster), ...ignored, ...findings.warnings].filter((line) => !findings.unchecked.has(line))
+  return { warnings, unchecked: [...findings.unchecked] }
 }
 
 /** Returns a warning if the built-in control plane serves another version than the configuration asks for. */
@@ -96,32 +98,41 @@ export function versionWarnings(cluster: ClusterConfiguration): string[] {
   ]
 }
 
-async function kubeletFaults({ init, cluster, kubelet }: ComponentSettings): Promise<string[]> {
-  const { kubeletExtraArgs = [] } = init.nodeRegistration
-  if (!kubelet && kubeletExtraArgs.length === 0) return []
-  const where = 'InitConfiguration: nodeRegistration.kubeletExtraArgs'
-  const { faults, flags, definitions } = await checkArgsAt('kubelet', kubeletExtraArgs, where)
-  const { apiVersion: _, kind: __, ...document } = kubeletConfiguration(cluster, kubelet)
-  try {
-    return [...faults, ...withFlagValues(document, flags, definitions).faults.map((fault) => `KubeletConfiguration: ${fault}`)]
-  } catch (error) {
-    return [...faults, `${where}: ${rejectionText(error)}`]
+function patchesIn(directory: string | undefined, files: NodeFiles, { unchecked }: Findings): PatchSet | undefined {
+  if (!directory) return undefined
+  if (!files.exists(resolve(directory))) {
+    unchecked.add(`InitConfiguration: the patches were not checked, because ${directory} does not exist on this host.`)
+    return undefined
   }
+  const patches = readPatches(files, resolve(directory))
+  for (const target of ['etcd', 'corednsdeployment', 'kubeproxydaemonset'] as const)
+    if (patches.targets.has(target)) unchecked.add(`InitConfiguration: the patches of ${target} were not checked, except for their syntax.`)
+  return patches
 }
 
-function kubeProxyFaults(document: Document): string[] {
-  const { value, faults } = shaped(kubeProxyConfigShape, document)
-  if (faults.length > 0) return faults.map((fault) => `KubeProxyConfiguration: ${faultText(fault)}`)
-  // kube-proxy stops at the first error, so each field is checked on its own, except for the three that depend on each other.
-  const { detectLocalMode, detectLocal, clusterCIDR, ...others } = value as Document
-  const parts = [...Object.entries(others).map(([key, field]) => ({ [key]: field })), { detectLocalMode, detectLocal, clusterCIDR }]
-  return parts
-    .flatMap((part) => rejections(() => configOf(part, '')))
-    .map((fault) => `KubeProxyConfiguration: ${fault.replace(/^KubeProxyConfiguration\./, '')}`)
+function reviewEtcd({ etcd }: ClusterConfiguration, findings: Findings): void {
+  const { extraArgs = [] } = etcd.local ?? {}
+  if (extraArgs.length === 0) return
+  const where = 'ClusterConfiguration: etcd.local.extraArgs'
+  const faults = etcdArgErrors(extraArgs)
+  if (faults) findings.add(where, { faults })
+  findings.unchecked.add(
+    faults
+      ? `${where}: the values were not checked, except for their types.`
+      : 'etcd.local.extraArgs was not checked, because etcd cannot be run on this host. Validate the file on a host with etcd.',
+  )
 }
 
-/** Like `checkArgs`, with the place in the configuration before each fault. */
-async function checkArgsAt(component: string, args: readonly Arg[], where: string): Promise<CheckedArgs> {
-  const checked = await checkArgs(component, args)
-  return { ...checked, faults: checked.faults.map((fault) => `${where}: ${fault}`) }
+/** Each node replaces these fields of the cluster's KubeletConfiguration with its own values. */
+function reviewHostFields({ cgroupDriver, containerRuntimeEndpoint }: Document, criSocket: string, files: NodeFiles, findings: Findings): void {
+  const socketOf = (endpoint: unknown): string => String(endpoint).replace('/var/run/', '/run/')
+  const ignored = [
+    ...(cgroupDriver === 'cgroupfs' && hasSystemd(files)
+      ? [{ setting: 'cgroupDriver', reason: 'a host with systemd gets the systemd driver. To override it, patch kubeletconfiguration' }]
+      : []),
+    ...(containerRuntimeEndpoint && socketOf(containerRuntimeEndpoint) !== socketOf(criSocket)
+      ? [{ setting: 'containerRuntimeEndpoint', reason: `each node uses its nodeRegistration.criSocket, which is ${criSocket} here` }]
+      : []),
+  ]
+  findings.add('KubeletConfiguration', { ignored })
 }

@@ -5,6 +5,7 @@ import { defaultCluster, defaultInit, defaultJoin, defaultReset, type MachineFac
 import { badConfig, type Documents, faultText, readDocuments } from './documents.js'
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, ResetConfiguration } from './types.js'
 import { type EndpointConfiguration, endpointFaultsOf, withEndpoint } from '../endpoint/configuration.js'
+import { clusterDocumentWarnings, ignoredFieldWarnings } from './ignored-fields.js'
 import { type NetworkConfiguration, networkFaults, networkKind } from './network.js'
 import { clusterFaults, initFaults, joinFaults } from './validation.js'
 
@@ -54,7 +55,8 @@ export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit 
     ...named('EndpointConfiguration', endpointFaultsOf(endpoint, loaded.cluster, loaded.init.localAPIEndpoint)),
     ...named(networkKind, networkFaults(network)),
   ])
-  const { kubelet, kubeProxy, warnings } = documents
+  const { kubelet, kubeProxy } = documents
+  const warnings = [...documents.warnings, ...ignoredFieldWarnings('InitConfiguration', init), ...ignoredFieldWarnings('ClusterConfiguration', cluster)]
   return { ...loaded, ...(kubelet ? { kubelet } : {}), ...(kubeProxy ? { kubeProxy } : {}), warnings }
 }
 
@@ -63,7 +65,7 @@ export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: Joi
   if (!documents.kubeadm.JoinConfiguration) assertGiven(source, 'JoinConfiguration')
   const join = defaultJoin(over(documents.kubeadm.JoinConfiguration, source.overrides?.join), facts)
   refuse(source, named('JoinConfiguration', joinFaults(join)))
-  return { join, warnings: documents.warnings }
+  return { join, warnings: [...documents.warnings, ...ignoredFieldWarnings('JoinConfiguration', join), ...clusterDocumentWarnings(documents)] }
 }
 
 /** Every document of a file, completed and judged. */
@@ -75,16 +77,23 @@ export function validateAll(text: string, name: string, facts: MachineFacts): { 
     ...(kubeadm.InitConfiguration ? named('InitConfiguration', initFaults(defaultInit(kubeadm.InitConfiguration, facts))) : []),
     ...(kubeadm.ClusterConfiguration ? named('ClusterConfiguration', clusterFaults(defaultCluster(kubeadm.ClusterConfiguration))) : []),
     ...(kubeadm.JoinConfiguration ? named('JoinConfiguration', joinFaults(defaultJoin(kubeadm.JoinConfiguration, facts))) : []),
+    ...named('EndpointConfiguration', endpointFaults(endpoint ?? {}, kubeadm, facts)),
     ...named(networkKind, networkFaults(network ?? {})),
   ]
   refuse({ name }, faults)
   return { warnings }
 }
 
-export function loadReset(source: ConfigSource): ResetConfiguration {
-  const { ResetConfiguration: reset } = read(source).kubeadm
+function endpointFaults(endpoint: EndpointConfiguration, kubeadm: Documents['kubeadm'], facts: MachineFacts): FieldError[] {
+  const { localAPIEndpoint } = defaultInit(kubeadm.InitConfiguration, facts)
+  return endpointFaultsOf(endpoint, defaultCluster(kubeadm.ClusterConfiguration), localAPIEndpoint)
+}
+
+export function loadReset(source: ConfigSource): { reset: ResetConfiguration; warnings: readonly string[] } {
+  const { kubeadm, warnings } = read(source)
+  const { ResetConfiguration: reset } = kubeadm
   if (!reset) assertGiven(source, 'ResetConfiguration')
-  return defaultReset(reset)
+  return { reset: defaultReset(reset), warnings }
 }
 
 /** A file that is for something else would else mean the defaults. */

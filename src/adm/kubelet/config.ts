@@ -3,6 +3,7 @@ import { serviceAddress } from '../certs/specs.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 import { yamlDocuments } from '../output/yaml.js'
+import { merged } from '../../kubelet/configuration/read.js'
 
 type Given = Readonly<Record<string, unknown>>
 
@@ -11,7 +12,7 @@ const dnsIndex = 10n
 
 export function kubeletConfiguration(cluster: ClusterConfiguration, given: Given = {}): Given {
   const { networking, certificatesDir } = cluster
-  return {
+  const defaults = {
     authentication: {
       anonymous: { enabled: false },
       webhook: { enabled: true },
@@ -25,10 +26,9 @@ export function kubeletConfiguration(cluster: ClusterConfiguration, given: Given
     healthzPort: 10_248,
     rotateCertificates: true,
     staticPodPath: manifestDirectory,
-    ...given,
-    apiVersion: 'kubelet.config.k8s.io/v1beta1',
-    kind: 'KubeletConfiguration',
   }
+  // As in kubeadm, setting one field of `authentication` keeps the defaults of the others, such as the client CA.
+  return { ...merged(defaults, given), apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' }
 }
 
 export function kubeletConfigurationText(configuration: Given): string {

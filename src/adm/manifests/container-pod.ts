@@ -37,7 +37,8 @@ export function containerPod(pod: StaticPod): StaticPod {
   }
 }
 
-function pathsIn(command: readonly string[]): { flag: string; path: string; isWritten: boolean }[] {
+/** Returns the absolute paths that the flags of a command name. */
+export function pathsIn(command: readonly string[]): { flag: string; path: string; isWritten: boolean }[] {
   return command.flatMap((word) => {
     const [, flag = '', value = ''] = /^--([a-z0-9-]+)=(.*)$/.exec(word) ?? []
     const isWritten = writtenFiles.has(flag) || writtenDirectories.has(flag)

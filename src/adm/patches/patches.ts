@@ -36,6 +36,8 @@ interface FilePatch {
 }
 
 export interface PatchSet {
+  /** The targets that have at least one patch. */
+  readonly targets: ReadonlySet<PatchTarget>
   /** The object as the administrator wants it. Throws QuorateError BadPatch with the file that does not fit. */
   apply<T extends object>(target: PatchTarget, object: T): T
 }
@@ -51,6 +53,7 @@ export function readPatches(files: NodeFiles, directory: string): PatchSet {
     .toSorted()
     .map((name) => readPatch(files, `${directory}/${name}`, name))
   return {
+    targets: new Set(all.map(({ target }) => target)),
     apply<T extends object>(target: PatchTarget, object: T): T {
       let value = object as unknown as JsonValue
       for (const each of all) if (each.target === target) value = applied(each, value)

@@ -1,6 +1,7 @@
 /** UpgradeConfiguration of kubeadm.k8s.io/v1beta4: the flags of `upgrade apply` and `upgrade node` as a file, and how long to wait. */
 import { isRecord } from '../../base/record.js'
 import { badConfig, readDocuments } from '../config/documents.js'
+import { clusterDocumentWarnings, ignoredFieldWarnings } from '../config/ignored-fields.js'
 import type { Timeouts } from '../config/types.js'
 
 export interface UpgradeSettings {
@@ -16,10 +17,12 @@ export interface UpgradeSettings {
   readonly timeouts?: Partial<Timeouts>
 }
 
-/** Throws QuorateError BadConfig with every fault. */
-export function readUpgradeSettings(text: string, source: string, verb: 'plan' | 'apply' | 'node'): UpgradeSettings {
-  const { UpgradeConfiguration: document } = readDocuments(text, source).kubeadm
+/** Throws QuorateError BadConfig with every fault. `warn` receives a line for each part of the file that has no effect. */
+export function readUpgradeSettings(text: string, source: string, verb: 'plan' | 'apply' | 'node', warn: (line: string) => void): UpgradeSettings {
+  const documents = readDocuments(text, source)
+  const { UpgradeConfiguration: document } = documents.kubeadm
   if (!document) throw badConfig(source, ['no UpgradeConfiguration document found'])
+  for (const line of [...documents.warnings, ...ignoredFieldWarnings('UpgradeConfiguration', document), ...clusterDocumentWarnings(documents)]) warn(line)
   const { timeouts } = document
   const { forceUpgrade, patches, ...given } = isRecord(document[verb]) ? document[verb] : {}
   return {

@@ -10,6 +10,7 @@ import { withExamples } from '../local/cluster-option.js'
 import { addConfigImages } from './config-images.js'
 import { addLoadBalancerConfig } from './load-balancer.js'
 import { idleOptions, listOption, readText } from './options.js'
+import { printWarning } from './output.js'
 
 export function addConfig(program: Command): void {
   const config = program.command('config').description('Print, validate and migrate configuration files, and list or pull images')
@@ -46,9 +47,10 @@ export function addConfig(program: Command): void {
       const text = readText(file)
       const facts = machineFacts()
       const { warnings } = validateAll(text, file, facts)
-      if (!allowDeprecatedApi) for (const warning of warnings) console.error(`warning: ${warning}`)
-      for (const warning of (await validateComponents(text, file, facts)).warnings) console.error(`warning: ${warning}`)
-      console.log('ok')
+      if (!allowDeprecatedApi) for (const warning of warnings) printWarning(warning)
+      const { warnings: ignored, unchecked } = await validateComponents(text, file, facts)
+      for (const warning of [...ignored, ...unchecked]) printWarning(warning)
+      console.log(unchecked.length === 0 ? 'ok' : 'ok, except for the settings that were not checked')
     })
   withExamples(validate, [['quorate config validate --config kubeadm.yaml', 'Validate a file before you use it']])
   const migrate = idleOptions(config.command('migrate'), '--kubeconfig <file>', '--allow-experimental-api')

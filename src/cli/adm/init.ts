@@ -7,7 +7,7 @@ import type { Client } from '../../client/client.js'
 import { defaultBindPort, defaultCriSocket } from '../../adm/config/defaults.js'
 import { kubernetesVersion } from '../../api/version.js'
 import { keysFor } from '../../adm/certs/keys.js'
-import { componentFaults, versionWarnings } from '../../adm/config/components.js'
+import { reviewComponents, versionWarnings } from '../../adm/config/components.js'
 import { badConfig } from '../../adm/config/documents.js'
 import { loadInit } from '../../adm/config/load.js'
 import { defaultBackend } from '../../adm/config/network.js'
@@ -16,7 +16,6 @@ import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import type { InitContext } from '../../adm/phases/init/context.js'
-import { patchedImage } from '../../adm/phases/init/control-plane.js'
 import { initPhases } from '../../adm/phases/init/init.js'
 import { findPhase, runPhases } from '../../adm/phases/phase.js'
 import { readPatches } from '../../adm/patches/patches.js'
@@ -39,6 +38,7 @@ import {
   rootfsOption,
   verbosityOption,
 } from './options.js'
+import { printWarning } from './output.js'
 
 interface InitFlags {
   readonly config?: string
@@ -156,7 +156,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     throw new QuorateError('BadUsage', `cannot use the pod network backend ${network.backend}: the built-in pod network needs a pod CIDR`, {
       remedy: 'Pass --pod-network-cidr, or set networking.podSubnet in the ClusterConfiguration.',
     })
-  for (const warning of [...warnings, ...versionWarnings(cluster)]) console.error(`warning: ${warning}`)
+  for (const warning of [...warnings, ...versionWarnings(cluster)]) printWarning(warning)
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || init.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
@@ -195,8 +195,9 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
           })),
   }
   const skipPhases = context.skippedPhases ?? []
-  const faults = await componentFaults(context, { phase: path, skipPhases, image: (component) => patchedImage(context, component) })
-  if (faults.length > 0) throw badConfig(source.name, faults)
+  const findings = await reviewComponents(context, { phase: path, skipPhases })
+  if (findings.faults.size > 0) throw badConfig(source.name, [...findings.faults])
+  for (const warning of findings.warnings) printWarning(warning)
   try {
     if (path === undefined) say(`[init] Using Kubernetes version: ${cluster.kubernetesVersion}`)
     if (path === undefined) await runPhases(initPhases, context, skipPhases)

@@ -23,7 +23,7 @@ import { nodeFiles } from '../../adm/machine/node-files.js'
 import type { ClusterConfiguration } from '../../adm/config/types.js'
 import { readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
 import type { JoinContext } from '../../adm/phases/join/context.js'
-import { joinFaults } from '../../adm/config/components.js'
+import { reviewJoin } from '../../adm/config/components.js'
 import { badConfig } from '../../adm/config/documents.js'
 import { joinedText } from '../../adm/phases/join/joined.js'
 import { joinPhases } from '../../adm/phases/join/join.js'
@@ -46,6 +46,7 @@ import {
   rootfsOption,
   verbosityOption,
 } from './options.js'
+import { printWarning } from './output.js'
 
 interface JoinFlags {
   readonly config?: string
@@ -132,11 +133,14 @@ function withFlags(command: Command): Command {
 async function run(path: string | undefined, address: string | undefined, flags: JoinFlags): Promise<void> {
   const source = configSource(flags.config, { join: overridesOf(address, flags) })
   const { join, warnings } = loadJoin(source, machineFacts())
-  for (const warning of warnings) console.error(`warning: ${warning}`)
+  for (const warning of warnings) printWarning(warning)
   const skipped = [...(join.skipPhases ?? []), ...(flags.skipPhases ?? [])]
   const startsKubelet = path === undefined ? !skipped.includes('kubelet-start') : path === 'kubelet-start'
-  const faults = startsKubelet ? await joinFaults(join) : []
-  if (faults.length > 0) throw badConfig(source.name, faults)
+  if (startsKubelet) {
+    const findings = await reviewJoin(join)
+    if (findings.faults.size > 0) throw badConfig(source.name, [...findings.faults])
+    for (const warning of findings.warnings) printWarning(warning)
+  }
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || join.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }

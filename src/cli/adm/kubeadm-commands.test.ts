@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Command } from 'commander'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { initPhases } from '../../adm/phases/init/init.js'
 import { joinPhases } from '../../adm/phases/join/join.js'
 import { phasePaths } from '../../adm/phases/phase.js'
@@ -54,6 +54,32 @@ describe('a setting that a component would reject', () => {
       await expect(run.finally(() => rmSync(root, { recursive: true }))).rejects.toThrow('cannot use proxy mode "ipvs"')
     },
   )
+})
+
+describe('a setting without effect, and a file that cannot be checked', () => {
+  it.each([
+    ['config validate', 'ok, except for the settings that were not checked'],
+    ['init phase control-plane apiserver --dry-run --apiserver-advertise-address 192.0.2.1', expect.any(String)],
+  ])('are printed by %s', async (line, result) => {
+    const root = mkdtempSync(join(tmpdir(), 'quorate-phase-'))
+    const [log, error] = [vi.spyOn(console, 'log').mockReturnValue(), vi.spyOn(console, 'error').mockReturnValue()]
+    onTestFinished(() => {
+      vi.restoreAllMocks()
+      rmSync(root, { recursive: true })
+    })
+    const config = join(root, 'kubeadm.yaml')
+    const extraArgs = [
+      { name: 'profiling', value: 'true' },
+      { name: 'audit-policy-file', value: join(root, 'missing.yaml') },
+    ]
+    writeFileSync(config, JSON.stringify({ apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'ClusterConfiguration', apiServer: { extraArgs } }))
+    const program = new Command().enablePositionalOptions()
+    addInit(program)
+    addConfig(program)
+    await program.parseAsync([...line.split(' '), '--config', config], { from: 'user' })
+    expect(error.mock.calls).toEqual([[expect.stringContaining('--profiling is not honored')], [expect.stringContaining('missing.yaml does not exist')]])
+    expect(log).toHaveBeenLastCalledWith(result)
+  })
 })
 
 describe.skipIf(!existsSync(file))('the commands of kubeadm (needs $QUORATE_REFERENCE)', () => {

@@ -15,3 +15,7 @@ export function objectsText(objects: readonly OutputObject[], format: 'json' | '
   if (format === 'json') return objects.map((object) => `${escapeText(JSON.stringify(object, undefined, 4))}\n`).join('')
   return yamlDocuments(objects)
 }
+
+export function printWarning(text: string): void {
+  console.error(`warning: ${text}`)
+}

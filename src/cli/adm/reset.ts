@@ -20,6 +20,7 @@ import {
   rootfsOption,
   verbosityOption,
 } from './options.js'
+import { printWarning } from './output.js'
 
 interface ResetFlags {
   readonly config?: string
@@ -62,7 +63,8 @@ function withFlags(command: Command): Command {
 }
 
 async function run(path: string | undefined, flags: ResetFlags): Promise<void> {
-  const given = loadReset(configSource(flags.config))
+  const { reset: given, warnings } = loadReset(configSource(flags.config))
+  warnings.forEach(printWarning)
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || given.dryRun === true

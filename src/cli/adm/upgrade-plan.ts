@@ -15,6 +15,7 @@ import { table } from '../local/output.js'
 import { withExamples } from '../local/cluster-option.js'
 import { configOption, idleOptions, readText } from './options.js'
 import { formatOption, objectsText, type OutputFormat } from './output.js'
+import { printWarning } from './output.js'
 
 interface PlanFlags extends UpgradeSettings {
   readonly config?: string
@@ -40,7 +41,7 @@ export function addUpgradePlan(command: Command): void {
 
 async function showPlan(version: string | undefined, { config, kubeconfig, output, ...flags }: PlanFlags): Promise<void> {
   assertOwnVersion(version)
-  const { printConfig } = { ...(config === undefined ? {} : readUpgradeSettings(readText(config), config, 'plan')), ...flags }
+  const { printConfig } = { ...(config === undefined ? {} : readUpgradeSettings(readText(config), config, 'plan', printWarning)), ...flags }
   const client = clusterClient(nodeFiles(), [kubeconfig ?? kubeconfigPath('admin')])
   try {
     const plan = await planUpgrade(client, gitVersion)

@@ -8,6 +8,7 @@ import { realClock } from '../../base/real-clock.js'
 import { escapeText } from '../../base/terminal-text.js'
 import type { Client } from '../../client/client.js'
 import { defaultInit } from '../../adm/config/defaults.js'
+import { upgradeWarnings } from '../../adm/config/review/stored.js'
 import { readEndpointConfiguration } from '../../adm/endpoint/objects.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
@@ -28,6 +29,7 @@ import { gitVersion, kubernetesVersion } from '../../api/version.js'
 import { withExamples } from '../local/cluster-option.js'
 import { ask } from './confirm.js'
 import { configOption, dryRunOption, idleOptions, ignoredErrorsOption, listOption, patchesOption, readText } from './options.js'
+import { printWarning } from './output.js'
 import { addPhases } from './phase-commands.js'
 import { addUpgradePlan, assertOwnVersion, planText } from './upgrade-plan.js'
 
@@ -124,11 +126,12 @@ function boolean(text: string): boolean {
 
 /** What is said by a flag goes before what the file says. */
 function withConfiguration(flags: UpgradeFlags, verb: 'apply' | 'node'): UpgradeFlags {
-  return flags.config === undefined ? flags : { ...readUpgradeSettings(readText(flags.config), flags.config, verb), ...flags }
+  return flags.config === undefined ? flags : { ...readUpgradeSettings(readText(flags.config), flags.config, verb, printWarning), ...flags }
 }
 
 async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags): Promise<void> {
   await withContext(flags, async (context) => {
+    for (const warning of await upgradeWarnings(context)) printWarning(warning)
     if (flags.printConfig) console.log(clusterConfigurationText(context.cluster))
     if (!flags.dryRun) return runPhases(phases, context, flags.skipPhases)
     console.log(planText(context.plan))

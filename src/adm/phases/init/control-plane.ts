@@ -1,4 +1,3 @@
-import type { PodSpec } from '../../../api/types/core-v1.js'
 import { type ControlPlaneComponentName, controlPlaneComponents } from '../../../manifests/control-plane.js'
 import type { StaticPod } from '../../../manifests/static-pod.js'
 import { componentPod, manifestDirectory, memberPod, writePod } from '../../manifests/manifests.js'
@@ -33,12 +32,6 @@ export const controlPlanePhase: Phase<InitContext> = {
       writePod(context.files, patchedPod(context, component))
     },
   })),
-}
-
-/** Returns the image that a control plane component will run, which a patch may have replaced. */
-export function patchedImage(context: InitContext, component: ControlPlaneComponentName): string {
-  const spec = patchedPod(context, component).spec as Partial<PodSpec> | undefined
-  return spec?.containers?.find(({ name }) => name === component)?.image ?? ''
 }
 
 function patchedPod(context: InitContext, component: ControlPlaneComponentName): StaticPod {

@@ -3,6 +3,7 @@ import type { Secret } from '../../../api/types/core-v1.js'
 import { hasReason } from '../../../api/status.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
+import { controlPlaneWarnings } from '../../config/review/stored.js'
 import { addMember, connectMembers, memberEndpoints, promoteMember } from '../../etcd/membership.js'
 import { memberPod, peerUrlOf, writePod } from '../../manifests/manifests.js'
 import { assertShared, kubeadmCertsName, writeShared } from '../../objects/kubeadm-certs.js'
@@ -80,7 +81,11 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
     {
       name: 'control-plane',
       description: 'Generate the manifests for the new control plane components',
-      run: async (context) => runPhases([controlPlanePhase, endpointPhase], await asInit(context), ['endpoint/load-balancer']),
+      async run(context) {
+        const init = await asInit(context)
+        for (const warning of await controlPlaneWarnings(init)) context.say(`[control-plane] WARNING: ${warning}`)
+        await runPhases([controlPlanePhase, endpointPhase], init, ['endpoint/load-balancer'])
+      },
     },
   ],
 }

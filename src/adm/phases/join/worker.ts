@@ -4,6 +4,7 @@ import { parseDurationMs } from '../../../base/duration.js'
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
+import { kubeletWarnings } from '../../config/review/stored.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
 import { type FoundCluster, skewRemedy, skewText } from '../../discovery/discovery.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
@@ -64,6 +65,7 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
     say('[kubelet-start] Reading configuration from the "kubelet-config" ConfigMap in namespace "kube-system"')
     const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
     const configuration = parseKubeletConfigMap(data)
+    for (const warning of await kubeletWarnings(configuration, context.patches)) say(`[kubelet-start] WARNING: ${warning}`)
     say(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
     const own = onThisMachine(configuration, { files, node: join.nodeRegistration })
     files.write(kubeletConfigPath, kubeletConfigurationText(context.patches?.apply('kubeletconfiguration', own) ?? own))

@@ -1,0 +1,23 @@
+/** The result of checking settings with the validators of the components that will run with them. */
+import { type IgnoredSetting, ignoredText } from '../../../node/ignored/ignored-settings.js'
+
+/** Each entry is a line that starts with the place in the configuration. A line is recorded only once. */
+export class Findings {
+  /** The settings that a component would reject. */
+  readonly faults = new Set<string>()
+  /** The settings that have no effect, or that will probably not work. */
+  readonly warnings = new Set<string>()
+  /** The settings about which the checks can say nothing. */
+  readonly unchecked = new Set<string>()
+
+  /** Records the result of a component's check. */
+  add(where: string, { faults = [], ignored = [] }: { faults?: readonly string[]; ignored?: readonly IgnoredSetting[] }): void {
+    for (const fault of faults) this.faults.add(`${where}: ${fault}`)
+    for (const each of ignored) this.warnings.add(`${where}: ${ignoredText(each)}`)
+  }
+
+  /** Returns the lines for a command that works on an existing cluster, whose stored settings must never stop it. */
+  asWarnings(): string[] {
+    return [...this.faults, ...this.warnings]
+  }
+}
