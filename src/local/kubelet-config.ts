@@ -4,8 +4,14 @@ import type { ControlPlanePorts } from './cluster-state.js'
 import { dnsServiceIp } from '../dns/manifests.js'
 import type { ClusterSettings } from './layout/settings.js'
 import { subnetsOf } from './node-addresses.js'
+import { type Document, merged } from '../kubelet/configuration/read.js'
 
-const common = (settings: ClusterSettings | undefined): Record<string, unknown> => ({
+/** The user's fields are merged into the defaults, so that one field of `authentication` does not remove the client CA. */
+function common(settings: ClusterSettings | undefined, own: Document = {}): Document {
+  return merged({ ...defaults(settings), ...own }, settings?.kubelet ?? {})
+}
+
+const defaults = (settings: ClusterSettings | undefined): Document => ({
   apiVersion: 'kubelet.config.k8s.io/v1beta1',
   kind: 'KubeletConfiguration',
   authentication: {
@@ -16,15 +22,13 @@ const common = (settings: ClusterSettings | undefined): Record<string, unknown> 
   authorization: { mode: 'Webhook' },
   clusterDNS: [dnsServiceIp(subnetsOf(settings).serviceSubnet)],
   clusterDomain: 'cluster.local',
-  ...settings?.kubelet,
 })
 
 /** Of a control plane's. */
 export function kubeletConfigText(settings: ClusterSettings | undefined, ports?: ControlPlanePorts): string {
   return writeYaml({
-    ...common(settings),
+    ...common(settings, { rotateCertificates: true }),
     ...(ports ? { address: '127.0.0.1', port: ports.kubelet, healthzBindAddress: '127.0.0.1', healthzPort: ports.kubeletHealthz } : {}),
-    rotateCertificates: true,
     staticPodPath: '/etc/kubernetes/manifests',
   })
 }

@@ -1,4 +1,5 @@
 /** Combines the flags of `quorate up` with the kind configuration that --config names. */
+import { existsSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { readStandardInput, readTextFile } from '../../base/node/text-file.js'
 import type { RuntimeKind, StoreKind } from '../../local/cluster-state.js'
@@ -6,8 +7,11 @@ import { defaultClusterName, findCluster, type LocalContext } from '../../local/
 import { type KindConfig, parseKindConfig } from '../../local/kind/config-file.js'
 import { planKindCluster } from '../../local/kind/plan.js'
 import type { IgnoredField } from '../../local/kind/review.js'
+import { ignoredStoredSettings } from '../../local/kind/stored-settings.js'
+import { readLabState } from '../../local/lab/lab-state.js'
 import type { RegistryMirror } from '../../local/layout/settings.js'
 import { usesHosts } from '../../local/operations.js'
+import { clusterPaths } from '../../local/paths.js'
 import type { UpOptions } from '../../local/up.js'
 
 export interface UpFlags {
@@ -35,6 +39,9 @@ export interface UpRequest {
   /** The runtime that the cluster has, or that it will get. */
   readonly runtime: RuntimeKind | 'hosts'
   readonly ignored: readonly IgnoredField[]
+  readonly applied: readonly string[]
+  /** The sources of mounts that must be created before the nodes start. */
+  readonly missingDirectories: readonly string[]
 }
 
 export interface KindFile {
@@ -86,7 +93,19 @@ export async function upRequest(
     waitMs: flags.wait,
     layout: { ...plan?.layout, settings },
   }
-  return { options, runtime, ignored: plan?.ignored ?? [] }
+  const ignored = plan?.ignored ?? (await ignoredInCluster(context, name))
+  return { options, runtime, ignored, applied: plan?.applied ?? [], missingDirectories: plan?.missingDirectories ?? [] }
+}
+
+async function ignoredInCluster(context: LocalContext, name: string): Promise<IgnoredField[]> {
+  if (usesHosts(context, name)) {
+    const paths = clusterPaths(context.home, name)
+    if (!existsSync(paths.state)) return []
+    const { settings = {}, hosts } = readLabState(paths, name)
+    return ignoredStoredSettings(settings, hosts)
+  }
+  const { settings = {}, controlPlanes = [], realNode } = findCluster(context, name)?.state ?? {}
+  return ignoredStoredSettings(settings, [...controlPlanes, ...(realNode ? [realNode] : [])])
 }
 
 function checkCombination(flags: UpFlags, runtime: UpRequest['runtime']): void {

@@ -5,7 +5,7 @@ import { runtimeKinds, storeKinds } from '../../local/cluster-state.js'
 import { defaultClusterName, type LocalContext } from '../../local/context.js'
 import { apiUrl, contextName } from '../../local/credentials.js'
 import { upLab } from '../../local/lab/up.js'
-import type { IgnoredField } from '../../local/kind/review.js'
+import { createMountSource } from '../../local/kind/mounts.js'
 import { type Progress, type UpOptions, up } from '../../local/up.js'
 import type { ClusterFiles } from '../../local/user-kubeconfig.js'
 import { withExamples } from './cluster-option.js'
@@ -14,7 +14,7 @@ import { registryAddress, registryMirrors, zoneList } from './layout-values.js'
 import { outputOption } from './output.js'
 import { terminalProgress } from './progress.js'
 import { emptyLabNote, labNote, limitsNote } from './up-note.js'
-import { type KindFile, readKindFile, type UpFlags, upRequest } from './up-request.js'
+import { type KindFile, readKindFile, type UpFlags, type UpRequest, upRequest } from './up-request.js'
 import { portNumber, waitOption, wholeNumber } from './values.js'
 
 const details = `
@@ -101,10 +101,14 @@ export async function startCluster(
   flags: UpFlags,
   file: KindFile | undefined,
   out: NodeJS.WriteStream | undefined,
-): Promise<Outcome & { readonly ignored: readonly IgnoredField[] }> {
+): Promise<Outcome & Pick<UpRequest, 'ignored' | 'applied'>> {
   const context = localContext()
-  const { options: requested, runtime, ignored } = await upRequest(context, name, flags, file)
+  const { options: requested, runtime, ignored, applied, missingDirectories } = await upRequest(context, name, flags, file)
   for (const { field, reason } of ignored) console.error(escapeLine(`Warning: ${field} is not honored: ${reason.replace(/\.$/, '')}.`))
+  for (const directory of missingDirectories) {
+    createMountSource(directory)
+    console.error(escapeLine(`Created the empty directory ${directory} for extraMounts.`))
+  }
   const interrupted = new AbortController()
   const interrupt = () => {
     if (interrupted.signal.aborted) process.exit(130)
@@ -118,7 +122,7 @@ export async function startCluster(
     const outcome = await (runtime === 'hosts'
       ? upHosts(context, options, flags)
       : upProcesses(context, { ...options, runtime: flags.runtime && runtime }, flags))
-    return { ...outcome, ignored }
+    return { ...outcome, ignored, applied }
   } finally {
     progress.end()
     process.off('SIGINT', interrupt)
@@ -159,7 +163,8 @@ function outcomeJson({
   renewed,
   nodes,
   ignored,
-}: Outcome & { readonly ignored: readonly IgnoredField[] }): string {
+  applied,
+}: Outcome & Pick<UpRequest, 'ignored' | 'applied'>): string {
   return JSON.stringify({
     name: state.name,
     created,
@@ -171,6 +176,7 @@ function outcomeJson({
     directory: paths.dir,
     nodes: nodes.map((node) => node.name),
     ignored,
+    applied,
   })
 }
 

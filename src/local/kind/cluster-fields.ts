@@ -2,6 +2,8 @@
 import { type Shape, shapeFaults } from '../../api/codec/config-shape.js'
 import { isIp, isSubdomain, isWildcardSubdomain } from '../../api/validation/names.js'
 import { withFlagValues } from '../../components/kubelet/config-sources.js'
+import { ignoredKubeletFields } from '../../components/kubelet/ignored-fields.js'
+import { runtimeFields } from '../../components/kubelet/supported-fields.js'
 import { kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { readFields } from '../../kubelet/configuration/read.js'
 import type { ControlPlaneComponentName } from '../../manifests/control-plane.js'
@@ -9,7 +11,7 @@ import type { ComponentExtras, ExtraVolume } from '../../manifests/static-pod.js
 import { checkArgs } from '../../node/components/check-args.js'
 import type { ClusterSettings } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
-import { acceptedArgs } from './flags.js'
+import { acceptedArgs, noRuntime } from './flags.js'
 import { argsOf, type PatchedArg, type PatchField } from './patches.js'
 import type { Review } from './review.js'
 
@@ -31,15 +33,12 @@ export async function controlPlaneSettings(
   const at = (path: string): PatchField[] => fields.filter((each) => each.path === path)
   const components: Partial<Record<ControlPlaneComponentName, ComponentExtras>> = {}
   for (const [section, component] of Object.entries(sections)) {
-    const given = [
-      ...(section === 'apiServer' ? switches(config) : []),
-      ...at(`${section}.extraArgs`).flatMap((each) => argsOf(each, review)),
-    ]
+    const given = [...(section === 'apiServer' ? switches(config) : []), ...argsOf(at(`${section}.extraArgs`), review)]
     const args = await acceptedArgs(component, given, review)
     const volumes = at(`${section}.extraVolumes`).flatMap((each) => volumesOf(each, review))
     if (args.length + volumes.length > 0) components[component] = { args, volumes }
   }
-  const certSans = at('apiServer.certSANs').flatMap((each) => sansOf(each, review))
+  const certSans = [...new Set(at('apiServer.certSANs').flatMap((each) => sansOf(each, review)))]
   return { ...(Object.keys(components).length > 0 ? { components } : {}), ...(certSans.length > 0 ? { certSans } : {}) }
 }
 
@@ -96,11 +95,22 @@ export async function kubeletSettings(fields: readonly PatchField[], review: Rev
     const [fault] = reservedKubeletFields.has(path)
       ? ['Quorate sets this field itself']
       : readFields(kubeletFields, { [path]: value }).faults
-    return fault === undefined ? [[path, value] as const] : review.ignore(field, fault)
+    if (fault !== undefined) return review.ignore(field, fault)
+    reviewKubeletField({ path, value, field }, review)
+    return [[path, value] as const]
   })
   if (entries.length === 0) return {}
   const kubelet = Object.fromEntries(entries)
   const { flags, definitions } = await checkArgs('kubelet', [])
   for (const fault of withFlagValues(kubelet, flags, definitions).faults) review.reject('the KubeletConfiguration patches', fault)
   return { kubelet }
+}
+
+/** A field without effect still goes into the kubelet's file, so that /configz shows it. */
+function reviewKubeletField({ path, value, field }: Omit<PatchField, 'kind'>, review: Review): void {
+  const ignored = ignoredKubeletFields({ [path]: value })
+  for (const { setting, reason } of ignored) review.ignore(`${field}${setting.slice(path.length)}`, reason)
+  if (ignored.length > 0) return
+  if (review.runtime === 'sim' && runtimeFields.has(path)) review.ignore(field, noRuntime)
+  else review.applied.add(field)
 }

@@ -1,5 +1,8 @@
 /** Decides which additional flags of a kind configuration a component gets. */
+import { flagDocuments } from '../../components/kubelet/config-sources.js'
+import { runtimeFields } from '../../components/kubelet/supported-fields.js'
 import { checkArgs } from '../../node/components/check-args.js'
+import { privilegedAddOns } from '../../node/ignored/ignored-flags.js'
 import type { Arg } from '../layout/settings.js'
 import type { PatchedArg } from './patches.js'
 import type { Review } from './review.js'
@@ -29,6 +32,8 @@ const reserved = new Set([
 /** Each item of these flags stands alone, and the flags can be repeated. */
 const lists = new Set(['feature-gates', 'runtime-config'])
 
+export const noRuntime = 'it has no effect on simulated pods. Use --runtime cri or --runtime hosts'
+
 /** Returns the flags that the component accepts. A flag that Quorate lacks is ignored, and an invalid combination is an error. */
 export async function acceptedArgs(component: string, given: readonly PatchedArg[], review: Review): Promise<Arg[]> {
   const items = given.flatMap((arg) => (lists.has(arg.name) ? arg.value.split(',').map((value) => ({ ...arg, value })) : arg))
@@ -38,9 +43,25 @@ export async function acceptedArgs(component: string, given: readonly PatchedArg
     if (reason === undefined) accepted.push(arg)
     else review.ignore(arg.field, reason)
   }
-  if (accepted.length > 0)
-    for (const fault of (await checkArgs(component, accepted)).faults) review.reject(`the flags of ${component}`, fault)
+  if (accepted.length > 0) await reviewTogether(component, accepted, review)
   return accepted.map(({ name, value }) => ({ name, value }))
+}
+
+async function reviewTogether(component: string, args: readonly PatchedArg[], review: Review): Promise<void> {
+  const { faults, ignored, flags, definitions } = await checkArgs(component, args)
+  for (const fault of faults) review.reject(`the flags of ${component}`, fault)
+  if (faults.length > 0) return
+  const isSimulated = component === 'kubelet' && review.runtime === 'sim'
+  const needRuntime = (isSimulated ? flagDocuments(flags, definitions) : []).flatMap(({ flag, document }) =>
+    Object.keys(document).some((field) => runtimeFields.has(field)) ? { setting: `--${flag}`, reason: noRuntime } : [],
+  )
+  const [exception] = review.runtime === 'cri' || review.runtime === 'hosts' ? privilegedAddOns(flags) : []
+  for (const { name, value, field } of args) {
+    const found = [...ignored, ...needRuntime].find(({ setting }) => setting === `--${name}` || setting === `--${name}=${value}`)
+    if (found) review.ignore(field, found.reason)
+    else review.applied.add(field)
+    if (exception && name === 'allow-privileged') review.ignore(`${field} (for the add-ons)`, exception.reason)
+  }
 }
 
 async function reasonToIgnore(component: string, arg: Arg, { runtime }: Review): Promise<string | undefined> {

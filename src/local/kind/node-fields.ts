@@ -1,16 +1,14 @@
 /** Converts one entry of `nodes` in a kind configuration. */
-import { existsSync, realpathSync } from 'node:fs'
-import { posix } from 'node:path'
 import { isIp, isPort } from '../../api/validation/names.js'
 import type { Taint } from '../../api/types/core-v1.js'
 import { isRecord } from '../../base/record.js'
 import { kubernetesVersion } from '../../api/version.js'
-import { ownDirectories } from '../container-host/boot-script.js'
 import { labelError, parseTaint } from '../layout/node-values.js'
-import type { Mount, NodeSettings, PortMapping } from '../layout/settings.js'
-import type { KindMount, KindNode, KindPortMapping } from './config-file.js'
+import type { NodeSettings, PortMapping } from '../layout/settings.js'
+import type { KindNode, KindPortMapping } from './config-file.js'
 import { acceptedArgs } from './flags.js'
-import { argsOf, type PatchedArg, type PatchField } from './patches.js'
+import { mountOf } from './mounts.js'
+import { argsOf, mergedFields, type PatchedArg, type PatchField } from './patches.js'
 import type { Review } from './review.js'
 
 export interface NodeEntry {
@@ -27,13 +25,14 @@ const noKubelet = 'a simulated worker has no kubelet of its own. Use --runtime c
 
 export async function nodeSettings({ node, field, patches, isSimulated }: NodeEntry, review: Review): Promise<NodeSettings> {
   if (node.image) review.ignore(`${field}.image`, `nodes have no image, and always run Kubernetes ${kubernetesVersion}`)
-  const args: PatchedArg[] = []
+  const argPatches: PatchField[] = []
   let taints: Taint[] | undefined
-  for (const patch of patches) {
-    if (patch.path === 'nodeRegistration.kubeletExtraArgs') args.push(...argsOf(patch, review))
+  for (const patch of mergedFields(patches)) {
+    if (patch.path === 'nodeRegistration.kubeletExtraArgs') argPatches.push(patch)
     else if (patch.path === 'nodeRegistration.taints') taints = taintsOf(patch, review)
     else review.ignore(patch.field, `only nodeRegistration.kubeletExtraArgs and nodeRegistration.taints of ${patch.kind} are supported`)
   }
+  const args = argsOf(argPatches, review)
   const named = (name: string): PatchedArg[] => args.filter((arg) => arg.name === name)
   const flagged = named('register-with-taints').flatMap((arg) => itemsOf(arg).flatMap((text) => taintOf(text, arg.field, review)))
   if (flagged.length > 0) taints = [...(taints ?? []), ...flagged]
@@ -90,19 +89,6 @@ function capacityOf(args: readonly PatchedArg[], review: Review): Pick<NodeSetti
     .flatMap(({ name, value, field }) => (name === 'max-pods' && /^\d+$/.test(value) ? value : review.ignore(field, noKubelet)))
     .at(-1)
   return pods === undefined ? {} : { capacity: { pods } }
-}
-
-function mountOf({ hostPath, containerPath = '', readOnly = false, ...options }: KindMount, field: string, review: Review): Mount | [] {
-  const target = posix.normalize(containerPath).replace(/\/$/, '')
-  if (!hostPath || !target.startsWith('/')) return review.reject(field, 'must have a hostPath, and an absolute containerPath other than /')
-  if (!existsSync(hostPath)) return review.reject(`${field}.hostPath`, `${hostPath} does not exist. Create the file or directory first`)
-  if (options.selinuxRelabel) review.ignore(`${field}.selinuxRelabel`, 'Quorate does not relabel files')
-  if (options.propagation && options.propagation !== 'None') review.ignore(`${field}.propagation`, 'mounts are always private')
-  if (review.runtime === 'process') review.ignore(field, 'pods of --runtime process see the files of this machine at their own paths')
-  const top = `/${target.split('/')[1]}`
-  if (review.runtime === 'cri' && existsSync(top) && !ownDirectories.includes(top) && !existsSync(target))
-    return review.ignore(field, `the node shares ${top} with this machine, so it cannot create ${target}. Use a path under /mnt`)
-  return { source: realpathSync(hostPath), target, readOnly }
 }
 
 function portOf(mapping: KindPortMapping, field: string, review: Review): PortMapping | [] {

@@ -1,7 +1,9 @@
-import { realpathSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { describe, expect, it } from 'vitest'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { parseKindConfig } from './config-file.js'
+import { createMountSource } from './mounts.js'
 import { planKindCluster } from './plan.js'
 import type { Review } from './review.js'
 
@@ -28,6 +30,8 @@ describe('nodes', () => {
       workers: 0,
       apiPort: undefined,
       ignored: [],
+      applied: [],
+      missingDirectories: [],
       layout: { settings: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' }, controlPlanes: [{ taints: [] }], workers: [] },
     })
   })
@@ -100,10 +104,102 @@ ${patches({ kind: 'ClusterConfiguration', metadata: { name: 'config' }, apiServe
   })
 })
 
+describe('several patches', () => {
+  it('merge maps across documents and levels, and remove a value with null', async () => {
+    const text = `kubeadmConfigPatches:
+- |
+  ---
+  kind: KubeletConfiguration
+  evictionHard: {memory.available: 1Mi, imagefs.available: 2%}
+  clusterDNS: [10.0.0.1]
+  maxPods: 7
+  ---
+  kind: KubeletConfiguration
+  evictionHard: {nodefs.available: 1%}
+nodes:
+- ${patches({ kind: 'KubeletConfiguration', evictionHard: { 'imagefs.available': null }, clusterDNS: ['10.0.0.2'], maxPods: null })}`
+    expect((await plan(text, 'hosts')).layout.settings?.kubelet).toEqual({
+      evictionHard: { 'memory.available': '1Mi', 'nodefs.available': '1%' },
+      clusterDNS: ['10.0.0.2'],
+    })
+  })
+
+  it('merge flags by name in both forms, combine certSANs, and replace other lists', async () => {
+    const volume = (name: string) => ({ name, hostPath: `/${name}`, mountPath: `/${name}` })
+    const extraArgs = { 'enable-admission-plugins': 'AlwaysDeny', 'event-ttl': '2h', v: '2' }
+    const first = { extraArgs, certSANs: ['a.test'], extraVolumes: [volume('a')] }
+    const second = {
+      extraArgs: [{ name: 'enable-admission-plugins', value: 'AlwaysAdmit' }],
+      certSANs: ['b.test', 'a.test'],
+      extraVolumes: [volume('b')],
+    }
+    const cluster = (apiServer: object) => ({ kind: 'ClusterConfiguration', apiServer })
+    const removal = 'kubeadmConfigPatches: ["{kind: ClusterConfiguration, apiServer: {extraArgs: {v: null}}}"]'
+    const { layout } = await plan(`${patches(cluster(first), cluster(second))}nodes: [{${removal}}]`)
+    expect(layout.settings?.certSans).toEqual(['a.test', 'b.test'])
+    expect(layout.settings?.components?.['kube-apiserver']).toEqual({
+      args: [
+        { name: 'event-ttl', value: '2h' },
+        { name: 'enable-admission-plugins', value: 'AlwaysAdmit' },
+      ],
+      volumes: [volume('b')],
+    })
+  })
+
+  it("let a node's kubelet flags replace the cluster's", async () => {
+    const flags = (kubeletExtraArgs: object) => patches({ kind: 'InitConfiguration', nodeRegistration: { kubeletExtraArgs } })
+    const { layout } = await plan(`${flags({ 'node-labels': 'a=1', 'max-pods': '7' })}nodes:\n- ${flags({ 'node-labels': 'b=2' })}`)
+    expect(layout.controlPlanes).toEqual([{ taints: [], labels: { b: '2' }, kubeletArgs: [{ name: 'max-pods', value: '7' }] }])
+  })
+})
+
+describe('mounts', () => {
+  const directory = () => {
+    const dir = realpathSync(mkdtempSync(join(tmpdir(), 'quorate-mounts-')))
+    onTestFinished(() => rmSync(dir, { recursive: true }))
+    return dir
+  }
+  const mounted = (hostPath: string) => `nodes: [{extraMounts: [{hostPath: ${JSON.stringify(hostPath)}, containerPath: /mnt/a}]}]\n`
+
+  it('get a missing directory only on nodes that run containers', async () => {
+    const missing = join(directory(), 'a', 'b')
+    expect((await plan(mounted(missing))).missingDirectories).toEqual([])
+    const before = await plan(mounted(missing), 'cri')
+    expect(before).toMatchObject({ ignored: [], missingDirectories: [missing] })
+    createMountSource(missing)
+    expect(await plan(mounted(missing), 'cri')).toEqual({ ...before, missingDirectories: [] })
+  })
+
+  it('have their configuration files checked', async () => {
+    const dir = directory()
+    const text = mounted(dir) + patches({ kind: 'ClusterConfiguration', scheduler: { extraArgs: { config: '/mnt/a/s.yaml' } } })
+    const write = (fields: string) =>
+      writeFileSync(join(dir, 's.yaml'), `{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, ${fields}}`)
+    write('parallelism: 4')
+    expect(await ignoredIn(text)).toEqual(['parallelism in /mnt/a/s.yaml'])
+    write('extenders: [{urlPrefix: "http://localhost"}]')
+    await expect(plan(text)).rejects.toThrow('extenders: not implemented')
+  })
+})
+
 it.each([
   ['nodes: [{image: kindest/node:v1.30.0}]', 'nodes[0].image'],
   ['nodes: [{extraPortMappings: [{containerPort: 80, hostPort: 80}]}]', 'nodes[0].extraPortMappings[0]'],
   ['nodes: [{}, {role: worker, extraMounts: [{hostPath: /, containerPath: /a}]}]', 'nodes[1].extraMounts[0]'],
+  ['nodes: [{extraMounts: [{hostPath: ./missing, containerPath: /a}]}]', 'nodes[0].extraMounts[0].hostPath'],
+  ['runtimeConfig: {api/all: "true"}', 'runtimeConfig.api/all'],
+  ['featureGates: {AtomicFIFO: false}', 'featureGates.AtomicFIFO'],
+  [patches({ kind: 'KubeletConfiguration', featureGates: { KMSv1: true } }), 'kubeadmConfigPatches[0].featureGates.KMSv1'],
+  [patches({ kind: 'KubeletConfiguration', eventRecordQPS: 0 }), 'kubeadmConfigPatches[0].eventRecordQPS'],
+  [patches({ kind: 'KubeletConfiguration', seccompDefault: true }), 'kubeadmConfigPatches[0].seccompDefault'],
+  [
+    patches({ kind: 'InitConfiguration', nodeRegistration: { kubeletExtraArgs: { 'pod-max-pids': '9' } } }),
+    'kubeadmConfigPatches[0].nodeRegistration.kubeletExtraArgs.pod-max-pids',
+  ],
+  [
+    patches({ kind: 'ClusterConfiguration', scheduler: { extraArgs: { profiling: 'true', v: '2' } } }),
+    'kubeadmConfigPatches[0].scheduler.extraArgs.profiling',
+  ],
   ['nodes: [{kubeadmConfigPatchesJSON6902: [{kind: X}]}]', 'nodes[0].kubeadmConfigPatchesJSON6902'],
   [`nodes: [{${patches({ kind: 'JoinConfiguration', skipPhases: [] })}}]`, 'nodes[0].kubeadmConfigPatches[0].skipPhases'],
   ['networking: {ipFamily: dual}', 'networking.ipFamily'],
@@ -131,7 +227,6 @@ it.each([
   ['nodes: [{role: worker}]', 'must have between 1 and 9 nodes with the role control-plane'],
   ['nodes: [{labels: {"a b": c}}]', '"a b" is not a valid label key'],
   ['nodes: [{labels: {node-role.kubernetes.io/edge: ""}}]', "unknown 'kubernetes.io' or 'k8s.io' labels"],
-  ['nodes: [{extraMounts: [{hostPath: ./missing, containerPath: /a}]}]', './missing does not exist'],
   ['nodes: [{extraPortMappings: [{hostPort: 80}]}]', 'ports must be between 1 and 65535'],
   ['networking: {serviceSubnet: 10.244.8.0/24}', 'overlaps the pod subnet'],
   ['networking: {podSubnet: 172.16.0.0/12}', 'overlaps 172.18.0.0/16'],

@@ -3,10 +3,11 @@ import { checkArgs } from '../../node/components/check-args.js'
 import { kubeletArgsOf, type Layout } from '../layout/settings.js'
 import { controlPlanesMax } from '../quorum.js'
 import { controlPlaneSettings, kubeletSettings } from './cluster-fields.js'
+import { reviewComponentFiles } from './component-files.js'
 import { invalidConfig, type KindConfig } from './config-file.js'
 import { networkingOf } from './networking.js'
 import { nodeSettings } from './node-fields.js'
-import { type PatchField, patchFields } from './patches.js'
+import { mergedFields, type PatchField, patchFields } from './patches.js'
 import { type PlacedNode, withRealNode } from './real-node.js'
 import { type IgnoredField, Review } from './review.js'
 
@@ -16,6 +17,10 @@ export interface KindPlan {
   readonly apiPort: number | undefined
   readonly layout: Layout
   readonly ignored: readonly IgnoredField[]
+  /** The places in the file of the component settings that have an effect. */
+  readonly applied: readonly string[]
+  /** The sources of mounts that must be created before the nodes start. */
+  readonly missingDirectories: readonly string[]
 }
 
 interface Nodes {
@@ -34,7 +39,7 @@ export async function planKindCluster(config: KindConfig, runtime: Review['runti
   for (const field of ['containerdConfigPatches', 'containerdConfigPatchesJSON6902'] as const)
     if (config[field]?.length) review.ignore(field, 'containerd cannot be patched. For a registry, use --registry or --registry-mirror')
   const { controlPlanes, workers, clusterPatches } = await readNodes(config, review)
-  const ofKind = (kind: string): PatchField[] => clusterPatches.filter((patch) => patch.kind === kind)
+  const ofKind = (kind: string): PatchField[] => mergedFields(clusterPatches.filter((patch) => patch.kind === kind))
   const hasRealNode = runtime === 'cri' || runtime === 'process'
   const nodeCount = controlPlanes.length + (hasRealNode ? 1 : workers.length)
   const { apiPort, ...subnets } = networkingOf(config.networking ?? {}, nodeCount, review)
@@ -44,9 +49,10 @@ export async function planKindCluster(config: KindConfig, runtime: Review['runti
     ...(await kubeletSettings(ofKind('KubeletConfiguration'), review)),
   }
   if (runtime === 'sim' && workers.length > 0)
-    for (const { field, path } of ofKind('KubeletConfiguration'))
-      if (settings.kubelet && path in settings.kubelet)
+    for (const { field } of ofKind('KubeletConfiguration'))
+      if (review.applied.has(field))
         review.ignore(`${field} (on the workers)`, 'simulated workers have no kubelet of their own')
+  await reviewComponentFiles(settings, controlPlanes[0]?.settings ?? {}, review)
   const nodes = hasRealNode ? withRealNode(controlPlanes, workers, review) : asListed(controlPlanes, workers)
   if (review.errors.length > 0) throw invalidConfig(source, [...new Set(review.errors)])
   return {
@@ -55,6 +61,8 @@ export async function planKindCluster(config: KindConfig, runtime: Review['runti
     apiPort,
     layout: { settings, ...nodes },
     ignored: review.ignored,
+    applied: [...review.applied],
+    missingDirectories: [...review.missingDirectories],
   }
 }
 

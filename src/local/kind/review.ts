@@ -12,6 +12,10 @@ export class Review {
   readonly runtime: RuntimeKind | 'hosts'
   readonly errors: string[] = []
   readonly ignored: IgnoredField[] = []
+  /** The flags, feature gates, APIs and kubelet fields that a component acts on. */
+  readonly applied = new Set<string>()
+  /** The sources of mounts that must be created before the nodes start. */
+  readonly missingDirectories = new Set<string>()
 
   constructor(runtime: RuntimeKind | 'hosts') {
     this.runtime = runtime

@@ -4,6 +4,7 @@ import type { ControlPlaneComponentName } from '../../manifests/control-plane.js
 import { addOnArgs, componentExtras, loadBalancerCidr } from '../layout/components.js'
 import { type ClusterSettings, kubeletArgsOf, type NodeSettings } from '../layout/settings.js'
 import type { LabState } from './lab-state.js'
+import { merged } from '../../kubelet/configuration/read.js'
 
 export const kubeadmApi = 'kubeadm.k8s.io/v1beta4'
 
@@ -32,7 +33,7 @@ export function initDocuments({ settings, portBlock }: LabState, node: NodeSetti
   return [
     { apiVersion: kubeadmApi, kind: 'InitConfiguration', nodeRegistration: nodeRegistration(node) },
     { ...(base as object), ...cluster },
-    { ...kubeletConfiguration, ...settings?.kubelet },
+    merged(kubeletConfiguration, settings?.kubelet ?? {}),
   ]
 }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { QuorateError } from '../../../src/base/errors.js'
 import { parseKindConfig } from '../../../src/local/kind/config-file.js'
 import { networkingOf } from '../../../src/local/kind/networking.js'
-import { argsOf, patchFields } from '../../../src/local/kind/patches.js'
+import { argsOf, mergedFields, patchFields } from '../../../src/local/kind/patches.js'
 import { Review } from '../../../src/local/kind/review.js'
 import { joined, oneOf, sequence } from '../arbitraries.js'
 import { attempt, rejected, type Target } from '../target.js'
@@ -30,7 +30,7 @@ export const target: Target = {
     })
     const review = new Review('sim')
     assert.match(networkingOf(config.networking ?? {}, 3, review).podSubnet, /^[\d.]+\/\d+$/)
-    for (const each of [config, ...(config.nodes ?? [])]) for (const field of patchFields(each, '', review)) argsOf(field, review)
+    for (const each of [config, ...(config.nodes ?? [])]) argsOf(mergedFields(patchFields(each, '', review)), review)
   },
   valid: sequence(
     'kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\nnodes: [',
