@@ -11,7 +11,9 @@ export function asKlogText(line: string): string {
   // The format does not mark warnings. Those that the checks look for have an error.
   const severity = v === undefined ? 'E' : err === undefined ? 'I' : 'W'
   const stamp = time.toISOString().replace(/^.*-(\d\d)-(\d\d)T(.*)Z$/, '$1$2 $3')
-  const pairs = Object.entries({ ...fields, err }).flatMap(([key, value]) => (value === undefined ? [] : ` ${key}=${JSON.stringify(value)}`))
+  const pairs = Object.entries({ ...fields, err }).flatMap(([key, value]) =>
+    value === undefined ? [] : ` ${key}=${JSON.stringify(value)}`,
+  )
   return `${severity}${stamp}000 1 ${caller}] ${JSON.stringify(msg)}${pairs.join('')}`
 }
 

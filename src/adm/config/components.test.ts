@@ -140,7 +140,8 @@ describe('the command line that a component gets', () => {
   it('has the files that it names checked, at their paths on the host', async () => {
     const extraVolumes = [{ name: 'audit', hostPath: '/srv/audit', mountPath: '/audit' }]
     const text = apiServer({ 'audit-policy-file': '/audit/policy.yaml' }, { extraVolumes })
-    const policy = (level: string) => files.write('/srv/audit/policy.yaml', `{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: ${level}}]}`)
+    const policy = (level: string) =>
+      files.write('/srv/audit/policy.yaml', `{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: ${level}}]}`)
     expect((await validate(text)).unchecked).toEqual(matching(/\/srv\/audit\/policy.yaml does not exist/))
     policy('Everything')
     await expect(validate(text)).rejects.toThrow('Everything')

@@ -36,7 +36,11 @@ export interface Scope {
 }
 
 /** Checks the settings of the components in `scope`. Throws QuorateError BadPatch for a patch that cannot be applied. */
-export async function reviewComponents(settings: ComponentSettings, { phase, skipPhases }: Scope, findings = new Findings()): Promise<Findings> {
+export async function reviewComponents(
+  settings: ComponentSettings,
+  { phase, skipPhases }: Scope,
+  findings = new Findings(),
+): Promise<Findings> {
   const { init, cluster, kubelet, kubeProxy, patches, files } = settings
   const runs = (path: string) => {
     const covers = (parent: string) => `${path}/`.startsWith(`${parent}/`)
@@ -124,7 +128,12 @@ function reviewEtcd({ etcd }: ClusterConfiguration, findings: Findings): void {
 }
 
 /** Each node replaces these fields of the cluster's KubeletConfiguration with its own values. */
-function reviewHostFields({ cgroupDriver, containerRuntimeEndpoint }: Document, criSocket: string, files: NodeFiles, findings: Findings): void {
+function reviewHostFields(
+  { cgroupDriver, containerRuntimeEndpoint }: Document,
+  criSocket: string,
+  files: NodeFiles,
+  findings: Findings,
+): void {
   const socketOf = (endpoint: unknown): string => String(endpoint).replace('/var/run/', '/run/')
   const ignored = [
     ...(cgroupDriver === 'cgroupfs' && hasSystemd(files)

@@ -56,7 +56,11 @@ export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit 
     ...named(networkKind, networkFaults(network)),
   ])
   const { kubelet, kubeProxy } = documents
-  const warnings = [...documents.warnings, ...ignoredFieldWarnings('InitConfiguration', init), ...ignoredFieldWarnings('ClusterConfiguration', cluster)]
+  const warnings = [
+    ...documents.warnings,
+    ...ignoredFieldWarnings('InitConfiguration', init),
+    ...ignoredFieldWarnings('ClusterConfiguration', cluster),
+  ]
   return { ...loaded, ...(kubelet ? { kubelet } : {}), ...(kubeProxy ? { kubeProxy } : {}), warnings }
 }
 
@@ -65,7 +69,10 @@ export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: Joi
   if (!documents.kubeadm.JoinConfiguration) assertGiven(source, 'JoinConfiguration')
   const join = defaultJoin(over(documents.kubeadm.JoinConfiguration, source.overrides?.join), facts)
   refuse(source, named('JoinConfiguration', joinFaults(join)))
-  return { join, warnings: [...documents.warnings, ...ignoredFieldWarnings('JoinConfiguration', join), ...clusterDocumentWarnings(documents)] }
+  return {
+    join,
+    warnings: [...documents.warnings, ...ignoredFieldWarnings('JoinConfiguration', join), ...clusterDocumentWarnings(documents)],
+  }
 }
 
 /** Every document of a file, completed and judged. */

@@ -18,11 +18,21 @@ export interface UpgradeSettings {
 }
 
 /** Throws QuorateError BadConfig with every fault. `warn` receives a line for each part of the file that has no effect. */
-export function readUpgradeSettings(text: string, source: string, verb: 'plan' | 'apply' | 'node', warn: (line: string) => void): UpgradeSettings {
+export function readUpgradeSettings(
+  text: string,
+  source: string,
+  verb: 'plan' | 'apply' | 'node',
+  warn: (line: string) => void,
+): UpgradeSettings {
   const documents = readDocuments(text, source)
   const { UpgradeConfiguration: document } = documents.kubeadm
   if (!document) throw badConfig(source, ['no UpgradeConfiguration document found'])
-  for (const line of [...documents.warnings, ...ignoredFieldWarnings('UpgradeConfiguration', document), ...clusterDocumentWarnings(documents)]) warn(line)
+  for (const line of [
+    ...documents.warnings,
+    ...ignoredFieldWarnings('UpgradeConfiguration', document),
+    ...clusterDocumentWarnings(documents),
+  ])
+    warn(line)
   const { timeouts } = document
   const { forceUpgrade, patches, ...given } = isRecord(document[verb]) ? document[verb] : {}
   return {

@@ -77,7 +77,10 @@ describe('a setting without effect, and a file that cannot be checked', () => {
     addInit(program)
     addConfig(program)
     await program.parseAsync([...line.split(' '), '--config', config], { from: 'user' })
-    expect(error.mock.calls).toEqual([[expect.stringContaining('--profiling is not honored')], [expect.stringContaining('missing.yaml does not exist')]])
+    expect(error.mock.calls).toEqual([
+      [expect.stringContaining('--profiling is not honored')],
+      [expect.stringContaining('missing.yaml does not exist')],
+    ])
     expect(log).toHaveBeenLastCalledWith(result)
   })
 })

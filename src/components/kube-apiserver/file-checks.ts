@@ -11,7 +11,9 @@ import { pluginSettings } from './admission.js'
 
 export const fileChecks: Readonly<Record<string, FileCheck>> = {
   'admission-control-config-file': ({ flags, resolvePath }) =>
-    pluginSettings(flags, { clock: realClock(), random: realRandom(), logger: silentLogger, resolvePath }, (stopReloading) => stopReloading()),
+    pluginSettings(flags, { clock: realClock(), random: realRandom(), logger: silentLogger, resolvePath }, (stopReloading) =>
+      stopReloading(),
+    ),
   'audit-policy-file': ({ text, source }) => readAuditPolicy(text, source),
   'authentication-config': ({ text, source, flags }) => readAuthenticationConfiguration(text, source, flags.list('service-account-issuer')),
   'authorization-config': ({ text, source }) => readAuthorizationConfiguration(text, source),

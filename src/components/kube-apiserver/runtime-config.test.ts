@@ -27,7 +27,9 @@ it('--runtime-config: refuses what it does not know and what it cannot switch on
 it('--runtime-config: names the versions that api/all=true does not enable', () => {
   const [all] = unservedApis(['api/all=true'])
   expect(all).toEqual({ setting: '--runtime-config=api/all=true', reason: expect.stringMatching(/resource.k8s.io\/v1alpha3.*v1beta1/) })
-  expect(unservedApis(['api/all', 'api/alpha=false', 'resource.k8s.io/v1beta1=false'])[0]?.reason).not.toMatch(/alpha|resource.k8s.io\/v1beta1/)
+  expect(unservedApis(['api/all', 'api/alpha=false', 'resource.k8s.io/v1beta1=false'])[0]?.reason).not.toMatch(
+    /alpha|resource.k8s.io\/v1beta1/,
+  )
   expect(unservedApis(['api/all=true', 'api/alpha=false', 'api/beta=false'])).toEqual([])
   expect(unservedApis(['api/all=false', 'api/ga=true'])).toEqual([])
   expect(() => runtimeConfig(['api/beta=true'])).toThrow('resource.k8s.io/v1beta2')

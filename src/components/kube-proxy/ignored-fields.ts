@@ -20,7 +20,10 @@ const rules: Readonly<Record<string, FieldRule>> = {
   ...loggingRules,
   'clientConnection.qps': { reason: noRateLimit, accepted: [0, 5] },
   'clientConnection.burst': { reason: noRateLimit, accepted: [0, 10] },
-  configSyncPeriod: { reason: 'kube-proxy follows its watches, and does not process unchanged objects again', accepted: ['0s', '15m', '15m0s'] },
+  configSyncPeriod: {
+    reason: 'kube-proxy follows its watches, and does not process unchanged objects again',
+    accepted: ['0s', '15m', '15m0s'],
+  },
   enableProfiling: { reason: noProfiler, accepted: [false] },
   oomScoreAdj: { reason: 'kube-proxy keeps the OOM score of its container', accepted: [-999] },
   portRange: { reason: 'no proxy mode uses it' },

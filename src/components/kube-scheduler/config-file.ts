@@ -60,8 +60,11 @@ function ignoredInProfile({ plugins, pluginConfig }: ProfileConfig, path: string
   const points = Object.entries(plugins ?? {}).flatMap(([point, set]) => {
     const { enabled, disabled } = set ?? {}
     const isChanged =
-      disabled?.some(({ name }) => fixedPlugins.has(name)) || (fixedPoints.has(point) && enabled?.some(({ name }) => !fixedPlugins.has(name)))
-    return isChanged ? { setting: `${path}.plugins.${point}`, reason: 'the scheduler always sorts pods by priority and binds them itself' } : []
+      disabled?.some(({ name }) => fixedPlugins.has(name)) ||
+      (fixedPoints.has(point) && enabled?.some(({ name }) => !fixedPlugins.has(name)))
+    return isChanged
+      ? { setting: `${path}.plugins.${point}`, reason: 'the scheduler always sorts pods by priority and binds them itself' }
+      : []
   })
   const args = (pluginConfig ?? []).flatMap(({ name, args: given }, index) =>
     Object.keys(given ?? {})

@@ -31,7 +31,10 @@ it('reports every unsupported field that differs from its default, unless the ku
 })
 
 it.each<[Document, string[]]>([
-  [{ eventRecordQPS: 0, enableControllerAttachDetach: false, resolvConf: '' }, ['eventRecordQPS', 'enableControllerAttachDetach', 'resolvConf']],
+  [
+    { eventRecordQPS: 0, enableControllerAttachDetach: false, resolvConf: '' },
+    ['eventRecordQPS', 'enableControllerAttachDetach', 'resolvConf'],
+  ],
   [{ logging: { format: 'json', options: { json: { splitStream: true } } } }, ['logging.options.json.splitStream']],
   [{ memorySwap: { swapBehavior: 'LimitedSwap' }, failSwapOn: true }, ['failSwapOn', 'memorySwap.swapBehavior']],
   [{ tlsMinVersion: 'VersionTLS11', tlsCipherSuites: ['TLS_RSA_WITH_RC4_128_SHA'] }, ['tlsMinVersion', 'tlsCipherSuites']],

@@ -66,7 +66,12 @@ export const kubelet: ComponentMain = {
   name: 'kubelet',
   version: versionLine,
   flags: table,
-  flagChecks: [(flags) => featuresOf(flags, { component: 'kubelet', logger: silentLogger }), labelsOf, tlsLimits, (flags) => flagDocuments(flags, table.definitions)],
+  flagChecks: [
+    (flags) => featuresOf(flags, { component: 'kubelet', logger: silentLogger }),
+    labelsOf,
+    tlsLimits,
+    (flags) => flagDocuments(flags, table.definitions),
+  ],
   ignoredFlags: ignoredKubeletFlags,
   help: () => usage(table),
   start: startKubeletComponent,

@@ -83,7 +83,10 @@ export async function journalOf(view: HostView, { name, invocation }: Unit, with
   const { code, stdout, stderr } = await view.run(['journalctl', '--no-pager', '--output=cat', `--lines=${journalLines}`, ...match])
   if (stdout === '' && (code !== 0 || /not seeing messages|insufficient permissions/.test(stderr)))
     throw unreadable(`no permission to read the journal of ${name}`)
-  return stdout.split('\n').filter((line) => line.trim() !== '' && line !== '-- No entries --').map(asKlogText)
+  return stdout
+    .split('\n')
+    .filter((line) => line.trim() !== '' && line !== '-- No entries --')
+    .map(asKlogText)
 }
 
 /** Returns the journal of a service that does not work. If systemd has just restarted it, the run that failed is the one that counts. */

@@ -6,7 +6,11 @@ import type { ClusterSettings, NodeSettings } from '../layout/settings.js'
 import type { Review } from './review.js'
 
 /** A file that does not come from the node's `extraMounts` is left to the component, which fails to start without it. */
-export async function reviewComponentFiles({ components = {} }: ClusterSettings, { mounts = [] }: NodeSettings, review: Review): Promise<void> {
+export async function reviewComponentFiles(
+  { components = {} }: ClusterSettings,
+  { mounts = [] }: NodeSettings,
+  review: Review,
+): Promise<void> {
   for (const [component, { args = [], volumes = [] }] of mounts.length > 0 ? Object.entries(components) : []) {
     // Only the components of a lab run in containers.
     const inPod = review.runtime === 'hosts' ? volumes.map(({ hostPath, mountPath }) => ({ source: hostPath, target: mountPath })) : []

@@ -7,7 +7,11 @@ import type { Mount } from '../layout/settings.js'
 import type { KindMount } from './config-file.js'
 import type { Review } from './review.js'
 
-export function mountOf({ hostPath, containerPath = '', readOnly = false, ...options }: KindMount, field: string, review: Review): Mount | [] {
+export function mountOf(
+  { hostPath, containerPath = '', readOnly = false, ...options }: KindMount,
+  field: string,
+  review: Review,
+): Mount | [] {
   const target = posix.normalize(containerPath).replace(/\/$/, '')
   if (!hostPath || !target.startsWith('/')) return review.reject(field, 'must have a hostPath, and an absolute containerPath other than /')
   if (options.selinuxRelabel) review.ignore(`${field}.selinuxRelabel`, 'Quorate does not relabel files')

@@ -97,5 +97,7 @@ export function argsOf(fields: readonly PatchField[], review: Review): PatchedAr
 function pairsOf(value: unknown): [name: string, text: unknown][] | undefined {
   const entries = Array.isArray(value) ? value.map((item: unknown) => (isRecord(item) ? [item.name, item.value] : [])) : undefined
   const pairs = entries ?? (isRecord(value) ? Object.entries(value) : [[]])
-  return pairs.every(([name, text]) => typeof name === 'string' && typeof (text ?? '') === 'string') ? (pairs as [string, unknown][]) : undefined
+  return pairs.every(([name, text]) => typeof name === 'string' && typeof (text ?? '') === 'string')
+    ? (pairs as [string, unknown][])
+    : undefined
 }

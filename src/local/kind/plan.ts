@@ -50,8 +50,7 @@ export async function planKindCluster(config: KindConfig, runtime: Review['runti
   }
   if (runtime === 'sim' && workers.length > 0)
     for (const { field } of ofKind('KubeletConfiguration'))
-      if (review.applied.has(field))
-        review.ignore(`${field} (on the workers)`, 'simulated workers have no kubelet of their own')
+      if (review.applied.has(field)) review.ignore(`${field} (on the workers)`, 'simulated workers have no kubelet of their own')
   await reviewComponentFiles(settings, controlPlanes[0]?.settings ?? {}, review)
   const nodes = hasRealNode ? withRealNode(controlPlanes, workers, review) : asListed(controlPlanes, workers)
   if (review.errors.length > 0) throw invalidConfig(source, [...new Set(review.errors)])

@@ -12,7 +12,8 @@ export async function ignoredStoredSettings(
   const of = (owner: string, ignored: readonly IgnoredSetting[]): IgnoredField[] =>
     ignored.map(({ setting, reason }) => ({ field: `${setting} of ${owner}`, reason }))
   const fields = of('the KubeletConfiguration', ignoredKubeletFields(kubelet))
-  for (const [component, { args = [] }] of Object.entries(components)) fields.push(...of(component, (await checkArgs(component, args)).ignored))
+  for (const [component, { args = [] }] of Object.entries(components))
+    fields.push(...of(component, (await checkArgs(component, args)).ignored))
   for (const { name, settings } of nodes)
     if (settings?.kubeletArgs) fields.push(...of(`the kubelet on ${name}`, (await checkArgs('kubelet', settings.kubeletArgs)).ignored))
   return fields

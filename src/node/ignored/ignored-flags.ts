@@ -31,7 +31,11 @@ export function ignoredFlags(flags: Flags, gates: GateOptions): IgnoredSetting[]
     return isHonored ? [] : { setting: `--${name}`, reason }
   })
   const isKnownFormat = ['text', 'json'].includes(flags.string('logging-format'))
-  return [...withoutEffect, ...(isKnownFormat ? [] : [{ setting: '--logging-format', reason: unknownLogFormat }]), ...ignoredGates(flags, gates)]
+  return [
+    ...withoutEffect,
+    ...(isKnownFormat ? [] : [{ setting: '--logging-format', reason: unknownLogFormat }]),
+    ...ignoredGates(flags, gates),
+  ]
 }
 
 /** Reports the exception to --allow-privileged=false, for a cluster that runs the add-ons. */

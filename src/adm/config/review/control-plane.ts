@@ -27,7 +27,11 @@ export interface ControlPlaneSettings {
 const sections = { 'kube-apiserver': 'apiServer', 'kube-controller-manager': 'controllerManager', 'kube-scheduler': 'scheduler' } as const
 
 /** Throws QuorateError BadPatch for a patch that cannot be applied. */
-export async function reviewControlPlane(component: ControlPlaneComponentName, settings: ControlPlaneSettings, findings: Findings): Promise<void> {
+export async function reviewControlPlane(
+  component: ControlPlaneComponentName,
+  settings: ControlPlaneSettings,
+  findings: Findings,
+): Promise<void> {
   const { cluster, files, patches } = settings
   const section = sections[component]
   const places = [

@@ -31,7 +31,10 @@ export async function reviewKubelet({ configuration, patches, argv, where }: Kub
   if (!configuration && argv.length === 0) return
   const { flags, definitions, ...checked } = await checkCommandLine('kubelet', argv)
   findings.add(where, checked)
-  for (const flag of [...pathsIn(argv).flatMap((each) => (each.isWritten ? [] : each.flag)), ...(flags.has('config-dir') ? ['config-dir'] : [])])
+  for (const flag of [
+    ...pathsIn(argv).flatMap((each) => (each.isWritten ? [] : each.flag)),
+    ...(flags.has('config-dir') ? ['config-dir'] : []),
+  ])
     findings.unchecked.add(`${where}: the contents of ${flags.string(flag)}, which --${flag} names, were not checked.`)
   if (!configuration) return
   const { apiVersion: _, kind: __, ...document } = patches?.apply('kubeletconfiguration', configuration) ?? configuration

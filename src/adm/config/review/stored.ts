@@ -15,7 +15,11 @@ import { Findings } from './findings.js'
 import { reviewKubelet, reviewKubeProxy } from './node-components.js'
 
 /** Returns the warnings about the cluster's KubeletConfiguration. `argv` holds the flags that an existing node has. */
-export async function kubeletWarnings(configuration: Document, patches: PatchSet | undefined, argv: readonly string[] = []): Promise<string[]> {
+export async function kubeletWarnings(
+  configuration: Document,
+  patches: PatchSet | undefined,
+  argv: readonly string[] = [],
+): Promise<string[]> {
   const findings = new Findings()
   await reviewKubelet({ configuration, patches, argv, where: kubeletFlagsPath }, findings)
   return findings.asWarnings()
