@@ -83,7 +83,12 @@ export const kubeApiserver: ComponentMain = {
 }
 
 function ignoredOf(flags: Flags): IgnoredSetting[] {
-  return [...ignoredFlags(flags, { component: 'kube-apiserver', switched: switchedGates }), ...unservedApis(flags.list('runtime-config'))]
+  const hasOtherReconciler = !['lease', 'none'].includes(flags.string('endpoint-reconciler-type'))
+  return [
+    ...ignoredFlags(flags, { component: 'kube-apiserver', switched: switchedGates }),
+    ...unservedApis(flags.list('runtime-config')),
+    ...(hasOtherReconciler ? [{ setting: '--endpoint-reconciler-type', reason: 'the types are lease and none, so lease is used' }] : []),
+  ]
 }
 
 async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping: AbortSignal): Promise<void> {

@@ -1,15 +1,14 @@
 /** Reads a KubeSchedulerConfiguration file, and finds the fields in it that have no effect. */
 import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
-import type { Logger } from '../../base/logger.js'
+import { silentLogger } from '../../base/logger.js'
 import { type FieldRule, type IgnoredSetting, ignoredFields, noProfiler, noRateLimit } from '../../node/ignored/ignored-settings.js'
 import { type ProfileConfig, type SchedulerConfig, schedulerConfigOf } from '../../scheduler/config/config.js'
 import { checkPluginNames } from '../../scheduler/config/profiles.js'
 import { schedulerConfigShape } from '../../scheduler/config/shape.js'
 
-export interface ParsedSchedulerFile {
-  readonly document: Readonly<Record<string, unknown>>
-  /** The paths of the fields that the format does not have. */
-  readonly unknown: readonly string[]
+export interface SchedulerFile {
+  readonly config: SchedulerConfig
+  readonly ignored: readonly IgnoredSetting[]
 }
 
 const rules: Readonly<Record<string, FieldRule>> = {
@@ -37,19 +36,21 @@ const pluginArgs: Readonly<Record<string, readonly string[]>> = {
   VolumeBinding: ['bindTimeoutSeconds', 'shape'],
 }
 
-/** Throws QuorateError for a syntax error or a value of the wrong type. */
-export function parseSchedulerFile(text: string, source: string, logger: Logger): ParsedSchedulerFile {
-  const unknown: string[] = []
-  const document = parseShapedFile(text, source, { shape: schedulerConfigShape, logger, onUnknown: (paths) => unknown.push(...paths) })
-  return { document, unknown }
+/** Returns the configuration and every field without effect, including unknown ones. Throws as the scheduler would when it starts. */
+export function checkSchedulerFile(text: string, source: string): SchedulerFile {
+  const unknown: IgnoredSetting[] = []
+  const onUnknown = (paths: string[]) => unknown.push(...paths.map((setting) => ({ setting, reason: 'the scheduler has no such field' })))
+  const { config, ignored } = schedulerFileOf(
+    parseShapedFile(text, source, { shape: schedulerConfigShape, logger: silentLogger, onUnknown }),
+  )
+  return { config, ignored: [...unknown, ...ignored] }
 }
 
 /** Throws ConfigError for a configuration that the scheduler cannot run with. */
-export function schedulerFileOf({ document, unknown }: ParsedSchedulerFile): { config: SchedulerConfig; ignored: IgnoredSetting[] } {
+export function schedulerFileOf(document: unknown): SchedulerFile {
   const config = schedulerConfigOf(document)
   config.profiles.forEach(checkPluginNames)
   const ignored = [
-    ...unknown.map((setting) => ({ setting, reason: 'a KubeSchedulerConfiguration has no such field' })),
     ...ignoredFields(document, rules),
     ...config.profiles.flatMap((profile, index) => ignoredInProfile(profile, `profiles[${index}]`)),
   ]

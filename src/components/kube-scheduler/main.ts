@@ -1,10 +1,12 @@
 /** `quorate kube-scheduler`: upstream's flags and configuration file around the scheduler. */
 import { hostname } from 'node:os'
+import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { QuorateError } from '../../base/errors.js'
 import { Health } from '../../apiserver/health.js'
 import { actionRecorder, eventRecorder } from '../../client/event-recorder/recorder.js'
 import { electLeader, type LeaderElection } from '../../client/leader-election/leader-election.js'
 import { defaultConfig, defaultSchedulerName, type SchedulerConfig } from '../../scheduler/config/config.js'
+import { schedulerConfigShape } from '../../scheduler/config/shape.js'
 import { type RunningScheduler, runScheduler } from '../../scheduler/scheduler.js'
 import definitions from '../../node/flags/data/kube-scheduler.json' with { type: 'json' }
 import { silentLogger } from '../../base/logger.js'
@@ -23,7 +25,7 @@ import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
 import { ignoredFlags } from '../../node/ignored/ignored-flags.js'
 import { logIgnored } from '../../node/ignored/ignored-settings.js'
 import { tlsLimits } from '../tls-limits.js'
-import { parseSchedulerFile, schedulerFileOf } from './config-file.js'
+import { checkSchedulerFile, schedulerFileOf } from './config-file.js'
 
 const name = 'kube-scheduler'
 
@@ -60,7 +62,7 @@ export const kubeScheduler: ComponentMain = {
   ignoredFlags: (flags) => ignoredFlags(flags, { component: name }),
   fileChecks: {
     config({ text, source, flags }, ignore) {
-      const { config, ignored } = schedulerFileOf(parseSchedulerFile(text, source, silentLogger))
+      const { config, ignored } = checkSchedulerFile(text, source)
       electionOf(flags, config)
       ignore(ignored)
     },
@@ -142,7 +144,10 @@ function readConfig(flags: Flags, { resolvePath, logger }: HostedDeps): Schedule
   const unschedulableMsMax = flags.durationMs('pod-max-in-unschedulable-pods-duration')
   const file = flags.string('config')
   if (file === '') return { ...defaultConfig, unschedulableMsMax }
-  const { config, ignored } = schedulerFileOf(parseFlagPath('config', resolvePath(file), (text) => parseSchedulerFile(text, file, logger)))
+  const document = parseFlagPath('config', resolvePath(file), (text) =>
+    parseShapedFile(text, file, { shape: schedulerConfigShape, logger }),
+  )
+  const { config, ignored } = schedulerFileOf(document)
   logIgnored(logger, ignored)
   return { ...config, unschedulableMsMax }
 }

@@ -3,7 +3,6 @@ import { type Shape, shapeFaults } from '../../api/codec/config-shape.js'
 import { isIp, isSubdomain, isWildcardSubdomain } from '../../api/validation/names.js'
 import { withFlagValues } from '../../components/kubelet/config-sources.js'
 import { ignoredKubeletFields } from '../../components/kubelet/ignored-fields.js'
-import { runtimeFields } from '../../components/kubelet/supported-fields.js'
 import { kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { readFields } from '../../kubelet/configuration/read.js'
 import type { ControlPlaneComponentName } from '../../manifests/control-plane.js'
@@ -11,7 +10,7 @@ import type { ComponentExtras, ExtraVolume } from '../../manifests/static-pod.js
 import { checkArgs } from '../../node/components/check-args.js'
 import type { ClusterSettings } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
-import { acceptedArgs, noRuntime } from './flags.js'
+import { acceptedArgs, needsContainers, noRuntime } from './flags.js'
 import { argsOf, type PatchedArg, type PatchField } from './patches.js'
 import type { Review } from './review.js'
 
@@ -111,6 +110,6 @@ function reviewKubeletField({ path, value, field }: Omit<PatchField, 'kind'>, re
   const ignored = ignoredKubeletFields({ [path]: value })
   for (const { setting, reason } of ignored) review.ignore(`${field}${setting.slice(path.length)}`, reason)
   if (ignored.length > 0) return
-  if (review.runtime === 'sim' && runtimeFields.has(path)) review.ignore(field, noRuntime)
+  if (needsContainers(path, review)) review.ignore(field, noRuntime)
   else review.applied.add(field)
 }

@@ -32,7 +32,12 @@ const reserved = new Set([
 /** Each item of these flags stands alone, and the flags can be repeated. */
 const lists = new Set(['feature-gates', 'runtime-config'])
 
-export const noRuntime = 'it has no effect on simulated pods. Use --runtime cri or --runtime hosts'
+export const noRuntime = 'it has an effect only on pods that run in containers. Use --runtime cri or --runtime hosts'
+
+/** Returns whether a supported field of the KubeletConfiguration has no effect on the nodes of this runtime. */
+export function needsContainers(field: string, { runtime }: Review): boolean {
+  return runtimeFields.has(field) && (runtime === 'sim' || (runtime === 'process' && field !== 'podLogsDir'))
+}
 
 /** Returns the flags that the component accepts. A flag that Quorate lacks is ignored, and an invalid combination is an error. */
 export async function acceptedArgs(component: string, given: readonly PatchedArg[], review: Review): Promise<Arg[]> {
@@ -51,9 +56,8 @@ async function reviewTogether(component: string, args: readonly PatchedArg[], re
   const { faults, ignored, flags, definitions } = await checkArgs(component, args)
   for (const fault of faults) review.reject(`the flags of ${component}`, fault)
   if (faults.length > 0) return
-  const isSimulated = component === 'kubelet' && review.runtime === 'sim'
-  const needRuntime = (isSimulated ? flagDocuments(flags, definitions) : []).flatMap(({ flag, document }) =>
-    Object.keys(document).some((field) => runtimeFields.has(field)) ? { setting: `--${flag}`, reason: noRuntime } : [],
+  const needRuntime = (component === 'kubelet' ? flagDocuments(flags, definitions) : []).flatMap(({ flag, document }) =>
+    Object.keys(document).some((field) => needsContainers(field, review)) ? { setting: `--${flag}`, reason: noRuntime } : [],
   )
   const [exception] = review.runtime === 'cri' || review.runtime === 'hosts' ? privilegedAddOns(flags) : []
   for (const { name, value, field } of args) {

@@ -6,7 +6,7 @@ import { resources } from '../../../client/resources.js'
 import type { Document } from '../../../kubelet/configuration/read.js'
 import { controlPlaneComponents } from '../../../manifests/control-plane.js'
 import type { PatchSet } from '../../patches/patches.js'
-import { kubeletFlagsPath, kubeletSpec } from '../../service/kubelet-service.js'
+import { kubeletSpec } from '../../service/kubelet-service.js'
 import { serviceFlags } from '../../service/machine-service.js'
 import { ignoredFieldWarnings } from '../ignored-fields.js'
 import { parseKubeletConfigMap, parseStoredConfig } from '../stored.js'
@@ -21,7 +21,7 @@ export async function kubeletWarnings(
   argv: readonly string[] = [],
 ): Promise<string[]> {
   const findings = new Findings()
-  await reviewKubelet({ configuration, patches, argv, where: kubeletFlagsPath }, findings)
+  await reviewKubelet({ configuration, patches, argv, where: "this node's kubelet flags" }, findings)
   return findings.asWarnings()
 }
 
@@ -40,7 +40,9 @@ interface UpgradedNode extends ControlPlaneSettings {
 export async function upgradeWarnings(node: UpgradedNode): Promise<string[]> {
   const client = await node.client()
   const kubelet = await configMapData(client, 'kubelet-config')
-  const argv = serviceFlags(kubeletSpec, node.files.read(kubeletFlagsPath))
+  const argv = [kubeletSpec.flags, kubeletSpec.extraFlags].flatMap((flags) =>
+    flags ? serviceFlags({ ...kubeletSpec, flags }, node.files.read(flags.path)) : [],
+  )
   const warnings = kubelet?.kubelet ? await kubeletWarnings(parseKubeletConfigMap(kubelet), node.patches, argv) : []
   if (!node.isControlPlane) return warnings
   const findings = new Findings()
