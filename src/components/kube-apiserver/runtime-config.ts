@@ -14,20 +14,17 @@ const families: Readonly<Record<string, RegExp>> = {
   'api/alpha': /^v\d+alpha\d+$/,
 }
 
-/** The API versions that Kubernetes can serve but disables by default. Quorate does not have them. */
-export const versionsOffByDefault: readonly string[] = [
+/** The API versions that api/all=true adds in Kubernetes with the default feature gates. Quorate does not have them. */
+const versionsOffByDefault: readonly string[] = [
   'admissionregistration.k8s.io/v1alpha1',
   'admissionregistration.k8s.io/v1beta1',
   'certificates.k8s.io/v1beta1',
   'coordination.k8s.io/v1alpha2',
   'coordination.k8s.io/v1beta1',
   'internal.apiserver.k8s.io/v1alpha1',
-  'lifecycle.k8s.io/v1alpha1',
   'resource.k8s.io/v1alpha3',
   'resource.k8s.io/v1beta1',
   'resource.k8s.io/v1beta2',
-  'scheduling.k8s.io/v1alpha3',
-  'scheduling.k8s.io/v1beta1',
   'storagemigration.k8s.io/v1beta1',
 ]
 
