@@ -137,6 +137,11 @@ describe('the command line that a component gets', () => {
     await expect(validate(patch('kubelet', 'kubeletconfiguration.json', { maxPods: -1 }))).rejects.toThrow('maxPods')
   })
 
+  it('accepts a patch of a kubelet field that comes from the host', async () => {
+    const operation = { op: 'replace', path: '/containerRuntimeEndpoint', value: 'unix:///run/crio/crio.sock' }
+    expect(await validate(patch('socket', 'kubeletconfiguration+json.json', [operation]))).toEqual({ warnings: [], unchecked: [] })
+  })
+
   it('has the files that it names checked, at their paths on the host', async () => {
     const extraVolumes = [{ name: 'audit', hostPath: '/srv/audit', mountPath: '/audit' }]
     const text = apiServer({ 'audit-policy-file': '/audit/policy.yaml' }, { extraVolumes })

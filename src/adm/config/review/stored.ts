@@ -6,6 +6,7 @@ import { resources } from '../../../client/resources.js'
 import type { Document } from '../../../kubelet/configuration/read.js'
 import { controlPlaneComponents } from '../../../manifests/control-plane.js'
 import type { PatchSet } from '../../patches/patches.js'
+import { onThisMachine } from '../../phases/init/kubelet.js'
 import { kubeletSpec } from '../../service/kubelet-service.js'
 import { serviceFlags } from '../../service/machine-service.js'
 import { ignoredFieldWarnings } from '../ignored-fields.js'
@@ -14,7 +15,7 @@ import { type ControlPlaneSettings, reviewControlPlane } from './control-plane.j
 import { Findings } from './findings.js'
 import { reviewKubelet, reviewKubeProxy } from './node-components.js'
 
-/** Returns the warnings about the cluster's KubeletConfiguration. `argv` holds the flags that an existing node has. */
+/** Returns the warnings about a node's KubeletConfiguration. `argv` holds the flags that an existing node has. */
 export async function kubeletWarnings(
   configuration: Document,
   patches: PatchSet | undefined,
@@ -43,7 +44,8 @@ export async function upgradeWarnings(node: UpgradedNode): Promise<string[]> {
   const argv = [kubeletSpec.flags, kubeletSpec.extraFlags].flatMap((flags) =>
     flags ? serviceFlags({ ...kubeletSpec, flags }, node.files.read(flags.path)) : [],
   )
-  const warnings = kubelet?.kubelet ? await kubeletWarnings(parseKubeletConfigMap(kubelet), node.patches, argv) : []
+  const own = kubelet?.kubelet && onThisMachine(parseKubeletConfigMap(kubelet), { files: node.files, node: node.init.nodeRegistration })
+  const warnings = own ? await kubeletWarnings(own, node.patches, argv) : []
   if (!node.isControlPlane) return warnings
   const findings = new Findings()
   const proxy = (await configMapData(client, 'kube-proxy'))?.['config.conf']
