@@ -11,7 +11,7 @@ import type { Check } from './check.js'
 import { checks } from './checks/checks.js'
 import { type ClusterView, type LocalAccess, viewCluster } from './cluster-view.js'
 import { connection, isFromApiServer, notAnApiServer } from './connection.js'
-import { type Diagnosis, diagnose, type Examination, examine } from './diagnose.js'
+import { type Diagnosis, diagnose, type Examination, examine, type Found } from './diagnose.js'
 import { hostChecks } from './host/checks.js'
 import type { Hosts } from './host/host.js'
 import { kubeletService } from './host/worker/kubelet-service.js'
@@ -36,6 +36,8 @@ export interface Examining {
   /** Allows the doctor to send traffic from temporary pods. Without it, the doctor is read-only. */
   readonly probe?: TestAccess
   readonly target?: KubectlTarget
+  /** Changes or removes findings before root causes are separated from effects. */
+  readonly review?: (found: readonly Found[]) => readonly Found[]
 }
 
 /** Throws nothing for a cluster that is ill, whatever its illness; QuorateError TargetUnknown for a namespace that it does not have. */
@@ -49,14 +51,18 @@ export async function examineCluster(patient: Patient, options: Examining): Prom
     return diagnose([withoutGuesses(cluster, probed), machines, probed], options.namespace, options.target)
   }
   // A namespace that cannot be looked at has whatever ails the whole cluster.
-  return diagnose([cluster, machines], api ? options.namespace : undefined, options.target)
+  return diagnose([reviewed(cluster, options), reviewed(machines, options)], api ? options.namespace : undefined, options.target)
 }
 
 /** Inspects hosts without a kubeconfig. The result is inconclusive unless the doctor could read the kubelet of each host. */
-export async function examineHosts(machines: Patient['machines'], { nowMs }: Examining): Promise<Diagnosis> {
-  const examination = await examineMachines({ ...machines, nowMs, lacksKubeconfig: true })
+export async function examineHosts(machines: Patient['machines'], options: Examining): Promise<Diagnosis> {
+  const examination = reviewed(await examineMachines({ ...machines, nowMs: options.nowMs, lacksKubeconfig: true }), options)
   const isIncomplete = examination.isIncomplete || examination.notChecked.some(({ check }) => check === kubeletService.id)
   return diagnose([{ ...unexamined('no kubeconfig was found, so only hosts were inspected'), isIncomplete }, examination])
+}
+
+function reviewed(examination: Examination, { review }: Examining): Examination {
+  return review ? { ...examination, found: review(examination.found) } : examination
 }
 
 async function examineMachines(hosts: Hosts): Promise<Examination> {

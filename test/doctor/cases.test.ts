@@ -1,9 +1,10 @@
-/** Builds every case in an in-process cluster, and checks that the doctor reports its cause and nothing else. */
+/** Builds every case in an in-process cluster, and checks that the doctor reports its cause and nothing else, also from a bundle. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { checks } from '../../src/doctor/checks/checks.js'
-import { type ClusterView, viewCluster } from '../../src/doctor/cluster-view.js'
-import { type Cause, diagnose, examine } from '../../src/doctor/diagnose.js'
+import { collectBundle } from '../../src/doctor/bundle/record.js'
+import { diagnoseBundle } from '../../src/doctor/bundle/replay.js'
+import type { Cause, Diagnosis } from '../../src/doctor/diagnose.js'
 import { startPatient } from '../../src/doctor/testdata/patient.js'
+import { withScriptedLogs } from '../../src/doctor/testdata/scripted-logs.js'
 import { type Case, readCases } from './cases.js'
 import { applyObjects, definitions } from './objects.js'
 
@@ -11,12 +12,13 @@ const stepMs = 20_000
 /** The doctor gives some objects ten minutes before it reports them. */
 const settleMs = 11 * 60_000
 
-/** The nodes of an in-process cluster serve no kubelet API, so a container's log is read from the annotation that scripts it. */
-const lastLines: ClusterView['lastLines'] = async ({ metadata: { annotations = {} } }, container) =>
-  (annotations[`sim.quorate.dev/${container}.logs`] ?? annotations['sim.quorate.dev/logs'])?.trim().split('\n') ?? []
+interface Diagnoses {
+  readonly live: Diagnosis
+  readonly fromBundle: Diagnosis
+}
 
-/** Returns the causes that the doctor finds for each case. All cases share one cluster and one passage of time. */
-async function diagnoseTogether(cases: readonly Case[], nodes?: Case['nodes']): Promise<Map<Case, readonly Cause[]>> {
+/** Returns what the doctor finds for each case. All cases share one cluster and one passage of time. */
+async function diagnoseTogether(cases: readonly Case[], nodes?: Case['nodes']): Promise<Map<Case, Diagnoses>> {
   const { client, clock, stop } = await startPatient({ nodes: nodes ?? 2 })
   try {
     await applyObjects(client, '', definitions)
@@ -30,13 +32,13 @@ async function diagnoseTogether(cases: readonly Case[], nodes?: Case['nodes']): 
         })
       await clock.advance(round < rounds ? stepMs : settleMs)
     }
-    const causes = new Map<Case, readonly Cause[]>()
+    const diagnoses = new Map<Case, Diagnoses>()
     for (const each of cases) {
       const scope = nodes ? {} : { namespace: each.namespace }
-      const examination = await examine(checks, { ...viewCluster(client, { nowMs: clock.now(), ...scope }), lastLines })
-      causes.set(each, diagnose([examination], scope.namespace).causes)
+      const { diagnosis, bundle } = await collectBundle(each.name, withScriptedLogs(client), { nowMs: clock.now(), ...scope })
+      diagnoses.set(each, { live: diagnosis, fromBundle: await diagnoseBundle(JSON.parse(JSON.stringify(bundle)), each.name) })
     }
-    return causes
+    return diagnoses
   } finally {
     await stop()
   }
@@ -44,13 +46,13 @@ async function diagnoseTogether(cases: readonly Case[], nodes?: Case['nodes']): 
 
 describe('failures from public reports', () => {
   const cases = readCases(process.env.DOCTOR_CASES ?? '')
-  const found = new Map<Case, readonly Cause[]>()
+  const found = new Map<Case, Diagnoses>()
   const passed = new Set<Case>()
 
   beforeAll(async () => {
     const shared = cases.filter(({ nodes }) => !nodes)
     const groups = [shared, ...cases.filter(({ nodes }) => nodes).map((each) => [each])].filter((group) => group.length > 0)
-    for (const group of groups) for (const [each, causes] of await diagnoseTogether(group, group[0]?.nodes)) found.set(each, causes)
+    for (const group of groups) for (const [each, result] of await diagnoseTogether(group, group[0]?.nodes)) found.set(each, result)
   }, 300_000)
 
   afterAll(() => {
@@ -60,11 +62,22 @@ describe('failures from public reports', () => {
     process.stdout.write(`Faults with the right cause and no other: ${score(faults)}. Healthy and silent: ${score(healthy)}.\n`)
   })
 
-  for (const each of cases)
+  for (const each of cases) {
     it(each.name, () => {
-      const reported = found.get(each)?.map(({ cause, advice, commands }) => [cause, advice, ...commands].join(' | '))
-      expect(reported, reported?.join('\n')).toHaveLength(each.expect === 'healthy' ? 0 : 1)
-      if (each.expect !== 'healthy') for (const pattern of each.expect) expect(reported?.[0], reported?.[0]).toMatch(new RegExp(pattern))
+      expectCause(each, found.get(each)?.live.causes)
       passed.add(each)
     })
+
+    it(`${each.name}, from a bundle`, () => {
+      const { live, fromBundle } = found.get(each) ?? {}
+      expect(fromBundle?.notChecked).toEqual(live?.notChecked)
+      expectCause(each, fromBundle?.causes)
+    })
+  }
 })
+
+function expectCause(each: Case, causes: readonly Cause[] | undefined): void {
+  const reported = causes?.map(({ cause, advice, commands }) => [cause, advice, ...commands].join(' | '))
+  expect(reported, reported?.join('\n')).toHaveLength(each.expect === 'healthy' ? 0 : 1)
+  if (each.expect !== 'healthy') for (const pattern of each.expect) expect(reported?.[0], reported?.[0]).toMatch(new RegExp(pattern))
+}

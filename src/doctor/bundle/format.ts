@@ -3,6 +3,8 @@ import { statSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
 import { readTextFile } from '../../base/node/text-file.js'
+import type { Finding } from '../check.js'
+import { subjectText } from '../subject.js'
 
 export const bundleKind = 'DoctorBundle'
 export const bundleVersion = 1
@@ -24,7 +26,20 @@ export interface Bundle {
   readonly machines: Readonly<Record<string, unknown>>
   /** The outcome of every read, by `callKey`. */
   readonly calls: Readonly<Record<string, Outcome>>
+  /** The ways in which the redacted data gives another diagnosis than the cluster did. Absent in the bundles of earlier releases. */
+  readonly gaps?: readonly Gap[] | undefined
 }
+
+/** A check that needs a value that the bundle lacks. */
+export interface Gap {
+  readonly check: string
+  /** The redacted text of a cause that the check found only on the cluster. */
+  readonly lost?: string
+  /** The `findingKey` of a finding that only the redacted data gives, or "*" for all findings of the check. */
+  readonly withheld?: string
+}
+
+export const findingKey = ({ about }: Pick<Finding, 'about'>): string => about.map(subjectText).join(', ')
 
 export interface Outcome {
   readonly value?: unknown
@@ -108,4 +123,5 @@ const fields: Record<Exclude<keyof Bundle, 'kind'>, (value: unknown) => boolean>
   isSelected: (value) => typeof value === 'boolean',
   machines: (value) => isRecord(value) && isListOf(value['hosts'], 'node') && isListOf(value['shared'], 'name'),
   calls: (value) => isRecord(value) && Object.values(value).every(isRecord),
+  gaps: (value) => value === undefined || isListOf(value, 'check'),
 }

@@ -1,61 +1,66 @@
-/** Records what the doctor reads. The checks of the recorded run get the scrubbed data, so a replay reaches the same diagnosis. */
+/** Records what the doctor reads, and makes a bundle of it. The run itself gets the data as it is, and reports what it would without a bundle. */
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { ConnectionError } from '../../client/client.js'
-import type { Diagnosis, Examination } from '../diagnose.js'
+import type { Diagnosis } from '../diagnose.js'
 import { type Examining, examineCluster, examineHosts, type Patient } from '../doctor.js'
-import { placeholder, redact } from '../host/redact.js'
-import type { HostView, ProgramResult } from '../host/view.js'
+import type { HostView } from '../host/view.js'
 import { type Bundle, bundleKind, bundleVersion, callKey, type Outcome, recordedFunction, sampleScript, type ViewFacts } from './format.js'
-import { clientOver, requestKey } from './replies.js'
-import { Scrubber } from './scrub.js'
+import { redactRun } from './redaction/calls.js'
+import { replayCalls } from './replay.js'
+import { clientOver, replyOf, requestKey } from './replies.js'
+import { gapsOf } from './verify.js'
 
-/** Diagnoses a cluster, or only hosts, and returns everything that it has read. `name` is the name in the report. */
+/** Diagnoses a cluster, or only hosts, and returns what it has read without credentials. `name` is the name in the report. */
 export async function collectBundle(
   name: string,
   patient: Patient | Pick<Patient, 'machines'>,
   options: Examining,
 ): Promise<{ readonly diagnosis: Diagnosis; readonly bundle: Bundle }> {
   const tape = new Tape()
-  const scrubber = new Scrubber()
-  const machines = recordedMachines(patient.machines, tape, scrubber)
+  const machines = recordedMachines(patient.machines, tape)
   const diagnosis = await ('client' in patient
-    ? examineCluster({ ...recordedApi(patient, tape, scrubber), machines }, options)
+    ? examineCluster({ ...recordedApi(patient, tape), machines }, options)
     : examineHosts(machines, options))
+  const redacted = redactRun({
+    server: 'client' in patient ? patient.access.server : undefined,
+    machines: machineFacts(patient.machines),
+    calls: tape.outcomes,
+    causes: diagnosis.causes,
+  })
   const { nowMs, namespace, target } = options
-  const bundle: Bundle = {
-    kind: bundleKind,
-    version: bundleVersion,
-    nowMs,
-    name,
-    server: 'client' in patient ? patient.access.server.replace(/\/\/[^/]*@/, '//') : undefined,
-    namespace,
-    isSelected: Boolean(target?.kubeconfig ?? target?.context),
-    machines: scrubber.value(machineFacts(patient.machines)) as Bundle['machines'],
-    calls: Object.fromEntries(tape.outcomes),
+  const isSelected = Boolean(target?.kubeconfig ?? target?.context)
+  const run = { nowMs, name, server: redacted.server, namespace, isSelected, machines: redacted.machines }
+  // The path of a request can contain the value of a variable. The bundle therefore has only the reads of a replay.
+  const calls: Record<string, Outcome> = {}
+  const outcomeOf = (key: string) => {
+    const outcome = calls[key] ?? redacted.outcomeOf(key)
+    if (outcome) calls[key] = outcome
+    return outcome
   }
-  return { diagnosis, bundle }
+  const gaps = await gapsOf(diagnosis, redacted, (gaps) => replayCalls({ ...run, gaps }, outcomeOf))
+  return { diagnosis, bundle: { kind: bundleKind, version: bundleVersion, ...run, gaps, calls } }
 }
 
-function recordedApi({ access, client }: Patient, tape: Tape, scrubber: Scrubber): Omit<Patient, 'machines'> {
+function recordedApi({ access, client }: Patient, tape: Tape): Omit<Patient, 'machines'> {
   return {
     access,
-    client: clientOver((request) => tape.record(requestKey(request), async () => scrubber.reply(request, await client.raw(request)))),
-    examineAccess: (examine) => tape.record(callKey('access'), async () => scrubber.value(await examine()) as Examination),
+    client: clientOver((request) => tape.record(requestKey(request), async () => replyOf(request, await client.raw(request)))),
+    examineAccess: (examine) => tape.record(callKey('access'), examine),
   }
 }
 
-function recordedMachines({ hosts, ...shared }: Patient['machines'], tape: Tape, scrubber: Scrubber): Patient['machines'] {
+function recordedMachines({ hosts, ...shared }: Patient['machines'], tape: Tape): Patient['machines'] {
   const recorded = (name: string, read: Read): Read => {
-    return (...args) => tape.record(callKey(name, ...args), async () => scrubber.value(await read(...args)))
+    return (...args) => tape.record(callKey(name, ...args), () => read(...args))
   }
   return {
     ...shared,
     ...Object.fromEntries(Object.entries(shared).flatMap(([name, part]) => (isRead(part) ? [[name, recorded(name, part)]] : []))),
-    hosts: hosts.map((host) => (host.view ? { ...host, view: recordedView(host.node, host.view, tape, scrubber) } : host)),
+    hosts: hosts.map((host) => (host.view ? { ...host, view: recordedView(host.node, host.view, tape) } : host)),
   }
 }
 
-function machineFacts({ hosts, ...shared }: Patient['machines']): unknown {
+function machineFacts({ hosts, ...shared }: Patient['machines']): Bundle['machines'] {
   return {
     ...Object.fromEntries(Object.entries(shared).map(([name, part]) => [name, isRead(part) ? recordedFunction : part])),
     hosts: hosts.map((host) => ({ ...host, view: host.view && factsOf(host.view) })),
@@ -83,7 +88,7 @@ class Tape {
       return value
     } catch (error) {
       const code = error instanceof ConnectionError ? 'ConnectionError' : error instanceof QuorateError ? error.code : ''
-      this.outcomes.set(key, { error: { code, message: redact(messageOf(error)) } })
+      this.outcomes.set(key, { error: { code, message: messageOf(error) } })
       throw error
     }
   }
@@ -91,22 +96,11 @@ class Tape {
 
 const factsOf = (view: HostView): ViewFacts => ({ canRun: view.canRun, root: view.shown('/'), sample: view.command(sampleScript) })
 
-/** The first column of the API server's token file holds the tokens. Only the name of such a file shows what it is. */
-const tokenFile = /(?:\.csv|token[^/]*)$/i
-
-function recordedView(node: string, view: HostView, tape: Tape, scrubber: Scrubber): HostView {
-  const file = async (path: string) => {
-    const text = await view.file(path)
-    return text && scrubber.text(tokenFile.test(path) ? text.replace(/^[^,\n]+/gm, placeholder) : text)
-  }
-  const run = async (argv: readonly string[]): Promise<ProgramResult> => {
-    const { code, stdout, stderr } = await view.run(argv)
-    return { code, stdout: scrubber.text(stdout), stderr: scrubber.text(stderr) }
-  }
+function recordedView(node: string, view: HostView, tape: Tape): HostView {
   return {
     ...view,
-    file: (path) => tape.record(callKey('file', node, path), () => file(path)),
+    file: (path) => tape.record(callKey('file', node, path), () => view.file(path)),
     list: (path) => tape.record(callKey('list', node, path), () => view.list(path)),
-    run: (argv) => tape.record(callKey('run', node, ...argv), () => run(argv)),
+    run: (argv) => tape.record(callKey('run', node, ...argv), () => view.run(argv)),
   }
 }

@@ -6,35 +6,75 @@ import { posix } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { quotedWord, sh } from '../../base/shell-word.js'
 import { ConnectionError } from '../../client/client.js'
-import type { Diagnosis, Examination } from '../diagnose.js'
+import type { Diagnosis, Examination, Found } from '../diagnose.js'
 import { examineCluster, examineHosts, type Patient } from '../doctor.js'
 import { withSudo } from '../host/scripts.js'
 import { type HostView, unreadable } from '../host/view.js'
-import { type Bundle, callKey, invalid, type Reply, recordedFunction, sampleScript, type ViewFacts } from './format.js'
+import { clipped } from '../text.js'
+import { type Bundle, callKey, findingKey, type Gap, invalid, type Outcome, type Reply, recordedFunction, sampleScript, type ViewFacts } from './format.js'
+import { placeholderIndex } from './redaction/placeholders.js'
 import { clientOver, requestKey } from './replies.js'
 
+const commandsOmitted = 'The commands need redacted values, so run the doctor on the cluster to get them.'
 const knownCommand = /^quorate (?:start|up|kubeconfig)(?: (?:-c|--merge|\w[\w.-]*))+$/
 const knownWrapper = /^(?:quorate ssh \w[\w.-]*(?: -c \w[\w.-]*)? -- |ssh (?:-t )?\w[\w.@:-]* )$/
 
 /** `path` names the bundle in errors. Throws QuorateError BundleInvalid if its contents make no sense. */
 export async function diagnoseBundle(bundle: Bundle, path: string): Promise<Diagnosis> {
-  const { nowMs, namespace, name, isSelected, server, calls } = bundle
-  // A kubeconfig can run programs, so a bundle may choose a context but never a file.
-  const target = isSelected ? { context: name } : {}
-  const options = { nowMs, target, ...(namespace === undefined ? {} : { namespace }) }
   try {
-    const machines = machinesOf(bundle, player(calls))
-    return await (server === undefined ? examineHosts(machines, options) : examineCluster({ ...apiOf(server, calls), machines }, options))
+    return withGaps(await replayCalls(bundle, (key) => bundle.calls[key]), bundle.gaps ?? [])
   } catch (error) {
     throw invalid(path, `is damaged: ${messageOf(error)}`)
   }
 }
 
+type Run = Omit<Bundle, 'kind' | 'version' | 'calls'>
+type OutcomeOf = (key: string) => Outcome | undefined
+
+/** Runs the checks on recorded reads. It leaves out the findings that `gaps` withholds. */
+export function replayCalls(run: Run, outcomeOf: OutcomeOf): Promise<Diagnosis> {
+  const { nowMs, namespace, name, isSelected, server, gaps = [] } = run
+  // A kubeconfig can run programs, so a bundle may choose a context but never a file.
+  const target = isSelected ? { context: name } : {}
+  const review = (found: readonly Found[]) => found.filter((finding) => !isWithheld(finding, gaps)).map(withoutRedactedCommands)
+  const options = { nowMs, target, review, ...(namespace === undefined ? {} : { namespace }) }
+  const machines = machinesOf(run, player(outcomeOf))
+  return server === undefined ? examineHosts(machines, options) : examineCluster({ ...apiOf(server, outcomeOf), machines }, options)
+}
+
+function isWithheld(finding: Found, gaps: readonly Gap[]): boolean {
+  return gaps.some(({ check, withheld }) => check === finding.check && (withheld === '*' || withheld === findingKey(finding)))
+}
+
+/** Such a command would write a placeholder into the cluster, for example as part of a Corefile. */
+function withoutRedactedCommands(finding: Found): Found {
+  if (!finding.commands?.some((command) => placeholderIndex(command) >= 0)) return finding
+  return { ...finding, commands: [], remedy: `${finding.remedy} ${commandsOmitted}` }
+}
+
+/** A check that lacks a redacted value proves nothing, so the cluster is not reported as healthy. */
+function withGaps(diagnosis: Diagnosis, gaps: readonly Gap[]): Diagnosis {
+  if (gaps.length === 0) return diagnosis
+  const { verdict, notChecked, checked } = diagnosis
+  const described = gaps.filter(({ check, lost }, at) => lost || gaps.findIndex((gap) => gap.check === check) === at)
+  const added = described.map(({ check, lost }) => ({
+    check,
+    why: `it needs a value that was redacted${lost ? `. On the cluster, it reported: ${clipped(lost)}` : ''}`,
+  }))
+  const incomplete = new Set(gaps.map(({ check }) => check).filter((check) => !notChecked.some((each) => each.check === check)))
+  return {
+    ...diagnosis,
+    verdict: verdict === 'healthy' ? 'inconclusive' : verdict,
+    notChecked: [...added, ...notChecked],
+    checked: checked - incomplete.size,
+  }
+}
+
 type Play = <T>(key: string) => Promise<T>
 
-function player(calls: Bundle['calls']): Play {
+function player(outcomeOf: OutcomeOf): Play {
   return async <T>(key: string) => {
-    const outcome = calls[key]
+    const outcome = outcomeOf(key)
     if (!outcome) throw unreadable(`the bundle does not contain ${key}`)
     if (!outcome.error) return outcome.value as T
     const { code, message } = outcome.error
@@ -42,7 +82,7 @@ function player(calls: Bundle['calls']): Play {
   }
 }
 
-function machinesOf({ machines }: Bundle, play: Play): Patient['machines'] {
+function machinesOf({ machines }: Run, play: Play): Patient['machines'] {
   const parts = Object.entries(machines).map(([name, part]) => [
     name,
     part === recordedFunction ? (...args: readonly unknown[]) => play(callKey(name, ...args)) : withKnownCommands(part),
@@ -54,11 +94,11 @@ function machinesOf({ machines }: Bundle, play: Play): Patient['machines'] {
   }
 }
 
-function apiOf(server: string, calls: Bundle['calls']): Omit<Patient, 'machines'> {
-  const play = player(calls)
+function apiOf(server: string, outcomeOf: OutcomeOf): Omit<Patient, 'machines'> {
+  const play = player(outcomeOf)
   return {
     access: { server, insecureSkipVerify: false, headers: {} },
-    client: clientOver(async (request) => (calls[requestKey(request)] ? play(requestKey(request)) : notRecorded)),
+    client: clientOver(async (request) => (outcomeOf(requestKey(request)) ? play(requestKey(request)) : notRecorded)),
     examineAccess: async () => withKnownCommands(await play<Examination>(callKey('access'))),
   }
 }

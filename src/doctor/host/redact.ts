@@ -1,18 +1,18 @@
 /**
- * Removes credentials from the text that the doctor reads on hosts or writes to a bundle, before any check sees it. A replacement keeps
- * the facts that checks need: the public half of a key, and the length and a fingerprint of any other secret.
+ * Removes credentials from the text that the doctor reads on hosts, before any check sees it or the report quotes it. A replacement keeps
+ * the facts that checks need: the public half of a key, and the length and a fingerprint of any other secret. Patterns miss some
+ * credentials, so a bundle does not rely on them (bundle/redaction/).
  */
 import { createHmac, createPublicKey, randomBytes } from 'node:crypto'
 
 const secretWord = String.raw`(?:secret|token|passw(?:or)?d|passphrase|[_.-]pass|[_.-]pwd?|credentials?|(?:api|access|secret|private|certificate|encryption|signing|license)[_.-]?key)`
-const secretName = new RegExp(`(?:${secretWord}|^authorization|^cookie)$`, 'i')
 /** A field, flag or variable with its separator. JSON inside a string has backslashes before its quotes. */
 const field = String.raw`${secretWord}(?:\\?["'])?[ \t]*[:=][ \t]*`
 
 const privateKey = /(^[ \t]+)?(-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(?:-----END [A-Z ]*PRIVATE KEY-----|(?![^])))/gm
 const keyEnd = /-----END [A-Z ]*PRIVATE KEY-----/
 /** Base64 of PEM starts with the encoding of "-----BEGIN". YAML may fold it over several lines. */
-const encodedPem = /LS0tLS1CRUdJTi[A-Za-z\d+/=]*(?:\r?\n[ \t]+[A-Za-z\d+/=]+(?=\r?\n|$))*/g
+export const encodedPem = /LS0tLS1CRUdJTi[A-Za-z\d+/=]*(?:\r?\n[ \t]+[A-Za-z\d+/=]+(?=\r?\n|$))*/g
 const embeddedKey = /(client-key-data["']?\s*:\s*["']?)(?!LS0tLS1CRUdJTi)([A-Za-z\d+/=]+)/g
 const blockStart = new RegExp(String.raw`^([ \t-]*)(?![ \t-])[^\s:]*${field}(?=([|>][\d+-]*)?[ \t\r]*$)`, 'i')
 const quotedValue = new RegExp(String.raw`(${field})(?:(\\")(.+?)(?=\\")|(")((?:[^"\\\n]|\\.)+)|(')((?:[^'\n]|'')+))`, 'gi')
@@ -52,11 +52,8 @@ export function redact(text: string): string {
     .replace(bootstrapToken, placeholder)
 }
 
-/** Returns true if the name of a variable, key, flag or header suggests that its value is a secret. */
-export const isSecretName = (name: string): boolean => secretName.test(name)
-
 /** Returns "redacted-LENGTH-FINGERPRINT". For valid base64, "-Nbytes" follows, because an encryption key must have an exact size. */
-export function placeholder(secret: string): string {
+function placeholder(secret: string): string {
   if (secret === '' || harmless.test(secret)) return secret
   const isBase64 = secret.length % 4 === 0 && /^[A-Za-z\d+/]+={0,2}$/.test(secret)
   const size = isBase64 ? `-${Buffer.byteLength(secret, 'base64')}bytes` : ''

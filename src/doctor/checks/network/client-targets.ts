@@ -27,7 +27,8 @@ const address = /^(?:[\w:+]+:\/\/(?:[^@/]*@)?)?([a-z0-9][a-z0-9.-]*)(?::(\d+))?(
 /** In these URLs, a bucket or a path takes the place of the host. */
 const withoutHost = /^(?:s3a?|gs|file|unix|sqlite):|^[\w.-]*\//
 
-function targetsOf(variables: Readonly<Record<string, string | undefined>>, source = ''): readonly Target[] {
+/** Returns the addresses in the variables whose names show that they hold one. */
+export function targetsOf(variables: Readonly<Record<string, string | undefined>>, source = ''): readonly Target[] {
   return Object.entries(variables).flatMap(([name, value = '']) => {
     if (!addressName.test(name) || ownAddress.test(name) || withoutHost.test(value)) return []
     const ownPort = name.endsWith('HOST') ? variables[name.replace(/HOST$/, 'PORT')] : undefined

@@ -1,0 +1,69 @@
+/** Redacts the reads of one run. */
+import type { Cause } from '../../diagnose.js'
+import type { HostEntry, ProgramResult } from '../../host/view.js'
+import { callKey, type Outcome, type Reply, recordedFunction } from '../format.js'
+import { treatEntries, treatFacts, treatFile, treatResult } from './hosts.js'
+import { Names } from './names.js'
+import { treatReply } from './objects.js'
+import { Placeholders } from './placeholders.js'
+import { Redactor } from './redactor.js'
+import type { Treatment } from './treatment.js'
+
+/** What a run has read and found, with all credentials. */
+export interface LiveRun {
+  readonly server: string | undefined
+  readonly machines: Readonly<Record<string, unknown>>
+  readonly calls: ReadonlyMap<string, Outcome>
+  readonly causes: readonly Cause[]
+}
+
+/** The same run without credentials. */
+export interface RedactedRun {
+  readonly server: string | undefined
+  readonly machines: Readonly<Record<string, unknown>>
+  /** Returns the outcome of a read. A check can build the key from redacted data, so it may contain placeholders. */
+  outcomeOf(key: string): Outcome | undefined
+  text(text: string): string
+  restore(text: string): string
+}
+
+export function redactRun({ server, machines, calls, causes }: LiveRun): RedactedRun {
+  const names = new Names()
+  if (server !== undefined) names.name(new URL(server).host)
+  treatMachines(machines, names)
+  for (const [key, outcome] of calls) treatOutcome(key, outcome, names)
+  names.learnMistakes(causes)
+  const placeholders = new Placeholders()
+  const redactor = new Redactor(names, placeholders)
+  return {
+    server: server && redactor.url(server),
+    machines: treatMachines(machines, redactor),
+    outcomeOf(key) {
+      const parts = JSON.parse(key) as readonly unknown[]
+      const encode = parts[0] === 'GET' ? encodeURIComponent : String
+      const liveKey = callKey(...parts.map((part) => (typeof part === 'string' ? placeholders.restore(part, encode) : part)))
+      const outcome = calls.get(liveKey)
+      return outcome && treatOutcome(liveKey, outcome, redactor)
+    },
+    text: (text) => redactor.text(text),
+    restore: (text) => placeholders.restore(text),
+  }
+}
+
+function treatMachines(machines: LiveRun['machines'], treatment: Treatment): LiveRun['machines'] {
+  return Object.fromEntries(Object.entries(machines).map(([name, part]) => [name, part === recordedFunction ? part : Object(treatFacts({ [name]: part }, treatment))[name]]))
+}
+
+function treatOutcome(key: string, { value, error }: Outcome, treatment: Treatment): Outcome {
+  if (error) return { error: { code: error.code, message: treatment.text(error.message) } }
+  const parts = JSON.parse(key) as readonly string[]
+  const [kind, , path = ''] = parts
+  // The doctor reads only files that a known flag or field names.
+  if (kind === 'file' || kind === 'list') treatment.name(path)
+  if (value === undefined) return {}
+  if (kind === 'GET') return { value: treatReply(parts, value as Reply, treatment) }
+  if (kind === 'file') return { value: treatFile(path, value as string, treatment) }
+  if (kind === 'list') return { value: treatEntries(value as readonly HostEntry[], treatment) }
+  if (kind === 'run') return { value: treatResult(parts.slice(2), value as ProgramResult, treatment) }
+  return { value: treatFacts(value, treatment) }
+}

@@ -1,0 +1,104 @@
+/** Learns the words that a cluster vouches for. They are in the bundle anyway, so free text can keep them. */
+import { denialsIn } from '../../checks/application/access-denial.js'
+import { unresolvedHosts } from '../../checks/application/unknown-service.js'
+import type { Cause } from '../../diagnose.js'
+import { editDistance } from '../../typos.js'
+import { settingWords } from './settings.js'
+import type { Treatment } from './treatment.js'
+import { vocabulary } from './vocabulary.js'
+import { wordsIn } from './words.js'
+
+/** A treatment that changes nothing, and collects what it sees. */
+export class Names implements Treatment {
+  readonly ports = new Set<number>()
+  readonly selectorKeys = new Set<string>()
+  /** The variables that take their value from each key of a ConfigMap. */
+  readonly aliases = new Map<string, Set<string>>()
+  /** The values of variables and arguments that have several words. A log can repeat one, and each of its words can be known. */
+  readonly phrases = new Set<string>()
+  /** The programs that a container runtime could not start. */
+  readonly programs = new Set<string>()
+  /** The Secrets and ConfigMaps that the diagnosis names. */
+  readonly reported = new Set<string>()
+  readonly #words = new Set<string>()
+  readonly #seen = new Set<string>()
+  readonly #unresolved = new Set<string>()
+
+  /** Takes a word in lowercase. */
+  readonly has = (word: string): boolean => this.#words.has(word)
+
+  name(value: string): string {
+    if (this.#seen.has(value)) return value
+    this.#seen.add(value)
+    for (const word of wordsIn(value.toLowerCase())) for (const part of [word, ...word.split('/')]) this.#words.add(part)
+    return value
+  }
+
+  port(value: number): void {
+    this.ports.add(value)
+  }
+
+  hidden = (value: string): string => value
+
+  text(value: string): string {
+    const lines = value.split('\n')
+    for (const host of unresolvedHosts(lines)) this.#unresolved.add(host)
+    for (const { verb, resource, group, namespace, objectName } of denialsIn(lines)) this.name(`${verb} ${resource} ${group} ${namespace} ${objectName}`)
+    for (const [, program = ''] of value.matchAll(/exec: "([^"]+)"/g)) this.programs.add(program)
+    return value
+  }
+
+  configuration(value: string): string {
+    for (const word of settingWords(value)) this.name(word)
+    return value
+  }
+
+  selectorKey(key: string): string {
+    this.selectorKeys.add(key)
+    return this.name(key)
+  }
+
+  label(key: string, value: string): string {
+    this.name(key)
+    return value
+  }
+
+  variable(name: string, value: string): string {
+    this.name(name)
+    this.#notePhrase(value)
+    return value
+  }
+
+  alias(name: string, key: string): void {
+    this.aliases.set(key, (this.aliases.get(key) ?? new Set<string>()).add(name))
+  }
+
+  command(words: readonly string[]): readonly string[] {
+    for (const word of words) this.#notePhrase(word.replace(/^--[\w-]+=/, ''))
+    return words
+  }
+
+  #notePhrase(value: string): void {
+    if (/^\w+(?: \w+){2,}$/.test(value.trim())) this.phrases.add(value.trim())
+  }
+
+  /**
+   * Learns the names that a diagnosis is about although no object has them: a host that a resolver did not find, and a misspelling. A
+   * cause can also quote a log, so its other words prove nothing.
+   */
+  learnMistakes(causes: readonly Cause[]): void {
+    const known = [...vocabulary, ...this.#words]
+    const texts = causes.map(({ cause }) => cause)
+    const services = new Set(texts.flatMap((text) => Array.from(text.matchAll(/Service [\w-]+\/([\w-]+)(?:, which)? does not exist/g), ([, name = '']) => name)))
+    const words = new Set(texts.flatMap((text) => wordsIn(text.toLowerCase())).flatMap((word) => word.split('/')))
+    for (const name of services) this.name(name)
+    for (const host of this.#unresolved) if (words.has(host.toLowerCase())) this.name(host)
+    for (const word of words) if (!this.has(word) && !vocabulary.has(word) && isMisspelling(word, known)) this.name(word)
+    for (const text of texts) for (const [, name = ''] of text.matchAll(/(?:Secret|ConfigMap) [\w-]+\/([\w.-]+)/g)) this.reported.add(name)
+  }
+}
+
+/** People make passwords by adding a digit or a symbol to a word, so a misspelling may have only letters and separators. */
+function isMisspelling(word: string, known: readonly string[]): boolean {
+  return /^[a-z][a-z._-]{3,}$/.test(word) && known.some((each) => Math.abs(each.length - word.length) <= 1 && editDistance(each, word) === 1)
+}

@@ -1,0 +1,113 @@
+/** Removes every value that nothing vouches for. It keeps variables and commands only in the forms that checks read. */
+import { targetsOf } from '../../checks/network/client-targets.js'
+import { redact } from '../../host/redact.js'
+import type { Names } from './names.js'
+import type { Placeholders } from './placeholders.js'
+import { exceptPublicKeys } from './public-keys.js'
+import type { Treatment } from './treatment.js'
+import { shellWords, vocabulary } from './vocabulary.js'
+import { isKnownHost, redactWords, type WordPolicy, wordsIn } from './words.js'
+
+const bootstrapTokenId = /(?<=\b(?:bootstrap-token-|system:bootstrap:|jws-kubeconfig-))[a-z\d]{6}\b/g
+/** A reference to another variable, and the size of a Java heap. */
+const readByChecks = /(\$\([A-Z][A-Z\d_]*\)|-Xmx\d{1,6}[mMgG]\b)/
+/** A host has already replaced this key with its size and a salted fingerprint, by which checks compare encryption keys. */
+const encryptionKey = /((?<=\bsecret"?: *["']?)redacted-\d+-[\da-f]{12}(?:-\d+bytes)?)/
+const wellKnownLabel = /(?:^|\.)(?:kubernetes|k8s)\.io\/|^(?:component|tier|k8s-app|app|job-name|controller-revision-hash|pod-template-hash)$/
+
+export class Redactor implements Treatment {
+  readonly #names: Names
+  readonly #policy: WordPolicy
+  readonly #phrases: readonly string[]
+  /** Most messages of a large cluster repeat. */
+  readonly #texts = new Map<string, string>()
+
+  constructor(names: Names, placeholders: Placeholders) {
+    this.#names = names
+    const isName = (word: string) => names.has(word) && word.search(bootstrapTokenId) < 0
+    this.#policy = {
+      isName,
+      isKnown: (word) => vocabulary.has(word) || isName(word),
+      keepsNumbers: true,
+      hide: (value) => placeholders.hide(value),
+    }
+    this.#phrases = [...names.phrases].filter((phrase) => !names.programs.has(phrase) && redactWords(phrase, this.#policy) === phrase)
+  }
+
+  /** The ID of a bootstrap token is its first half. */
+  name = (value: string): string => value.replace(bootstrapTokenId, this.hidden)
+  hidden = (value: string): string => this.#policy.hide(value)
+  selectorKey = (key: string): string => key
+  port(): void {}
+  alias(): void {}
+
+  text(value: string): string {
+    const known = this.#texts.get(value)
+    if (known !== undefined) return known
+    // A password that is a known word would stay, so the patterns of the live report run first.
+    const rest = this.#phrases.reduce((text, phrase) => (text.includes(phrase) ? text.replaceAll(phrase, this.hidden(phrase)) : text), redact(value))
+    const result = this.#words(rest)
+    this.#texts.set(value, result)
+    return result
+  }
+
+  /** Redacts a server's URL, so that `Placeholders.restore` gives the same URL again. */
+  url = (value: string): string => this.#words(value)
+
+  configuration(value: string): string {
+    return exceptPublicKeys(redact(value), (text) => except(text, encryptionKey, (rest) => this.#words(rest)))
+  }
+
+  label(key: string, value: string): string {
+    const isKept = this.#names.selectorKeys.has(key) || wellKnownLabel.test(key) || this.#policy.isName(value.toLowerCase())
+    return isKept ? value : this.hidden(value)
+  }
+
+  variable(name: string, value: string): string {
+    const names = [name, ...(this.#names.aliases.get(name) ?? [])]
+    const [target] = names.flatMap((each) => targetsOf({ [each]: value }))
+    if (target) {
+      if (!isKnownHost(target.host, this.#policy)) return this.hidden(target.host)
+      return `${/^[a-z\d:+]+:\/\//.exec(value)?.[0] ?? ''}${target.host}${value.includes(`:${target.port}`) ? `:${target.port}` : ''}`
+    }
+    if (names.some((each) => /(?:^|_|^PG)PORT$/i.test(each)) && /^\d{1,5}$/.test(value) && Number(value) <= 65_535) return value
+    if (/secret|config.?map/i.test(name) && this.#names.reported.has(value)) return value
+    const ports = /ADDR|LISTEN|BIND|OPTS|OPTIONS|ARGS/i.test(name) ? value.match(/(?<=[:=])\d{2,5}\b/g) : undefined
+    const forms = [...value.split(readByChecks).filter((_, at) => at % 2 === 1), ...(ports ?? []).filter((port) => this.#isPort(port))]
+    return forms.join(' ') === value ? value : [this.hidden(value), ...forms].join(' ')
+  }
+
+  command(words: readonly string[], { isInit }: { readonly isInit: boolean }): readonly string[] {
+    const line = words.join(' ')
+    // An init container that waits for a Service names it, and a Job that creates a Secret names that.
+    const isWaiting = isInit && /wait|until|while/i.test(line)
+    const reported = /secret|config.?map/i.test(line) ? wordsIn(line).filter((word) => this.#names.reported.has(word)) : []
+    const policy: WordPolicy = {
+      hide: this.hidden,
+      keepsNumbers: false,
+      isName: (word) => isWaiting && this.#policy.isName(word),
+      isKnown: (word) => shellWords.has(word) || this.#isPort(word) || reported.includes(word) || (reported.length > 0 && /^(?:secret|configmap)$/.test(word)),
+    }
+    return words.map((word) => {
+      // The runtime's error quotes the program, and checks compare the two.
+      if (this.#names.programs.has(word)) return this.text(word)
+      return word === '--leader-elect=false' ? word : except(word, readByChecks, (rest) => redactWords(rest, policy))
+    })
+  }
+
+  #words(text: string): string {
+    return except(text, /(\$\([A-Z][A-Z\d_]*\)|\bredacted-[a-z]+\b)/, (rest) => redactWords(rest, this.#policy))
+  }
+
+  #isPort(word: string): boolean {
+    return /^[1-9]\d*$/.test(word) && this.#names.ports.has(Number(word))
+  }
+}
+
+/** Applies `change` to the text between the matches. `kept` must have one group, which covers the whole match. */
+function except(text: string, kept: RegExp, change: (text: string) => string): string {
+  return text
+    .split(kept)
+    .map((part, at) => (at % 2 === 1 ? part : change(part)))
+    .join('')
+}
