@@ -27,7 +27,7 @@ export class Redactor implements Treatment {
     const isName = (word: string) => names.has(word) && word.search(bootstrapTokenId) < 0
     this.#policy = {
       isName,
-      isKnown: (word) => vocabulary.has(word) || isName(word),
+      isKnown: (word) => vocabulary.has(word) || isName(word) || this.#isPort(word),
       keepsNumbers: true,
       hide: (value) => placeholders.hide(value),
     }
@@ -73,7 +73,7 @@ export class Redactor implements Treatment {
     if (names.some((each) => /(?:^|_|^PG)PORT$/i.test(each)) && /^\d{1,5}$/.test(value) && Number(value) <= 65_535) return value
     if (/secret|config.?map/i.test(name) && this.#names.reported.has(value)) return value
     const ports = /ADDR|LISTEN|BIND|OPTS|OPTIONS|ARGS/i.test(name) ? value.match(/(?<=[:=])\d{2,5}\b/g) : undefined
-    const forms = [...value.split(readByChecks).filter((_, at) => at % 2 === 1), ...(ports ?? []).filter((port) => this.#isPort(port))]
+    const forms = [...value.split(readByChecks).filter((_, at) => at % 2 === 1), ...this.#peersIn(value), ...(ports ?? []).filter((port) => this.#isPort(port))]
     return forms.join(' ') === value ? value : [this.hidden(value), ...forms].join(' ')
   }
 
@@ -82,11 +82,12 @@ export class Redactor implements Treatment {
     // An init container that waits for a Service names it, and a Job that creates a Secret names that.
     const isWaiting = isInit && /wait|until|while/i.test(line)
     const reported = /secret|config.?map/i.test(line) ? wordsIn(line).filter((word) => this.#names.reported.has(word)) : []
+    const peers = this.#peersIn(line)
     const policy: WordPolicy = {
       hide: this.hidden,
       keepsNumbers: false,
       isName: (word) => isWaiting && this.#policy.isName(word),
-      isKnown: (word) => shellWords.has(word) || this.#isPort(word) || reported.includes(word) || (reported.length > 0 && /^(?:secret|configmap)$/.test(word)),
+      isKnown: (word) => shellWords.has(word) || this.#isPort(word) || peers.includes(word) || reported.includes(word) || (reported.length > 0 && /^(?:secret|configmap)$/.test(word)),
     }
     return words.map((word) => {
       // The runtime's error quotes the program, and checks compare the two.
@@ -97,6 +98,11 @@ export class Redactor implements Treatment {
 
   #words(text: string): string {
     return except(text, /(\$\([A-Z][A-Z\d_]*\)|\bredacted-[a-z]+\b)/, (rest) => redactWords(rest, this.#policy))
+  }
+
+  /** Returns the host names of the pods of a StatefulSet, such as "db-0.peers". */
+  #peersIn(value: string): readonly string[] {
+    return (value.match(/(?<![\w.-])[a-z\d-]+-\d{1,3}(?:\.[a-z\d-]+)+/g) ?? []).filter((host) => isKnownHost(host, this.#policy))
   }
 
   #isPort(word: string): boolean {

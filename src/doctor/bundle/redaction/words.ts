@@ -25,7 +25,7 @@ const token = new RegExp(String.raw`(\\[nrt]|${time}|${klogHeader}|${httpDate})|
 
 /** Exit codes, counts, versions, IPv4 addresses, quantities and durations. */
 const number =
-  /^(?:v?\d{1,3}(?:\.\d{1,3}){0,3}|\d{1,4}(?:\.\d{1,3})?(?:[mkKMGT]|[KMGT]i)|\d{1,9}[KM]i|(?:\d{1,3}(?:\.\d{1,9})?(?:ms|[hms])){1,3})$/
+  /^(?:v?\d{1,3}(?:\.\d{1,3}){0,3}|\d{1,3}\.\d{6}|\d{1,4}(?:\.\d{1,3})?(?:[mkKMGT]|[KMGT]i)|\d{1,9}[KM]i|(?:\d{1,3}(?:\.\d{1,9})?(?:ms|[hms])){1,3})$/
 /** Long flags, references to variables, and punctuation. */
 const syntax = /^(?:--[a-z]+(?:[-.][a-z]+)*|\$[A-Z]+(?:_[A-Z]+)+|[-+*&#.!?/$%@~]{0,3}|[-*#]+)$/
 const affixes = /^([-#*+.]{0,2})(.*?)([.!?%*]{0,3})$/s
@@ -37,7 +37,9 @@ export const wordsIn = (text: string): readonly string[] => text.match(new RegEx
 
 /** Returns whether a host is an IP address, or consists of names in the cluster. */
 export function isKnownHost(host: string, { isName }: Pick<WordPolicy, 'isName'>): boolean {
-  return isIP(host) !== 0 || isName(host) || host.split(/[._]/).every((label) => isName(label) || dnsLabels.has(label))
+  const isKnown = (name: string) => name.split(/[._]/).every((label) => isName(label) || dnsLabels.has(label))
+  // The pod of a StatefulSet has a name such as "db-2.peers" before it exists.
+  return isIP(host) !== 0 || isName(host) || isKnown(host) || isKnown(host.replace(/-\d{1,3}(?=\.)/, ''))
 }
 
 export function redactWords(text: string, policy: WordPolicy): string {
@@ -53,7 +55,7 @@ export function redactWords(text: string, policy: WordPolicy): string {
 
 /** In "user:1234", the number is a password, so a port must follow a host or the word "port". */
 function isPort(found: string, before: string, policy: WordPolicy): boolean {
-  if (!policy.keepsNumbers || !/^\d{4,5}\.{0,3}$/.test(found) || Number.parseInt(found, 10) > 65_535) return false
+  if (!policy.keepsNumbers || !/^\d{4,5}[.?!]{0,3}$/.test(found) || Number.parseInt(found, 10) > 65_535) return false
   if (/(?:(?<![a-z])port(?:\(s\))?["']?[:= ] ?["']?|\]:|::|(?:^|[\s(=*]|[\s(=:]["']):)$/i.test(before)) return true
   const host = /(?<![\w.-])([\w.-]+):$/.exec(before)?.[1]?.toLowerCase()
   return host !== undefined && (host.includes('.') || isKnownHost(host, policy))
@@ -73,6 +75,8 @@ function redactWord(found: string, policy: WordPolicy): string {
   if (syntax.test(found) || isKept(found, policy)) return found
   const [, start = '', core = '', end = ''] = affixes.exec(found) ?? []
   if (isKept(core, policy)) return found
+  const [, user = '', host = ''] = /^(.+)@([^@]+)$/s.exec(core) ?? []
+  if (host.includes('.') && isKept(host, policy)) return `${policy.hide(start + user)}@${host}${end}`
   if (core.includes('/')) return start + redactPath(core, policy) + end
   // Checks recognize the line that matters by such an ending.
   const kind = /(?<=[a-z])(?:Error|Exception)$/.exec(core)?.[0]
