@@ -26,7 +26,7 @@ export function addDoctor(program: Command): void {
     )
     .option('--probe', 'Also test DNS, Services and the pod network with traffic from temporary pods')
     .addOption(imageOption())
-    .addOption(new Option('--bundle <file>', 'File in which to save the data of this run, without credentials').conflicts('probe'))
+    .addOption(new Option('--bundle <file>', 'File in which to save the redacted data of this run').conflicts('probe'))
     .addOption(
       new Option('--from-bundle <file>', 'Bundle to diagnose instead of a cluster').conflicts([
         'kubeconfig',

@@ -60,10 +60,16 @@ export async function examineTarget(context: LocalContext, flags: ExamineFlags):
   })
 }
 
+const contentsNote = `Variables, arguments, ConfigMap values, logs and host files are redacted, except for the parts that checks need.
+It still contains names, addresses, certificates, common words and short numbers, so a password that equals one of these can remain.
+Review the file before you share it. The report below is not redacted.`
+
 async function collect(path: string, ...run: Parameters<typeof collectBundle>): Promise<Diagnosis> {
   const { diagnosis, bundle } = await collectBundle(...run)
   writeBundle(path, bundle)
-  console.error(`Wrote ${escapeLine(path)}. Known forms of credentials are removed, but it contains names, configuration and logs.`)
+  console.error(`Wrote ${escapeLine(path)}. ${contentsNote}`)
+  const checks = [...new Set(bundle.gaps?.map(({ check }) => check))]
+  if (checks.length > 0) console.error(`These checks need redacted values, so --from-bundle lists them as not checked: ${checks.join(', ')}`)
   return diagnosis
 }
 

@@ -13,7 +13,6 @@ import { type Bundle, callKey, readBundle, writeBundle } from './format.js'
 import { collectBundle } from './record.js'
 import { diagnoseBundle, replayedView } from './replay.js'
 import { clientOver } from './replies.js'
-import { Scrubber } from './scrub.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'quorate-bundle-'))
 const file = join(directory, 'bundle.json')
@@ -111,16 +110,16 @@ test('a bundle of hosts alone replays their files', async () => {
   expect(await replay()).toEqual(collected)
 })
 
-test('a secret from an object is also removed from a later log', () => {
-  const scrubber = new Scrubber()
-  scrubber.value({ env: [{ name: 'DB_PASS', value: 'long s3cr3t' }] })
-  expect(scrubber.text('login with long s3cr3t failed')).toMatch(/^login with redacted-\S+ failed$/)
-})
-
-test('a bundle of format version 1 stays readable', async () => {
-  const path = join(import.meta.dirname, 'testdata/version-1.json')
+test.each([
+  ['version-1.json', ['image nginx:1+2 of Deployment default/web cannot be pulled: the image name is invalid']],
+  [
+    'version-1-with-host.json',
+    ['the kubelet service on cp-1 is masked', 'Pod shop/web cannot reach db:5433 (DB_URL): Service db exposes only port 5432'],
+  ],
+])('the bundle %s of an earlier release gives the causes that it gave then', async (name, expected) => {
+  const path = join(import.meta.dirname, 'testdata', name)
   const { causes } = await diagnoseBundle(readBundle(path), path)
-  expect(causes.map(({ check }) => check)).toContain('image-pull')
+  expect(causes.map(({ cause }) => cause)).toEqual(expected)
 })
 
 test.each([

@@ -1,6 +1,6 @@
 /**
  * The doctor's read-only access to one host. Checks use only this interface, so they work in the same way on this machine, on a lab's
- * host, over SSH and from a bundle. No text that it returns contains a private key or a token (redact.ts).
+ * host, over SSH and from a bundle. It replaces private keys and known forms of tokens in the text that it returns (redact.ts).
  */
 import { QuorateError } from '../../base/errors.js'
 

@@ -8,6 +8,9 @@ import type { Treatment } from './treatment.js'
 import { vocabulary } from './vocabulary.js'
 import { wordsIn } from './words.js'
 
+/** The ID of a bootstrap token is its first half, so it is the only part of a name that a bundle leaves out. */
+export const bootstrapTokenId = /(?<=\b(?:bootstrap-token-|system:bootstrap:|jws-kubeconfig-))[a-z\d]{6}\b/g
+
 /** A treatment that changes nothing, and collects what it sees. */
 export class Names implements Treatment {
   readonly ports = new Set<number>()
@@ -30,7 +33,7 @@ export class Names implements Treatment {
   name(value: string): string {
     if (this.#seen.has(value)) return value
     this.#seen.add(value)
-    for (const word of wordsIn(value.toLowerCase())) for (const part of [word, ...word.split('/')]) this.#words.add(part)
+    for (const word of wordsIn(value.replace(bootstrapTokenId, '').toLowerCase())) for (const part of [word, ...word.split('/')]) this.#words.add(part)
     return value
   }
 

@@ -1,14 +1,13 @@
 /** Removes every value that nothing vouches for. It keeps variables and commands only in the forms that checks read. */
 import { targetsOf } from '../../checks/network/client-targets.js'
 import { redact } from '../../host/redact.js'
-import type { Names } from './names.js'
+import { bootstrapTokenId, type Names } from './names.js'
 import type { Placeholders } from './placeholders.js'
 import { exceptPublicKeys } from './public-keys.js'
 import type { Treatment } from './treatment.js'
 import { shellWords, vocabulary } from './vocabulary.js'
 import { isKnownHost, redactWords, type WordPolicy, wordsIn } from './words.js'
 
-const bootstrapTokenId = /(?<=\b(?:bootstrap-token-|system:bootstrap:|jws-kubeconfig-))[a-z\d]{6}\b/g
 /** A reference to another variable, and the size of a Java heap. */
 const readByChecks = /(\$\([A-Z][A-Z\d_]*\)|-Xmx\d{1,6}[mMgG]\b)/
 /** A host has already replaced this key with its size and a salted fingerprint, by which checks compare encryption keys. */
@@ -24,7 +23,7 @@ export class Redactor implements Treatment {
 
   constructor(names: Names, placeholders: Placeholders) {
     this.#names = names
-    const isName = (word: string) => names.has(word) && word.search(bootstrapTokenId) < 0
+    const isName = names.has
     this.#policy = {
       isName,
       isKnown: (word) => vocabulary.has(word) || isName(word) || this.#isPort(word),
@@ -34,7 +33,6 @@ export class Redactor implements Treatment {
     this.#phrases = [...names.phrases].filter((phrase) => !names.programs.has(phrase) && redactWords(phrase, this.#policy) === phrase)
   }
 
-  /** The ID of a bootstrap token is its first half. */
   name = (value: string): string => value.replace(bootstrapTokenId, this.hidden)
   hidden = (value: string): string => this.#policy.hide(value)
   selectorKey = (key: string): string => key

@@ -1,31 +1,42 @@
 /** Finds the values that a component's configuration vouches for: a path, address or number under a flag or field that takes one. */
-import { numericFlags } from './vocabulary.js'
+import { numericFlags, vocabulary } from './vocabulary.js'
 
-/** Matches `--flag=value`, `--flag value`, `key: value`, `"key": "value"` and `key = value`. */
-const setting = /(?<![\w./-])(?:--([\w.-]+)[= ]|([A-Za-z][\w.-]*)["']?(?:: +| *= *))(?=[["']{0,2}([^\s"';\\]+))/g
-/** Matches the keys of YAML, JSON, TOML and environment files. The padding of base64 is not an equals sign of that kind. */
-const key = /^[ \t-]*([A-Za-z][A-Za-z.-]*):(?= |\r?$)|"([A-Za-z][A-Za-z_.-]*)":|^[ \t]*([A-Za-z][A-Za-z_.]*)(?: = |=(?=[^=\s]))/gm
+/** Matches `--flag=value`, `--flag value`, `key: value`, `"key":"value"` and `key = value`. */
+const setting = /(?<![\w./-])(?:--([\w.-]+)[= ]|([A-Za-z][\w.-]*)(?:": *|: +| *= *))(?=(?:\[?["'])?([^\s"';{}\\]+))/g
+/** The keys of YAML, JSON, TOML and systemd's files, the names of variables, and long flags. The padding of base64 ends no key. */
+const keys = [
+  /\b(?<=^[ \t-]{0,40}|[{,] ?)[A-Za-z][A-Za-z.-]*(?=:(?: |\r?$))/gm,
+  /(?<=")[A-Za-z][A-Za-z_.-]*(?=":)/g,
+  /\b(?<=^[ \t]{0,40})[A-Za-z][A-Za-z_.]*(?= = |=[^=\s])/gm,
+  /\b[A-Z]+(?:_[A-Z]+)+(?=[=}])/g,
+  /(?<=--)[a-z]+(?:-[a-z]+)+\b/g,
+]
 
 const path = /^(?:unix:\/\/)?(\/[\w.@/-]*)$/
 const host = /^(?:[\w.-]+=)?(?:(?:https?|tcp|dns|tls):\/\/(?:.*@)?)?([\w.-]+|\[[\da-f:]+\])(:\d{1,5})?(?:\/[^@]*)?$/i
 const amount = /^(-?\d[\d.]*(?:[a-zA-Z%]{1,2}[\d.]*){0,3}|\d+-\d+)$/
+const identifier = /^([\w.@/:-]+)$/
+const switchName = /^-?([A-Za-z][\w./-]*)/
 
-/** The form of the values, by the name of the flag or field. */
+const endingIn = (names: string): RegExp => new RegExp(`(?:^|-)(?:${names.replaceAll(' ', '|')})$`)
+const oneOf = (names: string): RegExp => new RegExp(`^(?:${names.replaceAll(' ', '|')})$`)
+
+/** The form of the values, by the name of the flag or field in kebab case. */
 const forms: readonly (readonly [name: RegExp, form: RegExp])[] = [
-  [/(?:file|dirs?|directory|[\w-]paths?|config|conf|socket|endpoint|address|^ExecStart|^(?:client-)?certificate(?:-authority)?|-key)$/i, path],
-  [/(?:servers?|server-name|-urls|address(?:es)?|endpoint|domain|issuer|^initial-cluster|^hostname-?override)$/i, host],
-  [/(?:port|port-range|seconds|period|timeout|interval|frequency|duration|ttl|size|bytes|count|qps|burst|mtu|maxPods|PID|Restarts|available)$/i, amount],
-  [/^(?:name|kind|apiVersion|type|mode|cluster|user|current-context|schedulerName|cgroupDriver|cniVersion|InvocationID|INVOCATION_ID)$/, /^([\w.@/:-]+)$/],
-  [/^(?:(?:en|dis)able-admission-plugins|authorization-mode|controllers|feature-gates|runtime-config|leader-elect-resource-name)$/, /^-?([A-Za-z][\w./-]*)/],
+  [endingIn('\\w*file dirs? directory (?<=-)paths? \\w*config conf socket endpoint address exec-start client-key client-certificate'), path],
+  [endingIn('servers? server-name urls address(?:es)? endpoint domain issuer initial-cluster hostname-override'), host],
+  [endingIn('port port-range seconds period timeout interval frequency duration ttl size bytes count qps burst mtu max-pods pid available'), amount],
+  [oneOf('name kind api-version type mode cluster current-context scheduler-name cgroup-driver cni-version invocation-id nrestarts'), identifier],
+  [endingIn('admission-plugins authorization-mode controllers feature-gates runtime-config leader-elect-resource-name'), switchName],
 ]
 
 /** Returns the keys of a configuration, and the parts of its values that can stay. */
 export function settingWords(text: string): readonly string[] {
-  const keys = Array.from(text.matchAll(key), ([, yaml, json, toml]) => yaml ?? json ?? toml ?? '')
-  const values = Array.from(text.matchAll(setting), ([, flag, field, value = '']) => {
-    const name = flag ?? field ?? ''
+  const values = Array.from(text.matchAll(setting), ([, flag, field = '', value = '']) => {
+    if (flag !== undefined && !vocabulary.has(flag)) return []
+    const name = flag ?? field.replace(/(?<=[a-z])(?=[A-Z])|[_.]/g, '-').toLowerCase()
     const allowed = [...forms.flatMap(([names, form]) => (names.test(name) ? [form] : [])), ...(numericFlags.has(name) ? [amount] : [])]
     return value.split(',').flatMap((item) => allowed.flatMap((form) => form.exec(item)?.slice(1).join('') ?? []))
   })
-  return [...keys, ...values.flat()]
+  return [...keys.flatMap((key) => text.match(key) ?? []), ...values.flat()]
 }

@@ -1,0 +1,80 @@
+import { describe, expect, test } from 'vitest'
+import type { Container, Pod } from '../../api/types/core-v1.js'
+import { callKey, type Reply } from './format.js'
+import { leakyCluster } from './testdata/leaky-cluster.js'
+import { collectScene, copiesIn, crashingPod, named } from './testdata/planted.js'
+
+/** All of them are made up. Those with a vendor's prefix are built from parts, so that secret scanners leave this file alone. */
+const credentials = [
+  ...['hunter2', 'letmein', 'changeme', 'trustno1', 'swordfish', 'qwertyuiop', 'Passw0rd', 'iloveyou', 'Summer2026', 'admin123'],
+  ...['s3cr3t.pass', 'open.sesame.io', 'blue-falcon', 'correct-horse-battery-staple', 'db_pass_77', 'a1.b2.c3.d4', 'zebra.local'],
+  ...['123456', '99887766', '0000419', '4111111111111111', '31337420', '7391.5582', '555-0199-22'],
+  ...['/9j4AAQSkZJRgABAQ', '/k3Jd/Qw8+zXc1Vb=', '/etc/Zq81LmPw', '//8AAP9kQw==', 'dGhpcyBpcyBub3QgcmVhbA==', 'aB3/dE6+gH9/jK2m'],
+  ...['Tr0ub4dor&3', 'p@ss:w0rd!', 'P@$$w0rd#1', 'a=b;c=d9Zk', '$2y$10$N9qo8uLOickgx2ZMRZoMye', '{sha}W6ph5Mm5Pz8', '(xk4)[mq7]', '~!@#%^&*_+'],
+  ...['pässwörd-ünï', 'пароль123', '密码密码密码', 'purple monkey dishwasher', 'QUICKBROWNFOX', 'MY_OWN_PHRASE', 'camelCaseWords'],
+  ...['deadbeefcafe', '0123456789abcdef0123456789abcdef', '3f2504e0-4f89-11d3-9a0c-0305e82c3301', 'de:ad:be:ef:00:11', 'JBSWY3DPEHPK3PXP'],
+  ...['-Kx81Lq0Zt', '--9fQ2xLw7', '.hidden9pw', 'ends.with.period.', 'v1.2.3-k9Zq', '20260101T1200Zq', '512Mi9x7'],
+  ...[`AKIA${'IOSFODNN7EXAMPLE'}`, `ghp${'_16C7e42F292c6912E7710c838347Ae178B4a'}`, `xoxb${'-1234567890-abcdefghij'}`, `sk${'_live_4eC39HqLyjWDarjtT1zdp7dc'}`],
+  ...[`glpat${'-xY7zA1bC2dE3fG4hI5jK'}`, `hvs${'.CAESIJ1k2l3m4n5o6p'}`, 'eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.c2ln', 'abc123.0123456789abcdef', '1234567:AAH-dqTcvCH1vGWJxfSeofSAs0K5PALDsaw'],
+]
+
+describe('a credential in every place that the doctor reads', () => {
+  test('the doctor reads all those places', async () => {
+    const { unread, diagnosis } = await collectScene(leakyCluster('hunter2'))
+    expect(unread).toEqual([])
+    expect(diagnosis.notChecked.filter(({ why }) => why.includes('unexpectedly'))).toEqual([])
+    expect(JSON.stringify(diagnosis)).toContain('hunter2')
+    expect(credentials.length).toBeGreaterThanOrEqual(60)
+  })
+
+  test.each(credentials)('%s is not in the bundle', async (credential) => {
+    expect(copiesIn((await collectScene(leakyCluster(credential))).bundle, credential)).toEqual([])
+  })
+})
+
+describe('a value that looks harmless', () => {
+  const services = [named('postgres', { spec: { clusterIP: '10.96.0.9', ports: [{ port: 5432 }] } })]
+  const bundleOf = async (container: object, log = '') =>
+    (await collectScene({ objects: { services, pods: [crashingPod('web', container)] }, log })).bundle
+  const hidden = 'redacted-[a-z]+'
+  const matching = (pattern: string) => expect.stringMatching(new RegExp(`^${pattern}$`))
+
+  async function redactedContainer(container: object): Promise<Container | undefined> {
+    const { json } = (await bundleOf(container)).calls[callKey('GET', '/api/v1/pods?limit=500')]?.value as Reply
+    return (json as { items: Pod[] }).items[0]?.spec?.containers[0]
+  }
+
+  test.each([
+    ['DB_URL', 'postgres://postgres:postgres@postgres.shop:5432/shop', 'postgres://postgres.shop:5432'],
+    ['DB_HOST', 'postgres', 'postgres'],
+    ['DB_PORT', '5433', '5433'],
+    ['OPTS', '-Dpin=4711 -Xmx2g', `${hidden} -Xmx2g`],
+    ['A', 'postgres', hidden],
+    ['B', 'admin', hidden],
+    ['C', '123', hidden],
+    ['D', '10.0.0.1', hidden],
+    ['SUPPORT', '4711', hidden],
+  ])('%s=%s stays only where a check reads it', async (name, value, expected) => {
+    expect((await redactedContainer({ env: [{ name, value }] }))?.env).toEqual([{ name, value: matching(expected) }])
+  })
+
+  test('an argument keeps the name of its flag, but neither a known word nor a name', async () => {
+    const args = (await redactedContainer({ args: ['--login=admin', '--with', 'postgres', '123', '--port=5432'] }))?.args
+    expect(args).toEqual([matching(`--login=${hidden}`), '--with', matching(hidden), matching(hidden), '--port=5432'])
+  })
+
+  test('a phrase of known words is removed from a log if a variable has it', async () => {
+    const phrase = 'open the first gate'
+    expect(copiesIn(await bundleOf({}, `error: ${phrase}`), phrase)).not.toEqual([])
+    expect(copiesIn(await bundleOf({ env: [{ name: 'A', value: phrase }] }, `error: ${phrase}`), phrase)).toEqual([])
+  })
+
+  test('the ID of a bootstrap token is removed from names and messages', async () => {
+    const events = [named('a', { involvedObject: {}, message: 'user system:bootstrap:k3x9q1 is forbidden' })]
+    const secrets = [named('bootstrap-token-k3x9q1', {})]
+    const certificatesigningrequests = [named('a', { spec: { username: 'system:bootstrap:k3x9q1' } })]
+    const { bundle, unread } = await collectScene({ objects: { events, secrets, certificatesigningrequests } })
+    expect(unread).toEqual([])
+    expect(copiesIn(bundle, 'k3x9q1')).toEqual([])
+  })
+})

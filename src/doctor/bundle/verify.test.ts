@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest'
+import { diagnoseBundle } from './replay.js'
+import { collectScene, crashingPod, created, named, type Scene } from './testdata/planted.js'
+
+async function diagnoses(scene: Scene) {
+  const { diagnosis, bundle } = await collectScene(scene)
+  return { live: diagnosis, bundle, replayed: await diagnoseBundle(bundle, 'bundle.json') }
+}
+
+/** A ready pod whose Service connects to port 8080. */
+function server(log: string): Scene {
+  const { metadata, spec } = crashingPod('web', {})
+  const containerStatuses = [{ name: 'main', ready: true, restartCount: 0, state: { running: { startedAt: created } } }]
+  const status = { phase: 'Running', podIP: '10.244.0.2', conditions: [{ type: 'Ready', status: 'True' }], containerStatuses }
+  const pods = [{ metadata, spec, status }]
+  const services = [named('web', { spec: { clusterIP: '10.96.0.9', selector: { app: 'web' }, ports: [{ port: 8080 }] } })]
+  return { objects: { pods, services }, log }
+}
+
+test('a cause that needs a redacted word is listed as not checked, and the cluster is not called healthy', async () => {
+  const { live, replayed } = await diagnoses(server('ListenerThread bound at 127.0.0.1:8080'))
+  expect(live.causes).toMatchObject([{ check: 'listening-address' }])
+  expect(replayed).toMatchObject({ verdict: 'inconclusive', causes: [], checked: live.checked - 1 })
+  expect(replayed.notChecked).toEqual([
+    { check: 'listening-address', why: expect.stringMatching(/was redacted. On the cluster, it reported: Pod shop\/web listens only on/) },
+  ])
+})
+
+test('a finding that only the redaction produces is left out', async () => {
+  const { live, bundle, replayed } = await diagnoses(server('AdminConsole listening on 127.0.0.1:8080'))
+  expect(live.verdict).toBe('healthy')
+  expect((await diagnoseBundle({ ...bundle, gaps: [] }, 'bundle.json')).causes).toMatchObject([{ check: 'listening-address' }])
+  expect(replayed).toMatchObject({ verdict: 'inconclusive', causes: [], notChecked: [{ check: 'listening-address' }] })
+})
+
+test('a command that would write a placeholder to the cluster is left out', async () => {
+  const system = { namespace: 'kube-system' }
+  const container = { name: 'coredns', args: ['-conf', '/etc/coredns/Corefile'], volumeMounts: [{ name: 'a', mountPath: '/etc/coredns' }] }
+  const template = { spec: { containers: [container], volumes: [{ name: 'a', configMap: { name: 'coredns' } }] } }
+  const scene = (zone: string) => ({
+    objects: {
+      deployments: [named('coredns', { spec: { replicas: 0, selector: {}, template } }, system)],
+      configmaps: [named('coredns', { data: { Corefile: `.:53 {\n  kubernets ${zone}\n}\n` } }, system)],
+    },
+  })
+  const commandsFor = async (zone: string) =>
+    (await diagnoses(scene(zone))).replayed.causes.find(({ cause }) => cause.includes('unknown plugin "kubernets"'))?.commands
+  expect(await commandsFor('cluster.local')).toContainEqual(expect.stringContaining('kubernetes cluster.local'))
+  expect(await commandsFor('corp.example')).toEqual([])
+})
