@@ -83,7 +83,7 @@ test('a bundle keeps the reason why the API server was unreachable, but not a fo
   const client = clientOver(() => Promise.reject(new ConnectionError('refused')))
   const collected = await collect({ access: { ...access, cert: 'x', key: 'x' }, client, machines: { hosts: [], shared: [] } }, 0)
   expect(collected.causes).toMatchObject([{ check: 'connection' }])
-  expect(await replay()).toEqual(collected)
+  expect(await replay()).toEqual({ ...collected, causes: [{ ...collected.causes[0], evidence: [expect.stringContaining('no start line')] }] })
   const found = [{ cause: 'down', remedy: 'Fix it.', about: [], evidence: [], commands: ['injected'], retry: ['injected'] }]
   const calls = { ...readBundle(file).calls, [callKey('access')]: { value: { found, notChecked: [], checked: 1 } } }
   expect((await replay({ calls })).causes).toMatchObject([{ remedy: 'Fix it.', commands: [], retry: [] }])

@@ -3,6 +3,7 @@ import type { Container, Pod } from '../../api/types/core-v1.js'
 import { callKey, type Reply } from './format.js'
 import { leakyCluster } from './testdata/leaky-cluster.js'
 import { collectScene, copiesIn, crashingPod, named } from './testdata/planted.js'
+import { thirdPartyCluster } from './testdata/third-party-cluster.js'
 
 /** All of them are made up. Those with a vendor's prefix are built from parts, so that secret scanners leave this file alone. */
 const credentials = [
@@ -30,6 +31,13 @@ describe('a credential in every place that the doctor reads', () => {
   test.each(credentials)('%s is not in the bundle', async (credential) => {
     expect(copiesIn((await collectScene(leakyCluster(credential))).bundle, credential)).toEqual([])
   })
+})
+
+test('of credentials in the formats of other programs, only those remain that look like a port, a count, a quantity or a key', async () => {
+  const { scene, credentials } = thirdPartyCluster()
+  const { bundle, unread } = await collectScene(scene)
+  expect(unread).toEqual([])
+  expect(credentials.filter((credential) => copiesIn(bundle, credential).length > 0)).toEqual(['19840', '482 913', '918273645Ki', 'Bare'])
 })
 
 describe('a value that looks harmless', () => {

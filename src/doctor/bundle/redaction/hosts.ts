@@ -1,5 +1,5 @@
 /** Chooses the treatment of the files and program outputs of a host. A source that this file does not list is treated as free text. */
-import { parseManifest } from '../../host/control-plane/manifests.js'
+import { componentNames, manifestsDirectory, parseManifest } from '../../host/control-plane/manifests.js'
 import type { HostEntry, ProgramResult } from '../../host/view.js'
 import { treatAll, treatObject } from './objects.js'
 import type { Treatment } from './treatment.js'
@@ -19,12 +19,14 @@ export function treatFile(path: string, text: string, treatment: Treatment): str
   if (path === '/etc/hosts' || path.endsWith('resolv.conf'))
     return text.replace(/#.*|[^#\n]+/g, (part) => (part.startsWith('#') ? treatment.text(part) : treatment.name(part)))
   const manifest = /\bkind"?: *"?Pod\b/.test(text) ? parseManifest(path, text) : undefined
-  // The text must keep its layout, so the parsed manifest only shows which of its words are names and numbers.
+  // The text must keep its layout, so the parsed manifest only shows which of its words are fields, names and numbers.
   if (manifest && 'pod' in manifest) {
     treatObject(manifest.pod, treatment)
-    for (const number of JSON.stringify(manifest.pod).match(/(?<=":)\d+(?=[,}])/g) ?? []) treatment.name(number)
+    treatment.name(JSON.stringify(manifest.pod, (_, value: unknown) => (typeof value === 'string' ? '' : value)))
   }
-  return treatment.configuration(text)
+  // The flags and fields of another program can mean anything.
+  const isForeign = (manifest || path.startsWith(manifestsDirectory)) && !componentNames.some((name) => path.includes(name) || text.includes(`component: ${name}`))
+  return isForeign ? treatment.text(text) : treatment.configuration(text)
 }
 
 export function treatEntries(entries: readonly HostEntry[], treatment: Treatment): readonly HostEntry[] {

@@ -1,6 +1,5 @@
 /** Learns the words that a cluster vouches for. They are in the bundle anyway, so free text can keep them. */
 import { denialsIn } from '../../checks/application/access-denial.js'
-import { unresolvedHosts } from '../../checks/application/unknown-service.js'
 import type { Cause } from '../../diagnose.js'
 import { editDistance } from '../../typos.js'
 import { settingWords } from './settings.js'
@@ -10,6 +9,9 @@ import { wordsIn } from './words.js'
 
 /** The ID of a bootstrap token is its first half, so it is the only part of a name that a bundle leaves out. */
 export const bootstrapTokenId = /(?<=\b(?:bootstrap-token-|system:bootstrap:|jws-kubeconfig-))[a-z\d]{6}\b/g
+
+/** The Services and variables that a cause reports as missing. */
+const missingNames = [/Service ([\w-]+\/[\w-]+)(?:, which)? does not exist/g, /\$\((\w+)\) is not expanded/g, /it needs the variable (\w+)/g]
 
 /** A treatment that changes nothing, and collects what it sees. */
 export class Names implements Treatment {
@@ -25,7 +27,6 @@ export class Names implements Treatment {
   readonly reported = new Set<string>()
   readonly #words = new Set<string>()
   readonly #seen = new Set<string>()
-  readonly #unresolved = new Set<string>()
 
   /** Takes a word in lowercase. */
   readonly has = (word: string): boolean => this.#words.has(word)
@@ -44,9 +45,7 @@ export class Names implements Treatment {
   hidden = (value: string): string => value
 
   text(value: string): string {
-    const lines = value.split('\n')
-    for (const host of unresolvedHosts(lines)) this.#unresolved.add(host)
-    for (const { verb, resource, group, namespace, objectName } of denialsIn(lines)) this.name(`${verb} ${resource} ${group} ${namespace} ${objectName}`)
+    for (const { verb, resource, group, namespace, objectName } of denialsIn(value.split('\n'))) this.name(`${verb} ${resource} ${group} ${namespace} ${objectName}`)
     for (const [, program = ''] of value.matchAll(/exec: "([^"]+)"/g)) this.programs.add(program)
     return value
   }
@@ -85,19 +84,14 @@ export class Names implements Treatment {
     if (/^\w+(?: \w+){2,}$/.test(value.trim())) this.phrases.add(value.trim())
   }
 
-  /**
-   * Learns the names that a diagnosis is about although no object has them: a host that a resolver did not find, and a misspelling. A
-   * cause can also quote a log, so its other words prove nothing.
-   */
+  /** Learns the names that a diagnosis is about although no object has them. After a colon, a cause can quote a log, which proves nothing. */
   learnMistakes(causes: readonly Cause[]): void {
+    const text = causes.map(({ cause }) => cause).join('\n')
+    for (const pattern of missingNames) for (const [, name = ''] of text.matchAll(pattern)) this.name(name)
+    for (const [, name = ''] of text.matchAll(/(?:Secret|ConfigMap) [\w-]+\/([\w.-]+)/g)) this.reported.add(name)
     const known = [...vocabulary, ...this.#words]
-    const texts = causes.map(({ cause }) => cause)
-    const services = new Set(texts.flatMap((text) => Array.from(text.matchAll(/Service [\w-]+\/([\w-]+)(?:, which)? does not exist/g), ([, name = '']) => name)))
-    const words = new Set(texts.flatMap((text) => wordsIn(text.toLowerCase())).flatMap((word) => word.split('/')))
-    for (const name of services) this.name(name)
-    for (const host of this.#unresolved) if (words.has(host.toLowerCase())) this.name(host)
+    const words = new Set(wordsIn(text.replace(/: .*/g, '').toLowerCase()).flatMap((word) => word.split('/')))
     for (const word of words) if (!this.has(word) && !vocabulary.has(word) && isMisspelling(word, known)) this.name(word)
-    for (const text of texts) for (const [, name = ''] of text.matchAll(/(?:Secret|ConfigMap) [\w-]+\/([\w.-]+)/g)) this.reported.add(name)
   }
 }
 

@@ -18,7 +18,7 @@ const nameFields = fieldSet(`accessModes acquireTime action add address addressT
   nominatedNodeName operatingSystem operation operations operator osImage pathType persistentVolumeName persistentVolumeReclaimPolicy phase
   plural podCIDR podCIDRs podIP podManagementPolicy policyTypes port preemptionPolicy prefix priorityClassName protocol provisioner qosClass
   reason reclaimPolicy renewTime reportingComponent resource resourceClaimName resourceClaimTemplateName resourceName resourceNames
-  resourceVersion resources restartPolicy runtimeClassName schedule schedulerName scheme scope searches secretName sectionName
+  resources restartPolicy runtimeClassName schedule schedulerName scheme scope searches secretName sectionName
   serviceAccount serviceAccountName serviceName sessionAffinity sideEffects signerName singular sizeLimit startTime startedAt status
   storageClassName storedVersions strategy subPath subdomain subresource targetPort time timeAdded timeZone topologyKey type uid
   unhealthyPodEvictionPolicy updateRevision username values verbs version versions volumeBindingMode volumeMode volumeName volumesInUse
@@ -32,7 +32,7 @@ const freeFormMaps = fieldSet('attachmentMetadata binaryData extra options param
 const nameParents: Readonly<Record<string, ReadonlySet<string>>> = { path: fieldSet('hostPath items local'), value: fieldSet('taints tolerations') }
 
 const annotationsRead =
-  /^(?:kubernetes\.io\/(?:ingress\.class|limit-ranger|config\.source)|\w+class\.kubernetes\.io\/is-default-class|volume\.(?:beta\.)?kubernetes\.io\/[\w-]+|kubeadm\.kubernetes\.io\/.+|kwok\.x-k8s\.io\/node)$/
+  /^(?:kubernetes\.io\/(?:ingress\.class|limit-ranger)|\w+class\.kubernetes\.io\/is-default-class|volume\.(?:beta\.)?kubernetes\.io\/(?:storage-class|selected-node)|kwok\.x-k8s\.io\/node)$/
 const imageReference = /^[\w.-]+(?::\d+)?(?:\/[\w.-]+)*(?::[\w.+-]+)?(?:@sha\d+:[\da-f]+)?$/
 const components = /^(?:kube-(?:apiserver|controller-manager|scheduler|proxy)|etcd|coredns)$/
 /** The ConfigMaps of kubeadm, CoreDNS and kube-proxy, and the keys that copies of them have. */
@@ -79,8 +79,12 @@ export function treatObject(value: unknown, treatment: Treatment, field = '', pa
 }
 
 function treatString(value: string, treatment: Treatment, field: string, parent: string): string {
+  // A large cluster has so many of these numbers that they must not vouch for a number in a log.
+  if (field === 'resourceVersion') return value
   if (field === 'key' && parent === 'matchExpressions') return treatment.selectorKey(value)
   if (field === 'topologyKey' || field === 'matchLabelKeys') return treatment.selectorKey(value)
+  // The API does not validate these two.
+  if ((field === 'host' || field === 'reason') && /[\s@/=]/.test(value)) return treatment.text(value)
   if (nameFields.has(field) || nameParents[field]?.has(parent)) return treatment.name(value)
   if (field === 'image') return imageReference.test(value) ? treatment.name(value) : treatment.text(value)
   if (field === 'caBundle') return value.startsWith('LS0tLS1CRUdJTi') ? treatment.configuration(value) : treatment.hidden(value)
@@ -92,7 +96,7 @@ function treatString(value: string, treatment: Treatment, field: string, parent:
 /** Returns the treatment of the entries if the object is a map. */
 function mapTreatment(map: Record<string, unknown>, treatment: Treatment, field: string): ((key: string, value: string) => string) | undefined {
   if (field === 'labels') return (key, value) => treatment.label(key, value)
-  if (field === 'annotations') return (key, value) => (annotationsRead.test(key) ? treatment.configuration(value) : treatment.hidden(value))
+  if (field === 'annotations') return (key, value) => (annotationsRead.test(key) ? treatment.name(value) : treatment.hidden(value))
   if (quantityMaps.has(field)) return (_, value) => treatment.name(value)
   if (freeFormMaps.has(field) && !('kind' in map && 'apiGroup' in map)) return (_, value) => treatment.hidden(value)
   if (!/^(?:matchLabels|nodeSelector|selector)$/.test(field) || !Object.values(map).every((item) => typeof item === 'string')) return undefined

@@ -6,10 +6,9 @@ import type { Placeholders } from './placeholders.js'
 import { exceptPublicKeys } from './public-keys.js'
 import type { Treatment } from './treatment.js'
 import { shellWords, vocabulary } from './vocabulary.js'
-import { isKnownHost, redactWords, type WordPolicy, wordsIn } from './words.js'
+import { isKnownHost, knownSchemeOf, redactWords, type WordPolicy, wordsIn } from './words.js'
 
-/** A reference to another variable, and the size of a Java heap. */
-const readByChecks = /(\$\([A-Z][A-Z\d_]*\)|-Xmx\d{1,6}[mMgG]\b)/
+const javaHeap = /(-Xmx\d{1,6}[mMgG]\b)/
 /** A host has already replaced this key with its size and a salted fingerprint, by which checks compare encryption keys. */
 const encryptionKey = /((?<=\bsecret"?: *["']?)redacted-\d+-[\da-f]{12}(?:-\d+bytes)?)/
 const wellKnownLabel = /(?:^|\.)(?:kubernetes|k8s)\.io\/|^(?:component|tier|k8s-app|app|job-name|controller-revision-hash|pod-template-hash)$/
@@ -64,14 +63,15 @@ export class Redactor implements Treatment {
   variable(name: string, value: string): string {
     const names = [name, ...(this.#names.aliases.get(name) ?? [])]
     const [target] = names.flatMap((each) => targetsOf({ [each]: value }))
-    if (target) {
+    // A slash in a password makes the user and the password look like a host and a port.
+    if (target && !/:\/\/[^/]*\/.*@/.test(value)) {
       if (!isKnownHost(target.host, this.#policy)) return this.hidden(target.host)
-      return `${/^[a-z\d:+]+:\/\//.exec(value)?.[0] ?? ''}${target.host}${value.includes(`:${target.port}`) ? `:${target.port}` : ''}`
+      return `${knownSchemeOf(value)}${target.host}${value.includes(`:${target.port}`) ? `:${target.port}` : ''}`
     }
     if (names.some((each) => /(?:^|_|^PG)PORT$/i.test(each)) && /^\d{1,5}$/.test(value) && Number(value) <= 65_535) return value
     if (/secret|config.?map/i.test(name) && this.#names.reported.has(value)) return value
     const ports = /ADDR|LISTEN|BIND|OPTS|OPTIONS|ARGS/i.test(name) ? value.match(/(?<=[:=])\d{2,5}\b/g) : undefined
-    const forms = [...value.split(readByChecks).filter((_, at) => at % 2 === 1), ...this.#peersIn(value), ...(ports ?? []).filter((port) => this.#isPort(port))]
+    const forms = [...this.#referencesIn(value), ...(javaHeap.exec(value)?.slice(1) ?? []), ...this.#peersIn(value), ...(ports ?? []).filter((port) => this.#isPort(port))]
     return forms.join(' ') === value ? value : [this.hidden(value), ...forms].join(' ')
   }
 
@@ -80,22 +80,27 @@ export class Redactor implements Treatment {
     // An init container that waits for a Service names it, and a Job that creates a Secret names that.
     const isWaiting = isInit && /wait|until|while/i.test(line)
     const reported = /secret|config.?map/i.test(line) ? wordsIn(line).filter((word) => this.#names.reported.has(word)) : []
-    const peers = this.#peersIn(line)
+    const named = [...this.#peersIn(line), ...this.#referencesIn(line).map((each) => each.slice(2, -1).toLowerCase())]
     const policy: WordPolicy = {
       hide: this.hidden,
       keepsNumbers: false,
       isName: (word) => isWaiting && this.#policy.isName(word),
-      isKnown: (word) => shellWords.has(word) || this.#isPort(word) || peers.includes(word) || reported.includes(word) || (reported.length > 0 && /^(?:secret|configmap)$/.test(word)),
+      isKnown: (word) => shellWords.has(word) || this.#isPort(word) || named.includes(word) || reported.includes(word) || (reported.length > 0 && /^(?:secret|configmap)$/.test(word)),
     }
     return words.map((word) => {
       // The runtime's error quotes the program, and checks compare the two.
       if (this.#names.programs.has(word)) return this.text(word)
-      return word === '--leader-elect=false' ? word : except(word, readByChecks, (rest) => redactWords(rest, policy))
+      return word === '--leader-elect=false' ? word : except(word, javaHeap, (rest) => redactWords(rest, policy))
     })
   }
 
   #words(text: string): string {
-    return except(text, /(\$\([A-Z][A-Z\d_]*\)|\bredacted-[a-z]+\b)/, (rest) => redactWords(rest, this.#policy))
+    return except(text, /(\bredacted-[a-z]+\b)/, (rest) => redactWords(rest, this.#policy))
+  }
+
+  /** Returns the references to known variables, such as "$(DB_HOST)". */
+  #referencesIn(value: string): readonly string[] {
+    return (value.match(/\$\(\w+\)/g) ?? []).filter((each) => this.#policy.isName(each.slice(2, -1).toLowerCase()))
   }
 
   /** Returns the host names of the pods of a StatefulSet, such as "db-0.peers". */

@@ -2,13 +2,13 @@
 import { numericFlags, vocabulary } from './vocabulary.js'
 
 /** Matches `--flag=value`, `--flag value`, `key: value`, `"key":"value"` and `key = value`. */
-const setting = /(?<![\w./-])(?:--([\w.-]+)[= ]|([A-Za-z][\w.-]*)(?:": *|: +| *= *))(?=(?:\[?["'])?([^\s"';{}\\]+))/g
+const setting = /(?<![\w./-])(?:--([\w.-]+)[= ]|([A-Za-z][\w.-]*)(?:": *|: +| *= *))(?=(?:\[?["'])?([^\s"';{}\\]{1,4096}))/g
 /** The keys of YAML, JSON, TOML and systemd's files, the names of variables, and long flags. The padding of base64 ends no key. */
 const keys = [
   /\b(?<=^[ \t-]{0,40}|[{,] ?)[A-Za-z][A-Za-z.-]*(?=:(?: |\r?$))/gm,
   /(?<=")[A-Za-z][A-Za-z_.-]*(?=":)/g,
   /\b(?<=^[ \t]{0,40})[A-Za-z][A-Za-z_.]*(?= = |=[^=\s])/gm,
-  /\b[A-Z]+(?:_[A-Z]+)+(?=[=}])/g,
+  /\b[A-Z]+(?:_[A-Z]+)+(?=[=}])|(?<= \$)[A-Z_]+_(?:ARGS|OPTS)\b/g,
   /(?<=--)[a-z]+(?:-[a-z]+)+\b/g,
 ]
 
@@ -33,7 +33,8 @@ const forms: readonly (readonly [name: RegExp, form: RegExp])[] = [
 /** Returns the keys of a configuration, and the parts of its values that can stay. */
 export function settingWords(text: string): readonly string[] {
   const values = Array.from(text.matchAll(setting), ([, flag, field = '', value = '']) => {
-    if (flag !== undefined && !vocabulary.has(flag)) return []
+    // An unknown flag or a variable can belong to any program.
+    if (flag === undefined ? /^(?!INVOCATION_ID$)[A-Z\d_]+$/.test(field) : !vocabulary.has(flag)) return []
     const name = flag ?? field.replace(/(?<=[a-z])(?=[A-Z])|[_.]/g, '-').toLowerCase()
     const allowed = [...forms.flatMap(([names, form]) => (names.test(name) ? [form] : [])), ...(numericFlags.has(name) ? [amount] : [])]
     return value.split(',').flatMap((item) => allowed.flatMap((form) => form.exec(item)?.slice(1).join('') ?? []))

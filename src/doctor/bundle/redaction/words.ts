@@ -3,6 +3,7 @@
  * a time. Spaces, quotes, brackets and line numbers stay, so that checks can still parse the text.
  */
 import { isIP } from 'node:net'
+import { vocabulary } from './vocabulary.js'
 
 /** Decides which words stay. */
 export interface WordPolicy {
@@ -26,9 +27,9 @@ const token = new RegExp(String.raw`(\\[nrt]|${time}|${klogHeader}|${httpDate})|
 /** Exit codes, counts, versions, IPv4 addresses, quantities and durations. */
 const number =
   /^(?:v?\d{1,3}(?:\.\d{1,3}){0,3}|\d{1,3}\.\d{6}|\d{1,4}(?:\.\d{1,3})?(?:[mkKMGT]|[KMGT]i)|\d{1,9}[KM]i|(?:\d{1,3}(?:\.\d{1,9})?(?:ms|[hms])){1,3})$/
-/** Long flags, references to variables, and punctuation. */
-const syntax = /^(?:--[a-z]+(?:[-.][a-z]+)*|\$[A-Z]+(?:_[A-Z]+)+|[-+*&#.!?/$%@~]{0,3}|[-*#]+)$/
-const affixes = /^([-#*+.]{0,2})(.*?)([.!?%*]{0,3})$/s
+const punctuation = /^(?:[-+*&#.!?/$%@~]{0,3}|[-*#]+)$/
+const schemes = /^(?:https?|wss?|tcp|udp|tls|dns|unix|file|grpcs?|amqps?|rediss?|postgres(?:ql)?|mysql|mongodb|nats|ldaps?|smtps?|s3|docker|containerd):\/\//
+const affixes = /^([-#*+.$]{0,2})(.*?)([.!?%*]{0,3})$/s
 const extension = /\.(?:sh|ya?ml|json|conf|crt|key|pem|log|sock|go|js|py)$/
 const dnsLabels: ReadonlySet<string> = new Set(['svc', 'cluster', 'local', 'localhost'])
 
@@ -41,6 +42,9 @@ export function isKnownHost(host: string, { isName }: Pick<WordPolicy, 'isName'>
   // The pod of a StatefulSet has a name such as "db-2.peers" before it exists.
   return isIP(host) !== 0 || isName(host) || isKnown(host) || isKnown(host.replace(/-\d{1,3}(?=\.)/, ''))
 }
+
+/** Returns the start of a URL, such as "https://", or "" if its scheme is not a common one. */
+export const knownSchemeOf = (address: string): string => schemes.exec(address)?.[0] ?? ''
 
 export function redactWords(text: string, policy: WordPolicy): string {
   return text.replace(token, (found, fixed?: string, address?: string, ip?: string, ...rest: unknown[]) => {
@@ -58,21 +62,21 @@ function isPort(found: string, before: string, policy: WordPolicy): boolean {
   if (!policy.keepsNumbers || !/^\d{4,5}[.?!]{0,3}$/.test(found) || Number.parseInt(found, 10) > 65_535) return false
   if (/(?:(?<![a-z])port(?:\(s\))?["']?[:= ] ?["']?|\]:|::|(?:^|[\s(=*]|[\s(=:]["']):)$/i.test(before)) return true
   const host = /(?<![\w.-])([\w.-]+):$/.exec(before)?.[1]?.toLowerCase()
-  return host !== undefined && (host.includes('.') || isKnownHost(host, policy))
+  return host !== undefined && isKnownHost(host, policy)
 }
 
 function redactUrl(address: string, policy: WordPolicy): string {
   // A password can contain any character, so the user information ends at the last "@".
-  const [, scheme, user = '', host = '', path = '', query = '', end] = /^(.+?:\/\/)(?:(.*)@)?([^/?#]*?)(\/[^?#]*?)?([?#].*?)?([.:;)\]}]*)$/.exec(address) ?? []
+  const [, scheme = '', user = '', host = '', path = '', query = '', end] = /^(.+?):\/\/(?:(.*)@)?([^/?#]*?)(\/[^?#]*?)?([?#].*?)?([.:;)\]}]*)$/.exec(address) ?? []
   const [, name = '', port = ''] = /^(.*?)(:\d{1,5})?$/.exec(host) ?? []
   const bare = name.replace(/^\[|\]$/g, '').toLowerCase()
   const isKept = policy.keepsNumbers || !isIP(bare)
-  const server = isKept && isKnownHost(bare, policy) ? name + port : policy.hide(name) + (name.includes('.') ? port : port && `:${policy.hide(port.slice(1))}`)
-  return `${scheme}${user && `${policy.hide(user)}@`}${server}${redactWord(path, policy)}${query.slice(0, 1)}${policy.hide(query.slice(1))}${end}`
+  const server = isKept && isKnownHost(bare, policy) ? name + port : policy.hide(name) + port.replace(/\d+/, (digits) => redactWord(digits, policy))
+  return `${knownSchemeOf(address) || `${policy.hide(scheme)}://`}${user && `${policy.hide(user)}@`}${server}${redactWord(path, policy)}${query.slice(0, 1)}${policy.hide(query.slice(1))}${end}`
 }
 
 function redactWord(found: string, policy: WordPolicy): string {
-  if (syntax.test(found) || isKept(found, policy)) return found
+  if (punctuation.test(found) || isKnownFlag(found) || isKept(found, policy)) return found
   const [, start = '', core = '', end = ''] = affixes.exec(found) ?? []
   if (isKept(core, policy)) return found
   const [, user = '', host = ''] = /^(.+)@([^@]+)$/s.exec(core) ?? []
@@ -87,6 +91,8 @@ function redactWord(found: string, policy: WordPolicy): string {
   const [, dashes = '', value = '', period = ''] = /^(-{0,2})(.*?)(\.?)$/s.exec(found) ?? []
   return dashes + policy.hide(value) + period
 }
+
+const isKnownFlag = (found: string): boolean => found.startsWith('--') && found.slice(2).split('-').every((part) => vocabulary.has(part))
 
 function isKept(found: string, policy: WordPolicy): boolean {
   const lowercase = found.toLowerCase()
