@@ -69,7 +69,8 @@ async function collect(path: string, ...run: Parameters<typeof collectBundle>): 
   writeBundle(path, bundle)
   console.error(`Wrote ${escapeLine(path)}. ${contentsNote}`)
   const checks = [...new Set(bundle.gaps?.map(({ check }) => check))]
-  if (checks.length > 0) console.error(`These checks need redacted values, so --from-bundle lists them as not checked: ${checks.join(', ')}`)
+  if (checks.length > 0)
+    console.error(`These checks need redacted values, so --from-bundle lists them as not checked: ${checks.join(', ')}`)
   return diagnosis
 }
 

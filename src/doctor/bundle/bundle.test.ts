@@ -83,10 +83,21 @@ test('a bundle keeps the reason why the API server was unreachable, but not a fo
   const client = clientOver(() => Promise.reject(new ConnectionError('refused')))
   const collected = await collect({ access: { ...access, cert: 'x', key: 'x' }, client, machines: { hosts: [], shared: [] } }, 0)
   expect(collected.causes).toMatchObject([{ check: 'connection' }])
-  expect(await replay()).toEqual({ ...collected, causes: [{ ...collected.causes[0], evidence: [expect.stringContaining('no start line')] }] })
+  expect(await replay()).toEqual({
+    ...collected,
+    causes: [{ ...collected.causes[0], evidence: [expect.stringContaining('no start line')] }],
+  })
   const found = [{ cause: 'down', remedy: 'Fix it.', about: [], evidence: [], commands: ['injected'], retry: ['injected'] }]
   const calls = { ...readBundle(file).calls, [callKey('access')]: { value: { found, notChecked: [], checked: 1 } } }
   expect((await replay({ calls })).causes).toMatchObject([{ remedy: 'Fix it.', commands: [], retry: [] }])
+})
+
+test('the stored findings about an unreachable API server lack the credentials in its URL', async () => {
+  const client = clientOver(() => Promise.reject(new ConnectionError('no response from s3cr3t')))
+  const server = 'https://bob:s3cr3t@127.0.0.1:1/s3cr3t'
+  const collected = await collect({ access: { ...access, server }, client, machines: { hosts: [], shared: [] } }, 0)
+  expect(readFileSync(file, 'utf8')).not.toContain('s3cr3t')
+  expect((await replay()).causes.map(({ cause }) => cause)).toEqual([collected.causes[0]?.cause])
 })
 
 test('a bundle cannot choose the program that runs a script on a host', () => {

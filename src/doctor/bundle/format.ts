@@ -123,5 +123,6 @@ const fields: Record<Exclude<keyof Bundle, 'kind'>, (value: unknown) => boolean>
   isSelected: (value) => typeof value === 'boolean',
   machines: (value) => isRecord(value) && isListOf(value['hosts'], 'node') && isListOf(value['shared'], 'name'),
   calls: (value) => isRecord(value) && Object.values(value).every(isRecord),
-  gaps: (value) => value === undefined || (Array.isArray(value) && value.every((gap) => isRecord(gap) && /^[a-z-]+$/.test(`${gap['check']}`))),
+  gaps: (value) =>
+    value === undefined || (Array.isArray(value) && value.every((gap) => isRecord(gap) && /^[a-z-]+$/.test(`${gap['check']}`))),
 }

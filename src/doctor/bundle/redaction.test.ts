@@ -1,23 +1,43 @@
 import { describe, expect, test } from 'vitest'
 import type { Container, Pod } from '../../api/types/core-v1.js'
-import { callKey, type Reply } from './format.js'
+import { callKey } from './format.js'
 import { leakyCluster } from './testdata/leaky-cluster.js'
 import { collectScene, copiesIn, crashingPod, named } from './testdata/planted.js'
 import { thirdPartyCluster } from './testdata/third-party-cluster.js'
 
 /** All of them are made up. Those with a vendor's prefix are built from parts, so that secret scanners leave this file alone. */
 const credentials = [
-  ...['hunter2', 'letmein', 'changeme', 'trustno1', 'swordfish', 'qwertyuiop', 'Passw0rd', 'iloveyou', 'Summer2026', 'admin123'],
-  ...['s3cr3t.pass', 'open.sesame.io', 'blue-falcon', 'correct-horse-battery-staple', 'db_pass_77', 'a1.b2.c3.d4', 'zebra.local'],
-  ...['123456', '99887766', '0000419', '4111111111111111', '31337420', '7391.5582', '555-0199-22'],
-  ...['/9j4AAQSkZJRgABAQ', '/k3Jd/Qw8+zXc1Vb=', '/etc/Zq81LmPw', '//8AAP9kQw==', 'dGhpcyBpcyBub3QgcmVhbA==', 'aB3/dE6+gH9/jK2m'],
-  ...['Tr0ub4dor&3', 'p@ss:w0rd!', 'P@$$w0rd#1', 'a=b;c=d9Zk', '$2y$10$N9qo8uLOickgx2ZMRZoMye', '{sha}W6ph5Mm5Pz8', '(xk4)[mq7]', '~!@#%^&*_+'],
-  ...['pässwörd-ünï', 'пароль123', '密码密码密码', 'purple monkey dishwasher', 'QUICKBROWNFOX', 'MY_OWN_PHRASE', 'camelCaseWords'],
-  ...['deadbeefcafe', '0123456789abcdef0123456789abcdef', '3f2504e0-4f89-11d3-9a0c-0305e82c3301', 'de:ad:be:ef:00:11', 'JBSWY3DPEHPK3PXP'],
-  ...['-Kx81Lq0Zt', '--9fQ2xLw7', '.hidden9pw', 'ends.with.period.', 'v1.2.3-k9Zq', '20260101T1200Zq', '512Mi9x7'],
-  ...[`AKIA${'IOSFODNN7EXAMPLE'}`, `ghp${'_16C7e42F292c6912E7710c838347Ae178B4a'}`, `xoxb${'-1234567890-abcdefghij'}`, `sk${'_live_4eC39HqLyjWDarjtT1zdp7dc'}`],
-  ...[`glpat${'-xY7zA1bC2dE3fG4hI5jK'}`, `hvs${'.CAESIJ1k2l3m4n5o6p'}`, 'eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.c2ln', 'abc123.0123456789abcdef', '1234567:AAH-dqTcvCH1vGWJxfSeofSAs0K5PALDsaw'],
-]
+  ['hunter2', 'letmein', 'changeme', 'trustno1', 'swordfish', 'qwertyuiop', 'Passw0rd', 'iloveyou', 'Summer2026', 'admin123'],
+  ['s3cr3t.pass', 'open.sesame.io', 'blue-falcon', 'correct-horse-battery-staple', 'db_pass_77', 'a1.b2.c3.d4', 'zebra.local'],
+  ['123456', '99887766', '0000419', '4111111111111111', '31337420', '7391.5582', '555-0199-22'],
+  ['/9j4AAQSkZJRgABAQ', '/k3Jd/Qw8+zXc1Vb=', '/etc/Zq81LmPw', '//8AAP9kQw==', 'dGhpcyBpcyBub3QgcmVhbA==', 'aB3/dE6+gH9/jK2m'],
+  [
+    'Tr0ub4dor&3',
+    'p@ss:w0rd!',
+    'P@$$w0rd#1',
+    'a=b;c=d9Zk',
+    '$2y$10$N9qo8uLOickgx2ZMRZoMye',
+    '{sha}W6ph5Mm5Pz8',
+    '(xk4)[mq7]',
+    '~!@#%^&*_+',
+  ],
+  ['pässwörd-ünï', 'пароль123', '密码密码密码', 'purple monkey dishwasher', 'QUICKBROWNFOX', 'MY_OWN_PHRASE', 'camelCaseWords'],
+  ['deadbeefcafe', '0123456789abcdef0123456789abcdef', '3f2504e0-4f89-11d3-9a0c-0305e82c3301', 'de:ad:be:ef:00:11', 'JBSWY3DPEHPK3PXP'],
+  ['-Kx81Lq0Zt', '--9fQ2xLw7', '.hidden9pw', 'ends.with.period.', 'v1.2.3-k9Zq', '20260101T1200Zq', '512Mi9x7'],
+  [
+    `AKIA${'IOSFODNN7EXAMPLE'}`,
+    `ghp${'_16C7e42F292c6912E7710c838347Ae178B4a'}`,
+    `xoxb${'-1234567890-abcdefghij'}`,
+    `sk${'_live_4eC39HqLyjWDarjtT1zdp7dc'}`,
+  ],
+  [
+    `glpat${'-xY7zA1bC2dE3fG4hI5jK'}`,
+    `hvs${'.CAESIJ1k2l3m4n5o6p'}`,
+    'eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.c2ln',
+    'abc123.0123456789abcdef',
+    '1234567:AAH-dqTcvCH1vGWJxfSeofSAs0K5PALDsaw',
+  ],
+].flat()
 
 describe('a credential in every place that the doctor reads', () => {
   test('the doctor reads all those places', async () => {
@@ -48,8 +68,8 @@ describe('a value that looks harmless', () => {
   const matching = (pattern: string) => expect.stringMatching(new RegExp(`^${pattern}$`))
 
   async function redactedContainer(container: object): Promise<Container | undefined> {
-    const { json } = (await bundleOf(container)).calls[callKey('GET', '/api/v1/pods?limit=500')]?.value as Reply
-    return (json as { items: Pod[] }).items[0]?.spec?.containers[0]
+    const pods = (await bundleOf(container)).calls[callKey('GET', '/api/v1/pods?limit=500')]
+    return (pods as { value: { json: { items: Pod[] } } }).value.json.items[0]?.spec?.containers[0]
   }
 
   test.each([

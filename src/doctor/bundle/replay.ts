@@ -11,7 +11,18 @@ import { examineCluster, examineHosts, type Patient } from '../doctor.js'
 import { withSudo } from '../host/scripts.js'
 import { type HostView, unreadable } from '../host/view.js'
 import { clipped } from '../text.js'
-import { type Bundle, callKey, findingKey, type Gap, invalid, type Outcome, type Reply, recordedFunction, sampleScript, type ViewFacts } from './format.js'
+import {
+  type Bundle,
+  callKey,
+  findingKey,
+  type Gap,
+  invalid,
+  type Outcome,
+  type Reply,
+  recordedFunction,
+  sampleScript,
+  type ViewFacts,
+} from './format.js'
 import { placeholderIndex } from './redaction/placeholders.js'
 import { clientOver, requestKey } from './replies.js'
 

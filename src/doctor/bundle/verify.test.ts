@@ -33,6 +33,16 @@ test('a finding that only the redaction produces is left out', async () => {
   expect(replayed).toMatchObject({ verdict: 'inconclusive', causes: [], notChecked: [{ check: 'listening-address' }] })
 })
 
+test('a list of several pages is replayed whole', async () => {
+  const replies = {
+    'continue=': { status: 200, json: { metadata: {}, items: [crashingPod('web', {})] } },
+    '/api/v1/pods?': { status: 200, json: { metadata: { continue: 'eyJ2IjoxfQ+/==' }, items: [] } },
+  }
+  const { live, replayed } = await diagnoses({ replies })
+  expect(live.causes).toMatchObject([{ check: 'crash-loop' }])
+  expect(replayed).toEqual(live)
+})
+
 test('a command that would write a placeholder to the cluster is left out', async () => {
   const system = { namespace: 'kube-system' }
   const container = { name: 'coredns', args: ['-conf', '/etc/coredns/Corefile'], volumeMounts: [{ name: 'a', mountPath: '/etc/coredns' }] }

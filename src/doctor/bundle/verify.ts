@@ -21,7 +21,10 @@ export async function gapsOf(
       .map((cause): Gap => {
         const withheld = findingKey(cause)
         // A joint cause is made from several findings, so only the whole check can withhold it.
-        return { check: cause.check, withheld: invented.some((gap) => gap.check === cause.check && gap.withheld === withheld) ? '*' : withheld }
+        return {
+          check: cause.check,
+          withheld: invented.some((gap) => gap.check === cause.check && gap.withheld === withheld) ? '*' : withheld,
+        }
       })
       .filter(({ check }) => !invented.some((gap) => gap.check === check && gap.withheld === '*'))
     invented.push(...added)

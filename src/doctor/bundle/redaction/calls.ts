@@ -1,7 +1,7 @@
 /** Redacts the reads of one run. */
 import type { Cause } from '../../diagnose.js'
 import type { HostEntry, ProgramResult } from '../../host/view.js'
-import { callKey, type Outcome, type Reply, recordedFunction } from '../format.js'
+import { callKey, type Outcome, type Reply } from '../format.js'
 import { treatEntries, treatFacts, treatFile, treatResult } from './hosts.js'
 import { Names } from './names.js'
 import { treatReply } from './objects.js'
@@ -30,14 +30,14 @@ export interface RedactedRun {
 export function redactRun({ server, machines, calls, causes }: LiveRun): RedactedRun {
   const names = new Names()
   if (server !== undefined) names.name(new URL(server).host)
-  treatMachines(machines, names)
+  treatFacts(machines, names)
   for (const [key, outcome] of calls) treatOutcome(key, outcome, names)
   names.learnMistakes(causes)
   const placeholders = new Placeholders()
   const redactor = new Redactor(names, placeholders)
   return {
     server: server && redactor.url(server),
-    machines: treatMachines(machines, redactor),
+    machines: treatFacts(machines, redactor) as LiveRun['machines'],
     outcomeOf(key) {
       const parts = JSON.parse(key) as readonly unknown[]
       const encode = parts[0] === 'GET' ? encodeURIComponent : String
@@ -48,10 +48,6 @@ export function redactRun({ server, machines, calls, causes }: LiveRun): Redacte
     text: (text) => redactor.text(text),
     restore: (text) => placeholders.restore(text),
   }
-}
-
-function treatMachines(machines: LiveRun['machines'], treatment: Treatment): LiveRun['machines'] {
-  return Object.fromEntries(Object.entries(machines).map(([name, part]) => [name, part === recordedFunction ? part : Object(treatFacts({ [name]: part }, treatment))[name]]))
 }
 
 function treatOutcome(key: string, { value, error }: Outcome, treatment: Treatment): Outcome {

@@ -1,6 +1,7 @@
-/** Chooses the treatment of the files and program outputs of a host. A source that this file does not list is treated as free text. */
+/** Chooses the treatment of the files and program outputs of a host. Only the sources that this file lists stay whole. */
 import { componentNames, manifestsDirectory, parseManifest } from '../../host/control-plane/manifests.js'
 import type { HostEntry, ProgramResult } from '../../host/view.js'
+import { recordedFunction } from '../format.js'
 import { treatAll, treatObject } from './objects.js'
 import type { Treatment } from './treatment.js'
 
@@ -25,7 +26,9 @@ export function treatFile(path: string, text: string, treatment: Treatment): str
     treatment.name(JSON.stringify(manifest.pod, (_, value: unknown) => (typeof value === 'string' ? '' : value)))
   }
   // The flags and fields of another program can mean anything.
-  const isForeign = (manifest || path.startsWith(manifestsDirectory)) && !componentNames.some((name) => path.includes(name) || text.includes(`component: ${name}`))
+  const isForeign =
+    (manifest || path.startsWith(manifestsDirectory)) &&
+    !componentNames.some((name) => path.includes(name) || text.includes(`component: ${name}`))
   return isForeign ? treatment.text(text) : treatment.configuration(text)
 }
 
@@ -48,9 +51,12 @@ function treatOutput(command: string, output: string, treatment: Treatment): str
 
 /** The fields of `Hosts`, of an `EtcdAnswer` and of a finding that the doctor fills with its own words or with names. */
 const ownFields =
-  /^(?:check|area|confidence|kind|namespace|node|name|role|how|cluster|directory|root|sample|logFile|alarm|id|\w+Id|\w+Command|commands|retry)$/
+  /^(?:check|area|confidence|kind|namespace|node|name|role|how|cluster|directory|root|sample|logFile|alarm|id|\w+Id|\w+Command)$/
 
 /** Treats what the doctor has found out without a view or a client: the state of hosts and of the store, and the findings about access. */
 export function treatFacts(facts: unknown, treatment: Treatment): unknown {
-  return treatAll(facts, (value, field) => (ownFields.test(field) && !value.includes('://') ? treatment.name(value) : treatment.text(value)))
+  return treatAll(facts, (value, field) => {
+    if (value === recordedFunction) return value
+    return ownFields.test(field) && !value.includes('://') ? treatment.name(value) : treatment.text(value)
+  })
 }

@@ -10,8 +10,13 @@ import { wordsIn } from './words.js'
 /** The ID of a bootstrap token is its first half, so it is the only part of a name that a bundle leaves out. */
 export const bootstrapTokenId = /(?<=\b(?:bootstrap-token-|system:bootstrap:|jws-kubeconfig-))[a-z\d]{6}\b/g
 
-/** The Services and variables that a cause reports as missing. */
-const missingNames = [/Service ([\w-]+\/[\w-]+)(?:, which)? does not exist/g, /\$\((\w+)\) is not expanded/g, /it needs the variable (\w+)/g]
+/** The Services, variables and flags that a cause reports as missing or unknown. */
+const missingNames = [
+  /Service ([\w-]+\/[\w-]+)(?:, which)? does not exist/g,
+  /\$\((\w+)\) is not expanded/g,
+  /it needs the variable (\w+)/g,
+  /the unknown flag --([\w.-]+)/g,
+]
 
 /** A treatment that changes nothing, and collects what it sees. */
 export class Names implements Treatment {
@@ -34,7 +39,8 @@ export class Names implements Treatment {
   name(value: string): string {
     if (this.#seen.has(value)) return value
     this.#seen.add(value)
-    for (const word of wordsIn(value.replace(bootstrapTokenId, '').toLowerCase())) for (const part of [word, ...word.split('/')]) this.#words.add(part)
+    for (const word of wordsIn(value.replace(bootstrapTokenId, '').toLowerCase()))
+      for (const part of [word, ...word.split('/')]) this.#words.add(part)
     return value
   }
 
@@ -45,7 +51,8 @@ export class Names implements Treatment {
   hidden = (value: string): string => value
 
   text(value: string): string {
-    for (const { verb, resource, group, namespace, objectName } of denialsIn(value.split('\n'))) this.name(`${verb} ${resource} ${group} ${namespace} ${objectName}`)
+    for (const { verb, resource, group, namespace, objectName } of denialsIn(value.split('\n')))
+      this.name(`${verb} ${resource} ${group} ${namespace} ${objectName}`)
     for (const [, program = ''] of value.matchAll(/exec: "([^"]+)"/g)) this.programs.add(program)
     return value
   }
@@ -97,5 +104,7 @@ export class Names implements Treatment {
 
 /** People make passwords by adding a digit or a symbol to a word, so a misspelling may have only letters and separators. */
 function isMisspelling(word: string, known: readonly string[]): boolean {
-  return /^[a-z][a-z._-]{3,}$/.test(word) && known.some((each) => Math.abs(each.length - word.length) <= 1 && editDistance(each, word) === 1)
+  return (
+    /^[a-z][a-z._-]{3,}$/.test(word) && known.some((each) => Math.abs(each.length - word.length) <= 1 && editDistance(each, word) === 1)
+  )
 }

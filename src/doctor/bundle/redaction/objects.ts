@@ -25,18 +25,24 @@ const nameFields = fieldSet(`accessModes acquireTime action add address addressT
   whenUnsatisfiable`)
 const textFields = fieldSet('message note path url nonResourceURLs')
 const portFields = fieldSet('port targetPort containerPort hostPort nodePort')
-const quantityMaps = fieldSet('allocatable allocatedResources capacity default defaultRequest limits max maxLimitRequestRatio min overhead requests')
+const quantityMaps = fieldSet(
+  'allocatable allocatedResources capacity default defaultRequest limits max maxLimitRequestRatio min overhead requests',
+)
 /** The user chooses the keys of these maps, so a key such as "name" says nothing about its value. */
 const freeFormMaps = fieldSet('attachmentMetadata binaryData extra options parameters staticPodURLHeader userAnnotations volumeAttributes')
 /** The parents in which "path" is a file, and "value" is the value of a label. */
-const nameParents: Readonly<Record<string, ReadonlySet<string>>> = { path: fieldSet('hostPath items local'), value: fieldSet('taints tolerations') }
+const nameParents: Readonly<Record<string, ReadonlySet<string>>> = {
+  path: fieldSet('hostPath items local'),
+  value: fieldSet('taints tolerations'),
+}
 
 const annotationsRead =
   /^(?:kubernetes\.io\/(?:ingress\.class|limit-ranger)|\w+class\.kubernetes\.io\/is-default-class|volume\.(?:beta\.)?kubernetes\.io\/(?:storage-class|selected-node)|kwok\.x-k8s\.io\/node)$/
 const imageReference = /^[\w.-]+(?::\d+)?(?:\/[\w.-]+)*(?::[\w.+-]+)?(?:@sha\d+:[\da-f]+)?$/
 const components = /^(?:kube-(?:apiserver|controller-manager|scheduler|proxy)|etcd|coredns)$/
 /** The ConfigMaps of kubeadm, CoreDNS and kube-proxy, and the keys that copies of them have. */
-const componentFiles = /^kube-(?:system|public)\/(?:(?:coredns|kube-proxy|kubeadm-config|kubelet-config)[\w.-]*\/|.*\/(?:Corefile|kubeconfig(?:\.conf)?|config\.conf)$)/
+const componentFiles =
+  /^kube-(?:system|public)\/(?:(?:coredns|kube-proxy|kubeadm-config|kubelet-config)[\w.-]*\/|.*\/(?:Corefile|kubeconfig(?:\.conf)?|config\.conf)$)/
 
 /** `request` is the key of the request, as its parts. */
 export function treatReply([, path = '', form]: readonly string[], reply: Reply, treatment: Treatment): Reply {
@@ -94,12 +100,17 @@ function treatString(value: string, treatment: Treatment, field: string, parent:
 }
 
 /** Returns the treatment of the entries if the object is a map. */
-function mapTreatment(map: Record<string, unknown>, treatment: Treatment, field: string): ((key: string, value: string) => string) | undefined {
+function mapTreatment(
+  map: Record<string, unknown>,
+  treatment: Treatment,
+  field: string,
+): ((key: string, value: string) => string) | undefined {
   if (field === 'labels') return (key, value) => treatment.label(key, value)
   if (field === 'annotations') return (key, value) => (annotationsRead.test(key) ? treatment.name(value) : treatment.hidden(value))
   if (quantityMaps.has(field)) return (_, value) => treatment.name(value)
   if (freeFormMaps.has(field) && !('kind' in map && 'apiGroup' in map)) return (_, value) => treatment.hidden(value)
-  if (!/^(?:matchLabels|nodeSelector|selector)$/.test(field) || !Object.values(map).every((item) => typeof item === 'string')) return undefined
+  if (!/^(?:matchLabels|nodeSelector|selector)$/.test(field) || !Object.values(map).every((item) => typeof item === 'string'))
+    return undefined
   return (key, value) => {
     treatment.selectorKey(key)
     return treatment.name(value)
@@ -110,7 +121,8 @@ function mapTreatment(map: Record<string, unknown>, treatment: Treatment, field:
 function treatInContext(object: Record<string, unknown>, key: string, treatment: Treatment, field: string): unknown {
   const { name, image, metadata, [key]: item } = object
   if (field === 'env' && key === 'value') return treatAll(item, (value) => treatment.variable(String(name), value))
-  if (key === 'valueFrom' && isRecord(item) && isRecord(item.configMapKeyRef)) treatment.alias(String(name), String(item.configMapKeyRef.key))
+  if (key === 'valueFrom' && isRecord(item) && isRecord(item.configMapKeyRef))
+    treatment.alias(String(name), String(item.configMapKeyRef.key))
   if (key === 'data' && isRecord(item)) {
     const owner = isRecord(metadata) ? `${metadata.namespace}/${metadata.name}` : ''
     const treat = (file: string, value: string) =>

@@ -12,7 +12,7 @@ export class Placeholders {
   /** Returns the placeholder of a value. An empty value stays empty. */
   hide(value: string): string {
     if (value === '') return value
-    const word = this.#byValue.get(value) ?? `redacted-${[...String(this.#values.size)].map((digit) => digits[Number(digit)]).join('')}`
+    const word = this.#byValue.get(value) ?? `redacted-${String(this.#values.size).replace(/\d/g, (digit) => digits.charAt(Number(digit)))}`
     this.#byValue.set(value, word)
     this.#values.set(word, value)
     return word

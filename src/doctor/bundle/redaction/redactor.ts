@@ -11,7 +11,8 @@ import { isKnownHost, knownSchemeOf, redactWords, type WordPolicy, wordsIn } fro
 const javaHeap = /(-Xmx\d{1,6}[mMgG]\b)/
 /** A host has already replaced this key with its size and a salted fingerprint, by which checks compare encryption keys. */
 const encryptionKey = /((?<=\bsecret"?: *["']?)redacted-\d+-[\da-f]{12}(?:-\d+bytes)?)/
-const wellKnownLabel = /(?:^|\.)(?:kubernetes|k8s)\.io\/|^(?:component|tier|k8s-app|app|job-name|controller-revision-hash|pod-template-hash)$/
+const wellKnownLabel =
+  /(?:^|\.)(?:kubernetes|k8s)\.io\/|^(?:component|tier|k8s-app|app|job-name|controller-revision-hash|pod-template-hash)$/
 
 export class Redactor implements Treatment {
   readonly #names: Names
@@ -42,7 +43,10 @@ export class Redactor implements Treatment {
     const known = this.#texts.get(value)
     if (known !== undefined) return known
     // A password that is a known word would stay, so the patterns of the live report run first.
-    const rest = this.#phrases.reduce((text, phrase) => (text.includes(phrase) ? text.replaceAll(phrase, this.hidden(phrase)) : text), redact(value))
+    const rest = this.#phrases.reduce(
+      (text, phrase) => (text.includes(phrase) ? text.replaceAll(phrase, this.hidden(phrase)) : text),
+      redact(value),
+    )
     const result = this.#words(rest)
     this.#texts.set(value, result)
     return result
@@ -71,7 +75,12 @@ export class Redactor implements Treatment {
     if (names.some((each) => /(?:^|_|^PG)PORT$/i.test(each)) && /^\d{1,5}$/.test(value) && Number(value) <= 65_535) return value
     if (/secret|config.?map/i.test(name) && this.#names.reported.has(value)) return value
     const ports = /ADDR|LISTEN|BIND|OPTS|OPTIONS|ARGS/i.test(name) ? value.match(/(?<=[:=])\d{2,5}\b/g) : undefined
-    const forms = [...this.#referencesIn(value), ...(javaHeap.exec(value)?.slice(1) ?? []), ...this.#peersIn(value), ...(ports ?? []).filter((port) => this.#isPort(port))]
+    const forms = [
+      ...this.#referencesIn(value),
+      ...(javaHeap.exec(value)?.slice(1) ?? []),
+      ...this.#peersIn(value),
+      ...(ports ?? []).filter((port) => this.#isPort(port)),
+    ]
     return forms.join(' ') === value ? value : [this.hidden(value), ...forms].join(' ')
   }
 
@@ -85,7 +94,12 @@ export class Redactor implements Treatment {
       hide: this.hidden,
       keepsNumbers: false,
       isName: (word) => isWaiting && this.#policy.isName(word),
-      isKnown: (word) => shellWords.has(word) || this.#isPort(word) || named.includes(word) || reported.includes(word) || (reported.length > 0 && /^(?:secret|configmap)$/.test(word)),
+      isKnown: (word) =>
+        shellWords.has(word) ||
+        this.#isPort(word) ||
+        named.includes(word) ||
+        reported.includes(word) ||
+        (reported.length > 0 && /^(?:secret|configmap)$/.test(word)),
     }
     return words.map((word) => {
       // The runtime's error quotes the program, and checks compare the two.

@@ -23,10 +23,21 @@ const oneOf = (names: string): RegExp => new RegExp(`^(?:${names.replaceAll(' ',
 
 /** The form of the values, by the name of the flag or field in kebab case. */
 const forms: readonly (readonly [name: RegExp, form: RegExp])[] = [
-  [endingIn('\\w*file dirs? directory (?<=-)paths? \\w*config conf socket endpoint address exec-start client-key client-certificate'), path],
+  [
+    endingIn('\\w*file dirs? directory (?<=-)paths? \\w*config conf socket endpoint address exec-start client-key client-certificate'),
+    path,
+  ],
   [endingIn('servers? server-name urls address(?:es)? endpoint domain issuer initial-cluster hostname-override'), host],
-  [endingIn('port port-range seconds period timeout interval frequency duration ttl size bytes count qps burst mtu max-pods pid available'), amount],
-  [oneOf('name kind api-version type mode cluster current-context scheduler-name cgroup-driver cni-version invocation-id nrestarts'), identifier],
+  [
+    endingIn(
+      'port port-range seconds period timeout interval frequency duration ttl size bytes count qps burst mtu max-pods pid available',
+    ),
+    amount,
+  ],
+  [
+    oneOf('name kind api-version type mode cluster current-context scheduler-name cgroup-driver cni-version invocation-id nrestarts'),
+    identifier,
+  ],
   [endingIn('admission-plugins authorization-mode controllers feature-gates runtime-config leader-elect-resource-name'), switchName],
 ]
 

@@ -15,8 +15,8 @@ const flags = [...apiServerFlags, ...controllerManagerFlags, ...proxyFlags, ...s
 
 /** The words in lowercase. */
 export const vocabulary: ReadonlySet<string> = new Set(
-  [...lines.flatMap((line) => line.split(' ')), ...flags.map(({ name }) => name), ...Object.values(gates).flat(), ...knownPlugins].map((word) =>
-    word.toLowerCase(),
+  [...lines.flatMap((line) => line.split(' ')), ...flags.map(({ name }) => name), ...Object.values(gates).flat(), ...knownPlugins].map(
+    (word) => word.toLowerCase(),
   ),
 )
 

@@ -1,6 +1,6 @@
 /**
  * Redacts free text word by word. A word stays only if it is known, or has a form that cannot hold a credential, such as an IP address or
- * a time. Spaces, quotes, brackets and line numbers stay, so that checks can still parse the text.
+ * a time. Spaces, quotes, brackets and line breaks stay, so that checks can still parse the text.
  */
 import { isIP } from 'node:net'
 import { vocabulary } from './vocabulary.js'
@@ -28,7 +28,8 @@ const token = new RegExp(String.raw`(\\[nrt]|${time}|${klogHeader}|${httpDate})|
 const number =
   /^(?:v?\d{1,3}(?:\.\d{1,3}){0,3}|\d{1,3}\.\d{6}|\d{1,4}(?:\.\d{1,3})?(?:[mkKMGT]|[KMGT]i)|\d{1,9}[KM]i|(?:\d{1,3}(?:\.\d{1,9})?(?:ms|[hms])){1,3})$/
 const punctuation = /^(?:[-+*&#.!?/$%@~]{0,3}|[-*#]+)$/
-const schemes = /^(?:https?|wss?|tcp|udp|tls|dns|unix|file|grpcs?|amqps?|rediss?|postgres(?:ql)?|mysql|mongodb|nats|ldaps?|smtps?|s3|docker|containerd):\/\//
+const schemes =
+  /^(?:https?|wss?|tcp|udp|tls|dns|unix|file|grpcs?|amqps?|rediss?|postgres(?:ql)?|mysql|mongodb|nats|ldaps?|smtps?|s3|docker|containerd):\/\//
 const affixes = /^([-#*+.$]{0,2})(.*?)([.!?%*]{0,3})$/s
 const extension = /\.(?:sh|ya?ml|json|conf|crt|key|pem|log|sock|go|js|py)$/
 const dnsLabels: ReadonlySet<string> = new Set(['svc', 'cluster', 'local', 'localhost'])
@@ -67,12 +68,14 @@ function isPort(found: string, before: string, policy: WordPolicy): boolean {
 
 function redactUrl(address: string, policy: WordPolicy): string {
   // A password can contain any character, so the user information ends at the last "@".
-  const [, scheme = '', user = '', host = '', path = '', query = '', end] = /^(.+?):\/\/(?:(.*)@)?([^/?#]*?)(\/[^?#]*?)?([?#].*?)?([.:;)\]}]*)$/.exec(address) ?? []
+  const [, scheme = '', user = '', host = '', path = '', query = '', end = ''] =
+    /^(.+?):\/\/(?:(.*)@)?([^/?#]*?)(\/[^?#]*?)?([?#].*?)?([.:;)\]}]*)$/.exec(address) ?? []
   const [, name = '', port = ''] = /^(.*?)(:\d{1,5})?$/.exec(host) ?? []
   const bare = name.replace(/^\[|\]$/g, '').toLowerCase()
-  const isKept = policy.keepsNumbers || !isIP(bare)
-  const server = isKept && isKnownHost(bare, policy) ? name + port : policy.hide(name) + port.replace(/\d+/, (digits) => redactWord(digits, policy))
-  return `${knownSchemeOf(address) || `${policy.hide(scheme)}://`}${user && `${policy.hide(user)}@`}${server}${redactWord(path, policy)}${query.slice(0, 1)}${policy.hide(query.slice(1))}${end}`
+  const isKnown = isIP(bare) ? policy.keepsNumbers : isKnownHost(bare, policy)
+  const server = isKnown ? name + port : policy.hide(name) + port.replace(/\d+/, (digits) => redactWord(digits, policy))
+  const start = (knownSchemeOf(address) || `${policy.hide(scheme)}://`) + (user && `${policy.hide(user)}@`)
+  return start + server + redactWord(path, policy) + query.slice(0, 1) + policy.hide(query.slice(1)) + end
 }
 
 function redactWord(found: string, policy: WordPolicy): string {
@@ -92,7 +95,12 @@ function redactWord(found: string, policy: WordPolicy): string {
   return dashes + policy.hide(value) + period
 }
 
-const isKnownFlag = (found: string): boolean => found.startsWith('--') && found.slice(2).split('-').every((part) => vocabulary.has(part))
+const isKnownFlag = (found: string): boolean =>
+  found.startsWith('--') &&
+  found
+    .slice(2)
+    .split('-')
+    .every((part) => vocabulary.has(part))
 
 function isKept(found: string, policy: WordPolicy): boolean {
   const lowercase = found.toLowerCase()
