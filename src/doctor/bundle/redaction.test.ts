@@ -91,6 +91,17 @@ describe('a value that looks harmless', () => {
     expect(args).toEqual([matching(`--login=${hidden}`), '--with', matching(hidden), matching(hidden), '--port=5432'])
   })
 
+  test.each([
+    ['2026-01-01T00:00:00.1Z stderr F E0101 00:00:00.100000       1 kube-apiserver] hunter2', '\\S+ stderr F E0101 .* kube-apiserver] HIDDEN'],
+    ['path: /health?serializable=true', 'path: /health\\?HIDDEN=true'],
+    ['open /var/run/hunter2/data: permission denied', 'open /var/run/HIDDEN: permission denied'],
+    ['dial tcp postgres:5433 as bob:4711', 'dial tcp postgres:5433 as HIDDEN:HIDDEN'],
+  ])('the log line %j keeps the parts that checks parse', async (line, expected) => {
+    const { calls } = await bundleOf({}, line)
+    const [, outcome] = Object.entries(calls).find(([key]) => key.includes('/log?')) ?? []
+    expect(outcome?.value).toEqual({ status: 200, text: matching(expected.replaceAll('HIDDEN', hidden)) })
+  })
+
   test('a phrase of known words is removed from a log if a variable has it', async () => {
     const phrase = 'open the first gate'
     expect(copiesIn(await bundleOf({}, `error: ${phrase}`), phrase)).not.toEqual([])

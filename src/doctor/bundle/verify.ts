@@ -1,5 +1,6 @@
 /** Compares the diagnosis of redacted data with that of the cluster, so that a bundle neither invents a cause nor loses one silently. */
 import type { Cause, Diagnosis } from '../diagnose.js'
+import { redact } from '../host/redact.js'
 import { subjectText } from '../subject.js'
 import { type Bundle, findingKey, type Gap } from './format.js'
 import type { RedactedRun } from './redaction/calls.js'
@@ -43,7 +44,8 @@ function isSameCause(live: Cause, replayed: Cause, restore: (text: string) => st
     live.check === replayed.check &&
     live.isRisk === replayed.isRisk &&
     live.confidence === replayed.confidence &&
-    subjects(live) === restore(subjects(replayed)) &&
+    // The name of an API server is its URL, and `restore` does not undo the removal of its password.
+    [subjects(live), redact(subjects(live))].includes(restore(subjects(replayed))) &&
     live.cause.startsWith(untilPlaceholder(headline)) &&
     (replayed.advice.startsWith(live.advice) || live.advice.startsWith(untilPlaceholder(replayed.advice)))
   )

@@ -19,10 +19,11 @@ export interface WordPolicy {
 const word = String.raw`[^\s"'\`‘’,;=:()[\]{}<>|\\]+`
 const url = String.raw`\b[a-z][a-z\d+]{1,15}://[^\s"'\`,<>\\]*`
 const time = String.raw`\b\d{4}[-/]\d\d[-/]\d\d(?:[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?)?(?![\w/-])`
-const klogHeader = String.raw`\b[EFIW]\d{4} \d\d:\d\d:\d\d\.\d{3,6} +\d{1,7} [\w-]+\.\w{2}:\d{1,5}\]`
+const klogHeader = String.raw`\b[EFIW]\d{4} \d\d:\d\d:\d\d\.\d{3,6} +\d{1,7} [\w.-]+(?::\d{1,5})?\]`
+const criLogHeader = '(?<=Z )std(?:out|err) [FP](?= )'
 const httpDate = String.raw`\d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d GMT`
 const ipv6 = String.raw`(?<![\w:])[\da-f]{0,4}(?::[\da-f]{0,4}){2,7}(?![\w:.])`
-const token = new RegExp(String.raw`(\\[nrt]|${time}|${klogHeader}|${httpDate})|(${url})|(${ipv6})|${word}`, 'g')
+const token = new RegExp(String.raw`(\\[nrt]|${time}|${klogHeader}|${criLogHeader}|${httpDate})|(${url})|(${ipv6})|${word}`, 'g')
 
 /** Exit codes, counts, versions, IPv4 addresses, quantities and durations. */
 const number =
@@ -82,6 +83,8 @@ function redactWord(found: string, policy: WordPolicy): string {
   if (punctuation.test(found) || isKnownFlag(found) || isKept(found, policy)) return found
   const [, start = '', core = '', end = ''] = affixes.exec(found) ?? []
   if (isKept(core, policy)) return found
+  const [, path, query = ''] = /^(\/[^?]*)\?(.+)$/s.exec(found) ?? []
+  if (path) return `${redactPath(path, policy)}?${policy.hide(query)}`
   const [, user = '', host = ''] = /^(.+)@([^@]+)$/s.exec(core) ?? []
   if (host.includes('.') && isKept(host, policy)) return `${policy.hide(start + user)}@${host}${end}`
   if (core.includes('/')) return start + redactPath(core, policy) + end
