@@ -92,7 +92,10 @@ describe('a value that looks harmless', () => {
   })
 
   test.each([
-    ['2026-01-01T00:00:00.1Z stderr F E0101 00:00:00.100000       1 kube-apiserver] hunter2', '\\S+ stderr F E0101 .* kube-apiserver] HIDDEN'],
+    [
+      '2026-01-01T00:00:00.1Z stderr F E0101 00:00:00.100000       1 kube-apiserver] hunter2',
+      '\\S+ stderr F E0101 .* kube-apiserver] HIDDEN',
+    ],
     ['path: /health?serializable=true', 'path: /health\\?HIDDEN=true'],
     ['open /var/run/hunter2/data: permission denied', 'open /var/run/HIDDEN: permission denied'],
     ['dial tcp postgres:5433 as bob:4711', 'dial tcp postgres:5433 as HIDDEN:HIDDEN'],
