@@ -10,6 +10,7 @@ import { resources } from '../client/resources.js'
 import { type TestApiServer, testApiServer } from '../client/testdata/api-server.js'
 import { ProxyHealth } from './health/proxy-health.js'
 import { ServiceHealth } from './health/service-health.js'
+import type { StartProgram } from './program.js'
 import { Proxier } from './proxier.js'
 import { proxyMetrics } from './proxy-metrics.js'
 import { missingForPackets, TestNetwork } from './testdata/network.js'
@@ -23,6 +24,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
   let api: TestApiServer
   let proxier: Proxier
   let metrics: Metrics
+  let health: ProxyHealth
   let serviceHealth: ServiceHealth
   const failures: string[] = []
   const unreachable = new Set<string>()
@@ -35,9 +37,9 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
   const services = () => api.client.resource<Service>(resources.services)
   const slices = () => api.client.resource<EndpointSlice>(resources.endpointSlices)
 
-  const start = async () => {
+  const start = async (startProgram: StartProgram = network.startOnNode, unhealthyAfterMs = 60_000) => {
     metrics = new Metrics()
-    const health = new ProxyHealth(clock, 60_000)
+    health = new ProxyHealth(clock, unhealthyAfterMs)
     serviceHealth = new ServiceHealth({
       nodeName: 'here',
       logger: silentLogger,
@@ -61,7 +63,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
       },
       minSyncMs: 20,
       syncMs: 300,
-      start: network.startOnNode,
+      start: startProgram,
       canConnect: async (host) => !unreachable.has(host),
       health,
       serviceHealth,
@@ -213,6 +215,27 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     await setEndpoints('s', [c])
     await vi.waitFor(async () => expect(await from('a').tcp(ip, 80)).toMatch(/^c /), soon)
     expect(metrics.text()).toMatch(/kubeproxy_sync_proxy_rules_nftables_sync_failures_total{ip_family="IPv4"} [1-9]/)
+  })
+
+  it('keeps IPv4 working and stays healthy on a kernel that rejects the IPv6 rules', async () => {
+    await stop()
+    // Such a kernel rejects the whole transaction that contains a fib expression for IPv6.
+    const withoutIpv6: StartProgram = (program, args) => {
+      const started = network.startOnNode(program, args)
+      const finish = (input: Iterable<string> = []) => {
+        const text = [...input].join('')
+        return started.finish([text, text.includes('ip6 kube-proxy') ? 'delete table ip6 absent\n' : ''])
+      }
+      return Object.create(started, { finish: { value: finish } })
+    }
+    await start(withoutIpv6, 0)
+    const ip = await create('s', {}, [b])
+    await vi.waitFor(async () => expect(await from('a').tcp(ip, 80)).toMatch(/^b /), soon)
+    await setEndpoints('s', [c])
+    await vi.waitFor(async () => expect(await from('a').tcp(ip, 80)).toMatch(/^c /), soon)
+    await vi.waitFor(() => expect(health.isHealthy).toBe(true), soon)
+    expect(metrics.text()).toMatch(/sync_failures_total{ip_family="IPv6"} [1-9]/)
+    expect(metrics.text()).not.toMatch(/sync_failures_total{ip_family="IPv4"} [1-9]/)
   })
 
   it('tells load balancers whether a node has endpoints (healthCheckNodePort)', async () => {

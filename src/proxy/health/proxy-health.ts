@@ -2,6 +2,7 @@
  * Whether the proxy does its work: it does while no change has waited longer than a while for being written. /healthz also tells load
  * balancers to leave a node that is about to go (KEP-3836); /livez does not, or the kubelet would restart a proxy in vain.
  */
+import type { IpFamily } from '../../api/ip.js'
 import type { Node } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 
@@ -15,7 +16,7 @@ export interface HealthAnswer {
 export class ProxyHealth {
   readonly #clock: Clock
   readonly #timeoutMs: number
-  #oldestPendingMs: number | undefined
+  readonly #oldestPendingMs = new Map<IpFamily, number>()
   #lastUpdatedMs = 0
   #nodeEligible = true
 
@@ -24,12 +25,12 @@ export class ProxyHealth {
     this.#timeoutMs = timeoutMs
   }
 
-  queued(): void {
-    this.#oldestPendingMs ??= this.#clock.now()
+  queued(family: IpFamily): void {
+    if (!this.#oldestPendingMs.has(family)) this.#oldestPendingMs.set(family, this.#clock.now())
   }
 
-  updated(): void {
-    this.#oldestPendingMs = undefined
+  updated(family: IpFamily): void {
+    this.#oldestPendingMs.delete(family)
     this.#lastUpdatedMs = this.#clock.now()
   }
 
@@ -40,7 +41,7 @@ export class ProxyHealth {
   }
 
   get isHealthy(): boolean {
-    return this.#oldestPendingMs === undefined || this.#clock.now() - this.#oldestPendingMs < this.#timeoutMs
+    return [...this.#oldestPendingMs.values()].every((sinceMs) => this.#clock.now() - sinceMs < this.#timeoutMs)
   }
 
   healthz(): HealthAnswer {
