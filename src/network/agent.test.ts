@@ -1,5 +1,5 @@
 /** The agent of a node with a real API server and a machine that only takes notes; packets are test/system/pod-network.test.ts. */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -12,11 +12,13 @@ import { resources } from '../client/resources.js'
 import { type TestApiServer, testApiServer } from '../client/testdata/api-server.js'
 import { type NetworkAgent, runNetwork } from './agent.js'
 import { FakeHost } from './testdata/fake-host.js'
+import { FakeRuntime } from './testdata/fake-runtime.js'
 
 const clock = realClock()
 let api: TestApiServer
 let dir = ''
 let host: FakeHost
+let runtime: FakeRuntime
 let agent: NetworkAgent
 let ending: AbortController
 const metrics = () => new Metrics()
@@ -25,6 +27,7 @@ beforeEach(async () => {
   api = await testApiServer(clock)
   dir = mkdtempSync(join(tmpdir(), 'quorate-network-'))
   host = new FakeHost('192.0.2.1')
+  runtime = new FakeRuntime()
   ending = new AbortController()
 })
 afterEach(async () => {
@@ -42,6 +45,7 @@ function start(): void {
     logger: silentLogger,
     metrics: metrics(),
     host,
+    runtime,
     signal: ending.signal,
     network: {
       nodeName: 'one',
@@ -149,5 +153,77 @@ describe('the agent', () => {
     expect(host.changes).toEqual(['nft -f -\nadd table inet quorate-network\ndelete table inet quorate-network\n'])
     expect(await condition()).toBeUndefined()
     agent.check()
+  })
+})
+
+describe('a node with two pod networks', () => {
+  const soon = { timeout: 10_000 }
+  const configs = () => readdirSync(join(dir, 'net.d')).sort()
+  const install = (name: string, type: string) => {
+    mkdirSync(join(dir, 'net.d'), { recursive: true })
+    writeFileSync(join(dir, 'net.d', name), JSON.stringify({ plugins: [{ type }] }))
+  }
+  const warnings = async () =>
+    (await api.client.resource(resources.events).list({ namespace: 'default' })).items.map(({ message }) => message)
+  const startWithPod = async () => {
+    start()
+    await agent.up
+    runtime.add('ours', '10.244.0.2', { leased: true })
+  }
+
+  beforeEach(async () => {
+    await addNode('one', '192.0.2.1', '10.244.0.0/24')
+    runtime.add('host-network', undefined, { leased: false })
+  })
+
+  it('restarts its pods for a network that is installed later, and lets no network assign addresses meanwhile', async () => {
+    await startWithPod()
+    const firstConfigs: unknown[] = []
+    runtime.onStop = () => firstConfigs.push(configs()[0])
+    install('10-flannel.conflist', 'flannel')
+    await vi.waitFor(() => expect(configs()).toEqual(['10-flannel.conflist']), soon)
+    expect(runtime.stopped).toEqual(['ours'])
+    expect(firstConfigs).toEqual(['0-quorate-handover.conflist'])
+    await vi.waitFor(async () => expect(await warnings()).toEqual([expect.stringContaining('uses 10-flannel.conflist')]), soon)
+  })
+
+  it('keeps serving its pods while no pod could start on the other network', async () => {
+    await startWithPod()
+    runtime.missing = ['flannel']
+    install('10-flannel.conflist', 'flannel')
+    await vi.waitFor(async () => expect(await warnings()).toEqual([expect.stringContaining('plugin directory lacks flannel')]), soon)
+    expect(runtime.stopped).toEqual([])
+    expect(configs()).toContain('10-quorate.conflist')
+  })
+
+  it('is unhealthy if it cannot restart its pods', async () => {
+    await startWithPod()
+    runtime.isDown = true
+    install('10-flannel.conflist', 'flannel')
+    await vi.waitFor(() => expect(() => agent.check()).toThrow('Drain and reboot the node'), soon)
+  })
+
+  it('restarts the pods of a network that it hides, and reports that network', async () => {
+    install('87-podman.conflist', 'bridge')
+    runtime.add('theirs', '10.88.0.2', { leased: false })
+    start()
+    await agent.up
+    expect(runtime.stopped).toEqual(['theirs'])
+    expect(configs()).toEqual(['10-quorate.conflist', '87-podman.conflist'])
+    await vi.waitFor(async () => expect(await warnings()).toEqual([expect.stringContaining('hides 87-podman.conflist')]), soon)
+  })
+
+  it('does not start while pods have addresses from a network whose configuration was removed', async () => {
+    runtime.add('theirs', '10.244.0.2', { leased: false })
+    start()
+    await vi.waitFor(() => expect(() => agent.check()).toThrow('default/theirs still have addresses from another pod network'), soon)
+    expect([configs(), runtime.stopped]).toEqual([[], []])
+  })
+
+  it('keeps running behind Multus, which delegates to it', async () => {
+    install('00-multus.conflist', 'multus-shim')
+    start()
+    await agent.up
+    expect(configs()).toEqual(['00-multus.conflist', '10-quorate.conflist'])
   })
 })

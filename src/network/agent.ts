@@ -1,19 +1,25 @@
 /**
  * Runs the built-in pod network on one node. The agent writes the node's CNI configuration, maintains the routes to other nodes and
  * enforces NetworkPolicies, and it keeps all three in sync with the API. If the CNI configuration of another pod network takes precedence
- * on the node, the agent leaves all of this to that network.
+ * on the node, the agent leaves all of this to that network, and restarts the node's pods on it.
  */
 import type { IpFamily } from '../api/ip.js'
 import type { KubeObject } from '../api/object.js'
 import type { Node } from '../api/types/core-v1.js'
+import type { Cancel } from '../base/clock.js'
 import type { ComponentDeps } from '../base/component.js'
+import { messageOf } from '../base/errors.js'
 import type { Metrics } from '../base/metrics.js'
 import type { Client } from '../client/client.js'
+import { eventRecorder } from '../client/event-recorder/recorder.js'
+import type { EventRecorder } from '../client/event-recorder.js'
 import type { Informer } from '../client/informer.js'
 import { informerFactory } from '../client/informers/informers.js'
 import { resources } from '../client/resources.js'
 import { ConfDir } from './cni/conf-dir.js'
-import { otherNetwork } from './cni/conflist.js'
+import { closedConflistName, conflistName } from './cni/conflist.js'
+import { claimPods, type HandoverOptions, type NodeRuntime, releasePods } from './cni/handover.js'
+import { type CniConfig, otherNetworks } from './cni/other-network.js'
 import type { NetworkHost } from './host/host.js'
 import { Loop } from './loop.js'
 import { networkMetrics } from './metrics.js'
@@ -36,6 +42,7 @@ export interface NetworkOptions extends RouteOptions {
 export interface NetworkAgentOptions extends ComponentDeps {
   readonly client: Client
   readonly host: NetworkHost
+  readonly runtime: NodeRuntime
   readonly metrics: Metrics
   readonly network: NetworkOptions
   readonly signal: AbortSignal
@@ -55,6 +62,8 @@ export interface NetworkAgent {
 /** Changes come in crowds; a policy is in force within this and the kernel's own time. */
 const rulesetDelayMs = 5
 const routesDelayMs = 100
+/** No event announces that the plugins of another network have been installed. */
+const otherNetworkPollMs = 5_000
 
 export function runNetwork(options: NetworkAgentOptions): NetworkAgent {
   const agent = new Agent(options)
@@ -65,6 +74,8 @@ export function runNetwork(options: NetworkAgentOptions): NetworkAgent {
 class Agent implements NetworkAgent {
   readonly #options: NetworkAgentOptions
   readonly #confDir: ConfDir
+  readonly #handover: HandoverOptions
+  readonly #events: EventRecorder
   readonly #nodes = new Map<string, NetworkNode>()
   readonly #routes: RouteKeeper
   readonly #routeLoop: Loop
@@ -73,6 +84,9 @@ class Agent implements NetworkAgent {
   #feed: PolicyFeed | undefined
   #nodesSynced = false
   #stoodBackFor: string | undefined
+  #nodeUid = ''
+  #lastWarning: string | undefined
+  #cancelPoll: Cancel | undefined
   #isUp: () => void = () => undefined
   readonly up: Promise<void>
   #wasUp = false
@@ -81,6 +95,8 @@ class Agent implements NetworkAgent {
     this.#options = options
     const { network, clock, logger, signal } = options
     this.#confDir = new ConfDir(network.cniConfDir)
+    this.#handover = { ...options, confDir: this.#confDir }
+    this.#events = eventRecorder({ ...options, component: 'quorate-network', host: network.nodeName })
     this.#routes = new RouteKeeper({ ...options, confDir: this.#confDir })
     this.up = new Promise((resolve) => (this.#isUp = resolve))
     const shared = { clock, logger, signal, everyMs: network.syncPeriodMs }
@@ -94,7 +110,7 @@ class Agent implements NetworkAgent {
   }
 
   start(): void {
-    const { host, network, signal } = this.#options
+    const { host, network, logger, signal } = this.#options
     const nodes = this.#informer<Node>(resources.nodes, slimNode)
     nodes.addHandler({
       onAdd: (node) => this.#setNode(node),
@@ -111,6 +127,12 @@ class Agent implements NetworkAgent {
       if (!ofPods.test(line)) this.#routeLoop.trigger()
     }
     host.follow('ip', ['-o', 'monitor', 'link', 'address', 'route'], onLine, signal)
+    signal.addEventListener('abort', () => this.#cancelPoll?.(), { once: true })
+    try {
+      this.#confDir.watchOthers(() => this.#routeLoop.trigger(), signal)
+    } catch (error) {
+      logger.warn('Cannot watch the CNI configuration directory, checking it periodically instead', { error: messageOf(error) })
+    }
   }
 
   check(): void {
@@ -131,6 +153,7 @@ class Agent implements NetworkAgent {
 
   #setNode(object: Node): void {
     const node = networkNodeOf(object)
+    if (node.name === this.#options.network.nodeName) this.#nodeUid = object.metadata.uid ?? ''
     const old = this.#nodes.get(node.name)
     // Nodes say every few seconds that they are well: nothing of that is for the network.
     if (old && isSameNode(old, node)) return
@@ -153,11 +176,21 @@ class Agent implements NetworkAgent {
   }
 
   async #syncRoutes(): Promise<void> {
-    const { logger, network } = this.#options
+    const { clock, logger, network } = this.#options
     // Routes of nodes that are merely not known yet must stay.
     if (!this.#nodesSynced) return
-    const other = otherNetwork(await this.#confDir.files())
-    if (other !== undefined) return this.#standBack(other)
+    const { preceding, hidden } = otherNetworks(await this.#confDir.others())
+    if (preceding) {
+      const obstacle = await this.#standBack(preceding)
+      if (obstacle === undefined) return
+      this.#warn(`New pods cannot start, because the container runtime uses ${preceding.name} and ${obstacle}. Fix or remove that file.`)
+      this.#cancelPoll?.()
+      this.#cancelPoll = clock.timer(otherNetworkPollMs, () => this.#routeLoop.trigger())
+    } else if (hidden.length > 0)
+      this.#warn(
+        `The built-in pod network hides ${hidden.join(', ')}. To use that network instead, rename its file so that it sorts before ${conflistName}.`,
+      )
+    else this.#lastWarning = undefined
     if (this.#stoodBackFor !== undefined)
       logger.info('The CNI configuration of the other pod network was removed', { file: this.#stoodBackFor })
     this.#stoodBackFor = undefined
@@ -169,8 +202,15 @@ class Agent implements NetworkAgent {
       return
     }
     const families = [...new Set(local.podCidrs.map(({ family }) => family))]
+    if (!preceding)
+      await claimPods(
+        this.#handover,
+        hidden,
+        local.addresses.map(({ text }) => text),
+      )
     await this.#startRuleset(families)
     await this.#routes.sync(local, this.#nodes.values())
+    await this.#confDir.remove(closedConflistName)
     if (this.#wasUp) return
     this.#wasUp = true
     this.#isUp()
@@ -203,23 +243,39 @@ class Agent implements NetworkAgent {
   }
 
   async #syncRuleset(why: 'cause' | 'period'): Promise<void> {
-    if (!this.#ruleset || this.#stoodBackFor !== undefined) return
-    if (why === 'period') await this.#ruleset.check()
-    await this.#ruleset.write()
+    if (why === 'period') await this.#ruleset?.check()
+    await this.#ruleset?.write()
   }
 
-  /** Another network is in charge: nothing of ours is left beside it. */
-  async #standBack(other: string): Promise<void> {
-    if (this.#stoodBackFor === other) return
-    const { logger, host } = this.#options
-    logger.info('Found the CNI configuration of another pod network, disabling the built-in network', { file: other })
-    this.#stoodBackFor = other
-    await this.#rulesetLoop.idle()
+  /** Removes the built-in network from the node. If running pods still need it, returns the reason why `other` cannot take over. */
+  async #standBack(other: CniConfig): Promise<string | undefined> {
+    if (this.#stoodBackFor === other.name) return undefined
+    const { host, network } = this.#options
+    const obstacle = await releasePods(this.#handover, other)
+    if (obstacle !== undefined) return obstacle
+    this.#warn(`The built-in pod network is disabled on this node, because the container runtime uses ${other.name}.`)
+    const files = await this.#confDir.files()
     this.#feed?.feed(undefined)
     this.#ruleset = undefined
+    await this.#rulesetLoop.idle()
     await this.#routes.remove()
     await removeTable(host)
+    // Later, a bridge of this name can belong to the other network.
+    if (files.includes(conflistName) || files.includes(closedConflistName)) await removeIdleBridge(host, network.bridge)
+    await this.#confDir.remove(closedConflistName)
+    this.#stoodBackFor = other.name
     this.#isUp()
+    return undefined
+  }
+
+  /** Reports a conflict with another network once, in the log and as an event of the node. */
+  #warn(message: string): void {
+    if (message === this.#lastWarning) return
+    this.#lastWarning = message
+    const { logger, network } = this.#options
+    logger.warn('Found the CNI configuration of another pod network', { consequence: message })
+    const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: network.nodeName, uid: this.#nodeUid } }
+    this.#events.event(node, 'Warning', 'OtherPodNetwork', message)
   }
 
   #informer<T extends KubeObject>(of: (typeof resources)[keyof typeof resources], transform: (object: T) => void): Informer<T> {
@@ -239,7 +295,9 @@ function podDevices(bridge: string): RegExp {
 
 /** Takes away what `runNetwork` has left on the machine; the bridge too, unless pods still hang on it. */
 export async function removeNetwork({ host, network, logger }: Pick<NetworkAgentOptions, 'host' | 'network' | 'logger'>): Promise<void> {
-  await removeRoutes({ host, network, confDir: new ConfDir(network.cniConfDir) })
+  const confDir = new ConfDir(network.cniConfDir)
+  await removeRoutes({ host, network, confDir })
+  await confDir.remove(closedConflistName)
   await removeTable(host)
   if (!(await removeIdleBridge(host, network.bridge)))
     logger.warn('Keeping the bridge because pods are still connected to it', { bridge: network.bridge })

@@ -14,6 +14,8 @@ export interface NetworkManifestOptions {
   readonly mtu?: number
   /** What the file system of a host is to the container; a native image sees it as it is. */
   readonly cniConfDir?: string
+  /** Lets the agent reach the node's container runtime, so that it can move pods to another pod network. */
+  readonly hostPid?: boolean
 }
 
 export const networkName = 'quorate-network'
@@ -38,6 +40,7 @@ export function networkManifests(options: NetworkManifestOptions): NetworkManife
         { apiGroups: [''], resources: ['nodes', 'pods', 'namespaces'], verbs: ['get', 'list', 'watch'] },
         { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['get', 'list', 'watch'] },
         { apiGroups: [''], resources: ['nodes/status'], verbs: ['patch'] },
+        { apiGroups: ['', 'events.k8s.io'], resources: ['events'], verbs: ['create', 'patch'] },
       ],
     },
     {
@@ -66,7 +69,7 @@ export function backendArgument({ spec }: DaemonSet): string {
   return at < 0 ? agentBackend : (words[at + 1] ?? '')
 }
 
-function daemonSet({ image, backend = agentBackend, mtu = 0, cniConfDir = '/etc/cni/net.d' }: NetworkManifestOptions): DaemonSet {
+function daemonSet({ image, backend = agentBackend, mtu = 0, cniConfDir = '/etc/cni/net.d', hostPid }: NetworkManifestOptions): DaemonSet {
   return {
     apiVersion: 'apps/v1',
     kind: 'DaemonSet',
@@ -79,6 +82,7 @@ function daemonSet({ image, backend = agentBackend, mtu = 0, cniConfDir = '/etc/
         spec: {
           // It makes the network that other pods wait for, also where nothing else may run yet.
           hostNetwork: true,
+          ...(hostPid ? { hostPID: true } : {}),
           priorityClassName: 'system-node-critical',
           serviceAccountName: name,
           nodeSelector: { 'kubernetes.io/os': 'linux' },

@@ -14,6 +14,7 @@ import type { NetworkPolicy, NetworkPolicySpec } from '../../src/api/types/netwo
 import { resources } from '../../src/client/resources.js'
 import { type TestApiServer, testApiServer } from '../../src/client/testdata/api-server.js'
 import { type NetworkAgent, type NetworkOptions, removeNetwork, runNetwork } from '../../src/network/agent.js'
+import { FakeRuntime } from '../../src/network/testdata/fake-runtime.js'
 import type { NetworkHost } from '../../src/network/host/host.js'
 import { localHost } from '../../src/network/host/local-host.js'
 import type { Host } from '../hosts/host.js'
@@ -99,6 +100,7 @@ export class Lab {
       logger,
       metrics,
       host: machineOf(host),
+      runtime: new FakeRuntime(),
       network: optionsOf(host, more),
       signal: ending.signal,
     })

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { realClock } from '../../base/real-clock.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
+import { pluginDirectoriesOf } from '../../network/cni/plugin-directories.js'
 
 /** A field is undefined if the runtime does not report it. */
 export interface RuntimeSettings {
@@ -22,7 +23,7 @@ export interface InspectedRuntime extends RuntimeSettings {
 }
 
 interface ContainerdConfig {
-  readonly cni?: { readonly binDir?: string; readonly binDirs?: readonly string[] | null; readonly useInternalLoopback?: boolean }
+  readonly cni?: { readonly binDirs?: readonly string[] | null; readonly useInternalLoopback?: boolean }
   readonly sandboxImage?: string
   readonly restrictOOMScoreAdj?: boolean
 }
@@ -43,12 +44,12 @@ export async function inspectRuntime(socket: string): Promise<InspectedRuntime> 
   }
 }
 
-/** Returns the settings in the verbose info of a CRI Status response. containerd 2.1 replaced binDir with binDirs. */
+/** Returns the settings in the verbose info of a CRI Status response. */
 export function settingsOf(info: Readonly<Record<string, string>>): RuntimeSettings {
-  const { cni, sandboxImage, restrictOOMScoreAdj } = (JSON.parse(info.config ?? '{}') ?? {}) as ContainerdConfig
-  const directories = cni?.binDir ? [cni.binDir] : (cni?.binDirs ?? [])
+  const config = (JSON.parse(info.config ?? '{}') ?? {}) as ContainerdConfig
+  const { cni, sandboxImage, restrictOOMScoreAdj } = config
   return {
-    cniDirectories: directories.length > 0 ? directories : undefined,
+    cniDirectories: pluginDirectoriesOf(config),
     cniKey: cni?.binDirs?.length ? 'bin_dirs' : 'bin_dir',
     hasInternalLoopback: cni?.useInternalLoopback === true,
     sandboxImage: sandboxImage || undefined,

@@ -16,6 +16,7 @@ import { requestMetrics } from '../../client/client-metrics.js'
 import { servePlain } from '../../apiserver/component-server/plain.js'
 import { componentMetrics } from '../../node/process-metrics.js'
 import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
+import { nodeRuntime } from './node-runtime.js'
 
 const name = 'network'
 
@@ -119,7 +120,8 @@ export const network: ComponentMain = {
       const health = new Health()
       const server = await servePlain({ component: name, host, port, flag: 'healthz-bind-address', health, metrics })
       const machine = localHost({ clock })
-      const agent = runNetwork({ client, clock, random, logger, metrics, host: machine, network: options, signal: ending.signal })
+      const runtime = nodeRuntime(clock, options.leases)
+      const agent = runNetwork({ client, clock, random, logger, metrics, host: machine, runtime, network: options, signal: ending.signal })
       health.add({ name: 'network', check: () => agent.check() }, 'healthz', 'readyz')
       return {
         // What is there stays: pods go on talking while their agent is replaced.

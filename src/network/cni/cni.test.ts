@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { podCidrOf } from '../network-node.js'
 import { ConfDir } from './conf-dir.js'
-import { conflist, otherNetwork } from './conflist.js'
+import { conflist, isOtherConfig } from './conflist.js'
+import { otherNetworks, parseCniConfig } from './other-network.js'
 
 const ranges = ['10.244.1.0/24', 'fd00:1::/64'].map((text) => podCidrOf(text) as NonNullable<ReturnType<typeof podCidrOf>>)
 const text = conflist({ bridge: 'cni0', podCidrs: ranges, mtu: 1450, leases: '/run/x' })
@@ -28,10 +29,21 @@ describe('another network', () => {
     [[], undefined],
     [['10-quorate.conflist', '99-loopback.conf'], undefined],
     [['10-quorate.conflist', '10-flannel.conflist'], '10-flannel.conflist'],
-    [['05-cilium.conflist', '00-multus.conf'], '00-multus.conf'],
+    [['05-cilium.conflist', '01-kube-ovn.conf'], '01-kube-ovn.conf'],
     [['05-cilium.conflist.bak', '.10-a.conflist.tmp', '00-readme'], undefined],
   ])('is the first by name that a runtime would read: %j is %s', (files, found) => {
-    expect(otherNetwork(files)).toBe(found)
+    const configs = files.filter(isOtherConfig).map((name) => parseCniConfig(name, '{}'))
+    expect(otherNetworks(configs).preceding?.name).toBe(found)
+  })
+
+  it.each([
+    ['a.conflist', '{"plugins": [{"type": "calico"}, {"type": "portmap"}]}', ['calico', 'portmap']],
+    ['a.conf', '{"type": "bridge"}', ['bridge']],
+    ['a.conflist', '{"type": "bridge"}', undefined],
+    ['a.conflist', '{"plugins": [null]}', undefined],
+    ['a.json', '{"type":', undefined],
+  ])('has the plugins that a runtime would call: %s with %s', (name, content, plugins) => {
+    expect(parseCniConfig(name, content).plugins).toEqual(plugins)
   })
 })
 

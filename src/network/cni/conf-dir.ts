@@ -1,7 +1,9 @@
 /** The folder of CNI configurations (/etc/cni/net.d). A runtime that watches it never sees half a file. */
+import { mkdirSync, watch } from 'node:fs'
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { conflistName } from './conflist.js'
+import { conflistName, isOtherConfig } from './conflist.js'
+import { type CniConfig, parseCniConfig } from './other-network.js'
 
 export class ConfDir {
   readonly #path: string
@@ -14,24 +16,40 @@ export class ConfDir {
     return orMissing(readdir(this.#path), [])
   }
 
+  /** Returns the configurations that the built-in network did not write. */
+  async others(): Promise<CniConfig[]> {
+    const read = async (name: string): Promise<CniConfig> =>
+      parseCniConfig(name, await readFile(join(this.#path, name), 'utf8').catch(() => ''))
+    return Promise.all((await this.files()).filter(isOtherConfig).map(read))
+  }
+
+  /** Calls `onChange` when one of those configurations changes. Throws if the kernel allows no more watches. */
+  watchOthers(onChange: () => void, signal: AbortSignal): void {
+    mkdirSync(this.#path, { recursive: true })
+    watch(this.#path, { signal }, (_, name) => {
+      if (name !== null && isOtherConfig(name)) onChange()
+    }).on('error', onChange)
+  }
+
   /** Whether the file had to be written. */
-  async write(text: string): Promise<boolean> {
-    const file = join(this.#path, conflistName)
+  async write(text: string, name: string = conflistName): Promise<boolean> {
+    const file = join(this.#path, name)
     if ((await orMissing(readFile(file, 'utf8'), undefined)) === text) return false
     await mkdir(this.#path, { recursive: true })
     // Runtimes look at .conf, .conflist and .json.
-    const draft = join(this.#path, `.${conflistName}.tmp`)
+    const draft = join(this.#path, `.${name}.tmp`)
     await writeFile(draft, text)
     await rename(draft, file)
     return true
   }
 
-  remove(): Promise<void> {
-    return rm(join(this.#path, conflistName), { force: true })
+  remove(name: string = conflistName): Promise<void> {
+    return rm(join(this.#path, name), { force: true })
   }
 }
 
-async function orMissing<T, U>(read: Promise<T>, otherwise: U): Promise<T | U> {
+/** Returns `otherwise` if the file or directory does not exist. */
+export async function orMissing<T, U>(read: Promise<T>, otherwise: U): Promise<T | U> {
   try {
     return await read
   } catch (error) {

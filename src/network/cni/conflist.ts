@@ -2,10 +2,15 @@
 import type { PodCidr } from '../network-node.js'
 
 export const conflistName = '10-quorate.conflist'
+/** The file of `closedConflist`. It sorts before the files of all networks. */
+export const closedConflistName = '0-quorate-handover.conflist'
+export const cniNetworkName = 'quorate'
 /** The version of the CNI specification that the configuration uses. */
 export const cniVersion = '1.0.0'
 /** Plugins that the configuration names, and the one that runtimes add themselves. */
 export const pluginsNeeded: readonly string[] = ['bridge', 'host-local', 'portmap', 'loopback']
+
+const portmap = { type: 'portmap', capabilities: { portMappings: true } } as const
 
 export interface ConflistOptions {
   readonly bridge: string
@@ -19,7 +24,7 @@ export interface ConflistOptions {
 export function conflist({ bridge, podCidrs, mtu, leases }: ConflistOptions): string {
   const list = {
     cniVersion,
-    name: 'quorate',
+    name: cniNetworkName,
     plugins: [
       {
         type: 'bridge',
@@ -39,15 +44,24 @@ export function conflist({ bridge, podCidrs, mtu, leases }: ConflistOptions): st
           ranges: podCidrs.map(({ text }) => [{ subnet: text }]),
         },
       },
-      { type: 'portmap', capabilities: { portMappings: true } },
+      portmap,
     ],
   }
   return `${JSON.stringify(list, null, 2)}\n`
 }
 
 /**
- * The file of somebody else's network that a runtime would take instead of ours: runtimes take the first by name. undefined: none.
+ * Returns a configuration that can disconnect pods from the built-in network, but connects none. Its only address is the gateway's, which
+ * the host-local plugin never assigns. The plugin releases addresses by sandbox, whatever the range is.
  */
-export function otherNetwork(files: readonly string[]): string | undefined {
-  return files.filter((file) => /\.(conf|conflist|json)$/.test(file) && file < conflistName).sort()[0]
+export function closedConflist({ bridge, leases }: Pick<ConflistOptions, 'bridge' | 'leases'>): string {
+  const address = '192.0.2.1'
+  const ranges = [[{ subnet: '192.0.2.0/30', gateway: address, rangeStart: address, rangeEnd: address }]]
+  const plugins = [{ type: 'bridge', bridge, ipam: { type: 'host-local', dataDir: leases, ranges } }, portmap]
+  return `${JSON.stringify({ cniVersion, name: cniNetworkName, plugins }, null, 2)}\n`
+}
+
+/** Returns whether a runtime would load a file of this name, which the built-in network did not write. */
+export function isOtherConfig(name: string): boolean {
+  return /\.(conf|conflist|json)$/.test(name) && name !== conflistName && name !== closedConflistName
 }
