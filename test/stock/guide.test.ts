@@ -1,5 +1,6 @@
 /** `make test-stock` is slow and runs rarely. These tests notice at once when an edit to the guides would break it. */
 import { expect, it } from 'vitest'
+import { switchDirectoryCommands } from '../../src/adm/preflight/other-network-checks.js'
 import { restrictOomScoreCommands } from '../../src/adm/preflight/runtime-checks.js'
 import { creation, fillIn, preparation, stepsOf } from './guide.js'
 
@@ -20,6 +21,10 @@ it.each([true, false])('installs etcd only on a control plane node (%s)', (isCon
 
 it('prints the same fix as the OOMScore check', () => {
   expect(stepsOf('deploy.md', 'Hosts that are containers').map(({ script }) => script)).toEqual([restrictOomScoreCommands.join('\n')])
+})
+
+it('prints the same fix as the CNIPluginDirectory check', () => {
+  expect(stepsOf('deploy.md', 'Installing another pod network')[0]?.script).toBe(switchDirectoryCommands('/usr/lib/cni').join('\n'))
 })
 
 it('fills in a join command from the output of init', () => {

@@ -19,6 +19,12 @@ describe('NetworkConfiguration', () => {
     expect(() => validateAll(document('wireguard'), 'kubeadm.yaml', facts)).toThrow(fault)
   })
 
+  it('disables the built-in network, and then rejects a backend', () => {
+    const source = { text: 'apiVersion: quorate.dev/v1alpha1\nkind: NetworkConfiguration\ndisabled: true\n', name: 'kubeadm.yaml' }
+    expect(loadInit(source, facts).network.disabled).toBe(true)
+    expect(() => loadInit({ ...source, overrides: { network: { backend: 'auto' } } }, facts)).toThrow('built-in pod network is disabled')
+  })
+
   it('survives a migration', () => {
     expect(migrated(document('auto'), 'kubeadm.yaml')).toContain('backend: auto')
   })

@@ -40,7 +40,8 @@ export function endpointObjects(configuration: EndpointConfiguration): UnknownOb
   ]
 }
 
-function granted(name: string, namespace: string, subject: Subject, rule: Readonly<Record<string, unknown>>): UnknownObject[] {
+/** Returns a Role with one rule, and its RoleBinding. */
+export function granted(name: string, namespace: string, subject: Subject, rule: Readonly<Record<string, unknown>>): UnknownObject[] {
   return [
     { ...head(`${rbac}/v1`, 'Role', name, namespace), rules: [rule] },
     {

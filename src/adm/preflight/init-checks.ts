@@ -7,8 +7,10 @@ import type { NodeFiles } from '../machine/node-files.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 import { type Check, fail, type Finding, warn } from './check.js'
 import { etcdHostChecks } from './etcd-checks.js'
+import { firewallChecks } from './firewall-checks.js'
 import { kubeletDropInCheck } from './kubelet-drop-in.js'
 import type { CheckedMachine } from './machine.js'
+import { cniConfigurationCheck, cniDirectoryCheck } from './other-network-checks.js'
 import { cniPluginsCheck, cniVersionCheck, oomScoreCheck, sandboxImageCheck } from './runtime-checks.js'
 
 export interface PreflightContext {
@@ -16,8 +18,9 @@ export interface PreflightContext {
   readonly node: NodeRegistration
   /** Of the addresses that the cluster has, as far as they are known here. None: IPv4. */
   readonly families?: ReadonlySet<IpFamily>
-  /** Whether the cluster uses the built-in pod network. It is undefined on a joining node, which cannot know that yet. */
-  readonly builtInNetwork?: boolean
+  /** Whether the cluster uses the built-in pod network. It is undefined on a joining node that cannot find out. */
+  readonly builtInNetwork?: boolean | undefined
+  readonly podSubnet?: string | undefined
 }
 
 export interface ControlPlanePreflight extends PreflightContext {
@@ -78,8 +81,6 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
       )
     },
   },
-  cniPluginsCheck,
-  cniVersionCheck,
   sandboxImageCheck,
   oomScoreCheck,
   kubeletDropInCheck,
@@ -112,22 +113,21 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
   ...['nft', 'mount'].map((name) => program(name, fail)),
   ...['conntrack', 'ip'].map((name) => program(name, warn)),
   {
-    id: 'Firewalld',
-    run: async ({ machine }) =>
-      (await machine.isServiceActive('firewalld'))
-        ? warn(
-            `firewalld is active and may block the kubelet port (${kubeletPort}) and the API server port`,
-            `Open each port ("firewall-cmd --permanent --add-port=${kubeletPort}/tcp; firewall-cmd --reload"), or disable the firewall ("systemctl disable --now firewalld").`,
-          )
-        : undefined,
-  },
-  {
     id: 'MachineID',
     run: ({ machine }) =>
       (machine.files.read('/etc/machine-id') ?? '').trim() === ''
         ? warn('/etc/machine-id is empty, so cloned hosts cannot be distinguished', 'Generate a machine ID: systemd-machine-id-setup')
         : undefined,
   },
+]
+
+/** The checks that depend on the cluster's pod network. `join` runs them after it has found the cluster. */
+export const networkChecks: readonly Check<PreflightContext>[] = [
+  cniPluginsCheck,
+  cniVersionCheck,
+  cniDirectoryCheck,
+  cniConfigurationCheck,
+  ...firewallChecks,
 ]
 
 const packages: Readonly<Record<string, string>> = { ip: 'iproute2', nft: 'nftables' }

@@ -26,6 +26,8 @@ export interface CheckedMachine {
   hasProgram(name: string): boolean
   /** Returns the path of an executable on a search path, which defaults to this command's PATH. */
   findProgram(name: string, searchPath?: string): string | undefined
+  /** Returns the standard output of a program in the C locale, or undefined if the program is missing or fails. */
+  output(program: string, args: readonly string[]): Promise<string | undefined>
   /** Whether a name leads to an address, by /etc/hosts or DNS. */
   isNameKnown(name: string): Promise<boolean>
   /** What is wrong with the container runtime behind a socket; undefined: it answers. */
@@ -57,6 +59,7 @@ const run = promisify(execFile)
 const neighbourMs = 300
 const discardPort = 9
 const pluginTimeoutMs = 10_000
+const programTimeoutMs = 10_000
 
 export function thisMachine(files: NodeFiles): CheckedMachine {
   // Several checks share one inspection.
@@ -68,6 +71,7 @@ export function thisMachine(files: NodeFiles): CheckedMachine {
     isNameKnown,
     hasProgram: (name) => findProgram(name) !== undefined,
     findProgram,
+    output,
     runtimeFault: (socket) => runtimeFault(files, socket),
     runtime(socket) {
       const runtime = runtimes.get(socket) ?? inspectRuntime(files.locate(socket))
@@ -85,6 +89,13 @@ export function thisMachine(files: NodeFiles): CheckedMachine {
     memoryBytes: totalmem,
     syncMs: (directory) => files.syncMs(directory),
   }
+}
+
+function output(program: string, args: readonly string[]): Promise<string | undefined> {
+  return run(program, args, { env: { ...process.env, LC_ALL: 'C', LANGUAGE: 'C' }, timeout: programTimeoutMs }).then(
+    ({ stdout }) => stdout,
+    () => undefined,
+  )
 }
 
 function isPortFree(port: number): Promise<boolean> {

@@ -4,7 +4,7 @@ import type { NodeFiles } from '../machine/node-files.js'
 import type { InspectedRuntime } from '../machine/runtime-settings.js'
 import { type Check, runChecks } from './check.js'
 import { type FirstPreflight, firstChecks } from './first-checks.js'
-import { controlPlaneChecks, familiesOf, joinChecks, nodeChecks, workerChecks } from './init-checks.js'
+import { controlPlaneChecks, familiesOf, joinChecks, networkChecks, nodeChecks, workerChecks } from './init-checks.js'
 
 interface Fake {
   readonly files?: Readonly<Record<string, string>>
@@ -28,12 +28,17 @@ interface Fake {
   readonly fixedOomScore?: true
   readonly etcdAt?: string
   readonly network?: 'other' | 'unknown'
+  /** The output of each program that is installed and succeeds. */
+  readonly outputs?: Readonly<Record<string, string>>
 }
 
 const plugins = Object.fromEntries(['bridge', 'host-local', 'portmap', 'loopback'].map((name) => [`/usr/lib/cni/${name}`, '']))
 const systemd = { '/run/systemd/system': '' }
 const dropIn = 'systemd/system/kubelet.service.d/10-kubeadm.conf'
 const kubeadmDropIn = { ...systemd, [`/usr/lib/${dropIn}`]: '[Service]\nExecStart=\nExecStart=/usr/bin/kubelet $KUBELET_CONFIG_ARGS\n' }
+const [drops, accepts] = ['-P FORWARD DROP\n-A FORWARD -j DOCKER-USER\n', '-P FORWARD ACCEPT\n']
+const nftChain = (family: string, name: string) =>
+  JSON.stringify({ nftables: [{ metainfo: {} }, { chain: { family, table: 'filter', name, hook: 'forward', policy: 'drop' } }] })
 const ubuntuRuntime = { cniDirectories: ['/opt/cni/bin'] }
 
 /** A machine on which everything is as it should be, but for what is given. */
@@ -59,7 +64,8 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
       files,
       isRoot: () => fake.root ?? true,
       isPortFree: async (port) => !(fake.busy ?? []).includes(port),
-      hasProgram: (name) => (fake.programs ?? ['nft', 'conntrack', 'mount', 'ip']).includes(name),
+      hasProgram: (name) => (fake.programs ?? ['nft', 'conntrack', 'mount', 'ip']).includes(name) || name in (fake.outputs ?? {}),
+      output: async (program) => fake.outputs?.[program],
       findProgram(_name, searchPath) {
         const directory = fake.etcdAt ?? '/usr/bin'
         return searchPath?.split(':').includes(directory) === false ? undefined : `${directory}/etcd`
@@ -87,6 +93,7 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
     bindPort: init.localAPIEndpoint.bindPort,
     virtualIP: '10.0.0.5',
     caCertPath: '/etc/kubernetes/pki/ca.crt',
+    podSubnet: '10.244.0.0/16',
     families: familiesOf([fake.ranges]),
     ...(fake.network === 'unknown' ? {} : { builtInNetwork: fake.network !== 'other' }),
   }
@@ -94,6 +101,7 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
 
 const all: readonly Check<ReturnType<typeof context>>[] = [
   ...nodeChecks,
+  ...networkChecks,
   ...controlPlaneChecks,
   ...joinChecks,
   ...workerChecks,
@@ -181,7 +189,49 @@ describe('preflight', () => {
     expect((await runChecks(all, context(fake), [id])).warnings).toEqual([expect.stringMatching(fix)])
   })
 
+  it.each<[string, Fake, RegExp]>([
+    [
+      'ForwardPolicy',
+      { outputs: { 'iptables-nft': drops, nft: nftChain('ip', 'FORWARD') } },
+      /Run: iptables-nft -P FORWARD ACCEPT\. .*ip-forward-no-drop/,
+    ],
+    ['ForwardPolicy', { outputs: { iptables: drops } }, /Run: iptables -P FORWARD ACCEPT/],
+    [
+      'ForwardPolicy',
+      { outputs: { 'iptables-nft': accepts, 'iptables-legacy': drops }, files: { '/proc/net/ip_tables_names': 'nat\nfilter\n' } },
+      /Run: iptables-legacy -P FORWARD ACCEPT/,
+    ],
+    [
+      'ForwardPolicy',
+      { outputs: { 'ip6tables-nft': drops }, ranges: 'fd00::/108', files: { '/proc/sys/net/ipv6/conf/default/forwarding': '1' } },
+      /Run: ip6tables-nft -P FORWARD ACCEPT/,
+    ],
+    ['UFW', { outputs: { ufw: 'Status: active\n', 'iptables-nft': drops } }, /port 6443,.*ufw route allow from 10\.244\.0\.0\/16/],
+    ['NftablesForwardPolicy', { outputs: { nft: nftChain('inet', 'forward') } }, /nft add chain inet filter forward '{ policy accept; }'/],
+    ['Firewalld', { services: ['firewalld'] }, /--add-port=8472\/udp .*--zone=trusted --add-source=10\.244\.0\.0\/16/],
+    ['CNIPluginDirectory', { network: 'other' }, /cp -u \/usr\/lib\/cni\/\* \/opt\/cni\/bin\/ .*s#\/usr\/lib\/cni#\/opt\/cni\/bin#/],
+    ['CNIPluginDirectory', { network: 'other', runtime: { cniDirectories: undefined } }, /cannot check/],
+    [
+      'CNIConfiguration',
+      { files: { '/etc/cni/net.d/10-calico.conflist': '' } },
+      /10-calico\.conflist.*instead of the built-in.*--no-pod-network/s,
+    ],
+    ['CNIConfiguration', { files: { '/etc/cni/net.d/87-podman.conflist': '' } }, /87-podman\.conflist.*take precedence/],
+    [
+      'CNIConfiguration',
+      { network: 'other', runtime: ubuntuRuntime, files: { '/etc/cni/net.d/10-quorate.conflist': '' } },
+      /quorate network --cleanup/,
+    ],
+  ])('%s warns and names the fix', async (id, fake, fix) => {
+    const { warnings } = await runChecks(all, context(fake), [])
+    expect(warnings).toEqual([expect.stringContaining(`[WARNING ${id}]`)])
+    expect(warnings[0]).toMatch(fix)
+  })
+
   it.each<[string, Fake]>([
+    ['a ufw that is installed but disabled', { outputs: { ufw: 'Status: inactive\n', 'iptables-nft': accepts }, services: ['ufw'] }],
+    ['an IPv6 firewall in an IPv4 cluster', { outputs: { 'ip6tables-nft': drops } }],
+    ['a disabled CNI configuration', { files: { '/etc/cni/net.d/10-calico.conflist.disabled': '' } }],
     ["the data of Debian's etcd package", { files: { '/var/lib/etcd/default': '' } }],
     ['an etcd service when etcd is external', { services: ['etcd'], config: external, files: etcdFiles }],
     ['missing plugins when the cluster uses another pod network', { runtime: ubuntuRuntime, network: 'other' }],

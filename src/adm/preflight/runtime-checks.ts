@@ -107,7 +107,7 @@ export const oomScoreCheck: Check<PreflightContext> = {
 }
 
 /** Returns the runtime's settings, or the reason why they are unavailable. */
-function runtimeOf({ machine, node }: PreflightContext): Promise<InspectedRuntime | string> {
+export function runtimeOf({ machine, node }: PreflightContext): Promise<InspectedRuntime | string> {
   return machine.runtime(socketPath(node.criSocket)).catch(messageOf)
 }
 
@@ -127,7 +127,7 @@ function pluginPath({ machine }: PreflightContext, directories: readonly string[
   return directories.map((directory) => posix.join(directory, name)).find((path) => machine.files.exists(path))
 }
 
-/** A joining node only warns, because another pod network may install its own plugins. */
+/** A node that does not know the pod network only warns, because another network may install its own plugins. */
 function networkFinding({ builtInNetwork }: PreflightContext, cause: string, remedy: string): Finding {
   return builtInNetwork ? fail(cause, remedy) : warn(`${cause}. The built-in pod network needs that fixed, but another one may not`, remedy)
 }

@@ -57,6 +57,7 @@ interface InitFlags {
   readonly nodeLoadBalancer?: true
   readonly podNetworkCidr?: string
   readonly podNetworkBackend?: string
+  readonly podNetwork: boolean
   readonly serviceCidr?: string
   readonly serviceDnsDomain?: string
   readonly token?: string
@@ -84,6 +85,7 @@ export function addInit(program: Command): void {
       'Start a highly available cluster behind your own load balancer',
     ],
     ['quorate init --virtual-ip 10.0.0.5 --upload-certs', 'Start a highly available cluster with a virtual IP'],
+    ['quorate init --pod-network-cidr 10.244.0.0/16 --no-pod-network', 'Create a cluster in which you install the pod network yourself'],
     ['quorate init --config kubeadm.yaml', 'Create a cluster from a configuration file'],
     ['quorate init phase certs all', 'Run only the phase that generates the certificates'],
   ])
@@ -124,7 +126,11 @@ function withFlags(command: Command): Command {
     )
     .option('--kubernetes-version <version>', `Kubernetes version of the control plane (default: ${kubernetesVersion})`)
     .addOption(featureGatesOption())
-    .option('--pod-network-cidr <cidr>', 'IP address range for pods. Setting it also installs the built-in pod network')
+    .option(
+      '--pod-network-cidr <cidr>',
+      'IP address range for pods. Setting it also installs the built-in pod network, unless you pass --no-pod-network',
+    )
+    .option('--no-pod-network', 'Do not install the built-in pod network, so that you can install another one, such as Flannel or Calico')
     .option(
       '--pod-network-backend <backend>',
       `How the built-in pod network reaches other nodes: "vxlan" (an overlay on UDP port 8472), "host-gw" (direct routes, which most clouds drop), or "auto" (direct routes within a subnet, and VXLAN otherwise) (default: ${defaultBackend}, or the backend that the cluster already uses)`,
@@ -221,7 +227,7 @@ function overridesOf(flags: InitFlags) {
       localAPIEndpoint: defined({ advertiseAddress: flags.apiserverAdvertiseAddress, bindPort: flags.apiserverBindPort }),
     }),
     endpoint: defined({ virtualIP: flags.virtualIp, nodeLoadBalancer: flags.nodeLoadBalancer }),
-    network: defined({ backend: flags.podNetworkBackend }),
+    network: defined({ backend: flags.podNetworkBackend, disabled: flags.podNetwork ? undefined : true }),
     cluster: defined({
       apiServer: defined({ certSANs: flags.apiserverCertExtraSans }),
       certificatesDir: flags.certDir,

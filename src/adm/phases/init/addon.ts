@@ -1,8 +1,10 @@
-import type { UnknownObject } from '../../../api/object.js'
+import type { KubeObject, UnknownObject } from '../../../api/object.js'
 import { dnsManifests } from '../../../dns/manifests.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
 import { networkManifests } from '../../../network/manifests.js'
 import { nativeImage, nativeTag } from '../../../manifests/images.js'
+import type { Backend } from '../../../network/routes/plan.js'
+import { usesBuiltInNetwork } from '../../config/addons.js'
 import { defaultBackend } from '../../config/network.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
@@ -31,36 +33,39 @@ export const addonPhase: Phase<InitContext> = {
       description: 'Install kube-proxy',
       when: ({ cluster }) => cluster.proxy.disabled !== true,
       async run(context) {
-        const { client, cluster, say, kubeProxy } = context
-        const server = serverOfNodes(context)
-        const objects = kubeProxyManifests({
-          image: nativeImage('kube-proxy'),
-          server,
-          clusterCidr: cluster.networking.podSubnet ?? '',
-          config: kubeProxy ?? {},
-        })
-        await ensureObjects(
-          await client(),
-          objects.map((object) => (object.kind === 'DaemonSet' ? patched(context, 'kubeproxydaemonset', object) : object)),
-        )
-        say('[addons] Applied essential addon: kube-proxy')
+        await ensureObjects(await context.client(), kubeProxyObjects(context))
+        context.say('[addons] Applied essential addon: kube-proxy')
       },
     },
     {
-      // kubeadm leaves this to the administrator. Ours steps back where another configuration is in /etc/cni/net.d.
+      // kubeadm leaves this to the administrator.
       name: 'network',
       description: 'Install the built-in pod network',
-      when: ({ cluster }) => cluster.networking.podSubnet !== undefined,
+      when: ({ cluster, network }) => cluster.networking.podSubnet !== undefined && network?.disabled !== true,
       async run(context) {
-        const { network, say } = context
-        const client = await context.client()
-        const backend = network?.backend ?? (await installedBackend(client)) ?? defaultBackend
-        await ensureObjects(client, networkManifests({ image: nativeImage('network'), server: serverOfNodes(context), backend }))
-        say('[addons] Applied addon: pod network')
-        say(`[addons] The pod network uses the ${backend} backend`)
+        await installNetwork(context, context.network?.backend ?? (await installedBackend(await context.client())) ?? defaultBackend)
       },
     },
   ],
+}
+
+/** Creates or updates the objects of the built-in pod network. */
+export async function installNetwork(context: InitContext, backend: Backend): Promise<void> {
+  const objects = networkManifests({ image: nativeImage('network'), server: serverOfNodes(context), backend, hostPid: true })
+  await ensureObjects(await context.client(), objects)
+  context.say('[addons] Applied addon: pod network')
+  context.say(`[addons] The pod network uses the ${backend} backend`)
+}
+
+/** Returns the objects of kube-proxy, with the administrator's patches. */
+export function kubeProxyObjects(context: InitContext): readonly KubeObject[] {
+  const objects = kubeProxyManifests({
+    image: nativeImage('kube-proxy'),
+    server: serverOfNodes(context),
+    clusterCidr: context.cluster.networking.podSubnet ?? '',
+    config: context.kubeProxy ?? {},
+  })
+  return objects.map((object) => (object.kind === 'DaemonSet' ? patched(context, 'kubeproxydaemonset', object) : object))
 }
 
 /** The objects of cluster DNS, with the administrator's patches. `replicas`: how many there are to be; dnsManifests' own number without it. */
@@ -75,14 +80,21 @@ function serverOfNodes({ cluster, init, endpoint }: InitContext): string {
   return endpoint?.nodeLoadBalancer ? loadBalancerUrl : clusterUrl(cluster, init.localAPIEndpoint)
 }
 
-/** The addon alone is not enough for the built-in network: kube-controller-manager and kube-proxy also need the pod CIDR. */
-const podNetworkNeeded = `
+/** Returns the next step for a cluster without the built-in pod network. */
+function podNetworkAdvice(context: InitContext): string {
+  if (usesBuiltInNetwork(context)) return ''
+  const { podSubnet } = context.cluster.networking
+  // The addon alone is not enough for the built-in network: kube-controller-manager and kube-proxy also need the pod CIDR.
+  const builtIn = `To use the built-in pod network, run "quorate reset", then run "quorate init" again with --pod-network-cidr 10.244.0.0/16
+(or set networking.podSubnet in the configuration file). To use another one, install an addon from:`
+  const other = `Install one${podSubnet === undefined ? '' : ` that is configured for the pod CIDR ${podSubnet}`}, for example from:`
+  return `
 This cluster still needs a pod network. Until it has one, nodes stay NotReady and CoreDNS does not start.
-To use the built-in pod network, run "quorate reset", then run "quorate init" again with --pod-network-cidr 10.244.0.0/16
-(or set networking.podSubnet in the configuration file). To use another one, install an addon from:
+${podSubnet === undefined && !context.network?.disabled ? builtIn : other}
 
   https://kubernetes.io/docs/concepts/cluster-administration/addons/
 `
+}
 
 export const showJoinCommandPhase: Phase<InitContext> = {
   name: 'show-join-command',
@@ -108,7 +120,7 @@ To start using your cluster, you need to run the following as a regular user:
 Alternatively, if you are the root user, you can run:
 
   export KUBECONFIG=/etc/kubernetes/admin.conf
-${cluster.networking.podSubnet === undefined ? podNetworkNeeded : ''}${
+${podNetworkAdvice(context)}${
   certificateKey
     ? `
 You can now join any number of control-plane nodes running the following command on each as root:

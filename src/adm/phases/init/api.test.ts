@@ -11,10 +11,13 @@ import { testApiServer, type TestApiServer } from '../../../client/testdata/api-
 import { VirtualClock } from '../../../base/virtual-clock.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import { createAuthority } from '../../../pki/certificates.js'
+import { nativeImage } from '../../../manifests/images.js'
 import { loadInit } from '../../config/load.js'
 import { nodeFiles } from '../../machine/node-files.js'
 import { tokenOf } from '../../objects/bootstrap-token.js'
 import { assertShared, writeShared } from '../../objects/kubeadm-certs.js'
+import { readClusterConfiguration } from '../../objects/kubeadm-config.js'
+import { hasBuiltInNetwork } from '../../objects/network-backend.js'
 import { runPhases } from '../phase.js'
 import { upgradeAddonPhase } from '../upgrade/addon.js'
 import type { UpgradeContext } from '../upgrade/context.js'
@@ -130,6 +133,67 @@ describe('the backend of the pod network', () => {
       await edit(['network', '--backend=$(BACKEND)'])
       await expect(rerun()).rejects.toThrow('unknown backend "$(BACKEND)"')
     }
+  })
+})
+
+describe('addons that init leaves out', () => {
+  const installed = async () => {
+    const lists = [resources.deployments, resources.daemonSets].map((of) => api.client.resource(of).list({ namespace: 'kube-system' }))
+    return (await Promise.all(lists)).flatMap(({ items }) => items.map(({ metadata }) => metadata.name))
+  }
+  const upgrade = async (made: InitContext): Promise<string> => {
+    const lines: string[] = []
+    const { network: _, skippedPhases: __, ...rest } = made
+    const cluster = await readClusterConfiguration(api.client)
+    await runPhases([upgradeAddonPhase], { ...rest, cluster, isControlPlane: true, say: (line) => lines.push(line) } as UpgradeContext)
+    return lines.join('\n')
+  }
+
+  it.each([
+    ['addon/kube-proxy', ['coredns', 'quorate-network'], [undefined, true]],
+    ['addon/coredns', ['kube-proxy', 'quorate-network'], [true, undefined]],
+    ['addon/network', ['coredns', 'kube-proxy'], [undefined, undefined]],
+    ['addon', [], [true, true]],
+  ])('stay out of an upgrade after --skip-phases %s', async (phase, names, disabled) => {
+    const made = { ...withPodSubnet(await context()), skippedPhases: [phase] }
+    await runPhases([uploadConfigPhase, addonPhase], made, [phase])
+    const { dns, proxy } = await readClusterConfiguration(api.client)
+    expect([dns.disabled, proxy.disabled]).toEqual(disabled)
+    expect(await upgrade(made)).toContain('Skipping the addon/')
+    expect(await installed()).toEqual(names)
+  })
+
+  it('include the pod network if it is disabled, and init then prints the next step', async () => {
+    const lines: string[] = []
+    const made = { ...withPodSubnet(await context()), network: { disabled: true } }
+    await runPhases([uploadConfigPhase, addonPhase, showJoinCommandPhase], { ...made, say: (line) => lines.push(line) })
+    expect(lines.join('\n')).toMatch(/still needs a pod network.*configured for the pod CIDR 10\.244\.0\.0\/16/s)
+    await upgrade(made)
+    expect(await installed()).toEqual(['coredns', 'kube-proxy'])
+    expect(await hasBuiltInNetwork(api.client)).toBe(false)
+  })
+
+  it('stay out of the upgrade of a cluster that did not record them', async () => {
+    const made = withPodSubnet(await context())
+    await runPhases([uploadConfigPhase], made)
+    await upgrade(made)
+    expect(await installed()).toEqual([])
+  })
+
+  it("keep the administrator's own workload of the same name", async () => {
+    const made = withPodSubnet(await context())
+    await runPhases([uploadConfigPhase, addonPhase], made)
+    const setImage = (of: typeof resources.deployments | typeof resources.daemonSets, name: string, image: string) =>
+      api.client
+        .resource(of)
+        .patch('kube-system', name, { type: 'strategic', body: { spec: { template: { spec: { containers: [{ name, image }] } } } } })
+    const imageOf = async (of: typeof resources.deployments | typeof resources.daemonSets, name: string) =>
+      (await get<DaemonSet>(of, 'kube-system', name)).spec?.template.spec?.containers[0]?.image
+    await setImage(resources.deployments, 'coredns', 'example.com/coredns:1')
+    await setImage(resources.daemonSets, 'kube-proxy', 'quorate/kube-proxy:old')
+    expect(await upgrade(made)).toContain("coredns does not run Quorate's image")
+    expect(await imageOf(resources.deployments, 'coredns')).toBe('example.com/coredns:1')
+    expect(await imageOf(resources.daemonSets, 'kube-proxy')).toBe(nativeImage('kube-proxy'))
   })
 })
 

@@ -2,11 +2,13 @@ import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
 import type { Secret } from '../../../api/types/core-v1.js'
 import { published, bootstrappers, group, head } from '../../../manifests/bootstrap-objects.js'
+import { withSkippedAddons } from '../../config/addons.js'
 import { kubeletConfiguration, kubeletConfigurationText } from '../../kubelet/config.js'
 import { tokenSecret } from '../../objects/bootstrap-token.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { kubeadmCertsObjects, sharedCertificatesTtl } from '../../objects/kubeadm-certs.js'
 import { kubeadmConfigObjects } from '../../objects/kubeadm-config.js'
+import { networkReaderObjects } from '../../objects/network-backend.js'
 import { generateCertificateKey, generateToken } from '../../tokens/token.js'
 import type { Phase } from '../phase.js'
 import { uploadEndpointPhase } from './endpoint.js'
@@ -19,9 +21,9 @@ export const uploadConfigPhase: Phase<InitContext> = {
     {
       name: 'kubeadm',
       description: 'Upload the kubeadm ClusterConfiguration to a ConfigMap',
-      async run({ say, cluster, client }) {
-        say('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace')
-        await ensureObjects(await client(), kubeadmConfigObjects(cluster))
+      async run(context) {
+        context.say('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace')
+        await ensureObjects(await context.client(), [...kubeadmConfigObjects(withSkippedAddons(context)), ...networkReaderObjects()])
       },
     },
     {

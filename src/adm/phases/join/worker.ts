@@ -11,8 +11,9 @@ import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { loadBalancerPod } from '../../endpoint/manifests.js'
 import { bootstrapKubeconfigText } from '../../kubeconfigs/bootstrap-kubeconfig.js'
 import { kubeletConfigurationText } from '../../kubelet/config.js'
+import { hasBuiltInNetwork } from '../../objects/network-backend.js'
 import { runChecks } from '../../preflight/check.js'
-import { familiesOf, joinChecks, nodeChecks, workerChecks } from '../../preflight/init-checks.js'
+import { familiesOf, joinChecks, networkChecks, nodeChecks, type PreflightContext, workerChecks } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
 import {
   bootstrapKubeconfigPath,
@@ -46,7 +47,18 @@ export const joinPreflightPhase: Phase<JoinContext> = {
     if (Math.abs(skewMs) > skewWarningMs) say(`\t[WARNING TimeSkew]: ${skewText(skewMs)}\n\t${skewRemedy}`)
     // Before anything is written.
     await assertNameFree(context)
+    await checkPodNetwork(context, checked)
   },
+}
+
+/** Only warns, because the plugins can still be installed after the node has joined. */
+async function checkPodNetwork(context: JoinContext, checked: PreflightContext): Promise<void> {
+  const builtInNetwork = await hasBuiltInNetwork(await context.client())
+  // Without that permission, the node may not be allowed to read the configuration either.
+  const podSubnet = builtInNetwork === undefined ? undefined : (await context.configuration()).networking.podSubnet
+  const families = new Set([...(checked.families ?? []), ...familiesOf([podSubnet])])
+  const { warnings } = await runChecks(networkChecks, { ...checked, builtInNetwork, podSubnet, families }, ['all'])
+  for (const warning of warnings) context.say(`\t${warning}`)
 }
 
 export const joinKubeletStartPhase: Phase<JoinContext> = {
