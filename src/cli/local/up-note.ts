@@ -1,4 +1,5 @@
 import type { ClusterState } from '../../local/cluster-state.js'
+import { labSubnets } from '../../local/lab/kubeadm-config.js'
 import type { Lab } from '../../local/lab/lab.js'
 import { virtualIp } from '../../local/lab/lab-state.js'
 import { demoImage } from '../../local/lab/software/demo-image.js'
@@ -27,6 +28,14 @@ function podsPhrase({ realNode, workers }: ClusterState): string {
 export function labNote(lab: Lab): string {
   const shell = `Run \`${lab.command('ssh cp-1')}\` for a root shell on a node.`
   return lab.isStock ? shell : `${shell} The image ${demoImage} runs without a pull.`
+}
+
+/** Returns the next step for a lab in which the user has yet to install a pod network. */
+export function podNetworkNote(lab: Lab): string {
+  return `
+
+The nodes stay NotReady until you install a pod network. Configure it for the pod CIDR ${labSubnets(lab.state.settings).podSubnet},
+and apply its manifest with kubectl. To copy an image to the nodes, run \`${lab.command('load IMAGE')}\`.`
 }
 
 /** Returns the addresses and the next steps for a lab in which the user has yet to run `init`. */

@@ -8,6 +8,7 @@ import { type KindConfig, parseKindConfig } from '../../local/kind/config-file.j
 import { planKindCluster } from '../../local/kind/plan.js'
 import type { IgnoredField } from '../../local/kind/review.js'
 import { ignoredStoredSettings } from '../../local/kind/stored-settings.js'
+import { openLab } from '../../local/lab/lab.js'
 import { readLabState } from '../../local/lab/lab-state.js'
 import type { RegistryMirror } from '../../local/layout/settings.js'
 import { usesHosts } from '../../local/operations.js'
@@ -27,6 +28,7 @@ export interface UpFlags {
   readonly registryMirror?: RegistryMirror[]
   readonly offline?: true
   readonly init: boolean
+  readonly podNetwork?: boolean
   readonly hostRoot?: string
   readonly apiPort?: number
   readonly kubeconfig?: string
@@ -75,13 +77,17 @@ export async function upRequest(
   const runtime = usesHosts(context, name) ? 'hosts' : (flags.runtime ?? findCluster(context, name)?.state.realNode?.runtime ?? 'sim')
   checkCombination(flags, runtime)
   const plan = file && (await planKindCluster(file.config, runtime, file.source))
+  const { noPodNetwork, ...planned } = plan?.layout.settings ?? {}
+  // Earlier releases ignored disableDefaultCNI, and their labs must still start with the same file.
+  const keepsNetwork = noPodNetwork && usesHosts(context, name) && !openLab(context, name).state.settings?.noPodNetwork
   const settings = {
-    ...plan?.layout.settings,
+    ...planned,
     zones: flags.zones,
     permissive: flags.permissive,
     faults: flags.faults,
     registry: flags.registry,
     mirrors: flags.registryMirror,
+    ...(flags.podNetwork === false || (noPodNetwork && !keepsNetwork) ? { noPodNetwork: true as const } : {}),
   }
   const options = {
     name,
@@ -93,7 +99,8 @@ export async function upRequest(
     waitMs: flags.wait,
     layout: { ...plan?.layout, settings },
   }
-  const ignored = plan?.ignored ?? (await ignoredInCluster(context, name))
+  const kept = { field: 'networking.disableDefaultCNI', reason: 'the cluster already has the built-in pod network' }
+  const ignored = [...(plan?.ignored ?? (await ignoredInCluster(context, name))), ...(keepsNetwork ? [kept] : [])]
   return { options, runtime, ignored, applied: plan?.applied ?? [], missingDirectories: plan?.missingDirectories ?? [] }
 }
 
@@ -115,7 +122,8 @@ function checkCombination(flags: UpFlags, runtime: UpRequest['runtime']): void {
     if (flag) throw new QuorateError('BadUsage', `${flag} ${problem}`, { remedy: `${remedy}, or omit ${flag}.` })
   }
   const registries = { '--registry': flags.registry, '--registry-mirror': flags.registryMirror }
-  const ofHosts = { '--offline': flags.offline, '--no-init': flags.init ? undefined : true, '--host-root': flags.hostRoot }
+  const ownNetwork = { '--no-pod-network': flags.podNetwork === false ? true : undefined }
+  const ofHosts = { ...ownNetwork, '--offline': flags.offline, '--no-init': flags.init ? undefined : true, '--host-root': flags.hostRoot }
   const counts = { '--control-planes': flags.controlPlanes, '--workers': flags.workers }
   if (runtime !== 'hosts') reject(firstOf(ofHosts), 'works only with --runtime hosts', 'Add --runtime hosts')
   else reject(flags.permissive && '--permissive', 'has no effect with --runtime hosts, which simulates no pods', 'Omit --runtime')
@@ -124,7 +132,7 @@ function checkCombination(flags: UpFlags, runtime: UpRequest['runtime']): void {
   if (flags.config !== undefined) reject(firstOf(counts), 'conflicts with --config, which lists the nodes', 'Change the nodes in the file')
   if (!flags.init)
     reject(
-      firstOf({ '--config': flags.config, '--zones': flags.zones }),
+      firstOf({ '--config': flags.config, '--zones': flags.zones, ...ownNetwork }),
       'has no effect if you run init and join yourself',
       'Omit --no-init',
     )

@@ -13,7 +13,7 @@ import { localContext } from './context.js'
 import { registryAddress, registryMirrors, zoneList } from './layout-values.js'
 import { outputOption } from './output.js'
 import { terminalProgress } from './progress.js'
-import { emptyLabNote, labNote, limitsNote } from './up-note.js'
+import { emptyLabNote, labNote, limitsNote, podNetworkNote } from './up-note.js'
 import { type KindFile, readKindFile, type UpFlags, type UpRequest, upRequest } from './up-request.js'
 import { portNumber, waitOption, wholeNumber } from './values.js'
 
@@ -66,6 +66,7 @@ export function addUp(program: Command): void {
       registryMirrors,
     )
     .option('--no-init', 'With --runtime hosts, leave the hosts prepared but empty, so that you can run init and join yourself')
+    .option('--no-pod-network', 'With --runtime hosts, leave out the built-in pod network, so that you can install another one')
     .option('--offline', 'With --runtime hosts, give the hosts no outbound network access, not even to pull images')
     .option('--host-root <dir>', "With --runtime hosts and --no-init, boot the hosts from this Linux distribution's root directory")
     .option('--api-port <port>', 'Port of the Kubernetes API on 127.0.0.1, or 0 to choose a free port (default: 0)', portNumber)
@@ -151,8 +152,10 @@ async function upProcesses(context: LocalContext, options: UpOptions, flags: UpF
 
 async function upHosts(context: LocalContext, options: Omit<UpOptions, 'runtime'>, flags: UpFlags): Promise<Outcome> {
   const { runtime, offline = false, init, hostRoot } = flags
-  const { lab, created, started, hasKubeconfig } = await upLab(context, { ...options, runtime, offline, init, hostRoot })
-  const text = hasKubeconfig ? `${readyText(options.name, flags)}\n${labNote(lab)}` : emptyLabNote(lab)
+  const { lab, created, started, hasKubeconfig, needsPodNetwork } = await upLab(context, { ...options, runtime, offline, init, hostRoot })
+  const text = hasKubeconfig
+    ? `${readyText(options.name, flags)}\n${labNote(lab)}${needsPodNetwork ? podNetworkNote(lab) : ''}`
+    : emptyLabNote(lab)
   return { cluster: lab, created, started, renewed: [], nodes: lab.state.hosts, text }
 }
 

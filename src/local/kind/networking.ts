@@ -8,6 +8,7 @@ import type { Review } from './review.js'
 export interface Networking {
   readonly podSubnet: string
   readonly serviceSubnet: string
+  readonly noPodNetwork?: true
   /** Undefined for any free port. */
   readonly apiPort: number | undefined
 }
@@ -33,7 +34,8 @@ export function networkingOf(networking: KindNetworking, nodeCount: number, revi
   const { apiServerPort: port = 0 } = networking
   // kind takes both 0 and -1 for any free port.
   if (port !== 0 && port !== -1 && !isPort(port)) review.reject('networking.apiServerPort', 'must be between 1 and 65535')
-  return { podSubnet, serviceSubnet, apiPort: port > 0 ? port : undefined }
+  const ownNetwork = networking.disableDefaultCNI && review.runtime === 'hosts' ? { noPodNetwork: true as const } : {}
+  return { podSubnet, serviceSubnet, ...ownNetwork, apiPort: port > 0 ? port : undefined }
 }
 
 function reviewUnsupported(networking: KindNetworking, review: Review): void {
@@ -41,11 +43,8 @@ function reviewUnsupported(networking: KindNetworking, review: Review): void {
   if (ipFamily && ipFamily !== 'ipv4') review.ignore('networking.ipFamily', onlyIpv4)
   if (apiServerAddress && apiServerAddress !== '127.0.0.1')
     review.ignore('networking.apiServerAddress', 'the API of a local cluster listens only on 127.0.0.1')
-  if (disableDefaultCNI)
-    review.ignore(
-      'networking.disableDefaultCNI',
-      'Quorate always provides the pod network. To install your own, use --runtime hosts --no-init',
-    )
+  if (disableDefaultCNI && review.runtime !== 'hosts')
+    review.ignore('networking.disableDefaultCNI', 'this runtime always provides the pod network. To install your own, use --runtime hosts')
   if (kubeProxyMode && kubeProxyMode !== 'nftables') review.ignore('networking.kubeProxyMode', 'kube-proxy always uses nftables')
   if (dnsSearch?.length) review.ignore('networking.dnsSearch', "nodes have no search domains. Set them in a pod's dnsConfig")
 }

@@ -241,3 +241,9 @@ it.each([
 it('points a kubeadm configuration to init', () => {
   expect(() => parseKindConfig('kind: ClusterConfiguration', 'f.yaml')).toThrow('f.yaml is not a kind configuration file')
 })
+
+it('leaves the pod network of a lab to the user with disableDefaultCNI', async () => {
+  const { layout, ignored } = await plan('networking: {disableDefaultCNI: true, podSubnet: 192.168.0.0/16}', 'hosts')
+  expect(ignored).toEqual([])
+  expect(layout.settings).toMatchObject({ noPodNetwork: true, podSubnet: '192.168.0.0/16' })
+})

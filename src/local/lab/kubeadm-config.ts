@@ -34,6 +34,7 @@ export function initDocuments({ settings, portBlock }: LabState, node: NodeSetti
     { apiVersion: kubeadmApi, kind: 'InitConfiguration', nodeRegistration: nodeRegistration(node) },
     { ...(base as object), ...cluster },
     merged(kubeletConfiguration, settings?.kubelet ?? {}),
+    ...(settings?.noPodNetwork ? [{ apiVersion: 'quorate.dev/v1alpha1', kind: 'NetworkConfiguration', disabled: true }] : []),
   ]
 }
 

@@ -1,13 +1,14 @@
-/** Waits until a lab's nodes and system pods are ready. */
+/** Waits until a lab's nodes and system pods are ready, as far as they can be without a pod network that the user has yet to install. */
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
+import { isOtherConfig } from '../../network/cni/conflist.js'
 import type { Host } from '../namespaces/host.js'
 import { isReady } from '../ready.js'
 import type { Progress } from '../up.js'
 import { connectToLab } from './kubeconfig.js'
-import type { Lab } from './lab.js'
+import { isActive, type Lab } from './lab.js'
 
 export interface ReadyOptions {
   readonly nodes: readonly Host[]
@@ -26,8 +27,9 @@ export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress
   const deadline = clock.monotonic() + waitMs
   const bootIds = new Map<string, string>()
   for (const host of nodes) bootIds.set(host.name, (await host.read('/proc/sys/kernel/random/boot_id')).trim())
+  const withoutNetwork = await needsPodNetwork(lab)
   for (;;) {
-    const missing = await findMissing(lab, bootIds, systemPods)
+    const missing = await findMissing(lab, bootIds, { systemPods, withoutNetwork })
     if (missing.length === 0) return
     const text = missing.slice(0, 5).join(', ')
     if (clock.monotonic() > deadline)
@@ -39,14 +41,27 @@ export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress
   }
 }
 
+/** Returns whether the lab has no built-in pod network, and no running node has the CNI configuration of another one. */
+export async function needsPodNetwork(lab: Lab): Promise<boolean> {
+  if (!lab.state.settings?.noPodNetwork) return false
+  const hosts = lab.hosts('control-plane', 'worker').filter(isActive)
+  const listings = await Promise.all(hosts.map((host) => host.exec(['ls', '/etc/cni/net.d'])))
+  return !listings.some(({ stdout }) => stdout.split('\n').some(isOtherConfig))
+}
+
+interface Expectation {
+  readonly systemPods: boolean
+  readonly withoutNetwork: boolean
+}
+
 /** Connects again each time, because the virtual IP can move. */
-async function findMissing(lab: Lab, bootIds: ReadonlyMap<string, string>, systemPods: boolean): Promise<string[]> {
+async function findMissing(lab: Lab, bootIds: ReadonlyMap<string, string>, { systemPods, withoutNetwork }: Expectation): Promise<string[]> {
   const client = connectToLab(lab)
   const signal = AbortSignal.timeout(requestTimeoutMs)
   try {
     const { items } = await client.resource<Node>(resources.nodes).list({ signal })
-    const nodes = unreadyNodes(items, bootIds)
-    return nodes.length > 0 || !systemPods ? nodes : await unreadyPods(client, items.length, signal)
+    const nodes = unreadyNodes(items, bootIds, withoutNetwork)
+    return nodes.length > 0 || !systemPods ? nodes : await unreadyPods(client, items.length, withoutNetwork, signal)
   } catch (error) {
     return [`the API (${messageOf(error)})`]
   } finally {
@@ -54,18 +69,19 @@ async function findMissing(lab: Lab, bootIds: ReadonlyMap<string, string>, syste
   }
 }
 
-/** A Ready condition from before the host's last boot does not count. */
-export function unreadyNodes(nodes: readonly Node[], bootIds: ReadonlyMap<string, string>): string[] {
+/** A Ready condition from before the host's last boot does not count. Without a pod network, a node only has to report its status. */
+export function unreadyNodes(nodes: readonly Node[], bootIds: ReadonlyMap<string, string>, withoutNetwork = false): string[] {
   const isCurrent = ({ metadata, status }: Node): boolean => status?.nodeInfo?.bootID === bootIds.get(metadata.name ?? '')
-  const ready = new Set(nodes.filter((node) => isReady(node) && isCurrent(node)).map(({ metadata }) => metadata.name))
+  const ready = new Set(nodes.filter((node) => (withoutNetwork || isReady(node)) && isCurrent(node)).map(({ metadata }) => metadata.name))
   return [...bootIds.keys()].filter((name) => !ready.has(name))
 }
 
-async function unreadyPods(client: Client, nodeCount: number, signal: AbortSignal): Promise<string[]> {
+async function unreadyPods(client: Client, nodeCount: number, withoutNetwork: boolean, signal: AbortSignal): Promise<string[]> {
   const { items } = await client.resource<Pod>(resources.pods).list({ namespace: 'kube-system', signal })
-  const pods = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+  const pods = items.filter(({ metadata, spec }) => metadata.deletionTimestamp === undefined && (!withoutNetwork || spec?.hostNetwork))
   const unready = pods.filter(({ status }) => !status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True'))
   if (unready.length > 0) return unready.map(({ metadata }) => `pod ${metadata.name}`)
+  if (withoutNetwork) return []
   const dnsNodes = new Set(pods.filter(({ metadata }) => metadata.labels?.['k8s-app'] === 'kube-dns').map(({ spec }) => spec?.nodeName))
   return dnsNodes.size < Math.min(2, nodeCount) ? ['the CoreDNS replicas to run on separate nodes'] : []
 }

@@ -19,7 +19,7 @@ function servicesOf(role: HostRole): string[] {
 
 function containersOf(state: LabState, role: HostRole): string[] {
   if (role === 'etcd') return []
-  const everywhere = ['kube-proxy', 'coredns', 'quorate-network']
+  const everywhere = ['kube-proxy', 'coredns', ...(state.settings?.noPodNetwork ? [] : ['quorate-network'])]
   return role === 'worker' ? everywhere : [...controlPlaneComponents(state), 'quorate-virtual-ip', ...everywhere]
 }
 

@@ -16,7 +16,7 @@ import { type Lab, openLab } from './lab.js'
 import { isLab, withRole } from './lab-state.js'
 import { gatewayProcess, startNetwork } from './network.js'
 import { partitionOf } from './partition.js'
-import { untilReady } from './ready.js'
+import { needsPodNetwork, untilReady } from './ready.js'
 import { removeLab } from './teardown.js'
 
 export interface LabReport {
@@ -27,6 +27,8 @@ export interface LabReport {
   readonly bootstrapped: boolean
   /** False until the user has run `init` in a lab that was created with `--no-init`. */
   readonly hasKubeconfig: boolean
+  /** Whether the user has yet to install the pod network of a lab that was created with `--no-pod-network`. */
+  readonly needsPodNetwork: boolean
 }
 
 export async function upLab(context: LocalContext, options: LabOptions): Promise<LabReport> {
@@ -41,7 +43,7 @@ export async function upLab(context: LocalContext, options: LabOptions): Promise
     if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
     throw error
   })
-  progress.done(`All nodes are Ready (${nodes.length})`)
+  progress.done(`All nodes ${report.needsPodNetwork ? 'have registered' : 'are Ready'} (${nodes.length})`)
   return report
 }
 
@@ -87,7 +89,12 @@ async function start(lab: Lab, options: LabOptions): Promise<Omit<LabReport, 'la
   const hasKubeconfig = await refreshKubeconfig(lab)
   if (hasKubeconfig) await writeContext(lab.context, lab, options.kubeconfig)
   if (bootstrapped) await createAddOns(lab, signal)
-  return { started: [...(startedGateway ? [gatewayProcess] : []), ...booted], bootstrapped, hasKubeconfig }
+  return {
+    started: [...(startedGateway ? [gatewayProcess] : []), ...booted],
+    bootstrapped,
+    hasKubeconfig,
+    needsPodNetwork: await needsPodNetwork(lab),
+  }
 }
 
 const addOnTimeoutMs = 120_000

@@ -18,6 +18,7 @@ const flags: Partial<Record<keyof ClusterSettings, string>> = {
   zones: '--zones',
   permissive: '--permissive',
   faults: '--faults',
+  noPodNetwork: '--no-pod-network',
   registry: '--registry',
   mirrors: '--registry-mirror',
 }

@@ -6,6 +6,8 @@ import type { ComponentExtras } from '../../manifests/static-pod.js'
 export interface ClusterSettings {
   readonly podSubnet?: string
   readonly serviceSubnet?: string
+  /** Whether the user installs the pod network, which only a lab allows. */
+  readonly noPodNetwork?: true
   /** The zones over which new nodes are spread. */
   readonly zones?: readonly string[]
   /** Whether simulated pods never block the installation of a chart. */

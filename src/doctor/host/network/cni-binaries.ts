@@ -36,7 +36,8 @@ export async function binaryFault(context: NodeContext, setup: CniSetup, file: C
   const others = await Promise.all(usualBinDirs.map(async (directory) => ({ directory, files: await filesIn(directory) })))
   const holding = (binaries: readonly string[]) =>
     others.find(({ files }) => binaries.every((binary) => files.some((each) => each.name === binary)))?.directory
-  const complete = holding(needed)
+  // A directory that has some of the plugins is the right one, even if another directory has copies of all of them.
+  const complete = missing.length === needed.length ? holding(needed) : undefined
   if (complete)
     return {
       cause: `bin_dir of containerd on ${name} is ${binDir}, but the CNI plugins are in ${complete}`,

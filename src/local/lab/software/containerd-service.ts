@@ -6,6 +6,9 @@ import type { ImageFile } from '../../container-host/image-archive.js'
 /** The proxy is not in a drop-in, because its URL can contain a password and systemd shows units to every user. */
 export const proxyFile = '/etc/default/containerd-proxy'
 
+/** Other pod networks install their CNI plugins here, and containerd 1 searches only one directory. */
+export const pluginDirectory = '/opt/cni/bin'
+
 const socket = '/run/containerd/containerd.sock'
 const unitFile = '/etc/systemd/system/containerd.service'
 
@@ -34,9 +37,9 @@ WantedBy=multi-user.target
 const noProxy = 'localhost,127.0.0.0/8,::1,10.89.0.0/16,10.244.0.0/16,10.96.0.0/12,.svc,.cluster.local'
 
 /** Returns the files, with paths relative to the host's root. */
-export function containerdFiles(cniDir: string): ImageFile[] {
+export function containerdFiles(): ImageFile[] {
   const config = containerdConfig(
-    { socket, cniDir, cgroups: true, rootless: false, unprivilegedPorts: true },
+    { socket, cniDir: pluginDirectory, cgroups: true, rootless: false, unprivilegedPorts: true },
     { overlay: true, ownScore: canLowerScores() },
   )
   return [

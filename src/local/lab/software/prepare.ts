@@ -4,7 +4,7 @@
  */
 import { type ImageFile, tar } from '../../container-host/image-archive.js'
 import { commandFiles } from './commands.js'
-import { containerdFiles, proxyEnvironment, proxyFile } from './containerd-service.js'
+import { containerdFiles, pluginDirectory, proxyEnvironment, proxyFile } from './containerd-service.js'
 import { demoArchive, pauseArchive } from './demo-image.js'
 import { preparedMarker, type Survey, stateDirectory, surveyHost } from './survey.js'
 import type { Target } from './target.js'
@@ -16,7 +16,11 @@ export interface PrepareOptions {
   readonly registries?: readonly HostsFile[]
 }
 
-/** Reads the files as a tar archive from its standard input. One script does all the work, because entering a host is slow. */
+/**
+ * Reads the files as a tar archive from its standard input, and takes the directory of the machine's CNI plugins as its argument. The
+ * plugins are copied, because a pod network's installer cannot overwrite a link whose target its container lacks. One script does all the
+ * work, because entering a host is slow.
+ */
 const script = `
 umask 022
 tar -x -m -f - -C /
@@ -33,6 +37,12 @@ if ! node --version > /dev/null; then
   exit 1
 fi
 command -v vi > /dev/null || ln -sf "$(command -v busybox)" /usr/local/bin/vi
+if [ "$1" != ${pluginDirectory} ]; then
+  mkdir -p ${pluginDirectory} ${pluginDirectory}.new
+  cp "$1"/* ${pluginDirectory}.new
+  mv ${pluginDirectory}.new/* ${pluginDirectory}
+  rmdir ${pluginDirectory}.new
+fi
 echo 1 > /proc/sys/net/ipv4/ip_forward
 if [ -L /etc/systemd/system/multi-user.target.wants/etcd.service ]; then systemctl disable --now etcd; fi
 systemctl daemon-reload
@@ -49,12 +59,12 @@ export async function prepareHost(host: Target, { proxy, registries = [] }: Prep
   const proxySetting = { path: `${proxyFile.slice(1)}.new`, content: proxyEnvironment(proxy), mode: 0o600 }
   const survey = await surveyHost(host)
   const files = [...commandFiles, proxySetting, ...(survey ? firstFiles(survey, registries) : [])]
-  await host.must(['sh', '-ec', script], { stdin: tar(files) })
+  await host.must(['sh', '-ec', script, 'prepare', survey?.cniDir ?? pluginDirectory], { stdin: tar(files) })
 }
 
-function firstFiles({ cniDir, busybox }: Survey, registries: readonly HostsFile[]): ImageFile[] {
+function firstFiles({ busybox }: Survey, registries: readonly HostsFile[]): ImageFile[] {
   return [
-    ...containerdFiles(cniDir),
+    ...containerdFiles(),
     ...registries.map(({ path, content }) => ({ path: path.slice(1), content })),
     { path: 'etc/sysctl.d/99-kubernetes.conf', content: 'net.ipv4.ip_forward=1\n' },
     { path: `${stateDirectory.slice(1)}/pause.tar`, content: pauseArchive(busybox) },
