@@ -52,6 +52,12 @@ export function tryLookups(scratch: Scratch, stations: readonly Station[]): Prom
   return Promise.all(stations.map((station) => lookup(scratch, station)))
 }
 
+/** Tries once, and returns whether a station's client fails to reach its own server. */
+export async function isBlocked(scratch: Scratch, station: Station): Promise<boolean> {
+  const { exitCode } = await runInPod(scratch, station.client, 'timeout', String(trySeconds), ...wget(podAddress(station)))
+  return exitCode !== 0
+}
+
 export const hasFailed = ({ error }: Attempt): boolean => error !== undefined
 
 /** Returns one line about a failed attempt. */
@@ -66,10 +72,12 @@ export function lookupText({ from, target, nameserver = 'no name server', error 
 
 const podAddress = ({ server }: Station): Address => ({ host: server.status?.podIP ?? '', port: serverPort })
 
+const wget = (address: Address): readonly string[] => ['wget', '-Y', 'off', '-qO-', `http://${addressText(address)}/`]
+
 async function request(scratch: Scratch, from: Station, to: Station, address: Address): Promise<Attempt> {
   const target = addressText(address)
   const isAnswer = ({ output }: CommandResult) => output.trim() === to.server.metadata.name
-  const error = await retried(scratch, from, ['wget', '-Y', 'off', '-qO-', `http://${target}/`], isAnswer)
+  const error = await retried(scratch, from, wget(address), isAnswer)
   return { from: from.node, to: to.node, target, error }
 }
 

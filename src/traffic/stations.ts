@@ -44,12 +44,17 @@ async function startStation(scratch: Scratch, node: string, number: number): Pro
     metadata: { name, namespace: scratch.namespace },
     spec: { selector: { app: name }, ports: [{ port: 80, targetPort: serverPort }] },
   })
-  const script = `echo ${name} > ${dataDirectory}/index.html; httpd -p ${serverPort} -h ${dataDirectory}`
   const [server, client] = await Promise.all([
-    startTestPod(scratch, name, { nodeName: node, script }),
+    startServer(scratch, name, node),
     startTestPod(scratch, `client-${number}`, { nodeName: node }),
   ])
   return { node, client, server, service }
+}
+
+/** Starts a pod that responds to HTTP requests with its own name. */
+export function startServer(scratch: Scratch, name: string, node: string): Promise<Pod> {
+  const script = `echo ${name} > ${dataDirectory}/index.html; httpd -p ${serverPort} -h ${dataDirectory}`
+  return startTestPod(scratch, name, { nodeName: node, script })
 }
 
 /** Returns the reason why the namespace cannot be used for traffic tests. Some clusters add a deny policy to every new namespace. */

@@ -46,7 +46,7 @@ describe.skipIf(!isOnPath('kubectl') || process.platform === 'win32')('quorate u
   it('passes quorate e2e, except for the checks that need a pod network', async () => {
     const { checks } = JSON.parse(await cluster.quorate('e2e', '-o', 'json')) as E2eReport
     const skipped = checks.filter(({ status }) => status !== 'passed').map(({ id }) => id)
-    expect(skipped).toEqual(['same-node', 'cross-node', 'cluster-ip', 'lookup'])
+    expect(skipped).toEqual(['same-node', 'cross-node', 'policy', 'cluster-ip', 'lookup'])
   }, 60_000)
 
   it('serves a LoadBalancer Service on the loopback address, and measures the process', async () => {

@@ -1,6 +1,7 @@
 import type { E2eCheck } from '../check.js'
 import { objects } from './api.js'
 import { clusterIp, crossNode, endpoints, lookup, sameNode } from './network.js'
+import { networkPolicy } from './network-policy.js'
 import { exec, logs, pod } from './pods.js'
 import { roleBinding } from './rbac.js'
 import { rollout } from './rollout.js'
@@ -16,6 +17,7 @@ export const checks: readonly E2eCheck[] = [
   exec,
   sameNode,
   crossNode,
+  networkPolicy,
   endpoints,
   clusterIp,
   lookup,
