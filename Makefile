@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test test-unit test-lab test-faults test-runtimes test-versions test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-unit test-lab test-flannel test-faults test-runtimes test-versions test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -36,6 +36,9 @@ test-unit: build ## Run the unit tests only (COVERAGE=1 writes a report to cover
 
 test-lab: build packages ## Test five-host clusters through failures and an upgrade, as root
 	@npx --no-install vitest run --config vitest.lab.config.ts test/lab
+
+test-flannel: build packages ## Test labs with Flannel as their pod network, as root (needs Go)
+	@npx --no-install vitest run --config vitest.lab.config.ts test/flannel
 
 test-faults: build packages ## Inject, diagnose and repair every host fault on --runtime hosts, as root (FAULTS=name of a file in test/faults)
 	@npx --no-install vitest run --config vitest.lab.config.ts test/faults/$(FAULTS)
