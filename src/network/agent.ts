@@ -183,7 +183,7 @@ class Agent implements NetworkAgent {
     if (preceding) {
       const obstacle = await this.#standBack(preceding)
       if (obstacle === undefined) return
-      this.#warn(`New pods cannot start, because the container runtime uses ${preceding.name} and ${obstacle}. Fix or remove that file.`)
+      this.#warn(`${preceding.name} takes precedence, but new pods cannot start with it: ${obstacle}. Fix or remove that file.`)
       this.#cancelPoll?.()
       this.#cancelPoll = clock.timer(otherNetworkPollMs, () => this.#routeLoop.trigger())
     } else if (hidden.length > 0)

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { resources } from '../../src/client/resources.js'
 import type { Bench } from '../../src/drills/drill.js'
 import { editFile, saveFile, writeFile } from '../../src/drills/hosts/host-files.js'
-import { couriers, lockers, engraving } from '../../src/drills/hosts/network/cni.js'
+import { addCniFile, couriers, lockers, engraving } from '../../src/drills/hosts/network/cni.js'
 import { brands, corefileFault, currencies, wholesale } from '../../src/drills/hosts/network/dns.js'
 import { depot, terminals, popups } from '../../src/drills/hosts/network/forwarding.js'
 import { type Breakage, networkFault } from '../../src/drills/hosts/network/network-fault.js'
@@ -171,7 +171,7 @@ const proxy: readonly FaultCase[] = [
 
 const plugin = (name: string) => `$(sed -n 's/.*bin_dir = "\\(.*\\)"/\\1/p' /etc/containerd/config.toml)/${name}`
 const cniFile = (name: string, text: string) =>
-  broken((bench, node) => writeFile(bench, node, `/etc/cni/net.d/${name}`, text), { restarts: 'quorate-network' })
+  broken((bench, node) => addCniFile(bench, node, `/etc/cni/net.d/${name}`, text), { restarts: 'quorate-network' })
 const dropping = (hook: string, match: string) =>
   scripted(
     `nft 'add table inet baseline; add chain inet baseline guard { type filter hook ${hook} priority 0; }; add rule inet baseline guard ${match} drop'`,
@@ -195,7 +195,7 @@ const podNetwork: readonly FaultCase[] = [
     fault: broken(
       async (bench, node) => {
         const text = await bench.machines.shell(node, 'cat /etc/cni/net.d/10-quorate.conflist')
-        await writeFile(bench, node, '/etc/cni/net.d/09-quorate.conflist', text.replace('"portmap"', '"portmaps"'))
+        await addCniFile(bench, node, '/etc/cni/net.d/09-quorate.conflist', text.replace('"portmap"', '"portmaps"'))
       },
       { restarts: 'quorate-network' },
     ),

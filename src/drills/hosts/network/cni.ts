@@ -1,11 +1,17 @@
 /** Drills in which a node cannot connect new pods. */
 import { sh } from '../../../base/shell-word.js'
-import type { Drill } from '../../drill.js'
+import type { Bench, Drill } from '../../drill.js'
 import { editFile, writeFile } from '../host-files.js'
 import { networkFault, onHosts } from './network-fault.js'
 
 const strayFile = '/etc/cni/net.d/05-trial.conflist'
 const leases = '/run/quorate-network/leases/quorate'
+
+/** containerd ignores a file that is only moved into its directory, and reloads the directory after a write. */
+export async function addCniFile(bench: Bench, node: string, path: string, text: string): Promise<void> {
+  await writeFile(bench, node, path, text)
+  await bench.machines.shell(node, sh`echo >> ${path}`)
+}
 
 export const couriers: Drill = {
   ...onHosts,
@@ -26,7 +32,7 @@ export const couriers: Drill = {
   },
   ...networkFault({
     apply: (bench, node) =>
-      writeFile(bench, node, strayFile, JSON.stringify({ cniVersion: '1.0.0', name: 'trial', plugins: [{ type: 'meshnet' }] })),
+      addCniFile(bench, node, strayFile, JSON.stringify({ cniVersion: '1.0.0', name: 'trial', plugins: [{ type: 'meshnet' }] })),
     restarts: 'quorate-network',
   }),
 }
