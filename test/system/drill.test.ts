@@ -66,6 +66,9 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
     await rehearse('audit', /kube-apiserver\.yaml on cp-3 .*--audit-log-maxage=30d/, () =>
       writeFileSync(file, readFileSync(file, 'utf8').replace('maxage=30d', 'maxage=30')),
     )
+    // The drill restores the original manifest, and must not end before the API server has restarted with it.
+    const { components } = JSON.parse(await cluster.quorate('status', '-o', 'json'))
+    expect(components).toContainEqual(expect.objectContaining({ name: 'kube-apiserver', node: 'cp-3', ready: true }))
     await rehearse('campaign', /kube-scheduler/, () => {
       for (const node of ['cp-1', 'cp-2', 'cp-3']) {
         const backup = join(manifests(node), '../manifests-before-upgrade/kube-scheduler.yaml')

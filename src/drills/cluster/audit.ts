@@ -37,9 +37,5 @@ export const audit: Drill = {
     const { length } = await machines.without(component)
     return length > 0 ? [`${machines.controlPlanes.length - length} of ${machines.controlPlanes.length} API servers are ready`] : []
   },
-  async undo(bench) {
-    restoreManifests(bench, component)
-    const isBack = async () => !(await bench.machines.without(component)).includes(nodeOf(bench.machines))
-    await until(bench, 'start all of its API servers', isBack)
-  },
+  undo: (bench) => restoreManifests(bench, component),
 }

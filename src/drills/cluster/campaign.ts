@@ -47,8 +47,7 @@ export const campaign: Drill = {
       : []
   },
   async undo(bench) {
-    restoreManifests(bench, component)
     for (const node of bench.machines.controlPlanes) remove(backupOf(bench, node))
-    await until(bench, `start every ${component}`, async () => (await bench.machines.without(component)).length === 0)
+    await restoreManifests(bench, component)
   },
 }

@@ -1,9 +1,10 @@
 /** Static pod manifests of control planes, as a trainee finds them on the machine. */
 import { join } from 'node:path'
 import { assert } from '../../base/errors.js'
-import { writeFileWhole } from '../../base/node/files.js'
+import { remove, writeFileWhole } from '../../base/node/files.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
 import type { Bench } from '../drill.js'
+import { until } from '../judge.js'
 
 export const manifestOf = ({ machines }: Bench, node: string, component: string) =>
   join(machines.root(node), 'etc/kubernetes/manifests', `${component}.yaml`)
@@ -16,11 +17,20 @@ export function keepManifest(bench: Bench, node: string, component: string): str
   return text
 }
 
-/** One that is as it was is left alone: its pod would be started anew. */
-export function restoreManifests(bench: Bench, component: string): void {
+/** Restores the manifests that have changed, and waits until the component is ready on their nodes. */
+export async function restoreManifests(bench: Bench, component: string): Promise<void> {
   for (const node of bench.machines.controlPlanes) {
     const file = manifestOf(bench, node, component)
     const text = bench.notes.get(`${node}/${component}`)
-    if (text !== undefined && readTextFileIfPresent(file) !== text) writeFileWhole(file, text)
+    if (text === undefined || readTextFileIfPresent(file) === text) continue
+    // The old pod stays ready until the kubelet reads the file again, so it must stop before readiness says anything about the new one.
+    remove(file)
+    try {
+      await until(bench, `stop ${component} on ${node}`, async () => (await bench.machines.without(component)).includes(node))
+    } finally {
+      writeFileWhole(file, text)
+    }
   }
+  const isChanged = (node: string): boolean => bench.notes.get(`${node}/${component}`) !== undefined
+  await until(bench, `start every ${component}`, async () => !(await bench.machines.without(component)).some(isChanged))
 }
