@@ -21,7 +21,13 @@ import { removeFields } from './remove.js'
 export interface Versions {
   /** undefined: nobody serves it (any more). */
   typeOf(apiVersion: string): MergeType | undefined
+  /** Throws ConversionError. */
   convert(object: Members, from: string, to: string): Members
+}
+
+/** An object cannot be converted to the version of one of its field managers. */
+export class ConversionError extends Error {
+  override readonly name = 'ConversionError'
 }
 
 /** Which fields count at the place that is written: the others are nobody's. */
@@ -29,6 +35,8 @@ export interface Ownership {
   readonly unowned: Unowned
   /** What of a set can be owned here; undefined: nothing. */
   owned(fields: FieldTree | undefined): FieldTree | undefined
+  /** Replaces this ownership when objects are compared in another version than the writer's. */
+  readonly inOtherVersions?: Ownership
 }
 
 export interface Application {
@@ -60,7 +68,7 @@ export class ApplyConflict extends Error {
   }
 }
 
-/** Throws ApplyConflict, and TypedError when the configuration does not fit the schema. */
+/** Throws ApplyConflict, ConversionError, and TypedError when the configuration does not fit the schema. */
 export function apply(application: Application): Applied {
   const { live, configuration, entries, writer, force, ownership, versions } = application
   const type = versions.typeOf(writer.apiVersion) as MergeType
@@ -71,9 +79,12 @@ export function apply(application: Application): Applied {
   const id = managerId(own)
   const last = entries.find((entry) => managerId(entry) === id)
   const others = entries.filter((entry) => entry !== last)
+  const liveIn = memoized((apiVersion) => inVersion(versions, live, writer.apiVersion, apiVersion))
+  // Kubernetes converts the live object first, which decides the message if a conversion fails.
+  for (const { apiVersion = '' } of entries) if (apiVersion !== writer.apiVersion && versions.typeOf(apiVersion)) liveIn(apiVersion)
   const merged = mergeObjects(type, live, configuration)
   const object = last ? prune(application, merged, fieldsOf(last), last.apiVersion ?? '', mentioned, others) : merged
-  const comparisons = comparisonsOf(application, object)
+  const comparisons = comparisonsOf(application, liveIn, object)
   const conflicts = conflictsOf(others, comparisons)
   if (conflicts.length > 0 && !force) throw new ApplyConflict(conflicts)
   const kept: ManagedFieldsEntry[] = []
@@ -95,15 +106,17 @@ function entryWithTime(entry: ManagedFieldsEntry, time: string | undefined): Man
 }
 
 function comparisonsOf(
-  { live, writer, ownership, versions }: Application,
+  { writer, ownership, versions }: Application,
+  liveIn: (apiVersion: string) => Members,
   object: Members,
 ): (apiVersion: string) => Comparison | undefined {
   return memoized((apiVersion) => {
     const type = versions.typeOf(apiVersion)
     if (!type) return undefined
-    const [before, after] = [live, object].map((each) => inVersion(versions, each, writer.apiVersion, apiVersion)) as [Members, Members]
-    const { changed, removed } = compareObjects(type, before, after, ownership.unowned)
-    return { changed: ownership.owned(changed), removed: ownership.owned(removed) }
+    const after = inVersion(versions, object, writer.apiVersion, apiVersion, 'failed to convert new object')
+    const { unowned, owned } = apiVersion === writer.apiVersion ? ownership : (ownership.inOtherVersions ?? ownership)
+    const { changed, removed } = compareObjects(type, liveIn(apiVersion), after, unowned)
+    return { changed: owned(changed), removed: owned(removed) }
   })
 }
 
@@ -115,9 +128,18 @@ export function memoized<T>(make: (key: string) => T): (key: string) => T {
   }
 }
 
-function inVersion(versions: Versions, object: Members, from: string, to: string): Members {
-  return from === to ? object : versions.convert(object, from, to)
+/** The message of a failed conversion starts with `context`, which repeats the message of Kubernetes for that step. */
+function inVersion(versions: Versions, object: Members, from: string, to: string, ...context: string[]): Members {
+  try {
+    return from === to ? object : versions.convert(object, from, to)
+  } catch (error) {
+    throw error instanceof ConversionError ? new ConversionError([...context, error.message].join(': ')) : error
+  }
 }
+
+const pruneFailed = 'failed to prune fields'
+const ownedFailed = `${pruneFailed}: failed add back owned items`
+const danglingFailed = `${pruneFailed}: failed add back dangling items`
 
 function conflictsOf(others: readonly ManagedFieldsEntry[], comparisons: (apiVersion: string) => Comparison | undefined): Conflict[] {
   return others.flatMap((entry) => {
@@ -146,15 +168,21 @@ function prune(
   const sets = [...others.map((entry) => [entry.apiVersion ?? '', fieldsOf(entry)] as const), [writer.apiVersion, wanted] as const]
   const byVersion = [...groupBy(sets, ([version]) => version)]
   const managed = new Map(byVersion.map(([version, group]) => [version, unionAll(group.map(([, fields]) => fields))]))
-  const start = inVersion(versions, merged, writer.apiVersion, lastVersion)
+  const start = inVersion(
+    versions,
+    merged,
+    writer.apiVersion,
+    lastVersion,
+    pruneFailed,
+    'failed to convert merged object to last applied version',
+  )
   const named = withNamedFields(last, lastType)
   const pruned = withOwned(versions, start, removeFields(lastType, start, named), lastVersion, managed)
   const [before, after] = [start, pruned].map((each) => withNamedFields(fieldsOfObject(lastType, each) ?? leaf, lastType))
   const lost = difference(before as FieldTree, after as FieldTree)
   const gone = lost && intersection(lost, named)
   const result = gone ? removeFields(lastType, start, gone) : start
-  if (isSameVersion) return result
-  return result === start ? merged : inVersion(versions, result, lastVersion, writer.apiVersion)
+  return inVersion(versions, result, lastVersion, writer.apiVersion, pruneFailed)
 }
 
 /** What was pruned comes back where a manager owns it, the versions one after the other, that of the pruned fields first. */
@@ -170,15 +198,15 @@ function withOwned(
   for (const version of order) {
     const type = versions.typeOf(version)
     if (!type) continue
-    full = inVersion(versions, full, at, version)
-    result = inVersion(versions, result, at, version)
+    full = inVersion(versions, full, at, version, ownedFailed, `failed to convert merged object at version ${version}`)
+    result = inVersion(versions, result, at, version, ownedFailed, `failed to convert pruned object at version ${version}`)
     at = version
     const named = (fields: FieldTree | undefined) => withNamedFields(fields ?? leaf, type)
     const kept = union(named(fieldsOfObject(type, result)), named(managed.get(version)))
     const gone = difference(named(fieldsOfObject(type, full)), kept)
     result = gone ? removeFields(type, full, gone) : full
   }
-  return inVersion(versions, result, at, lastVersion)
+  return inVersion(versions, result, at, lastVersion, danglingFailed, 'failed to convert pruned object to last applied version')
 }
 
 /** What a conflict is about, as messages say it. */

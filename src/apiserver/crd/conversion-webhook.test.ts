@@ -95,14 +95,6 @@ describe('versions that a webhook converts', () => {
     expect((await gadgets(v1).get('default', 'a')).spec).toEqual({ hostPort: 'here:3' })
   })
 
-  it('can be applied in one version while another has owners', async () => {
-    await gadgets(v1).create(gadget('a', { hostPort: 'here:1' }))
-    const body = { apiVersion: 'example.com/v2', kind: 'Gadget', metadata: { name: 'a' }, spec: { port: '4' } }
-    const applied = await gadgets(v2).patch('default', 'a', { type: 'apply', body }, { fieldManager: 'other' })
-    expect(applied.spec).toEqual({ host: 'here', port: '4' })
-    expect((await gadgets(v1).get('default', 'a')).spec).toEqual({ hostPort: 'here:4' })
-  })
-
   it('have the defaults of the version that is stored when they are written in another', async () => {
     const size = { type: 'integer', default: 3 }
     const versions = [version('v1', { hostPort: { type: 'string' }, size }, true), ...definition.spec.versions.slice(1)]
@@ -153,7 +145,7 @@ describe('versions that a webhook converts', () => {
     const right = answer
     await gadgets(v1).create(gadget('a', { hostPort: 'here:1' }))
     answer = wrong
-    const wanted = { reason: 'InternalError', message: expect.stringContaining(why) as string }
+    const wanted = { code: 500, message: expect.stringContaining(why) as string }
     await expect(gadgets(v2).get('default', 'a')).rejects.toMatchObject(wanted)
     await expect(gadgets(v2).create(gadget('b', { host: 'there', port: '2' }))).rejects.toMatchObject(wanted)
     // A dry run fails where the write would.

@@ -4,14 +4,14 @@
  */
 import { parseJson, stringifyJson } from '../../api/codec/exact-json.js'
 import type { UnknownObject } from '../../api/object.js'
-import { internalError, type StatusError } from '../../api/status.js'
+import { type StatusError, unexplained } from '../../api/status.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
 import { mustBeAnnotations, mustBeLabels } from '../../api/validation/names.js'
 import type { WebhookConversion } from '../../api/types/apiextensions-v1.js'
 import { messageOf } from '../../base/errors.js'
 import { callWebhook, SkippedWebhook, type WebhookDeps } from '../webhooks/call-webhook.js'
 
-/** Objects of one kind in the version that is wanted, in their order. Rejects with InternalError when the webhook does not do so. */
+/** Objects of one kind in the version that is wanted, in their order. Rejects with status 500 when the webhook does not do so. */
 export type Converter = (objects: readonly UnknownObject[], apiVersion: string) => Promise<UnknownObject[]>
 
 const timeoutSeconds = 30
@@ -39,7 +39,7 @@ export function conversionWebhook({ clientConfig, conversionReviewVersions }: We
 }
 
 function failure({ apiVersion, kind }: UnknownObject, why: string): StatusError {
-  return internalError(`conversion webhook for ${String(apiVersion)}, Kind=${String(kind)} failed: ${why}`)
+  return unexplained(500, `conversion webhook for ${String(apiVersion)}, Kind=${String(kind)} failed: ${why}`)
 }
 
 interface Review {

@@ -1,11 +1,13 @@
 /**
- * The objects of one custom resource as one of its versions sees them: what lies in the store in another version is converted as it
- * is read, and what is written as it is stored. So everything above works as if this version were the only one.
+ * Presents the stored objects of a custom resource in one of its versions. Objects that are stored in another version are converted as
+ * they are read. Writers convert before they commit, with `roundTrip`.
  */
+import { cloneJson } from '../../api/clone-json.js'
 import { parseJson } from '../../api/codec/exact-json.js'
 import type { UnknownObject } from '../../api/object.js'
-import type { Batch, Change, Entry, Store, StoreEvent } from '../../storage/store.js'
-import { encodeForStore } from '../cacher/cell.js'
+import type { Batch, Entry, Store, StoreEvent } from '../../storage/store.js'
+import { decodeStored, encodeForStore } from '../cacher/cell.js'
+import type { ConversionWebhook } from '../registry/resource.js'
 import type { Converter } from './conversion-webhook.js'
 
 /** Objects that a webhook gets at once. */
@@ -28,7 +30,7 @@ export interface ConvertingStoreOptions {
 export function convertingStore(options: ConvertingStoreOptions): Store {
   const { store, seen, stored } = options
   const shown = async <T extends { readonly value: Uint8Array }>(entries: readonly T[]) => {
-    const all = await convertEach(entries, seen, { ...options, before: options.complete })
+    const all = await convertEach(entries, seen, options)
     for (const [i, { value }] of all.entries()) if (value !== entries[i]?.value) options.converted.add(value)
     return all
   }
@@ -41,13 +43,7 @@ export function convertingStore(options: ConvertingStoreOptions): Store {
       const found = await store.range(prefix, read)
       return { ...found, entries: await shown<Entry>(found.entries) }
     },
-    async commit(change: Change) {
-      if (!change.value) return store.commit(change)
-      const [converted] = await convertEach([{ value: change.value }], stored, options)
-      if (!converted || converted.value === change.value) return store.commit(change)
-      // It has the defaults of the version that it is stored in, however it was written.
-      return store.commit({ ...change, value: encodeForStore(options.complete(decode(converted.value))) })
-    },
+    commit: (change) => store.commit(change),
     async *watch(prefix, from): AsyncIterable<Batch> {
       for await (const batch of store.watch(prefix, from)) {
         const puts = batch.events.filter((event) => event.type === 'put')
@@ -62,9 +58,6 @@ export function convertingStore(options: ConvertingStoreOptions): Store {
       const entry = await store.get(key)
       return entry !== undefined && !isOf(entry.value, stored)
     },
-    async rehearse(value) {
-      await convertEach([{ value }], stored, options)
-    },
     revision: () => store.revision(),
     requestProgress: () => store.requestProgress(),
     compact: (revision) => store.compact(revision),
@@ -76,17 +69,34 @@ export function convertingStore(options: ConvertingStoreOptions): Store {
   }
 }
 
+/** Returns the conversions that a write needs. */
+export function webhookConversions({ store, convert, seen, stored, prune, complete }: ConvertingStoreOptions): ConversionWebhook {
+  const convertOne = async (object: UnknownObject, apiVersion: string): Promise<UnknownObject> =>
+    object.apiVersion === apiVersion ? object : ((await convert([object], apiVersion))[0] as UnknownObject)
+  return {
+    convert: convertOne,
+    async roundTrip(object) {
+      const inStorage = complete(await convertOne(cloneJson(object), stored))
+      return { stored: inStorage, read: seen === stored ? inStorage : prune(await convertOne(cloneJson(inStorage), seen), seen) }
+    },
+    async readStored(key) {
+      const entry = await store.get(key)
+      return entry && complete(decodeStored(entry.value, entry.revision))
+    },
+  }
+}
+
 async function convertEach<T extends { readonly value: Uint8Array }>(
   entries: readonly T[],
   apiVersion: string,
-  { convert, prune, before }: ConvertingStoreOptions & { readonly before?: (object: UnknownObject) => UnknownObject },
+  { convert, prune, complete }: ConvertingStoreOptions,
 ): Promise<T[]> {
   const all = [...entries]
   const others = all.flatMap(({ value }, index) => (isOf(value, apiVersion) ? [] : [{ index, object: decode(value) }]))
   for (let at = 0; at < others.length; at += objectsMax) {
     const some = others.slice(at, at + objectsMax)
     const converted = await convert(
-      some.map(({ object }) => before?.(object) ?? object),
+      some.map(({ object }) => complete(object)),
       apiVersion,
     )
     for (const [i, { index }] of some.entries())

@@ -247,8 +247,8 @@ describe('custom resources', () => {
     expect((await newer.get('default', 'a')).spec).toEqual({ size: 1 })
     const { spec, metadata } = await newer.patch('default', 'a', { type: 'merge', body: { metadata: { labels: { a: 'b' } } } })
     expect([spec, metadata.generation]).toEqual([{ size: 1, color: 'red' }, 2])
-    // The first version cannot tell of a colour, so nobody can say any more who owns what.
-    expect(metadata.managedFields).toBeUndefined()
+    // The first manager's version has no color, so the objects cannot be compared in it and the entries stay as they were.
+    expect(metadata.managedFields?.map(({ apiVersion }) => apiVersion)).toEqual(['example.com/v1'])
   })
 
   it('go with a definition whose status names a version that never was', async () => {

@@ -13,7 +13,7 @@ import type { CustomResourceDefinition, CustomResourceDefinitionVersion, Webhook
 import { type CacherDeps, makeStored } from '../builtin-resources.js'
 import { customStorePrefix, type ObjectCodec, type ServedResource, type StoredResource } from '../registry/resource.js'
 import type { Converter } from './conversion-webhook.js'
-import { convertingStore } from './converting-store.js'
+import { convertingStore, webhookConversions } from './converting-store.js'
 import { type SchemaSource, schemaSource } from './schema-source.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Strategy } from '../registry/strategy.js'
@@ -52,7 +52,7 @@ export function servedVersions(definition: Definition, deps: ServingDeps): Serve
   const prune = (object: UnknownObject, apiVersion: string) =>
     schemas.get(parseApiVersion(apiVersion).version)?.decodeStored(object) ?? object
   const stored = apiVersionOf(storedInfo)
-  const defined = new Set(versions.map(({ name }) => apiVersionOf({ group: storedInfo.group, version: name })))
+  const defined = new Map<string, ServedResource>()
   /** An object that lies in the store in another version has the defaults of that one alone. */
   const complete = (object: UnknownObject) => {
     const own = schemas.get(parseApiVersion(object.apiVersion ?? '').version)
@@ -63,28 +63,20 @@ export function servedVersions(definition: Definition, deps: ServingDeps): Serve
   /** The objects as a version sees them. */
   const seenAs = (info: ResourceInfo, schema: StructuralSchema): StoredResource => {
     const converted = new WeakSet<Uint8Array>()
-    const store = convertingStore({
-      store: deps.cacherDeps.store,
-      convert,
-      seen: apiVersionOf(info),
-      stored,
-      prune,
-      complete,
-      converted,
-    })
+    const options = { store: deps.cacherDeps.store, convert, seen: apiVersionOf(info), stored, prune, complete, converted }
+    const store = convertingStore(options)
     const normalize = (object: UnknownObject, value?: Uint8Array) =>
       value && converted.has(value) ? undefined : normalized(schema, info, object)
     const made = makeStored(info, strategy, customStorePrefix(storedInfo), { ...deps.cacherDeps, store, normalize })
-    return { ...made, versions: served, normalize, defined }
+    return { ...made, versions: served, normalize, defined, webhook: webhook && webhookConversions(options) }
   }
   const shared = webhook ? undefined : seenAs(storedInfo, schemaOf(storage))
   for (const version of versions) {
-    if (!version.served) continue
     const info = infoOf(definition, version, deps)
     const schema = schemaOf(version)
     const warning = deprecationOf(info, version, versions)
     const scale = version.subresources?.scale
-    served.set(apiVersionOf(info), {
+    const resource: ServedResource = {
       info,
       stored: shared ?? seenAs(info, schema),
       codec: codecOf(schema, scale, !shared || version === storage),
@@ -92,7 +84,9 @@ export function servedVersions(definition: Definition, deps: ServingDeps): Serve
       ...(!shared || version === storage ? {} : { conversion: conversionOf(info, schema, storedInfo) }),
       ...(warning ? { deprecationWarning: warning } : {}),
       ...(scale ? { scale } : {}),
-    })
+    }
+    defined.set(apiVersionOf(info), resource)
+    if (version.served) served.set(apiVersionOf(info), resource)
   }
   return [...served.values()]
 }
@@ -246,7 +240,7 @@ function normalized(schema: StructuralSchema, info: ResourceInfo, object: Unknow
 function strategyOf(definition: Definition): Strategy {
   const { spec } = definition
   const { group, names } = spec
-  const hasStatus = spec.versions.some(({ subresources }) => subresources?.status)
+  const hasStatus = spec.versions.every(({ subresources }) => subresources?.status)
   const paths = new Set(spec.versions.flatMap(({ selectableFields = [] }) => selectableFields.map(({ jsonPath }) => jsonPath)))
   const selectableFields = Object.fromEntries([...paths].map((path) => [path.replace(/^\./, ''), fieldReader(path)]))
   const refuse = ({ metadata }: UnknownObject) => {

@@ -41,13 +41,12 @@ function makeTracking(served: ServedResource): Tracking {
   return { ...common, type: schema ? customMergeType(schema.read()) : deduced, blank: { metadata: {} } }
 }
 
+/** `acrossVersions` replaces `convert` for custom resources. */
 function versionsOf({ stored, info }: ServedResource): Versions {
   // Events are served in two groups: nothing is converted from one to the other here.
   const find = (apiVersion: string) => {
-    const version = stored.versions.get(apiVersion)
-    // Nor is what only a webhook can convert: fields of such a version stay as they are, and conflict with nothing.
-    const isKnown = version?.info.group === info.group && (info.typeId !== 'custom' || version.stored === stored)
-    return isKnown ? version : undefined
+    const version = (stored.defined ?? stored.versions).get(apiVersion)
+    return version?.info.group === info.group ? version : undefined
   }
   return {
     typeOf(apiVersion) {
@@ -118,7 +117,10 @@ function makeOwnership(
     const left = withoutMembers(fields, top, metadata)
     return left && kept ? difference(left, { 'f:status': { [kept]: { ...left['f:status']?.[kept] } } }) : left
   }
-  return { unowned: { top, metadata }, owned }
+  // Kubernetes ignores the status of a custom resource only in the version of the request.
+  const ignoresStatus = typeId === 'custom' && subresource === '' && subresources.has('status')
+  const inOtherVersions = ignoresStatus ? makeOwnership({ group, resource, typeId, subresources: new Map() }, '') : undefined
+  return { unowned: { top, metadata }, owned, inOtherVersions }
 }
 
 function withoutMembers(fields: FieldTree, top: ReadonlySet<string>, metadata: ReadonlySet<string>): FieldTree | undefined {

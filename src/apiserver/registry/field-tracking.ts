@@ -1,7 +1,7 @@
 /** metadata.managedFields of a write: which fields the caller has set, by the object as it was sent (before admission). */
 import { cloneJson } from '../../api/clone-json.js'
 import { apiVersionOf, type GroupVersionKind, type UnknownObject } from '../../api/object.js'
-import { memoized } from '../../api/structured-merge/apply.js'
+import { ConversionError, memoized } from '../../api/structured-merge/apply.js'
 import { sameJson } from '../../api/same-json.js'
 import { compareObjects, NamelessItemError } from '../../api/structured-merge/compare.js'
 import { inOrder } from '../../api/structured-merge/field-order.js'
@@ -11,6 +11,7 @@ import { misfitsOf } from '../../api/structured-merge/misfits.js'
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { kindTracking, scaleTracking, scaleVersion, type Tracking, trackingOf } from './field-ownership.js'
+import { acrossVersions } from './manager-versions.js'
 import type { ServedResource } from './resource.js'
 
 export interface FieldWriter {
@@ -25,17 +26,27 @@ interface Update {
   readonly writer: FieldWriter
 }
 
-/** Sets the managedFields of `object`, which is the caller's in the served version; `old` is what it replaces, in that version too. */
-export function trackFields(served: ServedResource, object: UnknownObject, old: UnknownObject | undefined, writer: FieldWriter): void {
+/**
+ * Sets the managedFields of `object` and returns it. Both `object` and `old`, which it replaces, are in the served version. The result
+ * is a promise only if a conversion webhook is called.
+ */
+export function trackFields(
+  served: ServedResource,
+  object: UnknownObject,
+  old: UnknownObject | undefined,
+  writer: FieldWriter,
+): UnknownObject | Promise<UnknownObject> {
+  const withEntries = (entries: readonly ManagedFieldsEntry[] | undefined) => {
+    setEntries(object, entries)
+    return object
+  }
   const before = entriesBefore(object, old, writer.subresource)
   const unjudged = unjudgedOf(served, object, writer.subresource)
-  if (unjudged && misfitsOf(trackingOf(served).type, unjudged, true).length > 0) {
-    setEntries(object, before)
-    return
-  }
-  const entries = before && areComparable(served, before, old ? [old, object] : [object]) ? schemaEntries(served, before) : undefined
+  if (!before || (unjudged && misfitsOf(trackingOf(served).type, unjudged, true).length > 0)) return withEntries(before)
+  const entries = schemaEntries(served, before)
   const update = { object: asStored(served, object), old, writer }
-  setEntries(object, entries && entriesAfter(trackingOf(served), apiVersionOf(served.info), entries, update))
+  const after = acrossVersions(served, (tracking) => entriesAfter(tracking, apiVersionOf(served.info), entries, update))
+  return after instanceof Promise ? after.then(withEntries) : withEntries(after)
 }
 
 /**
@@ -47,28 +58,6 @@ function unjudgedOf({ info }: ServedResource, object: UnknownObject, subresource
   const { status, ...others } = object
   if (subresource === 'status') return others
   return status === undefined ? undefined : { status }
-}
-
-/**
- * Whether the objects can be had in every version that somebody has written fields in. Where a definition no longer has one, or it
- * does not know all that the objects have, upstream gives up all tracking.
- */
-function areComparable(
-  { info, stored }: ServedResource,
-  entries: readonly ManagedFieldsEntry[],
-  objects: readonly UnknownObject[],
-): boolean {
-  const { defined, versions } = stored
-  if (!defined) return true
-  const others = new Set(entries.filter(({ subresource }) => subresource !== 'scale').map(({ apiVersion = '' }) => apiVersion))
-  others.delete(apiVersionOf(info))
-  return [...others].every((apiVersion) => {
-    const version = versions.get(apiVersion)
-    // What a webhook makes of them is not known here.
-    if (version?.stored !== stored) return defined.has(apiVersion)
-    const { type } = trackingOf(version)
-    return objects.every((object) => misfitsOf(type, object).length === 0)
-  })
 }
 
 /** What the stored version makes of it is the caller's too: the conversion of an autoscaler has defaults of its own. */
@@ -106,6 +95,8 @@ function entriesAfter(
   } catch (error) {
     // The write is good nevertheless (a ServiceAccount may list a secret without a name), but nobody owns anything from now on.
     if (error instanceof NamelessItemError) return []
+    // As in Kubernetes, a failed conversion does not fail an update, and the stored entries stay.
+    if (error instanceof ConversionError) return update.old?.metadata.managedFields ?? []
     throw error
   }
 }
@@ -116,10 +107,11 @@ export function setEntries({ metadata }: UnknownObject, entries: readonly Manage
 }
 
 function comparisonsOf({ type, blank, versions, ownership }: Tracking, own: string, { object, old, writer }: Update): Comparisons {
-  const { unowned, owned } = ownership(writer.subresource)
+  const ofWriter = ownership(writer.subresource)
   return memoized((apiVersion) => {
     const ofVersion = apiVersion === own ? type : versions.typeOf(apiVersion)
     if (!ofVersion) return undefined
+    const { unowned, owned } = apiVersion === own ? ofWriter : (ofWriter.inOtherVersions ?? ofWriter)
     const inVersion = (each: UnknownObject) => (apiVersion === own ? each : versions.convert(each, own, apiVersion))
     const { changed, removed } = compareObjects(ofVersion, inVersion(old ?? (blank as UnknownObject)), inVersion(object), unowned)
     return { changed: owned(changed), removed: owned(removed) }
@@ -150,7 +142,7 @@ function isReset(entries: readonly ManagedFieldsEntry[]): boolean {
 export function schemaEntries({ info, stored }: ServedResource, entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
   if (info.typeId !== 'custom') return entries
   return entries.map((entry) => {
-    const version = stored.versions.get(entry.apiVersion ?? '')
+    const version = stored.defined?.get(entry.apiVersion ?? '')
     const fields = fieldsOf(entry)
     const now = version ? reconciled(fields, trackingOf(version).type) : fields
     return now === fields ? entry : { ...entry, fieldsV1: now }

@@ -43,7 +43,7 @@ import {
 } from './metadata.js'
 import { encodeWithinLimit } from './object-size.js'
 import type { Pacer } from './pacer.js'
-import { objectKey, type ServedResource } from './resource.js'
+import { objectKey, type RoundTrip, type ServedResource } from './resource.js'
 import { sameJson } from '../../api/same-json.js'
 import { kindCodec } from '../../api/scheme.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
@@ -151,17 +151,14 @@ export class ObjectStore {
     if (request.name && !metadata.name) metadata.name = request.name
     dropSystemMetadata(metadata)
     const context = this.#context(request)
-    if (request.served.info.subresources.has('status') && !strategy.keepsStatusOnCreate) {
-      if (request.served.info.typeId === 'custom') {
-        delete object.status
-        // The schema may have a default for the status as a whole.
-        request.served.codec.applyDefaults(object)
-      } else object.status = blankStatus(request.served)
-    }
+    const resetsStatus = request.served.info.subresources.has('status') && !strategy.keepsStatusOnCreate
+    const isCustom = request.served.info.typeId === 'custom'
+    if (resetsStatus && !isCustom) object.status = blankStatus(request.served)
     // Before the strategy: what it works out (a pod's QoS class) follows from what the plugins fill in.
     const admission = this.#admissionRequest(request, 'CREATE', object, undefined)
     dropDuplicateOwners(metadata, request.warnings)
     await this.#deps.admission.mutate(admission)
+    if (resetsStatus && isCustom) dropCustomStatus(request.served, object)
     prepareNewMetadata(object, random, clock.now())
     dropDuplicateOwners(metadata, request.warnings)
     if (generateName && !metadata.name) metadata.name = generatedName(generateName, random)
@@ -184,10 +181,10 @@ export class ObjectStore {
       }
       // Upstream looks whether the name is free even when nothing is written.
       if (await this.read({ ...request, name: metadata.name ?? '' })) throw nameTaken(request.served.info, metadata)
-      const value = encodeWithinLimit(kept)
-      await request.served.stored.store.rehearse?.(value)
+      const trip = await request.served.stored.webhook?.roundTrip(kept)
+      encodeWithinLimit(trip?.stored ?? kept)
       if (pacer.isDue()) await pacer.pause()
-      return { object: kept, revision: 0, written: false, created: true }
+      return { object: trip?.read ?? kept, revision: 0, written: false, created: true }
     } catch (error) {
       if (!hasUnknownOutcome(error)) await around?.undo()
       throw error
@@ -216,9 +213,10 @@ export class ObjectStore {
     for (let tries = 1; ; tries++) {
       const name = object.metadata.name ?? ''
       const key = stored.prefix + objectKey(info, object.metadata.namespace ?? '', name)
-      const value = encodeWithinLimit(object)
+      const trip = stored.webhook && (await stored.webhook.roundTrip(object))
+      const value = encodeWithinLimit(trip?.stored ?? object)
       const result = await stored.store.commit({ key, expect: 'absent', value, lease })
-      if (result.ok) return written(request, { object, value, created: true }, result.revision)
+      if (result.ok) return written(request, { object, value, created: true, ...readBack(trip) }, result.revision)
       if (!generateName || tries >= nameTriesMax) throw nameTaken(info, object.metadata)
       object.metadata.name = generatedName(generateName, this.#deps.random)
     }
@@ -327,19 +325,23 @@ export class ObjectStore {
     const expect = Number(old.metadata.resourceVersion)
     // Of a custom resource upstream compares what was applied to the letter: with empty labels it counts, if only as said anew.
     const isAnew = info.typeId === 'custom' && holdsEmptied(object.metadata)
-    if ((isAnew ? sameJson(kept, old) : isSame(kept, old)) && !(await stored.store.isStale?.(key)))
-      return { object: old, revision: expect, written: false }
-    if (request.dryRun) {
-      const value = encodeWithinLimit(kept, old)
-      await stored.store.rehearse?.(value)
-      return { object: kept, revision: expect, written: false }
-    }
+    const equals = isAnew ? sameJson : isSame
     const gone = this.#isGone(request, object)
-    const value = gone ? undefined : encodeWithinLimit(kept, old)
+    const trip = stored.webhook && !gone ? await stored.webhook.roundTrip(kept) : undefined
+    if (equals(trip?.read ?? kept, old) && !(await stored.store.isStale?.(key))) {
+      // The write can still change fields that only the storage version has.
+      const present = trip && (await stored.webhook?.readStored(key))
+      if (!trip || (present && equals(trip.stored, present))) return { object: old, revision: expect, written: false }
+    }
+    if (request.dryRun) {
+      encodeWithinLimit(trip?.stored ?? kept, old)
+      return { object: trip?.read ?? kept, revision: expect, written: false }
+    }
+    const value = gone ? undefined : encodeWithinLimit(trip?.stored ?? kept, old)
     const result = await commit(request, value ? { key, expect, value } : { key, expect }, progress)
     if (!result.ok) return 'overtaken'
     if (gone) await stored.strategy.afterDelete?.(object, this.#context(request)).catch(failCleanup)
-    return written(request, { object: kept, old, value }, result.revision)
+    return written(request, { object: kept, old, value, ...readBack(trip) }, result.revision)
   }
 
   #prepareForUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject, context: StrategyContext): void {
@@ -464,11 +466,13 @@ export class ObjectStore {
       await strategy.afterDelete?.(object, this.#context(request)).catch(failCleanup)
       return { object: withDeletionRevision(last, result.revision), gone: true }
     }
-    if (dryRun || sameJson(object, old)) return { object, gone: false }
-    const value = encodeForStore(object)
+    if (sameJson(object, old)) return { object, gone: false }
+    const trip = served.stored.webhook && (await served.stored.webhook.roundTrip(object))
+    if (dryRun) return { object: trip?.read ?? object, gone: false }
+    const value = encodeForStore(trip?.stored ?? object)
     const result = await commit(request, { key, expect, value }, progress)
     if (!result.ok) return 'overtaken'
-    return { object: written(request, { object, old, value }, result.revision).object, gone: false }
+    return { object: written(request, { object, old, value, ...readBack(trip) }, result.revision).object, gone: false }
   }
 
   #context({ user, dryRun, subresource, warnings }: WriteRequest): StrategyContext {
@@ -526,10 +530,22 @@ function nameTaken(of: { group: string; resource: string }, { name = '', generat
   return generateName ? generatedNameTaken(of, name) : alreadyExists(of, name)
 }
 
-/** A custom object that came in another version than the stored one has that one's members and defaults once it is judged. */
-function asStored({ conversion, stored }: ServedResource, object: UnknownObject): UnknownObject {
+/** The client or a mutator can have used another version, so a custom resource is pruned and defaulted for the storage version. */
+function asStored({ stored }: ServedResource, object: UnknownObject): UnknownObject {
   clearEmptyLists({ stored }, object)
-  return (conversion && stored.normalize?.(object)) ?? object
+  if (!stored.defined || stored.defined.size === 1 || stored.webhook) return object
+  return stored.normalize?.(object) ?? object
+}
+
+function dropCustomStatus({ stored, codec }: ServedResource, object: UnknownObject): void {
+  delete object.status
+  // The schema can have a default for the whole status. With several versions, the storage version's default is applied later.
+  if (stored.defined?.size === 1) codec.applyDefaults(object)
+}
+
+/** The response and the watch cache get the object that any other API server reads from the store. */
+function readBack(trip: RoundTrip | undefined): Pick<Write, 'object' | 'value'> | undefined {
+  return trip && { object: trip.read, value: encodeForStore(trip.read) }
 }
 
 function defaultAgain({ stored }: ServedResource, object: UnknownObject): void {

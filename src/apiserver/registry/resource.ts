@@ -41,8 +41,27 @@ export interface StoredResource {
   readonly versions: Map<string, ServedResource>
   /** An object of the store as it is kept now, when it was written under an older definition; else undefined. */
   readonly normalize?: (object: UnknownObject, value?: Uint8Array) => UnknownObject | undefined
-  /** Of a custom resource: every apiVersion that it can be written in, served or not. */
-  readonly defined?: ReadonlySet<string>
+  /** Holds every version of a custom resource, served or not, by apiVersion. */
+  readonly defined?: ReadonlyMap<string, ServedResource>
+  readonly webhook?: ConversionWebhook
+}
+
+/** The conversion webhook of a custom resource, as one of its versions uses it. No method modifies its argument. */
+export interface ConversionWebhook {
+  /** Returns the object in the given version, without pruning or defaulting it. */
+  convert(object: UnknownObject, apiVersion: string): Promise<UnknownObject>
+  /** Converts the object to the storage version and back. */
+  roundTrip(object: UnknownObject): Promise<RoundTrip>
+  /** Returns the stored object in the version that it was stored in. */
+  readStored(key: string): Promise<UnknownObject | undefined>
+}
+
+/** A conversion can add or lose fields, so the result of a write can differ from the object that was written. */
+export interface RoundTrip {
+  /** Holds the object in the storage version. */
+  readonly stored: UnknownObject
+  /** Holds the object as a later read returns it. */
+  readonly read: UnknownObject
 }
 
 export interface CustomSchema {

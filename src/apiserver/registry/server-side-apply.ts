@@ -2,10 +2,18 @@
 import { abbreviate, lengthMax, limitedCauses } from '../../api/error-limits.js'
 import { apiVersionOf, type JsonObject, type UnknownObject, versionKind } from '../../api/object.js'
 import { StatusError, unexplained } from '../../api/status.js'
-import { apply, type Application, type Applied, ApplyConflict, type Conflict, conflictPaths } from '../../api/structured-merge/apply.js'
+import {
+  apply,
+  type Application,
+  type Applied,
+  ApplyConflict,
+  type Conflict,
+  conflictPaths,
+  ConversionError,
+} from '../../api/structured-merge/apply.js'
 import { compareObjects } from '../../api/structured-merge/compare.js'
 import { isMap, type Members } from '../../api/structured-merge/elements.js'
-import { fieldsOfConfiguration, TypedError } from '../../api/structured-merge/field-set.js'
+import { TypedError } from '../../api/structured-merge/field-set.js'
 import { conflictsBeyond, fieldsOfLastApplied, kubectlManager, renewLastApplied } from '../../api/structured-merge/last-applied.js'
 import { distinct, entryOf, managerId, type Writer } from '../../api/structured-merge/managed-fields.js'
 import { misfitsOf } from '../../api/structured-merge/misfits.js'
@@ -13,6 +21,7 @@ import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { scaleTracking, scaleVersion, type Tracking, trackingOf } from './field-ownership.js'
 import { timestamp } from '../../base/clock.js'
 import { type FieldWriter, schemaEntries, setEntries } from './field-tracking.js'
+import { acrossVersions } from './manager-versions.js'
 import type { ServedResource } from './resource.js'
 
 /** Who owned what before the first apply, of an object that nobody tracked. */
@@ -29,38 +38,17 @@ export interface ApplyRequest {
  * The object with the configuration in it, in the served version, not yet decoded or defaulted; `old` (in that version too) is
  * undefined when there is none. Throws StatusError: Conflict with one cause a field, BadRequest of what does not fit the schema.
  */
-export function applyConfiguration(request: ApplyRequest, old: UnknownObject | undefined): UnknownObject {
+export function applyConfiguration(request: ApplyRequest, old: UnknownObject | undefined): UnknownObject | Promise<UnknownObject> {
   const { served } = request
   if (old && served.info.typeId === 'custom') assertTyped(served, old)
   const entries = schemaEntries(served, old?.metadata.managedFields ?? [])
-  const object = applyTo(trackingOf(served), apiVersionOf(served.info), entries, request, old)
-  if (served.info.typeId === 'custom') assertKnownToOwners(served, withoutEntries(object), entries)
-  return object
+  return acrossVersions(served, (tracking) => applyTo(tracking, apiVersionOf(served.info), entries, request, old))
 }
 
 /** What was written in another version may have other types in this one: nothing can be merged with it. */
 function assertTyped(served: ServedResource, live: UnknownObject): void {
   const misfits = misfitsOf(trackingOf(served).type, live as unknown as Members, true)
   if (misfits.length > 0) throw unexplained(500, `failed to create typed live object: ${misfits.join('\n')}`)
-}
-
-/**
- * Every owner's version has to know every field, or what he owns cannot be compared: upstream gives up there. Built-in kinds are
- * converted field by field, custom ones without a webhook are not.
- */
-function assertKnownToOwners(served: ServedResource, object: UnknownObject, entries: readonly ManagedFieldsEntry[]): void {
-  const { versions } = trackingOf(served)
-  const own = apiVersionOf(served.info)
-  for (const version of new Set(entries.map(({ apiVersion = own }) => apiVersion))) {
-    const type = version === own ? undefined : versions.typeOf(version)
-    if (!type) continue
-    try {
-      fieldsOfConfiguration(type, versions.convert(object as unknown as Members, own, version))
-    } catch (error) {
-      if (!(error instanceof TypedError)) throw error
-      throw unexplained(500, `failed to convert new object to version ${version}, which one of its field managers uses: ${error.message}`)
-    }
-  }
 }
 
 /** The same of a Scale, whose entries are in `old` as they are about a Scale. */
@@ -107,6 +95,7 @@ function applied(application: Application): Applied {
   } catch (error) {
     if (error instanceof TypedError)
       throw unexplained(500, `failed to create typed patch object (${describeConfiguration(application.configuration)}): ${error.message}`)
+    if (error instanceof ConversionError) throw unexplained(500, error.message)
     if (!(error instanceof ApplyConflict)) throw error
     const left = application.writer.manager === kubectlManager ? conflictsOfOthers(application, error.conflicts) : error.conflicts
     if (left.length > 0) throw conflictStatus(left)

@@ -93,7 +93,8 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
 async function decoded(rest: RestRequest, application: Application, old: UnknownObject | undefined): Promise<UnknownObject> {
   let applied: UnknownObject
   try {
-    applied = applyConfiguration(application, old)
+    const merged = applyConfiguration(application, old)
+    applied = merged instanceof Promise ? await merged : merged
     application.judge()
   } catch (error) {
     if (error instanceof RangeError) throw badRequest('the configuration is nested too deeply')

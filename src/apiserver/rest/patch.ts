@@ -23,13 +23,12 @@ import { unknownMax } from '../../api/codec/decode.js'
 import { goText } from '../../api/structured-merge/go-values.js'
 import { messageOf } from '../../base/errors.js'
 import { lazily } from '../../base/lazily.js'
-import { trackFields } from '../registry/field-tracking.js'
 import { applyObject, applyType } from './apply.js'
 import { type Decodable, fieldValidationOf, noteDuplicates, UndecodableError } from './body.js'
 import type { RestDeps, RestRequest } from './context.js'
 import { writeAnswer } from './forms.js'
 import { shown } from './shown.js'
-import { assertNotForced, bindName, decodeSent, fieldWriter, toStored, writeRequest } from './write-request.js'
+import { assertNotForced, bindName, decodeSent, fieldWriter, toTracked, writeRequest } from './write-request.js'
 
 const decoder = new TextDecoder()
 const listType = 'application/json-patch+json'
@@ -87,8 +86,7 @@ export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<vo
     const object = decodePatched({ type, patch, patched }, () => decodeSent(readAs, patched, validation, warn, twice))
     bindName(rest, object)
     if (pacer.isDue()) await pacer.pause()
-    trackFields(served, object, target as unknown as UnknownObject, writer)
-    return toStored(served, object)
+    return toTracked(served, object, target as unknown as UnknownObject, writer)
   })
   answer(200, stored)
 }

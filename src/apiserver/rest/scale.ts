@@ -152,7 +152,7 @@ function decodeScale(
 /** Where the objects of each version have their replicas, as a path in a set of fields. */
 function pathsIn({ info, stored }: ServedResource): ReplicasPath {
   return (apiVersion) => {
-    const version = stored.versions.get(apiVersion)
+    const version = (stored.defined ?? stored.versions).get(apiVersion)
     if (!version) return undefined
     if (info.typeId !== 'custom') return replicasInScale
     return version.scale ? (parseJsonPath(version.scale.specReplicasPath).names ?? []).map((name) => `f:${name}`) : []

@@ -32,7 +32,7 @@ export function selectedFields(served: ServedResource, requirements: readonly Fi
   const { info, stored } = served
   const key = `${info.group}/${info.resource}`
   const knowsNamespace = info.namespaced || !(info.typeId === 'custom' || withoutNamespace.has(key))
-  const ownFields = stored.cacher.layout.fieldNames
+  const ownFields = info.typeId === 'custom' ? (info.selectableFields ?? []) : stored.cacher.layout.fieldNames
   return requirements.map((requirement) => {
     const named = key === 'events.k8s.io/events' ? ofEvents[requirement.field] : requirement.field
     // Clients of old send it.

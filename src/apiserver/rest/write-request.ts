@@ -4,7 +4,7 @@ import { apiVersionOf } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
 import { badRequest, type FieldError } from '../../api/status.js'
 import { utf8Length } from '../../api/validation/names.js'
-import type { FieldWriter } from '../registry/field-tracking.js'
+import { type FieldWriter, trackFields } from '../registry/field-tracking.js'
 import { bindNamespace } from '../registry/metadata.js'
 import type { WriteRequest } from '../registry/object-store.js'
 import type { ServedResource } from '../registry/resource.js'
@@ -81,6 +81,17 @@ function assertManager(given: string, verb: string): void {
 
 export function toStored(served: ServedResource, object: UnknownObject): UnknownObject {
   return served.conversion ? served.conversion.toStored(object) : object
+}
+
+/** Updates the managedFields of `object`, and returns it in the stored form. It waits only for a conversion webhook. */
+export function toTracked(
+  served: ServedResource,
+  object: UnknownObject,
+  old: UnknownObject | undefined,
+  writer: FieldWriter,
+): UnknownObject | Promise<UnknownObject> {
+  const tracked = trackFields(served, object, old, writer)
+  return tracked instanceof Promise ? tracked.then((result) => toStored(served, result)) : toStored(served, tracked)
 }
 
 /** Of what is not applied nothing can be forced. */

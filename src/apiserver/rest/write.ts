@@ -5,7 +5,7 @@ import type { UnknownObject } from '../../api/object.js'
 import { returnsDeleted } from '../../api/returned-objects.js'
 import { badRequest, conflict, StatusError } from '../../api/status.js'
 import { type Cell, objectOf } from '../cacher/cell.js'
-import { type FieldWriter, trackFields } from '../registry/field-tracking.js'
+import type { FieldWriter } from '../registry/field-tracking.js'
 import { bindNamespace, dropDuplicateOwners, dropSystemMetadata } from '../registry/metadata.js'
 import type { DeletionOptions } from '../registry/deletion.js'
 import type { Stored, WriteRequest } from '../registry/object-store.js'
@@ -20,7 +20,7 @@ import { invalidQuery } from './queries.js'
 import { pageOf } from './read.js'
 import { respondValue } from './respond.js'
 import { deleteUnreadable } from './unsafe-delete.js'
-import { bindName, decodeBodyAs, decodeSent, fieldWriter, toStored, writeRequest } from './write-request.js'
+import { bindName, decodeBodyAs, decodeSent, fieldWriter, toTracked, writeRequest } from './write-request.js'
 
 /** Deletions that a collection request runs at once. */
 const parallelDeletions = 32
@@ -42,8 +42,8 @@ export async function createObject(rest: RestRequest, deps: RestDeps): Promise<v
   bindNamespace(object.metadata, served.info.namespaced, info.namespace)
   dropSystemMetadata(object.metadata)
   dropDuplicateOwners(object.metadata, warnings)
-  trackFields(served, object, undefined, writer)
-  const stored = await deps.objects.create(write, toStored(served, object))
+  const tracked = toTracked(served, object, undefined, writer)
+  const stored = await deps.objects.create(write, tracked instanceof Promise ? await tracked : tracked)
   answer(201, stored)
 }
 
@@ -86,8 +86,7 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
     return await deps.objects.update(write, (old) => {
       // What a try has changed must not be in the next one.
       const next = tries++ === 0 ? object : (parseJson(pristine) as UnknownObject)
-      trackFields(served, next, shown(served, old), writer)
-      return toStored(served, next)
+      return toTracked(served, next, shown(served, old), writer)
     })
   } catch (error) {
     const isMissing = error instanceof StatusError && error.reason === 'NotFound'
@@ -98,8 +97,7 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
     if (uid) throw conflict(served.info, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: `)
     await authorizeCreate(rest, deps)
     if (!write.dryRun) delete object.metadata.resourceVersion
-    trackFields(served, object, undefined, writer)
-    return deps.objects.create(write, toStored(served, object))
+    return deps.objects.create(write, await toTracked(served, object, undefined, writer))
   }
 }
 

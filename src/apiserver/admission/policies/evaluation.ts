@@ -20,9 +20,10 @@ import type { Namespace } from '../../../api/types/core-v1.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Attributes, Authorizer, Decision } from '../../authz/authorizer.js'
 import type { AdmissionRequest } from '../admission.js'
-import { type RequestView, shownIn } from './request-views.js'
+import type { RequestView } from './request-views.js'
+import type { ViewedObjects } from './versioned-objects.js'
 
-export interface Seen {
+export interface Seen extends ViewedObjects {
   readonly request: AdmissionRequest
   readonly view: RequestView
   readonly namespace: Namespace | undefined
@@ -44,8 +45,8 @@ export class AdmissionEvaluation {
     const decide: Decide = (attributes) => this.#decide(attributes)
     const { group, resource } = request.resource
     this.#values = {
-      object: dynamicValue(shownIn(view, request.object)),
-      oldObject: dynamicValue(shownIn(view, request.oldObject)),
+      object: dynamicValue(seen.object),
+      oldObject: dynamicValue(seen.oldObject),
       request: requestSchema.adapt(requestOf(request, view)),
       namespaceObject: namespace ? namespaceSchema.adapt(namespaceOf(namespace)) : null,
       authorizer: authorizerValue(decide),

@@ -54,7 +54,12 @@ export function findView(
   const direct = directView(request, catalog)
   if (rules.some((rule) => ruleMatches(rule, request, direct))) return direct
   if (matchPolicy === 'Exact') return undefined
-  return otherViews(request, catalog).find((view) => rules.some((rule) => ruleMatches(rule, request, view)))
+  const others = otherViews(request, catalog)
+  for (const rule of rules) {
+    const view = others.find((other) => ruleMatches(rule, request, other))
+    if (view) return view
+  }
+  return undefined
 }
 
 const has = (values: readonly string[] | undefined, value: string) => values?.includes('*') || values?.includes(value)

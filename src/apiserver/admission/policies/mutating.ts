@@ -10,24 +10,24 @@ import { CelError, type CelValue } from '../../../api/cel/values.js'
 import { apiVersionOf, type JsonValue, type UnknownObject } from '../../../api/object.js'
 import { FailedTestError, jsonPatch } from '../../../api/patch/json-patch.js'
 import { sameJson } from '../../../api/same-json.js'
-import { StatusError } from '../../../api/status.js'
+import { internalError, StatusError } from '../../../api/status.js'
 import { fieldsOfConfiguration } from '../../../api/structured-merge/field-set.js'
 import type { MergeType } from '../../../api/structured-merge/merge-type.js'
 import { mergeObjects } from '../../../api/structured-merge/merge.js'
 import type { MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, Mutation } from '../../../api/types/admissionregistration-v1.js'
 import { configurationType, patchListType, withMutations } from '../../../api/validation/admissionregistration/mutating-admission-policy.js'
 import { messageOf } from '../../../base/errors.js'
-import { trackingOf } from '../../registry/field-ownership.js'
-import type { ServedResource } from '../../registry/resource.js'
+import { kindTracking, trackingOf } from '../../registry/field-ownership.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import type { AdmissionDeps } from '../plugin.js'
 import { runMutators } from '../reinvocation.js'
 import { AdmissionEvaluation } from './evaluation.js'
 import { isExempt } from './matching.js'
 import { type CompiledCondition, compileConditions, evaluateConditions } from './match-conditions.js'
-import { denied, PolicyRun, replaceMembers } from './policy-run.js'
+import { denied, PolicyRun } from './policy-run.js'
 import { type Candidate, PolicySource } from './policy-source.js'
-import { asStored, type RequestView, shownIn } from './request-views.js'
+import type { RequestView } from './request-views.js'
+import { ConvertBackError, VersionedObjects } from './versioned-objects.js'
 
 type Policy = MutatingAdmissionPolicy
 type Binding = MutatingAdmissionPolicyBinding
@@ -69,10 +69,11 @@ export function mutatingAdmissionPolicy(deps: AdmissionDeps): AdmissionPlugin {
       if (!request.object) return undefined
       const candidates = source.candidates(request)
       if (candidates.length === 0) return undefined
+      const objects = new VersionedObjects(request)
       const mutators = candidates.map((candidate) => ({
         id: `policy/${candidate.active.policy.metadata.name}`,
         reinvocationPolicy: candidate.active.policy.spec?.reinvocationPolicy,
-        invoke: () => applyPolicy(request, candidate, run, deps),
+        invoke: () => applyPolicy(request, candidate, { run, deps, objects }),
       }))
       return runMutators(request, reinvocation, mutators)
     },
@@ -100,8 +101,7 @@ function compile({ spec = {} }: Policy): CompiledPolicy {
 async function applyPolicy(
   request: AdmissionRequest,
   candidate: Candidate<Policy, Binding, CompiledPolicy>,
-  run: PolicyRun,
-  deps: AdmissionDeps,
+  { run, deps, objects }: Omit<Application, 'attempt'>,
 ): Promise<boolean> {
   const { policy, matcher, bindings } = candidate.active
   if (!(await run.selects(matcher, request))) return false
@@ -113,6 +113,16 @@ async function applyPolicy(
   let isBound = false
   for (const { binding, matcher: narrower } of bindings) {
     if (narrower && !(narrower.view(request) && (await run.selects(narrower, request)))) continue
+    try {
+      await objects.in(candidate.view)
+    } catch (error) {
+      if (policy.spec?.failurePolicy === 'Ignore') return false
+      throw refusal(
+        request,
+        `policy '${policy.metadata.name}' denied request: failed to configure policy: ${messageOf(error)}`,
+        'Forbidden',
+      )
+    }
     isBound = true
     const attempt = async (work: () => Promise<void>) => {
       try {
@@ -124,7 +134,7 @@ async function applyPolicy(
         throw refusal(request, message, error.reason)
       }
     }
-    await attempt(() => applyBinding(request, candidate, binding, { run, deps, attempt }))
+    await attempt(() => applyBinding(request, candidate, binding, { run, deps, objects, attempt }))
   }
   return isBound
 }
@@ -136,6 +146,7 @@ const refusal = (request: AdmissionRequest, message: string, reason: MutationFai
 interface Application {
   readonly run: PolicyRun
   readonly deps: AdmissionDeps
+  readonly objects: VersionedObjects
   /** What fails in it is forgiven where the policy's failures are ignored: all else is done nevertheless. */
   readonly attempt: (work: () => Promise<void>) => Promise<void>
 }
@@ -144,63 +155,56 @@ async function applyBinding(
   request: AdmissionRequest,
   { active, view }: Candidate<Policy, Binding, CompiledPolicy>,
   binding: Binding,
-  { run, deps, attempt }: Application,
+  { run, deps, objects, attempt }: Application,
 ): Promise<void> {
   const params = await run.params(active.policy.spec?.paramKind, binding.spec?.paramRef, request)
   if ('error' in params) throw new MutationFailure(`failed to configure binding: ${params.error}`, 'Forbidden')
   const namespace = await run.namespace(request)
   const { conditions, variables, mutations } = active.compiled()
   const applyWith = async (param: UnknownObject | undefined) => {
-    const seen = { request, view, namespace, authorizer: deps.authorizer }
-    let evaluation = new AdmissionEvaluation(seen, runtimeCostBudget)
+    const seen = async () => ({ request, view, namespace, authorizer: deps.authorizer, ...(await objects.in(view)) })
+    let evaluation = new AdmissionEvaluation(await seen(), runtimeCostBudget)
     const matched = await evaluation.whole(() => evaluateConditions(conditions, evaluation, evaluation.values(param)))
     if ('error' in matched) throw new MutationFailure(matched.error)
     if (!matched.matches) return
     const change = async ({ mutation, program }: CompiledPolicy['mutations'][number]) => {
       if (typeof program === 'string') throw new MutationFailure(program)
       // Each sees what the one before has made.
-      evaluation = new AdmissionEvaluation(seen, evaluation.budget)
+      evaluation = new AdmissionEvaluation(await seen(), evaluation.budget)
       const value = await evaluation.whole(() => {
         const values: Record<string, CelValue> = { ...evaluation.values(param) }
         values.variables = variables.value((each) => evaluation.evaluate(each, values))
         return evaluation.evaluate(program, values)
       })
       if (value instanceof CelError) throw new MutationFailure(value.message)
-      changeObject(request, view, mutation, value, deps)
+      await changeObject(objects, view, mutation, value)
     }
     for (const each of mutations) await attempt(() => change(each))
   }
   for (const param of params.found) await attempt(() => applyWith(param))
 }
 
-function changeObject(
-  request: AdmissionRequest,
-  view: RequestView,
-  mutation: Mutation,
-  value: CelValue,
-  { resources }: AdmissionDeps,
-): void {
-  const object = request.object as UnknownObject
-  const served = resources.find(view.resource)
-  if (!served) throw new MutationFailure(`${view.resource.resource} is not served`)
+async function changeObject(objects: VersionedObjects, view: RequestView, mutation: Mutation, value: CelValue): Promise<void> {
   try {
     const made = jsonOf(value)
-    const shown = shownIn(view, object) as unknown as JsonValue
-    const next = mutation.patchType === 'JSONPatch' ? jsonPatch(shown, made) : configured(served, view, shown, made)
+    const shown = (await objects.in(view)).object as unknown as JsonValue
+    const next = mutation.patchType === 'JSONPatch' ? jsonPatch(shown, made) : configured(view, shown, made)
     if (sameJson(next, shown)) return
-    replaceMembers(object, asStored(view, resources, next))
+    await objects.replace(view, next)
   } catch (error) {
     // A patch may say of which objects it is (KEP-3962).
     if (error instanceof FailedTestError) return
+    if (error instanceof ConvertBackError) throw internalError(`failed to convert object: ${error.message}`)
     throw error instanceof MutationFailure ? error : new MutationFailure(messageOf(error))
   }
 }
 
-function configured(served: ServedResource, { kind, resource }: RequestView, live: JsonValue, configuration: JsonValue): JsonValue {
+function configured({ kind, resource, versions }: RequestView, live: JsonValue, configuration: JsonValue): JsonValue {
   // Types are looked for among those of the kind's own group: what is served with another's resource (a Scale) has none there.
-  if (kind.group !== resource.group || kind.version !== resource.version)
+  const tracking = versions ? trackingOf(versions.matched) : kindTracking(kind)
+  if (!tracking || kind.group !== resource.group || kind.version !== resource.version)
     throw new MutationFailure(`error applying patch: no corresponding type for ${apiVersionOf(kind)}, Kind=${kind.kind}`)
-  const { type } = trackingOf(served)
+  const { type } = tracking
   const wanted = configuration as unknown as Members
   if (hasNull(wanted)) throw new MutationFailure('error applying patch: an apply configuration must not contain null')
   try {

@@ -1,7 +1,9 @@
 /** The parameters of a binding: one object by name, or all that a selector finds (KEP-3488). */
+import { cloneJson } from '../../../api/clone-json.js'
 import { parseApiVersion, type UnknownObject, versionKind } from '../../../api/object.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { ParamKind, ParamRef } from '../../../api/types/admissionregistration-v1.js'
+import { messageOf } from '../../../base/errors.js'
 import type { ServerAccess, ServerLister } from '../../access.js'
 import type { ServedResource } from '../../registry/resource.js'
 import type { ResourceCatalog } from './request-views.js'
@@ -45,13 +47,18 @@ export class ParamSource {
     const where = namespaced ? ref.namespace || namespace : ''
     if (namespaced && where === '') return { error: "can't use namespaced paramRef to match cluster-scoped resources" }
     const lister = this.#listerOf(served)
-    await lister.synced()
+    try {
+      await lister.synced()
+    } catch (error) {
+      return { error: `cannot read parameters of kind ${served.info.kind}: ${messageOf(error)}` }
+    }
     const found = ref.name
       ? [lister.get(namespaced ? `${where}/${ref.name}` : ref.name)].filter((object) => object !== undefined)
       : this.#selected(lister, ref, namespaced ? where : undefined)
     if (found.length === 0 && ref.parameterNotFoundAction === 'Deny')
       return { error: 'no params found for policy binding with `Deny` parameterNotFoundAction' }
-    return { found }
+    const { conversion } = served
+    return { found: conversion ? found.map((object) => conversion.fromStored(cloneJson(object))) : found }
   }
 
   #selected(lister: ServerLister<UnknownObject>, { selector }: ParamRef, namespace: string | undefined): readonly UnknownObject[] {

@@ -1,5 +1,4 @@
 /** What a validating and a mutating policy do alike with a request: is it about it, with which parameters, what does it see. */
-import type { UnknownObject } from '../../../api/object.js'
 import { forbidden, StatusError } from '../../../api/status.js'
 import type { ParamKind, ParamRef } from '../../../api/types/admissionregistration-v1.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
@@ -47,18 +46,3 @@ export function denied(request: AdmissionRequest, message: string, reason: strin
 }
 
 const nameIn = (request: AdmissionRequest): string => (request.ofCollection ? 'Unknown' : nameOf(request))
-
-/** An object's members replaced by those of another: whoever holds the object, or its metadata, sees the change. */
-export function replaceMembers(object: UnknownObject, by: UnknownObject): void {
-  const { metadata } = object
-  put(object, by)
-  // The options of a CONNECT request have no metadata.
-  if (!metadata) return
-  put(metadata, by.metadata)
-  object.metadata = metadata
-}
-
-function put(members: object, by: object): void {
-  for (const name of Object.keys(members)) if (!Object.hasOwn(by, name)) delete (members as Record<string, unknown>)[name]
-  Object.assign(members, by)
-}

@@ -13,6 +13,7 @@ import type {
   ValidatingAdmissionPolicyBinding,
   Validation,
 } from '../../../api/types/admissionregistration-v1.js'
+import { messageOf } from '../../../base/errors.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import type { AdmissionDeps } from '../plugin.js'
 import { AdmissionEvaluation } from './evaluation.js'
@@ -20,6 +21,7 @@ import { isExempt } from './matching.js'
 import { type CompiledCondition, compileConditions, evaluateConditions } from './match-conditions.js'
 import { denied, PolicyRun } from './policy-run.js'
 import { type Candidate, PolicySource } from './policy-source.js'
+import { VersionedObjects, type ViewedObjects } from './versioned-objects.js'
 
 type Policy = ValidatingAdmissionPolicy
 type Binding = ValidatingAdmissionPolicyBinding
@@ -108,6 +110,7 @@ async function judge(
 ): Promise<void> {
   let denial: (Finding & { readonly text: string }) | undefined
   const notes: Notes = new Map()
+  const objects = new VersionedObjects(request)
   const audited: object[] = []
   for (const candidate of candidates) {
     const { policy, matcher, bindings } = candidate.active
@@ -120,7 +123,7 @@ async function judge(
     }
     for (const { binding, matcher: narrower } of bindings) {
       if (narrower && !(narrower.view(request) && (await run.selects(narrower, request)))) continue
-      for (const finding of await findings(request, candidate, binding, run, deps, notes)) {
+      for (const finding of await findings(request, candidate, binding, run, deps, { notes, objects })) {
         const who = `ValidatingAdmissionPolicy '${policy.metadata.name}' with binding '${binding.metadata.name}'`
         const actions = finding.isBroken ? ['Deny'] : binding.spec.validationActions
         if (actions.includes('Deny')) denial ??= { ...finding, text: `${who} denied request: ${finding.message}` }
@@ -146,12 +149,19 @@ async function findings(
   binding: Binding,
   run: PolicyRun,
   { authorizer }: AdmissionDeps,
-  notes: Notes,
+  { notes, objects }: { readonly notes: Notes; readonly objects: VersionedObjects },
 ): Promise<Finding[]> {
   const { spec = {} } = active.policy
   const failure = (message: string): Finding[] => (spec.failurePolicy === 'Ignore' ? [] : [{ message, reason: 'Invalid' }])
   const params = await run.params(spec.paramKind, binding.spec.paramRef, request)
   if ('error' in params) return broken(failure(`failed to configure binding: ${params.error}`))
+  if (params.found.length === 0) return []
+  let viewed: ViewedObjects
+  try {
+    viewed = await objects.in(view)
+  } catch (error) {
+    return broken(failure(`failed to configure binding: failed to convert object version: ${messageOf(error)}`))
+  }
   const namespace = await run.namespace(request)
   const found: Finding[] = []
   const note = (key: string, value: string) => {
@@ -159,7 +169,7 @@ async function findings(
     notes.set(whole, (notes.get(whole) ?? new Set()).add(value))
   }
   for (const param of params.found) {
-    const evaluation = new AdmissionEvaluation({ request, view, namespace, authorizer }, runtimeCostBudget)
+    const evaluation = new AdmissionEvaluation({ request, view, namespace, authorizer, ...viewed }, runtimeCostBudget)
     found.push(...(await evaluation.whole(() => evaluatePolicy(active.compiled(), evaluation, param, failure, note))))
   }
   return found
@@ -185,7 +195,7 @@ function evaluatePolicy(
     if (value === true) return []
     const { expression, reason = 'Invalid' } = validation
     if (value instanceof CelError) return failure(`expression '${expression}' resulted in error: ${value.message}`)
-    return [{ message: messageOf(validation, message, evaluation, values), reason, expressionIndex }]
+    return [{ message: failureMessage(validation, message, evaluation, values), reason, expressionIndex }]
   })
   for (const { key, source, program } of policy.annotations) {
     const value = typeof program === 'string' ? new CelError(program) : evaluation.evaluate(program, values)
@@ -197,7 +207,7 @@ function evaluatePolicy(
 
 const messageBytesMax = 5 * 1024
 
-function messageOf(
+function failureMessage(
   { expression, message }: Validation,
   program: Program | undefined,
   evaluation: AdmissionEvaluation,

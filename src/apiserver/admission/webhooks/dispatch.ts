@@ -7,6 +7,8 @@ import { type AdmissionDeps, refused } from '../plugin.js'
 import { AdmissionEvaluation } from '../policies/evaluation.js'
 import { evaluateConditions, matchConditionsBudget } from '../policies/match-conditions.js'
 import type { PolicyRun } from '../policies/policy-run.js'
+import type { RequestView } from '../policies/request-views.js'
+import type { VersionedObjects, ViewedObjects } from '../policies/versioned-objects.js'
 import type { WebhookCaller } from './caller.js'
 import { InvalidAnswer, readAnswer, refusalOf, type ReviewAnswer, reviewOf, reviewVersion } from './review.js'
 import type { MatchedHook } from './webhook-source.js'
@@ -15,16 +17,29 @@ export interface DispatchDeps {
   readonly admission: AdmissionDeps
   readonly run: PolicyRun
   readonly call: WebhookCaller
+  readonly objects: VersionedObjects
+}
+
+/** A failed conversion fails the request, whatever the webhook's failurePolicy is. */
+function objectsIn(view: RequestView, objects: VersionedObjects): Promise<ViewedObjects> {
+  return objects.in(view).catch((error: unknown) => {
+    throw internalError(messageOf(error))
+  })
 }
 
 /** Whether the webhook is asked about the request, by selectors and conditions. Throws what a failing condition comes to. */
-export async function isAsked({ hook, view }: MatchedHook, request: AdmissionRequest, { admission, run }: DispatchDeps): Promise<boolean> {
+export async function isAsked(
+  { hook, view }: MatchedHook,
+  request: AdmissionRequest,
+  { admission, run, objects }: DispatchDeps,
+): Promise<boolean> {
   const { webhook, matcher, conditions } = hook
   if (!(await run.selects(matcher, request))) return false
+  const viewed = await objectsIn(view, objects)
   const compiled = conditions()
   if (compiled.length === 0) return true
   const namespace = await run.namespace(request)
-  const seen = { request, view, namespace, authorizer: admission.authorizer }
+  const seen = { request, view, namespace, authorizer: admission.authorizer, ...viewed }
   const evaluation = new AdmissionEvaluation(seen, matchConditionsBudget)
   const outcome = await evaluation.whole(() => evaluateConditions(compiled, evaluation, evaluation.values(undefined)))
   if ('matches' in outcome) return outcome.matches
@@ -52,13 +67,17 @@ export async function ask(
   if (request.dryRun && webhook.sideEffects !== 'None' && webhook.sideEffects !== 'NoneOnDryRun')
     throw badRequest(`admission webhook ${JSON.stringify(webhook.name)} does not support dry run`)
   const { clientConfig, timeoutSeconds = timeoutSecondsDefault } = webhook
+  const viewed = await objectsIn(view, deps.objects)
   let answer: ReviewAnswer
   try {
     const version = reviewVersion(webhook.admissionReviewVersions)
     if (!version) throw new Error('webhook does not accept known AdmissionReview versions (v1, v1beta1)')
     const uid = deps.admission.random.uuid()
     const address = { ...clientConfig, query: `timeout=${timeoutSeconds}s` }
-    const text = await callWebhook(address, reviewOf(version, uid, request, view), timeoutSeconds, { ...deps.admission, call: deps.call })
+    const text = await callWebhook(address, reviewOf(version, uid, request, view, viewed), timeoutSeconds, {
+      ...deps.admission,
+      call: deps.call,
+    })
     answer = readAnswer({ version, uid, mutates: phase === 'mutation' }, text)
   } catch (error) {
     const isSkipped = error instanceof SkippedWebhook

@@ -5,7 +5,8 @@ import { StatusError } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Status } from '../../../api/types/meta-v1.js'
 import type { AdmissionRequest } from '../admission.js'
-import { type RequestView, shownIn } from '../policies/request-views.js'
+import type { RequestView } from '../policies/request-views.js'
+import type { ViewedObjects } from '../policies/versioned-objects.js'
 
 export interface ReviewAnswer {
   readonly allowed: boolean
@@ -34,7 +35,7 @@ export function reviewVersion(accepted: readonly string[]): Version | undefined 
 
 const optionKinds: Readonly<Record<string, string>> = { CREATE: 'CreateOptions', UPDATE: 'UpdateOptions', DELETE: 'DeleteOptions' }
 
-export function reviewOf(version: Version, uid: string, request: AdmissionRequest, view: RequestView): string {
+export function reviewOf(version: Version, uid: string, request: AdmissionRequest, view: RequestView, objects: ViewedObjects): string {
   const { operation, subresource, name, namespace, user, dryRun, options, ofCollection } = request
   const optionsKind = optionKinds[operation]
   return stringifyJson({
@@ -56,8 +57,8 @@ export function reviewOf(version: Version, uid: string, request: AdmissionReques
         groups: user.groups,
         ...(user.extra ? { extra: user.extra } : {}),
       },
-      object: shownIn(view, request.object) ?? null,
-      oldObject: shownIn(view, request.oldObject) ?? null,
+      object: objects.object ?? null,
+      oldObject: objects.oldObject ?? null,
       dryRun,
       options: optionsKind ? { ...options, kind: optionsKind, apiVersion: 'meta.k8s.io/v1' } : null,
     },

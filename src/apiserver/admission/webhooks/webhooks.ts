@@ -6,13 +6,13 @@ import { parseJson } from '../../../api/codec/exact-json.js'
 import type { JsonValue } from '../../../api/object.js'
 import { jsonPatch } from '../../../api/patch/json-patch.js'
 import { sameJson } from '../../../api/same-json.js'
-import { internalError, StatusError } from '../../../api/status.js'
+import { internalError, StatusError, unexplained } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import type { AdmissionDeps } from '../plugin.js'
 import { isExempt } from '../policies/matching.js'
-import { PolicyRun, replaceMembers } from '../policies/policy-run.js'
-import { asStored, shownIn } from '../policies/request-views.js'
+import { PolicyRun } from '../policies/policy-run.js'
+import { ConvertBackError, VersionedObjects } from '../policies/versioned-objects.js'
 import { type Mutator, runMutators } from '../reinvocation.js'
 import type { WebhookCaller } from './caller.js'
 import { ask, type Call, type DispatchDeps, isAsked } from './dispatch.js'
@@ -22,13 +22,13 @@ const group = { group: 'admissionregistration.k8s.io', version: 'v1' }
 
 export function validatingAdmissionWebhook(admission: AdmissionDeps, call: WebhookCaller): AdmissionPlugin {
   const source = new WebhookSource(admission, { ...group, resource: 'validatingwebhookconfigurations' })
-  const deps = { admission, call, run: new PolicyRun(admission) }
+  const run = new PolicyRun(admission)
   return {
     name: 'ValidatingAdmissionWebhook',
     handles: (_, resource) => !isExempt(resource),
     validate(request) {
       const matched = source.matching(request)
-      return matched.length === 0 ? undefined : validate(matched, request, deps)
+      return matched.length === 0 ? undefined : validate(matched, request, { admission, call, run, objects: new VersionedObjects(request) })
     },
   }
 }
@@ -42,13 +42,14 @@ async function validate(matched: readonly MatchedHook[], request: AdmissionReque
 
 export function mutatingAdmissionWebhook(admission: AdmissionDeps, call: WebhookCaller): AdmissionPlugin {
   const source = new WebhookSource(admission, { ...group, resource: 'mutatingwebhookconfigurations' })
-  const deps = { admission, call, run: new PolicyRun(admission) }
+  const run = new PolicyRun(admission)
   return {
     name: 'MutatingAdmissionWebhook',
     handles: (_, resource) => !isExempt(resource),
     mutate(request, reinvocation) {
       const matched = source.matching(request)
       if (matched.length === 0) return undefined
+      const deps = { admission, call, run, objects: new VersionedObjects(request) }
       const mutators = matched.map((each, index) => mutatorOf(each, request, deps, { phase: 'mutation', round: reinvocation.round, index }))
       return runMutators(request, reinvocation, mutators)
     },
@@ -70,8 +71,7 @@ function mutatorOf(matched: MatchedHook, request: AdmissionRequest, deps: Dispat
 
 async function change(matched: MatchedHook, request: AdmissionRequest, deps: DispatchDeps, call: Call): Promise<void> {
   const answer = await ask(matched, request, deps, call)
-  const { object } = request
-  if (!answer || !object) return
+  if (!answer || !request.object) return
   const { view, hook } = matched
   const who = { configuration: hook.configuration, webhook: hook.webhook.name }
   const note = (key: string, value: object, from?: 'Request') =>
@@ -83,14 +83,16 @@ async function change(matched: MatchedHook, request: AdmissionRequest, deps: Dis
   if (answer.patch === undefined) return note('mutation', { mutated: false })
   try {
     const patch = parseJson(answer.patch) as JsonValue
-    const shown = shownIn(view, object) as unknown as JsonValue
+    const shown = (await deps.objects.in(view)).object as unknown as JsonValue
     const next = jsonPatch(shown, patch)
     const mutated = !sameJson(next, shown)
-    if (mutated) replaceMembers(object, asStored(view, deps.admission.resources, next))
+    // Even a patch that changes nothing brings in the defaults of the webhook's version.
+    await deps.objects.replace(view, next)
     note('mutation', { mutated })
     note('patch', { patch, patchType: 'JSONPatch' }, 'Request')
   } catch (error) {
     if (error instanceof StatusError) throw error
+    if (error instanceof ConvertBackError) throw unexplained(500, error.message)
     throw internalError(messageOf(error))
   }
 }
