@@ -65,7 +65,7 @@ const gadget = (version: string, spec: Spec): Gadget => ({
 })
 const create = (version: string, spec: Spec) => gadgets(version).create(gadget(version, spec))
 const apply = (fieldManager: string, version: string, spec: Spec, force = false) =>
-  gadgets(version).patch('default', 'a', { type: 'apply', body: gadget(version, spec) }, { fieldManager, force })
+  gadgets(version).patch('default', 'a', { type: 'apply', body: gadget(version, spec), force }, { fieldManager })
 const merge = (fieldManager: string, version: string, spec: Spec, subresource?: string) =>
   gadgets(version).patch('default', 'a', { type: 'merge', body: { spec } }, { fieldManager, subresource })
 
