@@ -52,7 +52,8 @@ function respond(request: Request): object {
     admitted.push(request)
     return { uid, allowed: true, ...(patch && { patchType: 'JSONPatch', patch: btoa(JSON.stringify(patch)) }) }
   }
-  if (isConversionDown) return { uid, result: { status: 'Failed', message: 'conversion is down' } }
+  if (isConversionDown || objects.some(({ metadata }) => metadata.name === 'broken'))
+    return { uid, result: { status: 'Failed', message: 'conversion is down' } }
   return { uid, result: { status: 'Success' }, convertedObjects: objects.map((object) => converted(object, desiredAPIVersion)) }
 }
 
@@ -249,8 +250,15 @@ describe('reads', () => {
     await gadgets('v2').list()
     const created = await create('v2', { color_v2: 'RED' })
     expect(created.spec).toEqual({ color_v2: 'red' })
-    expect(await gadgets('v2').get('default', 'a')).toEqual(created)
+    expect((await gadgets('v2').list()).items).toEqual([created])
     expect(await gadgets('v2').update(created)).toEqual(created)
+  })
+
+  it('return an object while another one cannot be converted', async () => {
+    await create('v1', { size_v1: 1 })
+    await gadgets('v1').create({ ...gadget('v1', {}), metadata: { name: 'broken', namespace: 'default' } })
+    await expect(gadgets('v2').list()).rejects.toThrow('conversion is down')
+    expect((await gadgets('v2').get('default', 'a')).spec).toEqual({ size_v2: 1 })
   })
 
   it('select only by the fields of the requested version', async () => {

@@ -16,7 +16,7 @@ import { jsonHeaders } from '../handler.js'
 import { objectKey, type ServedResource } from '../registry/resource.js'
 import { wholeRevision } from '../registry/revision.js'
 import type { RestDeps, RestRequest } from './context.js'
-import { formsOf, renderList, renderObject } from './forms.js'
+import { formsOf, renderList, renderObject, writeAnswer } from './forms.js'
 import { negotiate } from './negotiation.js'
 import { listMetadata, type Page } from './page.js'
 import { assertListOptions } from './list-options.js'
@@ -39,6 +39,12 @@ export async function getObject(rest: RestRequest, deps: RestDeps): Promise<void
   const { cacher } = served.stored
   const accepted = negotiate(request.credentials.header('accept'), formsOf(rest))
   const asked = revisionOf(request.query.get('resourceVersion'))
+  // One object that a webhook cannot convert stops the watch cache. The other objects must stay readable.
+  if (asked === undefined && served.stored.webhook) {
+    const object = await deps.objects.read({ served, namespace: info.namespace, name: info.name }, true)
+    if (!object) throw notFound(served.info, info.name)
+    return writeAnswer(rest, deps)(200, { object })
+  }
   if (asked === undefined) await cacher.fresh()
   else if (asked === 0) await cacher.ready()
   else await cacher.reach(asked)

@@ -35,9 +35,11 @@ export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<voi
   const view = viewOf(served)
   const answer = scaleAnswer(rest, deps)
   if (info.verb === 'get') {
-    await served.stored.cacher.fresh()
-    const object = await deps.objects.read(write)
-    if (!object) throw notFound(served.info, info.name)
+    const readsStore = served.stored.webhook !== undefined
+    if (!readsStore) await served.stored.cacher.fresh()
+    const stored = await deps.objects.read(write, readsStore)
+    if (!stored) throw notFound(served.info, info.name)
+    const object = shown(served, stored)
     if (view.replicas(object) === undefined)
       throw internalError(`the spec replicas field ${JSON.stringify(served.scale?.specReplicasPath)} does not exist`)
     return answer(scaleOf(view, object))
