@@ -165,6 +165,15 @@ describe('admission', () => {
     expect(owners(await gadgets('v1').get('default', 'a'))).toEqual({ a: ['f:color_v1'], b: ['f:size_v2'] })
   })
 
+  it('lets a webhook mutate a Scale, and rejects a patch that leaves the replicas unset', async () => {
+    await create('v1', { color_v1: 'red' })
+    await expect(merge('b', 'v2', {}, 'scale')).rejects.toThrow('".spec.size_v2" cannot be empty')
+    await addWebhook('mutating', { rules: rulesFor('v1', 'gadgets/scale') })
+    patch = [{ op: 'replace', path: '/spec/replicas', value: 2 }]
+    await merge('b', 'v2', { replicas: 4 }, 'scale')
+    expect((await gadgets('v1').get('default', 'a')).spec).toEqual({ size_v1: 2, color_v1: 'red' })
+  })
+
   it('fails if the conversion fails, even with failurePolicy Ignore', async () => {
     await addWebhook('validating', { rules: rulesFor('v2'), failurePolicy: 'Ignore' })
     isConversionDown = true

@@ -88,6 +88,9 @@ export interface WriteRequest {
 /** What plugins see in place of an object, where a subresource speaks another kind: its Scale. */
 export interface AdmittedForm {
   readonly kind: GroupVersionKind
+  /** Returns the objects for mutating plugins: the form as the client sent it, and the one that it replaces. */
+  sent(): Pick<AdmissionRequest, 'object' | 'oldObject'> | undefined
+  /** Returns the form of an object, for validating plugins. */
   of(object: UnknownObject): UnknownObject
   /** Takes over what a plugin has changed of the form. */
   into(object: UnknownObject, form: UnknownObject): void
@@ -279,9 +282,7 @@ export class ObjectStore {
     clearEmptyLists(served, object)
     // Of an action the plugins have judged its own body (admitAction).
     const isJudged = request.isJudged || strategy.actions?.[subresource] !== undefined
-    const admission = isJudged
-      ? undefined
-      : { ...this.#admissionRequest(request, 'UPDATE', form?.of(object) ?? object, form?.of(old) ?? old), ...anew }
+    const admission = isJudged ? undefined : { ...this.#admissionRequest(request, 'UPDATE', object, old), ...form?.sent(), ...anew }
     // They see what was sent, and change no more than the client may: the rest is put back after them.
     dropDuplicateOwners(object.metadata, request.warnings)
     if (admission) await this.#deps.admission.mutate(admission)
@@ -300,8 +301,9 @@ export class ObjectStore {
       if (pacer.isDue()) await pacer.pause()
       if (subresource === '' || subresource === 'scale') append(request.warnings, strategy.warnings?.(object, old))
       else if (subresource === 'status') append(request.warnings, strategy.rules?.statusWarnings?.(object))
-      object.metadata.resourceVersion ??= old.metadata.resourceVersion
-      if (admission) await this.#deps.admission.validate(admission)
+      object.metadata.resourceVersion ||= old.metadata.resourceVersion
+      if (admission)
+        await this.#deps.admission.validate(form ? { ...admission, object: form.of(object), oldObject: form.of(old) } : admission)
       defaultAgain(request.served, object)
       if (pacer.isDue()) await pacer.pause()
       outcome = await this.#commitUpdate(request, object, old, progress)

@@ -29,6 +29,9 @@ interface Scalable extends UnknownObject {
   status?: { replicas?: number }
 }
 
+/** Stands for the missing replicas of a custom resource, as in Kubernetes, so that a patch without replicas does not scale it to zero. */
+const unsetReplicas = -(2 ** 31)
+
 export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, info } = rest
   const write = writeRequest(rest)
@@ -48,11 +51,18 @@ export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<voi
   const change = await changeOf(rest, deps)
   const pathOf = pathsIn(served)
   const apiVersion = apiVersionOf(served.info)
-  const { object } = await deps.objects.update({ ...write, form: admittedScale(served, view) }, (stored) => {
+  let sent: ReturnType<AdmittedForm['sent']>
+  const { object } = await deps.objects.update({ ...write, form: admittedScale(served, view, () => sent) }, (stored) => {
     const old = shown(served, stored)
     const entries = old.metadata.managedFields ?? []
     const present = scaleOf(view, old)
-    const next = change({ ...present, metadata: { ...present.metadata, managedFields: scaleEntries(entries, pathOf) } })
+    setEntries(present, scaleEntries(entries, pathOf))
+    const isUnset = view.replicas(old) === undefined
+    if (isUnset) present.spec = { replicas: unsetReplicas }
+    const next = change(present)
+    if (isUnset && next.spec?.replicas === unsetReplicas)
+      throw badRequest(`the spec replicas field ${JSON.stringify(served.scale?.specReplicasPath)} cannot be empty`)
+    sent = { object: next, oldObject: present }
     const object = withReplicas(served, view, old, next)
     const untracked = entries.length === 0 && !next.metadata.managedFields?.length
     setEntries(object, untracked ? [] : parentEntries(entries, next.metadata.managedFields ?? [], pathOf, apiVersion))
@@ -62,9 +72,10 @@ export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<voi
 }
 
 /** Plugins, policies and webhooks judge a Scale, not the object behind it. */
-function admittedScale(served: ServedResource, view: ScaleView): AdmittedForm {
+function admittedScale(served: ServedResource, view: ScaleView, sent: AdmittedForm['sent']): AdmittedForm {
   return {
     kind: scaleKind,
+    sent,
     of: (object) => scaleOf(view, shown(served, object)),
     into(object, { spec }: Scalable) {
       const inServed = cloneJson(shown(served, object))
@@ -125,15 +136,18 @@ async function replaced(rest: RestRequest, deps: RestDeps): Promise<Change> {
 
 async function applied(rest: RestRequest, deps: RestDeps): Promise<Change> {
   const request = await applyRequest(rest, deps)
+  // For a custom resource, Kubernetes accepts only an apply that shares the current replicas with their owner.
+  const isCustom = rest.served.info.typeId === 'custom'
+  const unsupported = () =>
+    badRequest('server-side apply cannot change the scale of a custom resource; use an update or another patch type')
   return (present) => {
     // Only of an object that is there: without it there is nothing to say about a Scale.
     assertKind(request.configuration, { apiVersion: scaleVersion, kind: 'Scale' })
+    if (isCustom && !present.metadata.managedFields) throw unsupported()
     const result = decodeScale(applyScale(request, present) as unknown as JsonValue, 'Ignore', () => undefined)
     request.judge()
     bindName(rest, result)
-    // Upstream's server fails to make a Scale of what was applied for a custom resource, and clients must use another way.
-    if (rest.served.info.typeId === 'custom' && result.spec?.replicas !== present.spec?.replicas)
-      throw badRequest('server-side apply cannot change the scale of a custom resource; use an update or another patch type')
+    if (isCustom && result.spec?.replicas !== present.spec?.replicas) throw unsupported()
     return result
   }
 }
