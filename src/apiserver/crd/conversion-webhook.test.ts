@@ -146,7 +146,7 @@ describe('versions that a webhook converts', () => {
     await gadgets(v1).create(gadget('a', { hostPort: 'here:1' }))
     answer = wrong
     const wanted = { code: 500, message: expect.stringContaining(why) as string }
-    await expect(gadgets(v2).get('default', 'a')).rejects.toMatchObject(wanted)
+    await expect(gadgets(v2).get('default', 'a')).rejects.toMatchObject({ ...wanted, reason: 'InternalError' })
     await expect(gadgets(v2).create(gadget('b', { host: 'there', port: '2' }))).rejects.toMatchObject(wanted)
     // A dry run fails where the write would.
     await expect(gadgets(v2).create(gadget('b', { host: 'there', port: '2' }), { dryRun: true })).rejects.toMatchObject(wanted)

@@ -5,6 +5,8 @@
 import { cloneJson } from '../../api/clone-json.js'
 import { parseJson } from '../../api/codec/exact-json.js'
 import type { UnknownObject } from '../../api/object.js'
+import { internalError } from '../../api/status.js'
+import { messageOf } from '../../base/errors.js'
 import type { Batch, Entry, Store, StoreEvent } from '../../storage/store.js'
 import { decodeStored, encodeForStore } from '../cacher/cell.js'
 import type { ConversionWebhook } from '../registry/resource.js'
@@ -98,7 +100,9 @@ async function convertEach<T extends { readonly value: Uint8Array }>(
     const converted = await convert(
       some.map(({ object }) => complete(object)),
       apiVersion,
-    )
+    ).catch((error: unknown) => {
+      throw internalError(messageOf(error))
+    })
     for (const [i, { index }] of some.entries())
       all[index] = { ...(all[index] as T), value: encodeForStore(prune(converted[i] as UnknownObject, apiVersion)) }
   }

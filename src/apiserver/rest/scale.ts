@@ -175,7 +175,7 @@ function pathsIn({ info, stored }: ServedResource): ReplicasPath {
   }
 }
 
-function withReplicas({ info, codec }: ServedResource, view: ScaleView, old: UnknownObject, scale: Scalable): UnknownObject {
+function withReplicas({ info, codec, stored }: ServedResource, view: ScaleView, old: UnknownObject, scale: Scalable): UnknownObject {
   const replicas = scale.spec?.replicas ?? 0
   // Custom resources have rules of their own for where they keep theirs.
   if (info.typeId !== 'custom') {
@@ -186,8 +186,8 @@ function withReplicas({ info, codec }: ServedResource, view: ScaleView, old: Unk
   }
   const object = cloneJson(old)
   view.setReplicas(object, replicas)
-  // What the replicas lie in may be new, and have defaults.
-  if (info.typeId === 'custom') codec.applyDefaults(object)
+  // The parent of the replicas can be new and have defaults. With several versions, the storage version's defaults are applied later.
+  if (stored.defined?.size === 1) codec.applyDefaults(object)
   const { uid, resourceVersion } = scale.metadata
   object.metadata = { ...object.metadata, ...(uid ? { uid } : {}), resourceVersion: resourceVersion ?? '' }
   return object
