@@ -71,7 +71,7 @@ export function contextName(cluster: string): string {
 }
 
 /** The same credentials with cluster, user and context of one name, so that kubeconfigs of many clusters can be one file. */
-function renamed(config: Kubeconfig, name: string): Kubeconfig {
+export function renamed(config: Kubeconfig, name: string): Kubeconfig {
   return {
     ...config,
     clusters: config.clusters.map((entry) => ({ ...entry, name })),

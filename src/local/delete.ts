@@ -1,9 +1,8 @@
 /** `quorate delete`: ends every process of a cluster and removes its files and its kubeconfig context. */
 import { findCluster, type LocalCluster, type LocalContext, withClusterLock } from './context.js'
-import { contextName } from './credentials.js'
 import { remove } from '../base/node/files.js'
 import { isPipe } from '../base/local-socket.js'
-import { removeContext } from './kubeconfig-merge.js'
+import { removeContexts } from './user-kubeconfig.js'
 import { processNames } from './process-specs.js'
 import { removeRealNode } from './real-node.js'
 import { servicesSocket, tunnelSocket } from './paths.js'
@@ -21,7 +20,7 @@ export async function deleteCluster(context: LocalContext, name: string): Promis
 
 /** Of a cluster that does not run. */
 export async function deleteFiles(context: LocalContext, cluster: LocalCluster): Promise<void> {
-  const { clock, platform } = context
+  const { platform } = context
   const { state, paths } = cluster
   await removeRealNode(context, cluster)
   // A socket whose path would be too long lies elsewhere.
@@ -29,6 +28,6 @@ export async function deleteFiles(context: LocalContext, cluster: LocalCluster):
     const socket = platform.socketAddress(paths.socket(name))
     if (!isPipe(socket)) remove(socket)
   }
-  for (const file of state.mergedInto) await removeContext(file, contextName(state.name), clock)
+  await removeContexts(context, state.name, state.mergedInto)
   remove(paths.dir)
 }

@@ -52,6 +52,16 @@ it('renews from 30 days before the expiry on, and keeps each key', async () => {
   expect((await renew()).renewed).toEqual([])
 })
 
+it('renews the entries named kind-NAME too', async () => {
+  const { file } = await writeContext(context, cluster, undefined, { asKind: true })
+  await clock.advance(400 * dayMs)
+  expect((await renew()).renewed).toContain(file)
+  const certificates = (path: string) => read(path).match(/client-certificate-data: \S+/g) ?? []
+  const [renewed] = certificates(cluster.paths.kubeconfig)
+  expect(certificates(file)).toEqual([renewed, renewed])
+  expect(read(file)).toContain('current-context: kind-dev')
+})
+
 it('finishes a renewal that was interrupted', async () => {
   const unwritten = [onNode('scheduler.conf'), context.kubeconfigVariable as string]
   const texts = unwritten.map(read)

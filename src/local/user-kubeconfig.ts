@@ -6,7 +6,9 @@ import type { Kubeconfig } from '../pki/kubeconfig.js'
 import { type CommonState, writeState } from './cluster-state.js'
 import type { LocalContext } from './context.js'
 import { readIfPresent } from '../base/node/files.js'
-import { fileForContext, kubeconfigFiles, mergeKubeconfig, selectContext } from './kubeconfig-merge.js'
+import { contextName } from './credentials.js'
+import { kindContextName, kindEntriesOwner, withKindEntries } from './kind/context-entries.js'
+import { fileForContext, kubeconfigFiles, mergeKubeconfig, removeContext, selectContext } from './kubeconfig-merge.js'
 import type { ClusterPaths } from './paths.js'
 
 /** A cluster of any runtime. */
@@ -33,21 +35,47 @@ export interface WrittenContext {
   readonly before: string
 }
 
-/** As with `kubectl config`, existing entries are updated in the file that defines them. */
+/** Returns the kubeconfig in the cluster's directory. */
+export function ownKubeconfig({ kubeconfig }: ClusterPaths): Kubeconfig {
+  return kubeconfigData(readIfPresent(kubeconfig) ?? '', kubeconfig) as unknown as Kubeconfig
+}
+
+/** Returns the user's kubeconfig file in which the name kind-NAME belongs to another cluster, if there is one. */
+export function findKindConflict(context: LocalContext, cluster: string, given: string | undefined): string | undefined {
+  return userKubeconfigs(context, given).find((file) => kindEntriesOwner(file, cluster) === 'other')
+}
+
+/**
+ * As with `kubectl config`, existing entries are updated in the file that defines them, and so are their copies named kind-NAME.
+ * `asKind` adds those copies and switches to their context. Check `findKindConflict` first.
+ */
 export async function writeContext(
   context: LocalContext,
   { state, paths }: ClusterFiles,
   given: string | undefined,
+  { asKind = false }: { readonly asKind?: boolean } = {},
 ): Promise<WrittenContext> {
-  const added = kubeconfigData(readIfPresent(paths.kubeconfig) ?? '', paths.kubeconfig) as unknown as Kubeconfig
-  const name = added['current-context']
+  const own = ownKubeconfig(paths)
+  const name = asKind ? kindContextName(state.name) : own['current-context']
   const file = resolve(userKubeconfig(context, given))
-  const entriesFile = resolve(userKubeconfigs(context, given).find((each) => defines(each, name)) ?? file)
+  const entriesFile = resolve(userKubeconfigs(context, given).find((each) => defines(each, own['current-context'])) ?? file)
+  const hasCopies = asKind || kindEntriesOwner(entriesFile, state.name) === 'quorate'
+  const added = { ...(hasCopies ? withKindEntries(own, state.name) : own), 'current-context': name }
   if (entriesFile !== file) await mergeKubeconfig(entriesFile, { ...added, 'current-context': '' }, context.clock)
   const before = await (entriesFile === file ? mergeKubeconfig(file, added, context.clock) : selectContext(file, name, context.clock))
   const mergedInto = [...new Set([...state.mergedInto, file, entriesFile])]
   if (mergedInto.length > state.mergedInto.length) writeState(paths, { ...state, mergedInto })
   return { file, entriesFile, before }
+}
+
+/** Removes a cluster's entries from these files. The entries of a real kind cluster with the same name stay. */
+export async function removeContexts({ clock }: LocalContext, cluster: string, files: readonly string[]): Promise<void> {
+  // A file without the copies can still have their name as its current context.
+  const hasCopies = files.some((file) => kindEntriesOwner(file, cluster) === 'quorate')
+  for (const file of files) {
+    if (hasCopies && kindEntriesOwner(file, cluster) !== 'other') await removeContext(file, kindContextName(cluster), clock)
+    await removeContext(file, contextName(cluster), clock)
+  }
 }
 
 function defines(file: string, name: string): boolean {

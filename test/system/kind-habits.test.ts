@@ -1,8 +1,10 @@
 /** What a user of kind or minikube does first on simulated nodes: a kind file, kind's commands, `kubectl top`, a LoadBalancer and zones. */
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { accessOf, localClusterOf } from '../../src/cli/doctor/target.js'
+import { localContext } from '../../src/cli/local/context.js'
 import type { Node } from '../../src/api/types/core-v1.js'
 import { clusterIn, command } from '../cluster.js'
 import { isOnPath, run } from '../programs.js'
@@ -52,6 +54,19 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster from a kind file (skipped witho
   afterAll(async () => {
     await cluster.tryQuorate('delete', 'shop')
     rmSync(home, { recursive: true, force: true })
+  })
+
+  it('has both contexts, and doctor knows the current one as local', async () => {
+    expect(await cluster.kubectl('config', 'view', '--minify', '-o', 'jsonpath={.current-context} {.clusters[0].name}')).toBe(
+      'kind-shop kind-shop',
+    )
+    await cluster.kubectl('--context=quorate-shop', 'get', 'namespace', 'default')
+    // kubectl rewrites the whole file, after which `delete` must still recognize the entries.
+    await cluster.kubectl('config', 'set-context', '--current', '--namespace=default')
+    const context = { ...localContext(), home }
+    const access = await accessOf(context, { kubeconfig: cluster.kubeconfig })
+    expect(localClusterOf(context, access)).toBe('shop')
+    expect(localClusterOf(context, { ...access, server: 'https://127.0.0.1:1' })).toBeUndefined()
   })
 
   it('has the nodes, subnets, flags and mounts of the file', async () => {
@@ -148,13 +163,20 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster from a kind file (skipped witho
 
   it("exports its kubeconfig and logs, and is deleted, with kind's commands", async () => {
     expect((await kind('get', 'clusters')).stdout).toBe('shop\n')
-    expect((await kind('get', 'kubeconfig', '--name', 'shop')).stdout).toContain('current-context: quorate-shop')
+    expect((await kind('get', 'kubeconfig', '--name', 'shop')).stdout).toContain('current-context: kind-shop')
+    const taken = join(home, 'taken')
+    const realKind = '- name: kind-shop\n  cluster:\n    server: https://127.0.0.1:1\n'
+    writeFileSync(taken, `clusters:\n${realKind}`)
+    expect((await kind('export', 'kubeconfig', '-q', '-n', 'shop', '--kubeconfig', taken)).stderr).toContain('belongs to another cluster')
+    expect(readFileSync(taken, 'utf8')).toContain('current-context: quorate-shop')
     const logs = join(home, 'logs')
     expect((await kind('export', 'logs', logs, '--name', 'shop')).stdout).toBe(`${logs}\n`)
     const files = readdirSync(logs, { recursive: true }).join('\n')
     expect(files).toMatch(/cp-1.pods.kube-system_kube-apiserver.*\.log/)
     expect(files).toMatch(/processes.fleet\.log/)
     expect((await kind('delete', 'cluster', '--name', 'shop')).code).toBe(0)
+    expect(readFileSync(cluster.kubeconfig, 'utf8')).not.toContain('shop')
+    expect(readFileSync(taken, 'utf8')).toContain(realKind)
     expect(await kind('get', 'clusters')).toMatchObject({ code: 0, stdout: '' })
   })
 })

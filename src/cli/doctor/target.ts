@@ -12,9 +12,10 @@ import { patientTransport } from '../../client/patient-transport.js'
 import { restClient } from '../../client/rest-client.js'
 import type { Patient } from '../../doctor/doctor.js'
 import type { KubectlTarget } from '../../doctor/kubectl.js'
-import { listClusterNames } from '../../local/cluster-state.js'
+import { listClusterNames, reservedPorts } from '../../local/cluster-state.js'
 import type { LocalContext } from '../../local/context.js'
 import { contextName } from '../../local/credentials.js'
+import { kindContextName } from '../../local/kind/context-entries.js'
 import { kubeconfigFiles } from '../../local/kubeconfig-merge.js'
 import { operationsFor } from '../../local/operations.js'
 import { localHosts } from './local-hosts.js'
@@ -83,9 +84,14 @@ export function clientOf(context: LocalContext, access: ContextAccess, component
   return restClient(impatient(transport), { userAgent: userAgentOf(component) })
 }
 
-/** Returns the name of the local cluster that has this context's name. */
+/** Returns the name of the local cluster that has this context's name. A context kind-NAME can also be a real kind cluster's. */
 export function localClusterOf(context: LocalContext, access: ContextAccess): string | undefined {
-  return listClusterNames(context.home).find((name) => contextName(name) === access.name)
+  return (
+    listClusterNames(context.home).find((name) => contextName(name) === access.name) ??
+    reservedPorts(context.home).find(
+      (each) => kindContextName(each.cluster) === access.name && `https://127.0.0.1:${each.apiPort}` === access.server,
+    )?.cluster
+  )
 }
 
 export async function patientOf(context: LocalContext, access: ContextAccess): Promise<Patient> {

@@ -9,6 +9,7 @@ import { localContext } from '../local/context.js'
 import { startCluster } from '../local/up.js'
 import { readKindFile, type UpFlags } from '../local/up-request.js'
 import { waitOption } from '../local/values.js'
+import { exportContext } from './export-context.js'
 import { defaultKindName, givenName, inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
 
 interface CreateFlags extends KindFlags, Pick<UpFlags, 'config' | 'runtime' | 'wait'> {
@@ -44,8 +45,9 @@ async function create(flags: CreateFlags, command: Command): Promise<void> {
       remedy: `Start it with \`quorate up ${name}\`, or delete it with \`quorate delete ${name}\`.`,
     })
   if (flags.image) console.error(`Warning: --image is not honored: nodes have no image, and always run Kubernetes ${kubernetesVersion}.`)
-  const { text } = await startCluster(name, { ...flags, init: true }, file, isQuiet(command) ? undefined : process.stderr)
+  const { cluster, text } = await startCluster(name, { ...flags, init: true }, file, isQuiet(command) ? undefined : process.stderr)
   inform(command, text)
+  await exportContext(cluster, flags.kubeconfig, command)
 }
 
 export function addDelete(kind: Command): void {

@@ -3,18 +3,20 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { Command } from 'commander'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { packageVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
-import { readIfPresent } from '../../base/node/files.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { listClusterNames } from '../../local/cluster-state.js'
 import { exportLogs } from '../../local/export-logs.js'
+import { withKindEntries } from '../../local/kind/context-entries.js'
 import { operationsFor } from '../../local/operations.js'
-import { type ClusterFiles, writeContext } from '../../local/user-kubeconfig.js'
+import { type ClusterFiles, ownKubeconfig } from '../../local/user-kubeconfig.js'
 import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { loadWithProgress } from '../local/load.js'
 import { addCreate, addDelete } from './create.js'
+import { exportContext } from './export-context.js'
 import { inform, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
 
 interface KubeconfigFlags extends KindFlags {
@@ -52,7 +54,10 @@ function addGet(kind: Command): void {
   const kubeconfig = kindCommand(get, 'kubeconfig', "Print a cluster's kubeconfig")
     .addOption(nameOption())
     .option('--internal', internalHelp)
-    .action(async (flags: KubeconfigFlags) => void process.stdout.write(readIfPresent((await filesOf(flags)).paths.kubeconfig) ?? ''))
+    .action(async (flags: KubeconfigFlags) => {
+      const { state, paths } = await filesOf(flags)
+      process.stdout.write(writeYaml(withKindEntries(ownKubeconfig(paths), state.name)))
+    })
   withExamples(kubeconfig, [['quorate kind get kubeconfig --name e2e > e2e.conf', 'Save the kubeconfig to a file']])
 }
 
@@ -100,9 +105,6 @@ function addExport(kind: Command): void {
     .addOption(nameOption())
     .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
     .option('--internal', internalHelp)
-    .action(async (flags: KubeconfigFlags, command: Command) => {
-      const { entriesFile } = await writeContext(localContext(), await filesOf(flags), flags.kubeconfig)
-      inform(command, `Merged the kubeconfig into ${entriesFile}.`)
-    })
+    .action(async (flags: KubeconfigFlags, command: Command) => exportContext(await filesOf(flags), flags.kubeconfig, command))
   withExamples(kubeconfig, [['quorate kind export kubeconfig --name e2e', 'Point kubectl at the cluster "e2e"']])
 }

@@ -3,8 +3,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { QuorateError } from '../../base/errors.js'
 import { remove } from '../../base/node/files.js'
 import { type LocalContext, processesOf, withClusterLock } from '../context.js'
-import { contextName } from '../credentials.js'
-import { removeContext } from '../kubeconfig-merge.js'
+import { removeContexts } from '../user-kubeconfig.js'
 import { Fabric } from '../namespaces/fabric.js'
 import { Host } from '../namespaces/host.js'
 import { clusterPaths } from '../paths.js'
@@ -42,7 +41,7 @@ export async function removeLab(context: LocalContext, name: string): Promise<vo
   await allSettled(hosts.map((host) => host.remove()))
   await processesOf(context, paths).kill(gatewayProcess)
   await fabric.stop()
-  for (const file of kubeconfigs) await removeContext(file, contextName(name), context.clock)
+  await removeContexts(context, name, kubeconfigs)
   remove(paths.dir)
 }
 

@@ -1,0 +1,22 @@
+import type { Command } from 'commander'
+import { escapeLine } from '../../base/terminal-text.js'
+import { contextName } from '../../local/credentials.js'
+import { kindContextName } from '../../local/kind/context-entries.js'
+import { type ClusterFiles, findKindConflict, writeContext } from '../../local/user-kubeconfig.js'
+import { localContext } from '../local/context.js'
+import { inform } from './options.js'
+
+/** Writes both of a cluster's contexts and switches to kind-NAME. If that name is taken, it warns even with --quiet. */
+export async function exportContext(cluster: ClusterFiles, given: string | undefined, command: Command): Promise<void> {
+  const context = localContext()
+  const { name } = cluster.state
+  const [own, kind] = [contextName(name), kindContextName(name)]
+  const conflict = findKindConflict(context, name, given)
+  const { entriesFile } = await writeContext(context, cluster, given, { asKind: conflict === undefined })
+  inform(command, `Merged the kubeconfig into ${entriesFile}. The current context is ${conflict === undefined ? kind : own}.`)
+  if (conflict !== undefined)
+    console.error(
+      `Warning: ${kind} in ${escapeLine(conflict)} belongs to another cluster, and was left unchanged. Use the context ${own}, or ` +
+        `remove the cluster, user and context named ${kind} and run \`quorate kind export kubeconfig --name ${name}\`.`,
+    )
+}
