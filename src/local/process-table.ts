@@ -3,12 +3,13 @@
  * every later command finds what runs, and nothing runs that no command finds.
  */
 import { spawn } from 'node:child_process'
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { fstatSync } from 'node:fs'
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
 import { parseRunRecord, type RunRecord, recordVariable } from './run-record.js'
 import { makeDirectory, readIfPresent, remove, writeFileWhole } from '../base/node/files.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../base/node/process-log.js'
+import { exitCause, problemLines, readLogEnd } from './log-excerpt.js'
 import type { ClusterPaths } from './paths.js'
 import { PausedProcesses } from './paused-processes.js'
 import type { Platform } from './platform.js'
@@ -26,6 +27,8 @@ export interface StartedProcess {
   readonly pid: number
   /** Resolves with a phrase such as "exited with code 1" if the process exits while this command runs. */
   readonly ended: Promise<string>
+  /** Returns the latest warnings and errors that the process has logged. */
+  problems(): string[]
 }
 
 export class ProcessTable {
@@ -68,6 +71,7 @@ export class ProcessTable {
     makeDirectory(this.#paths.run)
     const log = openProcessLog(this.#paths.log(name))
     const logFrom = log === 'ignore' ? 0 : fstatSync(log).size
+    const logged = (): string => readLogEnd(this.#paths.log(name), logFrom)
     const record = this.#paths.record(name)
     const mark = this.#platform.newMark()
     const child = spawn(command, args, {
@@ -80,17 +84,17 @@ export class ProcessTable {
     closeProcessLog(log)
     const ended = new Promise<string>((resolve) => {
       child.once('error', (error) => resolve(`could not be started: ${error.message}`))
-      child.once('exit', (code, signal) => resolve(this.#obituary(name, { code, signal, logFrom })))
+      child.once('exit', (code, signal) =>
+        resolve(withCause(signal ? `was terminated by ${signal}` : `exited with code ${code}`, logged())),
+      )
     })
     child.unref()
     const { pid } = child
     const start = pid === undefined ? undefined : this.#platform.startOf(pid)
     if (pid === undefined || start === undefined)
-      throw new QuorateError('StartFailed', `process ${name} exited immediately after it started`, {
-        remedy: `Check its log, ${this.#paths.log(name)}.`,
-      })
+      throw new QuorateError('StartFailed', withCause(`process ${name} (${command}) exited immediately after it started`, logged()))
     writeFileWhole(record, `${JSON.stringify({ pid, start } satisfies RunRecord)}\n`)
-    return { name, pid, ended }
+    return { name, pid, ended, problems: () => problemLines(logged()) }
   }
 
   /** Ends a process in order, after `graceMs` without asking. Resolves once it is gone; false when it did not run. */
@@ -126,36 +130,12 @@ export class ProcessTable {
     }
     return true
   }
+}
 
-  #obituary(name: string, { code, signal, logFrom }: { code: number | null; signal: string | null; logFrom: number }): string {
-    const how = signal ? `was terminated by ${signal}` : `exited with code ${code}`
-    const last = tail(this.#paths.log(name), logFrom)
-    return last ? `${how}: ${last}` : how
-  }
+function withCause(outcome: string, log: string): string {
+  const cause = exitCause(log)
+  return cause ? `${outcome}: ${cause}` : outcome
 }
 
 const pollMs = 15
 const killWaitMs = 5_000
-const tailBytes = 16_384
-const tailLines = 4
-const errorLines = 40
-
-/** Returns the error that a process ended with, or else its last lines. It reads from `from` on, unless the log has been rotated. */
-function tail(file: string, from: number): string {
-  try {
-    const log = openSync(file, 'r')
-    try {
-      const { size } = fstatSync(log)
-      const start = Math.max(from > size ? 0 : from, size - tailBytes)
-      const bytes = Buffer.alloc(size - start)
-      readSync(log, bytes, 0, bytes.length, start)
-      const lines = bytes.toString('utf8').trim().split('\n')
-      const error = lines.findLastIndex((line) => line.startsWith('quorate: '))
-      return (error < 0 ? lines.slice(-tailLines) : lines.slice(error, error + errorLines)).join('\n').replace(/^quorate: /, '')
-    } finally {
-      closeSync(log)
-    }
-  } catch {
-    return ''
-  }
-}

@@ -50,6 +50,17 @@ describe('the objects of a new cluster', () => {
 })
 
 describe('waiting for the nodes of a new cluster', () => {
+  it('reports why each node is not Ready when the time is up', async () => {
+    const { client, stop } = await testApiServer()
+    const conditions = [{ type: 'Ready', status: 'False', message: 'the runtime is down' }]
+    await client.resource<Node>(resources.nodes).create({ metadata: { name: 'a' }, status: { conditions } } as Node)
+    const cluster = { state: { name: 'test', controlPlanes: [], workers: [{ name: 'a' }, { name: 'b' }] } } as unknown as LocalCluster
+    const late = new AbortController()
+    const waiting = nodesReady(context, cluster, client, { signal: late.signal, forReady: true, onProgress: () => late.abort() })
+    await expect(waiting).rejects.toThrow('a: the runtime is down\n  b: its kubelet has not registered it')
+    await stop()
+  })
+
   it('marks a control plane although the first patch is lost', async () => {
     const { client, stop } = await testApiServer()
     const nodes = client.resource<Node>(resources.nodes)

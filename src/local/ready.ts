@@ -17,6 +17,7 @@ import { type ClusterState, nodeNames } from './cluster-state.js'
 import { commandOn, type LocalCluster, type LocalContext } from './context.js'
 import { apiUrl } from './credentials.js'
 import { kubeletConfigText } from './kubelet-config.js'
+import { quotedLines } from './log-excerpt.js'
 import { realNodeObjects } from './real-node.js'
 import { metricsReaderRole } from '../metrics-server/manifests.js'
 import { registryObjects } from './layout/registries.js'
@@ -146,9 +147,11 @@ export async function nodesReady(
   const waiting = new Set(forReady ? nodeNames(state) : [])
   const of = waiting.size
   const unmarked = new Set(state.controlPlanes.map(({ name }) => name))
+  const seen = new Map<string, Node>()
   const see = async (nodes: readonly Node[]): Promise<void> => {
     for (const node of nodes) {
       const { name = '' } = node.metadata
+      seen.set(name, node)
       if (unmarked.has(name) && node.metadata.labels?.['node-role.kubernetes.io/control-plane'] === undefined)
         await client.resource<Node>(resources.nodes).patch('', name, { type: 'merge', body: { metadata: { labels: controlPlaneLabels } } })
       // Only now: a patch that failed is tried again.
@@ -172,21 +175,32 @@ export async function nodesReady(
       await clock.sleep(pollMs, signal).catch(() => undefined)
     }
   }
-  if (!done()) throw notReady(state, waiting.size > 0 ? waiting : unmarked)
+  if (!done()) throw notReady(state, waiting.size > 0 ? waiting : unmarked, seen)
 }
 
-function notReady({ name, workers }: ClusterState, waiting: ReadonlySet<string>): QuorateError {
+function notReady({ name, workers }: ClusterState, waiting: ReadonlySet<string>, seen: ReadonlyMap<string, Node>): QuorateError {
   const [first = 'cp-1'] = waiting
   const kubelet = workers.some((worker) => worker.name === first) ? 'fleet' : `kubelet/${first}`
   const nodes = waiting.size === 1 ? '1 node' : `${waiting.size} nodes`
-  const some = [...waiting].slice(0, 5).join(', ')
+  const some = [...waiting].slice(0, 5)
+  const causes = quotedLines(
+    'Last status',
+    some.map((node) => `${node}: ${whyNotReady(seen.get(node))}`),
+  )
   return new QuorateError(
     'NotReady',
-    `timed out waiting for ${nodes} of cluster "${name}" to be Ready: ${some}${waiting.size > 5 ? ', ...' : ''}`,
+    `timed out waiting for ${nodes} of cluster "${name}" to be Ready: ${some.join(', ')}${waiting.size > 5 ? ', ...' : ''}${causes}`,
     {
       remedy: `The cluster is still running. To find the cause, run \`quorate status ${name}\` and \`${commandOn(name, `logs ${kubelet}`)}\`.`,
     },
   )
+}
+
+/** Explains why a node is still being waited for. */
+export function whyNotReady(node: Node | undefined): string {
+  if (!node) return 'its kubelet has not registered it'
+  const condition = node.status?.conditions?.find(({ type, status }) => type === 'Ready' && status !== 'True')
+  return condition?.message || 'its kubelet has not reported a current status'
 }
 
 export function isReady({ status }: Node): boolean {

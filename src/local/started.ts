@@ -2,6 +2,7 @@
 import { QuorateError } from '../base/errors.js'
 import type { Pod } from '../api/types/core-v1.js'
 import { commandOn, type LocalCluster, type LocalContext } from './context.js'
+import { quotedLines } from './log-excerpt.js'
 import { machinePods } from './machine-access.js'
 import { isListening } from './port-allotment.js'
 import { balancerProcess, fleetProcess, storeProcess } from './process-specs.js'
@@ -9,12 +10,19 @@ import type { StartedProcess } from './process-table.js'
 
 const listenPollMs = 25
 const podPollMs = 1_000
+const linesPerProcess = 3
 /** A control plane node cannot serve without these static pods. */
 const vitalComponents = ['etcd', 'kube-apiserver']
 
 /** Rejects with the process's last error when the process exits. */
 export async function failure({ name, ended }: StartedProcess): Promise<never> {
   throw new QuorateError('ProcessEnded', `process ${name} ${await ended}`)
+}
+
+/** Adds the latest problems of the started processes to an error that only reports what did not become ready. */
+export function withLoggedProblems({ code, message, remedy }: QuorateError, started: readonly StartedProcess[]): QuorateError {
+  const quotes = started.map((each) => quotedLines(`${each.name} logged`, each.problems().slice(-linesPerProcess)))
+  return new QuorateError(code, message + quotes.join(''), remedy === undefined ? {} : { remedy })
 }
 
 /** Rejects when etcd or the API server of a started node keeps crashing. Resolves when the signal is aborted. */

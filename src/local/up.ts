@@ -1,6 +1,6 @@
 /** `quorate up`: makes a cluster, or starts what is missing of one, and waits until it is usable. */
 import { existsSync } from 'node:fs'
-import { QuorateError } from '../base/errors.js'
+import { messageOf, QuorateError } from '../base/errors.js'
 import { connectAsSuperAdmin } from './api-access.js'
 import { type ControlPlane, nodeNames, reservedBlocks, type RuntimeKind, type StoreKind } from './cluster-state.js'
 import { checkContainerNeeds, containerWarnings, thisContainerMachine } from './container-needs.js'
@@ -18,7 +18,7 @@ import type { StartedProcess } from './process-table.js'
 import { checkControlPlanes } from './quorum.js'
 import { makeUsable, nodesReady, podsWelcome, republishAddress } from './ready.js'
 import { renewalMessage, renewCertificates } from './renewal.js'
-import { failure, watchStaticPods } from './started.js'
+import { failure, watchStaticPods, withLoggedProblems } from './started.js'
 import { serves } from './process-probes.js'
 import { type WrittenContext, writeContext } from './user-kubeconfig.js'
 import { layoutDifferences } from './layout/differences.js'
@@ -132,7 +132,7 @@ async function launch(context: LocalContext, prepared: Prepared, options: UpOpti
     launched.written = await writeContext(context, cluster, options.kubeconfig)
     signal.throwIfAborted()
   } catch (error) {
-    await undo(context, launched)
+    await undo(context, launched, progress)
     throw error
   }
   progress.done(
@@ -174,11 +174,13 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
     const usable = Promise.all([wait(), startDying(context, launched, waiting)])
     await Promise.race([usable, crashed.then(() => usable), ...started.map(failure)])
   } catch (error) {
+    const timedOut = late.signal.aborted
     late.abort()
     const ended = error instanceof QuorateError && error.code === 'ProcessEnded'
-    if (signal.aborted || (ended && launched.created)) await withClusterLock(context, cluster.state.name, () => undo(context, launched))
+    if (signal.aborted || (ended && launched.created))
+      await withClusterLock(context, cluster.state.name, () => undo(context, launched, progress))
     if (signal.aborted) throw new QuorateError('Interrupted', 'interrupted: the processes that this command started have been stopped')
-    throw error
+    throw timedOut && error instanceof QuorateError ? withLoggedProblems(error, started) : error
   } finally {
     cancel()
     late.abort()
@@ -246,8 +248,13 @@ export function clusterDiffers(name: string, differences: readonly string[]): Qu
   })
 }
 
-async function undo(context: LocalContext, { cluster, ownsDirectory, started, written }: Launched): Promise<void> {
-  await Promise.all(started.map(({ name }) => cluster.processes.kill(name)))
-  if (ownsDirectory) await deleteFiles(context, cluster)
-  if (written) await selectContext(written.file, written.before, context.clock)
+/** Never rejects, because its own failure would hide the reason for which `up` failed. */
+async function undo(context: LocalContext, { cluster, ownsDirectory, started, written }: Launched, progress: Progress): Promise<void> {
+  try {
+    await Promise.all(started.map(({ name }) => cluster.processes.kill(name)))
+    if (ownsDirectory) await deleteFiles(context, cluster)
+    if (written) await selectContext(written.file, written.before, context.clock)
+  } catch (error) {
+    progress.done(`Warning: could not clean up cluster "${cluster.state.name}": ${messageOf(error)}`)
+  }
 }

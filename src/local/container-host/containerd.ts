@@ -67,9 +67,7 @@ async function importPause(socket: string, clock: Clock): Promise<void> {
   const endMs = clock.monotonic() + patienceMs
   while (!existsSync(socket)) {
     if (clock.monotonic() > endMs)
-      throw new QuorateError('RuntimeUnavailable', `containerd did not start within ${patienceMs / 1000} seconds`, {
-        remedy: "Check the node's log for errors from containerd.",
-      })
+      throw new QuorateError('RuntimeUnavailable', `containerd did not start within ${patienceMs / 1000} seconds`)
     await clock.sleep(pollMs)
   }
   if (!hasPauseImage) return

@@ -4,8 +4,9 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { isOtherConfig } from '../../network/cni/conflist.js'
+import { quotedLines } from '../log-excerpt.js'
 import type { Host } from '../namespaces/host.js'
-import { isReady } from '../ready.js'
+import { isReady, whyNotReady } from '../ready.js'
 import type { Progress } from '../up.js'
 import { connectToLab } from './kubeconfig.js'
 import { isActive, type Lab } from './lab.js'
@@ -31,9 +32,14 @@ export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress
   for (;;) {
     const missing = await findMissing(lab, bootIds, { systemPods, withoutNetwork })
     if (missing.length === 0) return
-    const text = missing.slice(0, 5).join(', ')
+    const some = missing.slice(0, 5)
+    const text = some.map(({ name }) => name).join(', ')
+    const causes = quotedLines(
+      'Last status',
+      some.flatMap(({ name, cause }) => (cause ? [`${name}: ${cause}`] : [])),
+    )
     if (clock.monotonic() > deadline)
-      throw new QuorateError('NotReady', `timed out waiting for cluster "${lab.state.name}" to be Ready: ${text}`, {
+      throw new QuorateError('NotReady', `timed out waiting for cluster "${lab.state.name}" to be Ready: ${text}${causes}`, {
         remedy: `The cluster is still running. To find the cause, run \`quorate status ${lab.state.name}\` and \`${lab.command('doctor')}\`.`,
       })
     progress.working(`Waiting for ${text}`)
@@ -49,21 +55,33 @@ export async function needsPodNetwork(lab: Lab): Promise<boolean> {
   return !listings.some(({ stdout }) => stdout.split('\n').some(isOtherConfig))
 }
 
+interface Missing {
+  readonly name: string
+  readonly cause?: string | undefined
+}
+
 interface Expectation {
   readonly systemPods: boolean
   readonly withoutNetwork: boolean
 }
 
 /** Connects again each time, because the virtual IP can move. */
-async function findMissing(lab: Lab, bootIds: ReadonlyMap<string, string>, { systemPods, withoutNetwork }: Expectation): Promise<string[]> {
+async function findMissing(
+  lab: Lab,
+  bootIds: ReadonlyMap<string, string>,
+  { systemPods, withoutNetwork }: Expectation,
+): Promise<Missing[]> {
   const client = connectToLab(lab)
   const signal = AbortSignal.timeout(requestTimeoutMs)
   try {
     const { items } = await client.resource<Node>(resources.nodes).list({ signal })
-    const nodes = unreadyNodes(items, bootIds, withoutNetwork)
+    const nodes = unreadyNodes(items, bootIds, withoutNetwork).map((name) => ({
+      name,
+      cause: whyNotReady(items.find(({ metadata }) => metadata.name === name)),
+    }))
     return nodes.length > 0 || !systemPods ? nodes : await unreadyPods(client, items.length, withoutNetwork, signal)
   } catch (error) {
-    return [`the API (${messageOf(error)})`]
+    return [{ name: `the API (${messageOf(error)})` }]
   } finally {
     await client.close()
   }
@@ -76,12 +94,18 @@ export function unreadyNodes(nodes: readonly Node[], bootIds: ReadonlyMap<string
   return [...bootIds.keys()].filter((name) => !ready.has(name))
 }
 
-async function unreadyPods(client: Client, nodeCount: number, withoutNetwork: boolean, signal: AbortSignal): Promise<string[]> {
+async function unreadyPods(client: Client, nodeCount: number, withoutNetwork: boolean, signal: AbortSignal): Promise<Missing[]> {
   const { items } = await client.resource<Pod>(resources.pods).list({ namespace: 'kube-system', signal })
   const pods = items.filter(({ metadata, spec }) => metadata.deletionTimestamp === undefined && (!withoutNetwork || spec?.hostNetwork))
   const unready = pods.filter(({ status }) => !status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True'))
-  if (unready.length > 0) return unready.map(({ metadata }) => `pod ${metadata.name}`)
+  if (unready.length > 0) return unready.map((pod) => ({ name: `pod ${pod.metadata.name}`, cause: whyPodNotReady(pod) }))
   if (withoutNetwork) return []
   const dnsNodes = new Set(pods.filter(({ metadata }) => metadata.labels?.['k8s-app'] === 'kube-dns').map(({ spec }) => spec?.nodeName))
-  return dnsNodes.size < Math.min(2, nodeCount) ? ['the CoreDNS replicas to run on separate nodes'] : []
+  return dnsNodes.size < Math.min(2, nodeCount) ? [{ name: 'the CoreDNS replicas to run on separate nodes' }] : []
+}
+
+function whyPodNotReady({ status }: Pod): string | undefined {
+  const { state, lastState } = status?.containerStatuses?.find(({ ready }) => !ready) ?? {}
+  const exit = (state?.terminated ?? lastState?.terminated)?.message?.trim()
+  return exit || state?.waiting?.message || state?.waiting?.reason || status?.conditions?.find(({ message }) => message)?.message
 }
