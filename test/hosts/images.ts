@@ -1,7 +1,8 @@
 /** Container images for tests, made here: `busyboxImage(name)` is the machine's static busybox with all its applets, `sh` as its command. */
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { type ImageOptions, makeImage } from '../../src/local/container-host/image-archive.js'
+import { imageArchitecture, type ImageOptions, makeImage, tar } from '../../src/local/container-host/image-archive.js'
 
 export { pauseImage, pauseName } from '../../src/local/container-host/pause-image.js'
 
@@ -22,4 +23,25 @@ export function busyboxImage(name: string, options: Partial<ImageOptions> = {}):
     { path: 'root/', mode: 0o700 },
   ]
   return makeImage(name, { command: ['sh'], ...options, files: [...files, ...(options.files ?? [])] })
+}
+
+/** Returns an image as Docker's containerd image store saves it: with an index that also lists platforms whose blobs are missing. */
+export function withMissingPlatforms(archive: Uint8Array): Uint8Array {
+  const read = (...args: string[]): Buffer => execFileSync('tar', ['-f', '-', ...args], { input: archive, maxBuffer: archive.length })
+  const hash = (text: string): string => createHash('sha256').update(text).digest('hex')
+  const { annotations, ...manifest } = JSON.parse(read('-xO', 'index.json').toString()).manifests[0]
+  const manifests = [imageArchitecture, '386', 'arm'].map((architecture, at) => ({
+    ...manifest,
+    digest: at === 0 ? manifest.digest : `sha256:${hash(architecture)}`,
+    platform: { os: 'linux', architecture },
+  }))
+  const mediaType = 'application/vnd.oci.image.index.v1+json'
+  const index = JSON.stringify({ schemaVersion: 2, mediaType, manifests })
+  const top = { schemaVersion: 2, manifests: [{ mediaType, digest: `sha256:${hash(index)}`, size: index.length, annotations }] }
+  const paths = read('-t', '--exclude=index.json').toString().trim().split('\n')
+  return tar([
+    ...paths.map((path) => ({ path, content: read('-xO', path) })),
+    { path: `blobs/sha256/${hash(index)}`, content: index },
+    { path: 'index.json', content: JSON.stringify(top) },
+  ])
 }

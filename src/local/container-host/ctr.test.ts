@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { importedNames, importFlags } from './ctr.js'
+import { imageArchitecture } from './image-archive.js'
 
 describe.each([
   { version: '1.6.20', flags: [] },
@@ -9,11 +10,12 @@ describe.each([
 ])('the recorded output of ctr $version', ({ version, flags }) => {
   const recorded = (name: string) => readFileSync(new URL(`testdata/ctr-${version}/${name}.txt`, import.meta.url), 'utf8')
 
-  it('selects a local import with flags that this version accepts', () => {
-    expect(importFlags(recorded('import-help'))).toEqual(flags)
+  it('selects a local import of one platform with flags that this version accepts', () => {
+    expect(importFlags(recorded('import-help'))).toEqual([...flags, '--platform', `linux/${imageArchitecture}`])
+    expect(recorded('import-help')).toContain('--platform value')
   })
 
-  // Recorded with those flags, on a node that already had both images. The first image has two tags.
+  // Recorded from a local import, on a node that already had both images. The first image has two tags.
   it('gives every name in the archive in full', () => {
     expect(importedNames(recorded('import'))).toEqual([
       'docker.io/library/app:dev',

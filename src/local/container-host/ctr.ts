@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process'
 import { basename, dirname } from 'node:path'
 import { programPath } from '../container-needs.js'
+import { imageArchitecture } from './image-archive.js'
 
 /** The archive: the absolute path of a file, "-" for this process's standard input, or the content itself. */
 export type Archive = string | Uint8Array
@@ -15,9 +16,12 @@ export async function importImages(socket: string, archive: Archive): Promise<st
 /**
  * By default, ctr 2 imports through the transfer service and prints only a progress display, which shortens names.
  * `--local` selects the import that ctr 1.6 always uses, but ctr 1.6 rejects the flag.
+ *
+ * Docker's containerd image store saves an image's whole index, but only the platforms that it has pulled. Without `--platform`, ctr
+ * also requires the other platforms that the CPU can run, such as linux/386 on amd64.
  */
 export function importFlags(help: string): string[] {
-  return /^\s*--local\b/m.test(help) ? ['--local'] : []
+  return [...(/^\s*--local\b/m.test(help) ? ['--local'] : []), '--platform', `linux/${imageArchitecture}`]
 }
 
 /** A local import prints one such line for every name in the archive, even if the node already has the image. */

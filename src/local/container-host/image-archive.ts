@@ -18,10 +18,14 @@ export interface ImageOptions {
   readonly workingDir?: string
 }
 
+const goArchitectures: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386', ppc64: 'ppc64le' }
+/** This machine's architecture, as images name it. */
+export const imageArchitecture: string = goArchitectures[process.arch] ?? process.arch
+
 export function makeImage(name: string, options: ImageOptions): Uint8Array {
   const layer = tar(options.files)
   const config = JSON.stringify({
-    architecture: process.arch === 'x64' ? 'amd64' : process.arch,
+    architecture: imageArchitecture,
     os: 'linux',
     created: '2024-01-01T00:00:00Z',
     config: {
