@@ -2,6 +2,7 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { ownLibraries } from '../../src/base/node/shared-libraries.js'
 import { Host as NamespaceHost } from '../../src/local/namespaces/host.js'
 import type { Fabric } from './hosts.js'
 import { pauseImage, pauseName } from './images.js'
@@ -30,8 +31,9 @@ interface Place {
 
 const nodeDirectories = ['/etc/kubernetes', '/etc/cni/net.d', '/var/lib/cni', '/var/log/pods', '/var/log/containers']
 /** A version manager installs Node.js in a home directory, which hosts do not see. */
-const nodePrefix = join(process.execPath, '../..')
-const nodeBinds = /^\/(usr|opt|nix|$)/.test(nodePrefix) ? [] : [{ source: nodePrefix, target: nodePrefix, readOnly: true }]
+const nodeBinds = [{ source: process.execPath, target: process.execPath }, ...ownLibraries(process.execPath)]
+  .filter(({ target }) => !/^\/(usr|opt|nix)\//.test(target))
+  .map((bind) => ({ ...bind, readOnly: true }))
 export const containerdSocket = '/run/containerd/containerd.sock'
 
 export class Host {

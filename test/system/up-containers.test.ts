@@ -2,15 +2,16 @@
 import { chmodSync, chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { E2eReport } from '../../src/e2e/e2e.js'
 import { freePort } from '../../src/base/testdata/free-ports.js'
 import { makeImage } from '../../src/local/container-host/image-archive.js'
 import { command, type TestCluster, type TestUser, upClusterAs } from '../cluster.js'
 import { hierarchies } from '../hosts/cgroups.js'
 import { missingForHosts } from '../hosts/hosts.js'
-import { busyboxImage } from '../hosts/images.js'
+import { busyboxImage, withMissingPlatforms } from '../hosts/images.js'
 import { plainUser } from '../hosts/plain-user.js'
+import { installNode } from '../hosts/private-node.js'
 import { startRegistry, type TestRegistry } from '../hosts/registry.js'
 import { run } from '../programs.js'
 import { webhookInPod } from './testdata/webhook-in-pod.js'
@@ -62,6 +63,8 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
     let registry: TestRegistry
     let hostPort: number
     let files: string
+    let nodeHome: string
+    let nodeBinary: string
     beforeAll(async () => {
       user = userOf()
       registry = await startRegistry('team/tool', '1')
@@ -74,9 +77,14 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       }
       writeFileSync(join(files, 'kind.json'), JSON.stringify({ kind: 'Cluster', apiVersion: 'kind.x-k8s.io/v1alpha4', nodes: [node] }))
       const registries = [`--registry=${registry.address}`, `--registry-mirror=mirrored.test=http://${registry.address}`]
-      cluster = await upClusterAs(user, name, `--config=${files}/kind.json`, '--runtime=cri', ...registries)
+      nodeHome = mkdtempSync(join(tmpdir(), 'quorate-node-'))
+      chmodSync(nodeHome, 0o755)
+      nodeBinary = installNode(nodeHome)
+      // The commands run on that copy, in a directory that the node does not share with the machine.
+      const prefix = [...user.prefix, 'sh', '-c', 'shift; exec "$0" "$@"', nodeBinary]
+      cluster = await upClusterAs({ ...user, prefix }, name, `--config=${files}/kind.json`, '--runtime=cri', ...registries)
       const archive = join(cluster.home, 'busybox.tar')
-      writeFileSync(archive, busyboxImage(image))
+      writeFileSync(archive, withMissingPlatforms(busyboxImage(image)))
       expect(await cluster.quorate('load', archive)).toBe(`Loaded ${image}.\n`)
       expect(JSON.parse(await cluster.quorate('load', archive, '-o', 'json'))).toEqual({ cluster: name, images: [image] })
       await cluster.kubectlWith(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [web, service] }), 'apply', '-f', '-')
@@ -86,6 +94,7 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       if (cluster && existsSync(join(cluster.home, 'clusters', name))) await cluster.remove()
       else if (cluster) rmSync(cluster.home, { recursive: true })
       registry?.stop()
+      if (nodeHome) rmSync(nodeHome, { recursive: true })
       if (files) rmSync(files, { recursive: true })
       if ('close' in user) (user as ReturnType<typeof plainUser>).close()
     })
@@ -119,7 +128,7 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
     })
 
     it('is reached by the API server, for a webhook and for the pod proxy', async () => {
-      await cluster.kubectlWith(JSON.stringify(await webhookInPod(image)), 'create', '-f', '-')
+      await cluster.kubectlWith(JSON.stringify(await webhookInPod(image, nodeBinary)), 'create', '-f', '-')
       const input = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'x', labels: { checked: '' } } })
       const create = () => cluster.tryKubectl(['create', '--dry-run=server', '-f', '-'], { input })
       await vi.waitFor(async () => expect((await create()).stderr).toContain('denied by the pod hook'), soon)
@@ -194,6 +203,23 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
     })
   })
 })
+
+it.skipIf(missingForHosts('nft') !== undefined)(
+  'shows why a node did not boot, although its log is deleted (skipped without root)',
+  async () => {
+    const home = mkdtempSync(join(tmpdir(), 'quorate-unbootable-'))
+    const env = { QUORATE_HOME: home, KUBECONFIG: join(home, 'kubeconfig'), PATH: `${home}:${process.env.PATH}` }
+    const quorate = (...args: string[]) => run(process.execPath, [command, ...args], { env })
+    onTestFinished(async () => {
+      await quorate('delete', 'broken')
+      rmSync(home, { recursive: true })
+    })
+    writeFileSync(join(home, 'pivot_root'), '#!/bin/sh\necho "pivot_root: not permitted" >&2\nexit 1\n', { mode: 0o755 })
+    const result = await quorate('up', 'broken', '--runtime=cri', '--control-planes=1')
+    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('pivot_root: not permitted') })
+    expect(existsSync(join(home, 'clusters/broken'))).toBe(false)
+  },
+)
 
 /** Processes of a node that lies below this directory: they have a mount from there. */
 function processesOf(home: string): string[] {

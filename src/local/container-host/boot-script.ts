@@ -69,6 +69,7 @@ while [ "$count" -gt 0 ]; do
   if [ ! -e "$root$1" ]; then
     if [ -d "$1" ]; then mkdir -p "$root$1"; else mkdir -p "$(dirname "$root$1")"; : > "$root$1"; fi
     mount --rbind "$1" "$root$1"
+    if [ -f "$1" ]; then mount -o remount,ro,bind "$root$1"; fi
   fi
   shift; count=$((count - 1))
 done

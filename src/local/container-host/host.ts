@@ -6,6 +6,7 @@
  */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { ownLibraries } from '../../base/node/shared-libraries.js'
 import type { ComponentDeps, RunningComponent } from '../../base/component.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { spawnBound } from '../../base/node/bound-child.js'
@@ -89,7 +90,7 @@ function hostCommand({ root, name, address, apiServers, command, mounts }: Conta
   const addresses = new Set([address, ...apiServers.map(({ host }) => host)])
   addresses.delete('127.0.0.1')
   const [node, entry] = command
-  const binds = [node, join(entry, '../..')]
+  const binds = [node, ...ownLibraries(node).map(({ target }) => target), join(entry, '../..')]
   // The record names this process, not the one inside.
   const program = [
     'env',

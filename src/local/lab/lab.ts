@@ -3,7 +3,7 @@ import { QuorateError } from '../../base/errors.js'
 import { checkClusterName, writeState } from '../cluster-state.js'
 import { commandOn, type LocalContext, processesOf } from '../context.js'
 import { Fabric } from '../namespaces/fabric.js'
-import { Host } from '../namespaces/host.js'
+import { type Bind, Host } from '../namespaces/host.js'
 import { type ClusterPaths, clusterPaths } from '../paths.js'
 import type { ProcessTable } from '../process-table.js'
 import { fabricDirectory, type HostRole, type LabHost, type LabState, readLabState, roles, withRole } from './lab-state.js'
@@ -18,6 +18,8 @@ export class Lab {
   readonly processes: ProcessTable
   readonly fabric: Fabric
   #state: LabState
+  /** Cached, because finding them runs a program. */
+  #software: readonly Bind[] | undefined
 
   constructor(context: LocalContext, state: LabState) {
     this.context = context
@@ -54,6 +56,7 @@ export class Lab {
   host(name: string): Host {
     const { role, index, settings } = this.entry(name)
     const { root } = this.#state
+    this.#software ??= this.isStock ? [] : softwareBinds(this.context.launcher)
     return new Host(this.fabric, {
       name,
       dir: this.paths.node(name),
@@ -61,7 +64,7 @@ export class Lab {
       init: 'systemd',
       ...(root ? { root } : {}),
       hide: [this.context.home],
-      binds: [...(this.isStock ? [] : softwareBinds(this.context.launcher)), ...(settings?.mounts ?? [])],
+      binds: [...this.#software, ...(settings?.mounts ?? [])],
     })
   }
 

@@ -1,5 +1,6 @@
 /** A validating webhook that runs in a container, on the node's own Node.js. It denies ConfigMaps that have the label `checked`. */
-import { existsSync, realpathSync } from 'node:fs'
+import { existsSync } from 'node:fs'
+import { ownLibraries } from '../../../src/base/node/shared-libraries.js'
 import { createAuthority, createLeaf } from '../../../src/pki/certificates.js'
 
 const server = `require('https').createServer({ cert: process.env.CERT, key: process.env.KEY }, async (request, response) => {
@@ -8,12 +9,12 @@ const server = `require('https').createServer({ cert: process.env.CERT, key: pro
   response.setHeader('content-type', 'application/json').end(JSON.stringify({ apiVersion, kind, response: { uid, allowed: false, status } }))
 }).listen(8443)`
 
-export async function webhookInPod(image: string): Promise<object> {
+export async function webhookInPod(image: string, node: string): Promise<object> {
   const nowMs = Date.now()
   const ca = await createAuthority('hook-ca', { nowMs })
   const { cert, key } = await createLeaf(ca, { commonName: 'hook', usages: ['server'], dnsNames: ['hook.default.svc'], nowMs })
-  const node = realpathSync(process.execPath)
-  const paths = [node, '/lib', '/lib64', '/usr/lib', '/usr/share'].filter((path) => existsSync(path))
+  const libraries = ownLibraries(node).map(({ target }) => target)
+  const paths = [node, ...libraries, '/lib', '/lib64', '/usr/lib', '/usr/share'].filter((path) => existsSync(path))
   const metadata = { name: 'hook', labels: { app: 'hook' } }
   const container = {
     name: 'main',

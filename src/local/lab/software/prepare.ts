@@ -33,7 +33,7 @@ fi
 if [ -e ${preparedMarker} ]; then exit; fi
 
 if ! node --version > /dev/null; then
-  echo 'The Node.js of this machine does not run in a host. Use a build from nodejs.org, nvm or your distribution.' >&2
+  echo 'The Node.js of this machine does not run in a host. Use a build from nodejs.org, nvm, conda or your distribution.' >&2
   exit 1
 fi
 command -v vi > /dev/null || ln -sf "$(command -v busybox)" /usr/local/bin/vi

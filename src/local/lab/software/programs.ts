@@ -2,6 +2,7 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, delimiter, isAbsolute, join, resolve } from 'node:path'
+import { ownLibraries } from '../../../base/node/shared-libraries.js'
 import { cniDirectory } from '../../container-needs.js'
 
 /** Each program with the Debian package that contains it. A program that is not on the PATH has an absolute path. */
@@ -60,6 +61,7 @@ export function softwareBinds({
   const directories = path.split(delimiter).filter(isAbsolute)
   const sources: [string, string | undefined][] = [
     [borrowed.node, realpathSync(node)],
+    ...ownLibraries(realpathSync(node), borrowed.node).map(({ source, target }): [string, string] => [target, source]),
     [borrowed.package, root],
     [borrowed.hoisted, hoistedDependencies(root)],
     [borrowed.kubectl, findBinary('kubectl', [...directories, '/snap/kubectl/current'])],

@@ -1,6 +1,7 @@
 /** Finds the host files that Quorate's components need in a container: Node.js, the package, and the host's programs and libraries. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
+import { ownLibraries } from '../../../../base/node/shared-libraries.js'
 import { parseMountInfo } from '../../../volumes/mounter.js'
 
 /** A host path that is mounted read-only in the container of a component. */
@@ -33,8 +34,9 @@ const systemFiles = [
 ]
 
 /** Returns the mounts for a container that runs `program`, which is Node.js or etcd. */
-export function hostBinds(program: string, { entry }: Installation): Bind[] {
-  const elsewhere = [program, ...libraryDirectories()].filter((path) => !systemDirectories.some((dir) => isWithin(path, dir)))
+export function hostBinds(program: string, { node, entry }: Installation): Bind[] {
+  const libraries = program === node ? ownLibraries(node).map(({ target }) => target) : []
+  const elsewhere = [program, ...libraries].filter((path) => !systemDirectories.some((dir) => isWithin(path, dir)))
   const root = dirname(dirname(entry))
   const modules = dependenciesOf(root)
   const binds = [
@@ -67,12 +69,6 @@ export function hostEtcdPath(env: Readonly<Record<string, string | undefined>>):
 
 export function isWithin(path: string, directory: string): boolean {
   return path === directory || path.startsWith(`${directory}/`)
-}
-
-/** Some builds of Node.js, such as conda's, bring their own shared libraries. */
-function libraryDirectories(): string[] {
-  const libraries = readFileSync('/proc/self/maps', 'utf8').match(/\/\S+\.so(\.\d+)*$/gm) ?? []
-  return [...new Set(libraries.map((path) => dirname(path)))]
 }
 
 /** Only lmdb is not bundled. npm installs it inside the package or in a node_modules directory above it. */

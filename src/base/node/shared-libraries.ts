@@ -1,0 +1,28 @@
+/** Finds the shared libraries that must accompany Node.js into another root file system. Some builds, such as conda's, have their own. */
+import { spawnSync } from 'node:child_process'
+import { realpathSync } from 'node:fs'
+import { dirname, join, normalize } from 'node:path'
+
+export interface SharedLibrary {
+  /** The real path of the file. */
+  readonly source: string
+  /** The path at which the dynamic loader looks for it. */
+  readonly target: string
+}
+
+const systemDirectory = /^\/(usr|lib|lib64)\//
+
+/**
+ * Returns the libraries that the binary with the real path `node` needs outside the system's directories when it runs as `mountedAt`.
+ * They are single files, because their directory can hold a whole conda environment.
+ */
+export function ownLibraries(node: string, mountedAt: string = node): SharedLibrary[] {
+  // With this variable, glibc's loader lists the libraries instead of running the program. Without glibc, only the version is printed.
+  const { stdout } = spawnSync(node, ['--version'], { env: { LD_TRACE_LOADED_OBJECTS: '1' }, encoding: 'utf8' })
+  const origin = `${dirname(node)}/`
+  return [...(stdout ?? '').matchAll(/^\t(?:.* => )?(\/.*) \(0x[0-9a-f]+\)$/gm)].flatMap(([, path = '']) => {
+    // The loader does not normalize paths, so one that it found relative to the binary ($ORIGIN) starts with the binary's directory.
+    const target = path.startsWith(origin) ? join(dirname(mountedAt), path.slice(origin.length)) : normalize(path)
+    return systemDirectory.test(target) ? [] : [{ source: realpathSync.native(path), target }]
+  })
+}
