@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test test-unit test-lab test-flannel test-faults test-runtimes test-versions test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-unit test-lab test-flannel test-faults test-runtimes test-versions test-upstream test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -69,6 +69,11 @@ test-runtimes: build packages ## Test --runtime cri with containerd 1.6, 1.7 and
 test-versions: build ## Test with kubectl and client-go 1.36 to 1.38, and etcd 3.7 (needs Go; VERSIONS=names such as kubectl-1.38, default all)
 	@node scripts/bundle.mjs test/versions/main.ts node_modules/.cache/quorate/versions.cjs
 	@node node_modules/.cache/quorate/versions.cjs
+
+test-upstream: build ## Compare Quorate with the real kube-apiserver (needs Go; SEEDS=number of sequences, default 10; QUORATE=another bin/quorate.js)
+	@node scripts/bundle.mjs test/differential/build.ts .upstream/build.cjs
+	@node .upstream/build.cjs
+	@npx --no-install vitest run --config vitest.upstream.config.ts
 
 soak: build ## Check histories under faults (MINUTES=20, SEED=number, STORE=embedded|etcd|both, QUORATE=another bin/quorate.js)
 	@node scripts/bundle.mjs test/history/soak.ts node_modules/.cache/quorate/soak.cjs
