@@ -8,6 +8,7 @@ import { type Listening, listen } from './listen.js'
 
 describe('what comes before a body', () => {
   let listening: Listening
+  let groups: readonly string[] = []
   beforeAll(async () => {
     const nowMs = Date.now()
     const leaf = await createLeaf(await createAuthority('a', { nowMs }), { commonName: 'a', usages: ['server'], nowMs })
@@ -16,7 +17,10 @@ describe('what comes before a body', () => {
       port: 0,
       maxRequestBytes: 1,
       ...leaf,
-      handle: ({ query }, responder) => responder.respond(200, { size: String(query.get('labelSelector')?.length ?? 0) }, []),
+      handle: (request, responder) => {
+        groups = request.headerValues('impersonate-group')
+        responder.respond(200, { size: String(request.query.get('labelSelector')?.length ?? 0) }, [])
+      },
     })
   })
   afterAll(() => listening.close(0))
@@ -24,8 +28,10 @@ describe('what comes before a body', () => {
   type Answer = { readonly status: number | undefined; readonly size?: unknown }
   const audits: unknown[] = []
   const origin = () => `https://127.0.0.1:${listening.port}`
-  const one = async (path: string, headers: Record<string, string> = {}): Promise<Answer> => {
+  const one = async (path: string, headers: Record<string, string | string[]> = {}): Promise<Answer> => {
     const request = get(`${origin()}${path}`, { rejectUnauthorized: false, headers })
+    // After a 431, the server closes the connection with part of the request unread, so a reset follows the response.
+    request.on('error', () => undefined)
     const [answer] = (await once(request, 'response')) as [IncomingMessage]
     answer.resume()
     audits.push(answer.headers['audit-id'])
@@ -54,7 +60,10 @@ describe('what comes before a body', () => {
     expect(await one(selector(900_000))).toEqual({ status: 200, size: '900000' })
     expect((await one(selector(1_100_000))).status).toBe(431)
     expect((await one('/', headers(20, 100_000))).status).toBe(431)
-    expect((await one('/', headers(3_000, 10))).status).toBe(200)
+  })
+  it('keeps every one of thousands of HTTP/1.1 headers', async () => {
+    expect((await one('/', { ...headers(3_000, 10), 'Impersonate-Group': ['a,b', 'c'] })).status).toBe(200)
+    expect(groups).toEqual(['a,b', 'c'])
   })
   it('may be 64 KiB in HTTP/2, and what is more ends no more than its connection', async () => {
     expect(await two(selector(60_000))).toEqual({ status: 200, size: '60000' })

@@ -85,8 +85,9 @@ export function listen(given: ListenOptions): Promise<Listening> {
     maxSessionMemory: 64,
   }
   if (options.namedCertificates?.length) tls.SNICallback = contextByName(options.namedCertificates, tls)
-  // Node's HTTP/1.1 looks for it at the server, and http2 hands no such option on.
-  const server = Object.assign(createSecureServer(tls), { maxHeaderSize: headerBytesMax })
+  // Node reads its HTTP/1.1 limits from the server object. By default, it drops or rejects headers after the first 1,000,
+  // although one of them may be Impersonate-User. As in Go, only their size is limited.
+  const server = Object.assign(createSecureServer(tls), { maxHeaderSize: headerBytesMax, maxHeadersCount: 0 })
   const connections = new Connections()
   server.on('connection', (socket: Socket) => connections.greet(socket))
   server.on('session', (session) => {

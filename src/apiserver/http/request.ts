@@ -48,6 +48,7 @@ export class HttpRequest implements ApiRequest, Credentials {
   readonly #bodyBytesMax: number
   #signal: AbortSignal | undefined
   #body: Promise<Uint8Array> | undefined
+  #valuesByName: ReadonlyMap<string, readonly string[]> | undefined
 
   constructor({ clientCertificates, maxRequestBytes }: RequestOptions, parts: Parts) {
     const { method, target, peer } = parts
@@ -86,7 +87,9 @@ export class HttpRequest implements ApiRequest, Credentials {
   headerValues(name: string): readonly string[] {
     const { headers, rawHeaders } = this.#parts
     if (headers[name] === undefined) return []
-    return rawHeaders.filter((_, at) => at % 2 === 1 && rawHeaders[at - 1]?.toLowerCase() === name)
+    // Impersonation reads every Impersonate-Extra header, so a scan for each name would take quadratic time.
+    this.#valuesByName ??= groupByName(rawHeaders)
+    return this.#valuesByName.get(name) ?? []
   }
 
   body(): Promise<Uint8Array> {
@@ -112,4 +115,15 @@ function safeDecode(path: string): string {
   } catch {
     return path
   }
+}
+
+function groupByName(rawHeaders: readonly string[]): Map<string, string[]> {
+  const groups = new Map<string, string[]>()
+  for (let at = 0; at < rawHeaders.length; at += 2) {
+    const name = (rawHeaders[at] ?? '').toLowerCase()
+    const values = groups.get(name) ?? []
+    values.push(rawHeaders[at + 1] ?? '')
+    groups.set(name, values)
+  }
+  return groups
 }
