@@ -32,9 +32,11 @@ runs:
     - name: Build Quorate
       shell: bash
       working-directory: ${{ github.action_path }}
+      # .npmrc turns off install scripts, so `npm ci` does not build.
       run: |
         node scripts/check-node.mjs
         npm ci --no-fund --no-audit
+        node scripts/build.mjs
         npm install --global --ignore-scripts .
     - name: Prepare the runner for containers
       if: inputs.runtime == 'cri'

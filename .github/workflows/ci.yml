@@ -57,7 +57,9 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - name: Install and build
-        run: npm ci
+        run: |
+          npm ci
+          node scripts/build.mjs
       - name: Test the SDK
         run: npx vitest run src/testing
       - name: Create, break, repair and delete a cluster
