@@ -1,7 +1,8 @@
 /** Runs the manual's examples. To run one page: `npx vitest run test/docs -t getting-started`. */
+import { transform } from 'esbuild'
 import { expect, it } from 'vitest'
-import { isOnPath } from '../programs.js'
-import { readManual, scriptOf } from './pages.js'
+import { isOnPath, must } from '../programs.js'
+import { readManual, root, scriptOf } from './pages.js'
 import { runModules, runScript, scriptTimeoutMs } from './run-examples.js'
 
 /** Programs that a machine may lack, each with the text that shows that a script needs it. */
@@ -39,3 +40,17 @@ for (const { path, blocks } of readManual()) {
     })
   if (modules.length > 0) it(`${path} has TypeScript that compiles and runs`, { timeout }, () => runModules(modules))
 }
+
+it('stops a cluster that is declared with `await using`, as docs/testing.md says', { timeout }, async () => {
+  const source = `
+    import { connect } from 'node:net'
+    import { startCluster } from 'quorate'
+    async function serve() {
+      await using cluster = await startCluster({ nodes: 0, serve: true })
+      return new URL(cluster.served.url)
+    }
+    const { port, hostname } = await serve()
+    connect(port, hostname, () => process.exit()).on('error', ({ code }) => console.log(code))`
+  const { code } = await transform(source, { target: `node${process.versions.node}` })
+  expect(await must(process.execPath, ['--input-type=module'], { cwd: root, input: code })).toBe('ECONNREFUSED\n')
+})

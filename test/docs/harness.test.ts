@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { isOnPath } from '../programs.js'
 import { commandLines, usageError } from './command-lines.js'
 import { parsePage } from './pages.js'
-import { runModules, runScript } from './run-examples.js'
+import { runModules, runScript, stripTypes } from './run-examples.js'
 
 const block = (language: string, text: string) => ({ language, text, runs: true })
 
@@ -62,6 +62,10 @@ describe('running examples', () => {
     expect(pids).not.toEqual([])
     // An exited process remains visible until its parent has collected it.
     await vi.waitFor(() => pids.forEach((pid) => expect(() => process.kill(pid, 0)).toThrow('ESRCH')), 20_000)
+  })
+
+  it('rejects syntax that a supported Node.js does not have', async () => {
+    await expect(stripTypes('await using cluster = await startCluster()')).rejects.toThrow('Node.js 20.19 does not have')
   })
 
   it('rejects TypeScript that misuses the SDK', { timeout: 60_000 }, async () => {

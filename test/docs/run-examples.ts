@@ -76,10 +76,18 @@ export async function runModules(blocks: readonly Block[]): Promise<void> {
     for (const [at, { text, runs }] of blocks.entries()) {
       if (!runs) continue
       const file = join(project, `block-${at + 1}.mjs`)
-      writeFileSync(file, (await transform(text, { loader: 'ts', target: 'node20' })).code)
+      writeFileSync(file, await stripTypes(text))
       await must(process.execPath, [file], { cwd: project, env: { HOME: project } })
     }
   } finally {
     rmSync(parent, { recursive: true, force: true })
   }
+}
+
+/** Returns an example as JavaScript. Readers run examples without a compiler, so this rejects syntax that Node.js 20 lacks. */
+export async function stripTypes(text: string): Promise<string> {
+  const asWritten = await transform(text, { loader: 'ts', target: 'esnext' })
+  const rewritten = await transform(text, { loader: 'ts', target: 'node20.19' })
+  if (asWritten.code !== rewritten.code) throw new Error(`this example uses syntax that Node.js 20.19 does not have:\n${text}`)
+  return asWritten.code
 }
