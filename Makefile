@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test test-unit test-lab test-flannel test-faults test-runtimes test-versions test-upstream test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-unit test-lab test-flannel test-faults test-runtimes test-versions test-upstream test-install test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -74,6 +74,9 @@ test-upstream: build ## Compare Quorate with the real kube-apiserver (needs Go; 
 	@node scripts/bundle.mjs test/differential/build.ts .upstream/build.cjs
 	@node .upstream/build.cjs
 	@npx --no-install vitest run --config vitest.upstream.config.ts
+
+test-install: setup ## Test the documented installs and the GitHub Action with npm 10, 11 and 12 (downloads packages)
+	@npx --no-install vitest run --config vitest.lab.config.ts test/install
 
 soak: build ## Check histories under faults (MINUTES=20, SEED=number, STORE=embedded|etcd|both, QUORATE=another bin/quorate.js)
 	@node scripts/bundle.mjs test/history/soak.ts node_modules/.cache/quorate/soak.cjs
