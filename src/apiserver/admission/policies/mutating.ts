@@ -108,7 +108,7 @@ async function applyPolicy(
   const fault = run.misconfiguration(policy.spec?.paramKind)
   if (fault !== undefined) {
     if (policy.spec?.failurePolicy === 'Ignore') return false
-    throw refusal(request, `policy '${policy.metadata.name}' denied request: ${fault}`, 'Forbidden')
+    throw refusal(request, `policy "${policy.metadata.name}" denied request: ${fault}`, 'Forbidden')
   }
   let isBound = false
   for (const { binding, matcher: narrower } of bindings) {
@@ -119,7 +119,7 @@ async function applyPolicy(
       if (policy.spec?.failurePolicy === 'Ignore') return false
       throw refusal(
         request,
-        `policy '${policy.metadata.name}' denied request: failed to configure policy: ${messageOf(error)}`,
+        `policy "${policy.metadata.name}" denied request: failed to configure policy: ${messageOf(error)}`,
         'Forbidden',
       )
     }
