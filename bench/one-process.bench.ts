@@ -5,7 +5,7 @@
 import type { Node } from '../src/api/types/core-v1.js'
 import { VirtualClock } from '../src/base/virtual-clock.js'
 import { resources } from '../src/client/resources.js'
-import { startCluster } from '../src/testing/cluster.js'
+import { startCluster } from '../src/sdk/cluster.js'
 import { upstreamApi } from './commands.js'
 import { compare } from './comparison.js'
 import { clock, figure, rssMiB, secondsSince, until } from './processes.js'

@@ -63,7 +63,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   })
   await build({
     ...bundling,
-    entryPoints: { index: `${root}src/testing/index.ts` },
+    entryPoints: { index: `${root}src/sdk/index.ts` },
     outdir: `${root}dist`,
     format: 'esm',
     // The doctor and the kubelet API are loaded only by the tests that need them.
@@ -74,7 +74,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   // Jest loads modules with its own require(), which cannot load an ES module.
   await build({
     ...bundling,
-    entryPoints: [`${root}src/testing/index.ts`],
+    entryPoints: [`${root}src/sdk/index.ts`],
     outfile: `${root}dist/index.cjs`,
     format: 'cjs',
     minifyWhitespace: true,

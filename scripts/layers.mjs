@@ -15,11 +15,11 @@ const rows = [
   ['client'],
   ['apiserver'],
   ['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb', 'metrics-server'],
-  ['node'],
+  ['component-base'],
   ['components'],
-  ['traffic', 'availability'],
+  ['test-pods', 'availability'],
   ['adm', 'local', 'doctor', 'e2e', 'drills', 'design', 'dashboard'],
-  ['testing'],
+  ['sdk'],
   ['explore'],
   ['cli'],
 ]
@@ -37,7 +37,7 @@ const shell = [
 ]
 
 /** Who may import the store. */
-const storeUsers = new Set(['apiserver', 'storage', 'components', 'local', 'cli', 'testing', 'adm', 'doctor'])
+const storeUsers = new Set(['apiserver', 'storage', 'components', 'local', 'cli', 'sdk', 'adm', 'doctor'])
 /** Siblings of one row do not know each other, nor the API server: they see the cluster through the client. */
 const clientOnly = new Set(['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb'])
 
@@ -45,7 +45,7 @@ const clientOnly = new Set(['controllers', 'scheduler', 'kubelet', 'proxy', 'dns
 const yamlUsers = new Set(['api/codec/yaml/write-yaml.ts', 'client/kubeconfig/edit-text.ts'])
 
 /** The one file that imports from a later layer: it loads each component by name when the component first runs. */
-const componentTable = 'node/components/mains.ts'
+const componentTable = 'component-base/components/mains.ts'
 
 function* files(dir) {
   for (const entry of readdirSync(dir, { withFileTypes: true })) {

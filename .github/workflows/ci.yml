@@ -61,7 +61,7 @@ jobs:
           npm ci
           node scripts/build.mjs
       - name: Test the SDK
-        run: npx vitest run src/testing
+        run: npx vitest run src/sdk
       - name: Create, break, repair and delete a cluster
         run: |
           node bin/quorate.js up

@@ -11,7 +11,7 @@ import { startContainerHost } from '../local/container-host/host.js'
 import { startGuest } from '../local/container-host/guest.js'
 import { type InnerGatewayConfig, type OuterGatewayConfig, startInnerGateway, startOuterGateway } from '../local/lab/gateway.js'
 import { type MachineConfig, startMachine } from '../local/node-process/machine.js'
-import { componentLogging } from '../node/components/component-logging.js'
+import { componentLogging } from '../component-base/components/component-logging.js'
 import { runInForeground } from './foreground.js'
 
 type Config =

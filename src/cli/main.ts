@@ -5,7 +5,7 @@
 import { setMaxListeners } from 'node:events'
 import { CommanderError } from 'commander'
 import { messageOf, QuorateError } from '../base/errors.js'
-import { logSettingsIn } from '../node/components/component-logging.js'
+import { logSettingsIn } from '../component-base/components/component-logging.js'
 import { plainBooleans } from './boolean-flags.js'
 import { rejectForeignCommand } from './habits.js'
 import { createProgram } from './program.js'

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { expect, test } from 'vitest'
-import { componentMain } from '../node/components/mains.js'
+import { componentMain } from '../component-base/components/mains.js'
 import { createProgram } from './program.js'
 
 function everyCommand(command: Command, path = ''): [path: string, command: Command][] {

@@ -5,7 +5,7 @@
 import { Command, Option } from 'commander'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { gitVersion, packageVersion, platformName } from '../api/version.js'
-import { componentPurposes } from '../node/components/mains.js'
+import { componentPurposes } from '../component-base/components/mains.js'
 import { addCerts } from './adm/certs.js'
 import { addConfig } from './adm/config.js'
 import { addCrictl } from './adm/crictl/crictl.js'

@@ -6,7 +6,7 @@ import { makeDirectory, writeFileWhole } from '../base/node/files.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../base/node/process-log.js'
 import { processStart } from '../base/node/process-start.js'
 import { realClock } from '../base/real-clock.js'
-import { smallEnvironment } from '../node/small-memory.js'
+import { smallEnvironment } from '../component-base/small-memory.js'
 import { dirname } from 'node:path'
 
 /** As systemd's RestartSec of kubeadm's unit. */

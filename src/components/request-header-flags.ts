@@ -1,6 +1,6 @@
 /** Parses the --requestheader-* flags, which configure authentication by a front proxy. */
 import type { RequestHeaderOptions } from '../apiserver/authn/request-header.js'
-import type { Flags } from '../node/flags/flags.js'
+import type { Flags } from '../component-base/flags/flags.js'
 
 export function requestHeaderOptions(flags: Flags): RequestHeaderOptions {
   const headers = (name: string) => flags.list(name).map((header) => header.toLowerCase())

@@ -1,11 +1,11 @@
 /** Parses the secure serving flags that kube-controller-manager and kube-scheduler share. */
 import type { Client } from '../client/client.js'
-import type { Flags } from '../node/flags/flags.js'
+import type { Flags } from '../component-base/flags/flags.js'
 import type { HostedDeps } from '../client/hosted.js'
 import { connectKubeconfig } from '../client/kubeconfig/connect.js'
 import type { ServeOptions } from '../apiserver/component-server/serve.js'
 import { requestHeaderOptions } from './request-header-flags.js'
-import { readFlagFile } from '../node/flags/flag-files.js'
+import { readFlagFile } from '../component-base/flags/flag-files.js'
 import { tlsFlags, tlsLimits } from './tls-limits.js'
 
 export const servingFlags: readonly string[] = [

@@ -1,6 +1,6 @@
 /** Translates the TLS versions and cipher suites that Kubernetes components take from Go's names to OpenSSL's. */
 import type { TlsLimits } from '../apiserver/component-server/serve.js'
-import { FlagError, type Flags } from '../node/flags/flags.js'
+import { FlagError, type Flags } from '../component-base/flags/flags.js'
 
 export const tlsFlags: readonly string[] = ['tls-min-version', 'tls-cipher-suites']
 

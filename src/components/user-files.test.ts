@@ -10,11 +10,11 @@ import { realClock } from '../base/real-clock.js'
 import { savedAs } from '../base/testdata/saved-as.js'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { resources } from '../client/resources.js'
-import { startCluster } from '../testing/cluster.js'
-import proxyFlags from '../node/flags/data/kube-proxy.json' with { type: 'json' }
-import kubeletFlags from '../node/flags/data/kubelet.json' with { type: 'json' }
-import { type FlagDefinition, parseFlags } from '../node/flags/flags.js'
-import { readFlagPath } from '../node/flags/flag-files.js'
+import { startCluster } from '../sdk/cluster.js'
+import proxyFlags from '../component-base/flags/data/kube-proxy.json' with { type: 'json' }
+import kubeletFlags from '../component-base/flags/data/kubelet.json' with { type: 'json' }
+import { type FlagDefinition, parseFlags } from '../component-base/flags/flags.js'
+import { readFlagPath } from '../component-base/flags/flag-files.js'
 import type { HostedDeps } from '../client/hosted.js'
 import { fleet } from './fleet/main.js'
 import { kubeProxyConfig } from './kube-proxy/config.js'

@@ -5,7 +5,7 @@
 import { QuorateError } from '../base/errors.js'
 import { type Client, ConnectionError } from '../client/client.js'
 import type { ClusterAccess } from '../client/kubeconfig/read-kubeconfig.js'
-import type { TestAccess } from '../traffic/scratch.js'
+import type { TestAccess } from '../test-pods/scratch.js'
 import { isForbidden, listEssentials, nothingReadable } from './api-access.js'
 import type { Check } from './check.js'
 import { checks } from './checks/checks.js'

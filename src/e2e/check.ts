@@ -1,9 +1,9 @@
 /** The contract for the checks of `quorate e2e`. A check passes only if it has seen the cluster do the work. */
 import type { Pod } from '../api/types/core-v1.js'
 import type { OwnerReference } from '../api/types/meta-v1.js'
-import type { Scratch } from '../traffic/scratch.js'
-import type { Station } from '../traffic/stations.js'
-import { poll } from '../traffic/wait.js'
+import type { Scratch } from '../test-pods/scratch.js'
+import type { Station } from '../test-pods/stations.js'
+import { poll } from '../test-pods/wait.js'
 
 export type Area = 'api' | 'scheduling' | 'rollout' | 'services' | 'dns' | 'storage' | 'rbac' | 'kubelet' | 'network' | 'availability'
 

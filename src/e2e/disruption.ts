@@ -1,7 +1,7 @@
 /** The check of `--disruptive`: the API must stay available without one control plane node. The node is always started again. */
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
-import type { Scratch } from '../traffic/scratch.js'
+import type { Scratch } from '../test-pods/scratch.js'
 import { eventually, Skipped } from './check.js'
 import { type Availability, measure, type Outage, recoveryMs } from './outage.js'
 import type { Step } from './runner.js'

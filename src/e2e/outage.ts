@@ -1,6 +1,6 @@
 /** Measures how long the API is unavailable. */
 import type { Client } from '../client/client.js'
-import { type Waiter, withTimeLimit } from '../traffic/wait.js'
+import { type Waiter, withTimeLimit } from '../test-pods/wait.js'
 
 /** The effect of killing one control plane node. `-o json` prints it as it is, so its keys are a public interface. */
 export interface Outage {

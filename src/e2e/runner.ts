@@ -1,8 +1,8 @@
 /** Runs checks and records their results. */
 import type { Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
-import { lacksPermission } from '../traffic/permission.js'
-import { withTimeLimit } from '../traffic/wait.js'
+import { lacksPermission } from '../test-pods/permission.js'
+import { withTimeLimit } from '../test-pods/wait.js'
 import { type CheckContext, type CheckResult, type E2eCheck, Skipped } from './check.js'
 
 export type Step = Pick<CheckResult, 'id' | 'area'>

@@ -6,8 +6,8 @@ import type { UnknownObject } from '../api/object.js'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { readTextFile } from '../base/node/text-file.js'
 import { isRecord } from '../base/record.js'
-import { readManifests } from '../testing/objects/manifests.js'
-import { referenceOf } from '../testing/objects/reference.js'
+import { readManifests } from '../sdk/objects/manifests.js'
+import { referenceOf } from '../sdk/objects/reference.js'
 
 export interface Scenario {
   readonly nodes?: number

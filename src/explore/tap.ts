@@ -5,7 +5,7 @@ import { isFromKubernetes, testHelperUser } from '../apiserver/control-plane-use
 import type { Serve } from '../apiserver/faults/injector.js'
 import type { Responder } from '../apiserver/handler.js'
 import type { RestRequest } from '../apiserver/rest/context.js'
-import { bodyOf } from '../testing/runtime/activity.js'
+import { bodyOf } from '../sdk/runtime/activity.js'
 import type { PlannedFault, Write } from './scenario.js'
 
 /** Their number and contents depend on timing, and no operator's result is in them. */

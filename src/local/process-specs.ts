@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import smallHeap from './small-heap.json' with { type: 'json' }
 import type { MachineConfig } from './node-process/machine.js'
-import { fewArenas } from '../node/small-memory.js'
+import { fewArenas } from '../component-base/small-memory.js'
 import type { ClusterState, ControlPlane, EtcdMember, RealNode } from './cluster-state.js'
 import type { LocalCluster, LocalContext } from './context.js'
 import { etcdFlags, type EtcdVersion } from '../manifests/etcd.js'

@@ -32,13 +32,15 @@ function formsOf({ short, long, required, optional, argChoices = [], envVar }: O
 
 /** Returns the flags that components implement, and the upstream flags that they accept at their default. */
 export async function componentFlags(root: string): Promise<string[]> {
-  const mains = (await import(join(root, 'src/node/components/mains.ts'))) as typeof import('../../src/node/components/mains.js')
+  const mains = (await import(
+    join(root, 'src/component-base/components/mains.ts')
+  )) as typeof import('../../src/component-base/components/mains.js')
   const form = (type: string | undefined) => (type === undefined || type === 'bool' ? '' : ' VALUE')
   const implemented = Object.keys(mains.componentPurposes).map(async (component) => {
     const help = (await mains.componentMain(component))?.help() ?? ''
     return [...help.matchAll(/^ {6}(--\S+)(?: ([^\s(]\S*))?/gm)].map(([, flag, type]) => `${component} ${flag}${form(type)}`)
   })
-  const tables = join(root, 'src/node/flags/data')
+  const tables = join(root, 'src/component-base/flags/data')
   const known = readdirSync(tables).flatMap((file) => {
     const flags = JSON.parse(readFileSync(join(tables, file), 'utf8')) as { name: string; short?: string; type: string }[]
     return flags.flatMap(({ name, short, type }) =>

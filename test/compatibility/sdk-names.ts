@@ -16,7 +16,7 @@ export function declaredNames(root: string): string[] {
   const api = new API({ cwd: root })
   try {
     const [project] = api.updateSnapshot({ openProjects: [join(root, 'tsconfig.build.json')] }).getProjects()
-    const entry = project?.program.getSourceFile(join(root, 'src/testing/index.ts'))
+    const entry = project?.program.getSourceFile(join(root, 'src/sdk/index.ts'))
     const module = entry && project?.checker.getSymbolAtLocation(entry)
     if (!project || !module) throw new Error(`cannot load the SDK's entry point in ${root}`)
     const { checker } = project
@@ -56,7 +56,7 @@ function namesIn(checker: Checker, path: string, type: Type | undefined, enclosi
 
 /** Returns the members that the built package and the objects of a running cluster really have. */
 export async function runtimeNames(root: string): Promise<string[]> {
-  const sdk = (await import(pathToFileURL(join(root, 'dist/index.js')).href)) as typeof import('../../src/testing/index.js')
+  const sdk = (await import(pathToFileURL(join(root, 'dist/index.js')).href)) as typeof import('../../src/sdk/index.js')
   const cluster = await sdk.startCluster({ serve: true })
   try {
     const objects = {

@@ -67,7 +67,7 @@ export async function runModules(blocks: readonly Block[]): Promise<void> {
     symlinkSync(join(root, 'node_modules'), join(parent, 'node_modules'))
     for (const [at, { text }] of blocks.entries()) writeFileSync(join(project, `block-${at + 1}.mts`), text)
     // The source stands in for dist/types, which an ordinary build does not generate.
-    const compilerOptions = { paths: { quorate: [join(root, 'src/testing/index.ts')] }, noUnusedLocals: false }
+    const compilerOptions = { paths: { quorate: [join(root, 'src/sdk/index.ts')] }, noUnusedLocals: false }
     writeFileSync(
       join(project, 'tsconfig.json'),
       JSON.stringify({ extends: join(root, 'tsconfig.json'), compilerOptions, include: ['*.mts'] }),

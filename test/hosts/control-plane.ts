@@ -7,7 +7,7 @@
  *     await cluster.kubectl(['get', 'nodes'])                // runs on the control plane's host; tryKubectl has the exit code
  */
 import { join } from 'node:path'
-import { smallEnvironment } from '../../src/node/small-memory.js'
+import { smallEnvironment } from '../../src/component-base/small-memory.js'
 import { command } from '../cluster.js'
 import type { Host } from './host.js'
 import type { Service } from './service.js'

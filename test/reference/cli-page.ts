@@ -1,6 +1,6 @@
 /** Renders docs/cli.md from the command tree. */
 import { type Argument, type Command, Help, type Option } from 'commander'
-import { componentPurposes } from '../../src/node/components/mains.js'
+import { componentPurposes } from '../../src/component-base/components/mains.js'
 
 const help = new Help()
 

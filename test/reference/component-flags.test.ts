@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest'
 import { switchedGates } from '../../src/components/kube-apiserver/flags.js'
 import { supportedFields } from '../../src/components/kubelet/supported-fields.js'
-import { componentMain, componentPurposes } from '../../src/node/components/mains.js'
-import { featureGates, gatesWithoutEffect } from '../../src/node/features/feature-gates.js'
-import { equivalentValues, type FlagDefinition, parseFlags } from '../../src/node/flags/flags.js'
-import type { DocumentedFlags } from '../../src/node/flags/usage.js'
-import { flagsWithoutEffect } from '../../src/node/ignored/ignored-flags.js'
+import { componentMain, componentPurposes } from '../../src/component-base/components/mains.js'
+import { featureGates, gatesWithoutEffect } from '../../src/component-base/features/feature-gates.js'
+import { equivalentValues, type FlagDefinition, parseFlags } from '../../src/component-base/flags/flags.js'
+import type { DocumentedFlags } from '../../src/component-base/flags/usage.js'
+import { flagsWithoutEffect } from '../../src/component-base/ignored/ignored-flags.js'
 import { kubernetesMinor } from '../../src/api/version.js'
 
 const code = (text: string) => `\`${text}\``

@@ -1,5 +1,5 @@
 /** Finds the fields of kubeadm's own documents that have no effect in Quorate. */
-import { type FieldRule, ignoredFields, ignoredText } from '../../node/ignored/ignored-settings.js'
+import { type FieldRule, ignoredFields, ignoredText } from '../../component-base/ignored/ignored-settings.js'
 import type { Documents } from './documents.js'
 import type { DocumentKind } from './schemas.js'
 

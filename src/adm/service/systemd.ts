@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { QuorateError } from '../../base/errors.js'
-import { smallEnvironment } from '../../node/small-memory.js'
+import { smallEnvironment } from '../../component-base/small-memory.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import type { Launcher, MachineService, ServiceSpec } from './machine-service.js'
 

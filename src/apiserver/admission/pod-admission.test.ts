@@ -8,7 +8,7 @@ import { resources } from '../../client/resources.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
 import { findNewReplicaSet } from '../../controllers/deployment/replica-sets.js'
 import { openMemoryStore } from '../../storage/memory/memory.js'
-import { startCluster } from '../../testing/cluster.js'
+import { startCluster } from '../../sdk/cluster.js'
 import type { ApiServerOptions } from '../server.js'
 
 const admission = { group: 'admissionregistration.k8s.io', version: 'v1' }

@@ -5,9 +5,9 @@ import { accessWebSockets } from '../../client/kubeconfig/connect.js'
 import type { ContextAccess } from '../../client/kubeconfig/read-kubeconfig.js'
 import type { LocalContext } from '../../local/context.js'
 import { demoImage } from '../../manifests/images.js'
-import { webSocketExec } from '../../traffic/exec.js'
-import type { TestAccess } from '../../traffic/scratch.js'
-import { publicImage } from '../../traffic/test-nodes.js'
+import { webSocketExec } from '../../test-pods/exec.js'
+import type { TestAccess } from '../../test-pods/scratch.js'
+import { publicImage } from '../../test-pods/test-nodes.js'
 import { clientOf, connectionDeps } from './target.js'
 
 export function imageOption(): Option {

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option } from 'commander'
-import { durationMs } from '../../node/flags/flags.js'
+import { durationMs } from '../../component-base/flags/flags.js'
 
 /** Values of options, refused in commander's way when they are not what they should be. */
 export function wholeNumber(text: string): number {

@@ -1,6 +1,6 @@
 /** `quorate etcd-host` runs the host's etcd as a component. It passes all flags through, with paths mapped into the node's root. */
-import { type ComponentMain, running } from '../../node/components/component.js'
-import { etcdHelp, startEtcd } from '../../node/etcd-process.js'
+import { type ComponentMain, running } from '../../component-base/components/component.js'
+import { etcdHelp, startEtcd } from '../../component-base/etcd-process.js'
 
 const introduction = `Run the etcd binary that is installed on this host. All flags are passed to etcd.
 

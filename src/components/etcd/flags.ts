@@ -1,6 +1,6 @@
 /** The flags of `quorate etcd`, which have the same names as etcd's. */
-import { type FlagDefinition, verbosityFlag } from '../../node/flags/flags.js'
-import type { DocumentedFlags } from '../../node/flags/usage.js'
+import { type FlagDefinition, verbosityFlag } from '../../component-base/flags/flags.js'
+import type { DocumentedFlags } from '../../component-base/flags/usage.js'
 
 export const quotaVariable = 'ETCD_QUOTA_BACKEND_BYTES'
 /** The same as etcd's. */

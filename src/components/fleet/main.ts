@@ -5,18 +5,25 @@ import { untilAborted } from '../../base/until-aborted.js'
 import type { Client } from '../../client/client.js'
 import { type Fleet, leaseWritesMax, startFleet } from '../../kubelet/fleet/fleet.js'
 import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
-import { type FlagDefinition, FlagError, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import {
+  type FlagDefinition,
+  FlagError,
+  type Flags,
+  loggingFormatFlag,
+  parseFlags,
+  verbosityFlag,
+} from '../../component-base/flags/flags.js'
 import { gitVersion, packageVersion, platformName } from '../../api/version.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { type ComponentMain, running } from '../../node/components/component.js'
+import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
-import { permissivePodsFlag } from '../../node/flags/own-flags.js'
+import { permissivePodsFlag } from '../../component-base/flags/own-flags.js'
 import { serveKubelet } from '../kubelet/serving.js'
 import type { Serving } from '../../apiserver/component-server/serve.js'
-import { componentMetrics } from '../../node/process-metrics.js'
+import { componentMetrics } from '../../component-base/process-metrics.js'
 import { parseFleetNodes } from '../../kubelet/fleet/nodes-file.js'
-import { parseFlagPath, readFlagFile } from '../../node/flags/flag-files.js'
-import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
+import { parseFlagPath, readFlagFile } from '../../component-base/flags/flag-files.js'
+import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 
 const definitions: readonly FlagDefinition[] = [
   { name: 'kubeconfig', type: 'string', help: 'Path to a kubeconfig file. Its user acts for all of the nodes. Required.' },

@@ -5,14 +5,14 @@ import { hostPathProvisioner } from '../../controllers/host-path-provisioner/hos
 import { hostPathManifests } from '../../controllers/host-path-provisioner/manifests.js'
 import { provisionerName } from '../../controllers/host-path-provisioner/objects.js'
 import { startControllerManager } from '../../controllers/manager/manager.js'
-import { type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import { type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { type ComponentMain, running } from '../../node/components/component.js'
+import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { connectInCluster } from '../../client/kubeconfig/in-cluster.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { nativeImage } from '../../manifests/images.js'
 import { printedManifests } from '../printed-manifests.js'
-import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
+import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 
 const name = 'host-path-provisioner'
 

@@ -8,7 +8,7 @@ import { object, text, type ValueOf } from '../../apiserver/config-file/shape.js
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { watchFile } from '../../base/node/watched-file.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { readFlagPath } from '../../node/flags/flag-files.js'
+import { readFlagPath } from '../../component-base/flags/flag-files.js'
 
 const flag = 'admission-control-config-file'
 const shape = object({ staticManifestsDir: text, kubeConfigFile: text })

@@ -6,7 +6,7 @@ import { readEncryptionConfiguration } from '../../apiserver/encryption/configur
 import { silentLogger } from '../../base/logger.js'
 import { realRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
-import type { FileCheck } from '../../node/components/component.js'
+import type { FileCheck } from '../../component-base/components/component.js'
 import { pluginSettings } from './admission.js'
 
 export const fileChecks: Readonly<Record<string, FileCheck>> = {

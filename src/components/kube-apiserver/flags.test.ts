@@ -3,7 +3,7 @@ import { connect } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createAuthority, createLeaf } from '../../pki/certificates.js'
 import { ApiserverHost } from '../testdata/apiserver-host.js'
-import { parseFlags } from '../../node/flags/flags.js'
+import { parseFlags } from '../../component-base/flags/flags.js'
 import { table } from './flags.js'
 import { checkTestFlags } from './test-features.js'
 

@@ -1,14 +1,14 @@
 /** The flags and feature gates of `quorate kube-apiserver`. */
-import type { FlagDefinition } from '../../node/flags/flags.js'
-import definitions from '../../node/flags/data/kube-apiserver.json' with { type: 'json' }
+import type { FlagDefinition } from '../../component-base/flags/flags.js'
+import definitions from '../../component-base/flags/data/kube-apiserver.json' with { type: 'json' }
 import { admissionFlags, pluginGates } from './admission.js'
 import { servingFlags } from './serving-options.js'
 import { authenticationFlags } from './authentication.js'
 import { authorizationFlags } from './authorization.js'
 import { auditFlags } from './audit.js'
 import { encryptionFlags } from './encryption.js'
-import type { DocumentedFlags } from '../../node/flags/usage.js'
-import { apiServerOwnFlags } from '../../node/flags/own-flags.js'
+import type { DocumentedFlags } from '../../component-base/flags/usage.js'
+import { apiServerOwnFlags } from '../../component-base/flags/own-flags.js'
 
 export const table: DocumentedFlags = {
   component: 'kube-apiserver',

@@ -1,4 +1,4 @@
-import { FlagError, type Flags } from '../../node/flags/flags.js'
+import { FlagError, type Flags } from '../../component-base/flags/flags.js'
 import { gitVersion, kubernetesVersion } from '../../api/version.js'
 
 /** The releases that earlier versions of Quorate served. Command lines that name one of them must keep working. */

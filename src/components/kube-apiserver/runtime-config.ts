@@ -1,8 +1,8 @@
 /** --runtime-config: which of the built-in group-versions and resources are served. */
 import type { ResourceInfo } from '../../api/kinds.js'
 import { builtinResources } from '../../api/registry.js'
-import { FlagError } from '../../node/flags/flags.js'
-import type { IgnoredSetting } from '../../node/ignored/ignored-settings.js'
+import { FlagError } from '../../component-base/flags/flags.js'
+import type { IgnoredSetting } from '../../component-base/ignored/ignored-settings.js'
 
 type Test = (info: ResourceInfo) => boolean
 

@@ -2,8 +2,8 @@
 import { createSecureContext } from 'node:tls'
 import { originPatternFault } from '../../apiserver/http/cors.js'
 import type { NamedCertificate } from '../../apiserver/http/named-certificates.js'
-import { FlagError, type Flags } from '../../node/flags/flags.js'
-import { readFlagPath } from '../../node/flags/flag-files.js'
+import { FlagError, type Flags } from '../../component-base/flags/flags.js'
+import { readFlagPath } from '../../component-base/flags/flag-files.js'
 import { tlsFlags } from '../tls-limits.js'
 
 export const servingFlags = [...tlsFlags, 'tls-sni-cert-key', 'cors-allowed-origins']

@@ -5,10 +5,10 @@ import type { Client } from '../../client/client.js'
 import { informerFactory } from '../../client/informers/informers.js'
 import { restClient } from '../../client/rest-client.js'
 import { selectControllers } from '../../controllers/names.js'
-import { FlagError, type Flags } from '../../node/flags/flags.js'
+import { FlagError, type Flags } from '../../component-base/flags/flags.js'
 import type { InProcessNodes } from '../in-process/nodes.js'
 import type { End } from './server-options.js'
-import { simulatedNodesMax } from '../../node/flags/own-flags.js'
+import { simulatedNodesMax } from '../../component-base/flags/own-flags.js'
 
 /** Clusters on real hosts listen on other addresses, so these features cannot be enabled there, not even through `extraArgs`. */
 export function checkTestFlags(flags: Flags): void {

@@ -2,11 +2,11 @@
 import { controllerMakers } from '../../controllers/registry.js'
 import { type ClusterSigning, type ControllerOptions, defaultControllerOptions, type SigningPair } from '../../controllers/options.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
-import { FlagError, type FlagDefinition, type Flags } from '../../node/flags/flags.js'
+import { FlagError, type FlagDefinition, type Flags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { readFlagFile } from '../../node/flags/flag-files.js'
+import { readFlagFile } from '../../component-base/flags/flag-files.js'
 import { type Cidr, parseCidr } from '../../api/ip.js'
-import { controllerManagerOwnFlags } from '../../node/flags/own-flags.js'
+import { controllerManagerOwnFlags } from '../../component-base/flags/own-flags.js'
 
 export const controllerFlags: readonly string[] = [
   ...controllerManagerOwnFlags.map(({ name }) => name),

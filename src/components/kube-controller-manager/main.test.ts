@@ -12,7 +12,7 @@ import { type ServedApi, serveTestApi } from '../../client/https/testdata/served
 import { httpsTransport, type TlsOptions } from '../../client/https/transport.js'
 import { resources } from '../../client/resources.js'
 import { createKubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
-import { FlagError } from '../../node/flags/flags.js'
+import { FlagError } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { kubeControllerManager } from './main.js'
 import { freePort } from '../../base/testdata/free-ports.js'

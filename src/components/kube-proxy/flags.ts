@@ -1,7 +1,7 @@
 /** The flags of `quorate kube-proxy`. */
-import definitions from '../../node/flags/data/kube-proxy.json' with { type: 'json' }
-import type { FlagDefinition } from '../../node/flags/flags.js'
-import type { DocumentedFlags } from '../../node/flags/usage.js'
+import definitions from '../../component-base/flags/data/kube-proxy.json' with { type: 'json' }
+import type { FlagDefinition } from '../../component-base/flags/flags.js'
+import type { DocumentedFlags } from '../../component-base/flags/usage.js'
 
 export const table: DocumentedFlags = {
   component: 'kube-proxy',

@@ -1,5 +1,5 @@
 /** Finds the fields of a KubeProxyConfiguration that have no effect. */
-import { ignoredConfiguredGates } from '../../node/features/feature-gates.js'
+import { ignoredConfiguredGates } from '../../component-base/features/feature-gates.js'
 import {
   type FieldRule,
   type IgnoredSetting,
@@ -7,7 +7,7 @@ import {
   loggingRules,
   noProfiler,
   noRateLimit,
-} from '../../node/ignored/ignored-settings.js'
+} from '../../component-base/ignored/ignored-settings.js'
 import type { Document } from '../../proxy/config.js'
 
 const otherMode = (...accepted: unknown[]): FieldRule => ({

@@ -7,8 +7,8 @@ import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { kubeProxyManifests } from '../../proxy/manifests.js'
-import definitions from '../../node/flags/data/kube-proxy.json' with { type: 'json' }
-import { type FlagDefinition, parseFlags } from '../../node/flags/flags.js'
+import definitions from '../../component-base/flags/data/kube-proxy.json' with { type: 'json' }
+import { type FlagDefinition, parseFlags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { kubeProxy } from './main.js'
 import { kubeProxyConfig } from './config.js'

@@ -1,7 +1,13 @@
 /** Reads a KubeSchedulerConfiguration file, and finds the fields in it that have no effect. */
 import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { silentLogger } from '../../base/logger.js'
-import { type FieldRule, type IgnoredSetting, ignoredFields, noProfiler, noRateLimit } from '../../node/ignored/ignored-settings.js'
+import {
+  type FieldRule,
+  type IgnoredSetting,
+  ignoredFields,
+  noProfiler,
+  noRateLimit,
+} from '../../component-base/ignored/ignored-settings.js'
 import { type ProfileConfig, type SchedulerConfig, schedulerConfigOf } from '../../scheduler/config/config.js'
 import { checkPluginNames } from '../../scheduler/config/profiles.js'
 import { schedulerConfigShape } from '../../scheduler/config/shape.js'

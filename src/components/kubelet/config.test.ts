@@ -5,8 +5,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { type FlagDefinition, parseFlags } from '../../node/flags/flags.js'
-import definitions from '../../node/flags/data/kubelet.json' with { type: 'json' }
+import { type FlagDefinition, parseFlags } from '../../component-base/flags/flags.js'
+import definitions from '../../component-base/flags/data/kubelet.json' with { type: 'json' }
 import { readKubeletConfig } from './config.js'
 import { taintOf } from './config-sources.js'
 import { kubelet } from './main.js'

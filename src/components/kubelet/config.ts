@@ -1,12 +1,12 @@
 /** A kubelet's configuration: the file of --config (KubeletConfiguration), over which flags win, as upstream has it. */
-import { type Flags } from '../../node/flags/flags.js'
-import definitions from '../../node/flags/data/kubelet.json' with { type: 'json' }
-import type { FlagDefinition } from '../../node/flags/flags.js'
+import { type Flags } from '../../component-base/flags/flags.js'
+import definitions from '../../component-base/flags/data/kubelet.json' with { type: 'json' }
+import type { FlagDefinition } from '../../component-base/flags/flags.js'
 import type { Taint } from '../../api/types/core-v1.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readKubeletConfiguration } from './config-sources.js'
 import type { KubeletConfiguration } from '../../kubelet/configuration/kubelet-fields.js'
-import { logIgnored } from '../../node/ignored/ignored-settings.js'
+import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
 import { ignoredKubeletFields } from './ignored-fields.js'
 
 export interface KubeletConfig {

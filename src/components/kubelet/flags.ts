@@ -1,8 +1,8 @@
 /** The flags of `quorate kubelet`. */
-import type { FlagDefinition } from '../../node/flags/flags.js'
-import definitions from '../../node/flags/data/kubelet.json' with { type: 'json' }
-import type { DocumentedFlags } from '../../node/flags/usage.js'
-import { permissivePodsFlag } from '../../node/flags/own-flags.js'
+import type { FlagDefinition } from '../../component-base/flags/flags.js'
+import definitions from '../../component-base/flags/data/kubelet.json' with { type: 'json' }
+import type { DocumentedFlags } from '../../component-base/flags/usage.js'
+import { permissivePodsFlag } from '../../component-base/flags/own-flags.js'
 import { tlsFlags } from '../tls-limits.js'
 
 export const table: DocumentedFlags = {

@@ -5,10 +5,16 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type KubeletConfiguration, kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { type Document, readFields } from '../../kubelet/configuration/read.js'
-import { ignoredConfiguredGates } from '../../node/features/feature-gates.js'
-import type { Flags } from '../../node/flags/flags.js'
-import { flagsWithoutEffect, ignoredFlags } from '../../node/ignored/ignored-flags.js'
-import { type FieldRule, type IgnoredSetting, ignoredFields, loggingRules, noProfiler } from '../../node/ignored/ignored-settings.js'
+import { ignoredConfiguredGates } from '../../component-base/features/feature-gates.js'
+import type { Flags } from '../../component-base/flags/flags.js'
+import { flagsWithoutEffect, ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
+import {
+  type FieldRule,
+  type IgnoredSetting,
+  ignoredFields,
+  loggingRules,
+  noProfiler,
+} from '../../component-base/ignored/ignored-settings.js'
 import { isCipherSuite, isTlsVersion } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
 import { table } from './flags.js'

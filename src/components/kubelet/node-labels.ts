@@ -1,5 +1,5 @@
 /** Parses --node-labels. */
-import { FlagError, type Flags } from '../../node/flags/flags.js'
+import { FlagError, type Flags } from '../../component-base/flags/flags.js'
 
 /** Throws FlagError for a label in a kubernetes.io or k8s.io domain that a kubelet may not set. */
 export function labelsOf(flags: Flags): Record<string, string> {

@@ -7,12 +7,12 @@ import { readServers, writeServers } from '../../lb/api-servers/file.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import { type Backend, type Balancer, balancerMessages, startBalancer } from '../../lb/balancer.js'
 import { readyzCheck } from '../../lb/readyz.js'
-import { FlagError, type FlagDefinition, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
-import { readFlagFile } from '../../node/flags/flag-files.js'
+import { FlagError, type FlagDefinition, loggingFormatFlag, parseFlags, verbosityFlag } from '../../component-base/flags/flags.js'
+import { readFlagFile } from '../../component-base/flags/flag-files.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { type ComponentMain, running } from '../../node/components/component.js'
+import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
-import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
+import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 
 const definitions: readonly FlagDefinition[] = [
   {

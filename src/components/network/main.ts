@@ -8,14 +8,21 @@ import { localHost } from '../../network/host/local-host.js'
 import { type NetworkOptions, removeNetwork, runNetwork } from '../../network/agent.js'
 import { pluginsNeeded } from '../../network/cni/conflist.js'
 import { isBackend } from '../../network/routes/plan.js'
-import { FlagError, type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import {
+  FlagError,
+  type FlagDefinition,
+  type Flags,
+  loggingFormatFlag,
+  parseFlags,
+  verbosityFlag,
+} from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { type ComponentMain, running } from '../../node/components/component.js'
+import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { requestMetrics } from '../../client/client-metrics.js'
 import { servePlain } from '../../apiserver/component-server/plain.js'
-import { componentMetrics } from '../../node/process-metrics.js'
-import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
+import { componentMetrics } from '../../component-base/process-metrics.js'
+import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 import { nodeRuntime } from './node-runtime.js'
 
 const name = 'network'

@@ -7,12 +7,19 @@ import { isAnyReady, readyzCheck } from '../../lb/readyz.js'
 import { linkAddress, linkFor } from '../../lb/virtual-ip/address.js'
 import { holdVirtualIp } from '../../lb/virtual-ip/virtual-ip.js'
 import { localHost } from '../../network/host/local-host.js'
-import { FlagError, type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../node/flags/flags.js'
+import {
+  FlagError,
+  type FlagDefinition,
+  type Flags,
+  loggingFormatFlag,
+  parseFlags,
+  verbosityFlag,
+} from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { type ComponentMain, running } from '../../node/components/component.js'
+import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
-import { readFlagPath } from '../../node/flags/flag-files.js'
-import { type DocumentedFlags, usage } from '../../node/flags/usage.js'
+import { readFlagPath } from '../../component-base/flags/flag-files.js'
+import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 
 const name = 'virtual-ip'
 

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
-import { type Cluster, startCluster } from '../../testing/cluster.js'
+import { type Cluster, startCluster } from '../../sdk/cluster.js'
 import { ApiCache } from '../observe/api-cache.js'
 import { type Picture, pictureOf } from '../view/picture.js'
 import { FailoverRecorder } from './recorder.js'

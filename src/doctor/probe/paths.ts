@@ -14,7 +14,7 @@ import {
   tryPodsAcrossNodes,
   tryPodsOnOneNode,
   tryServices,
-} from '../../traffic/attempts.js'
+} from '../../test-pods/attempts.js'
 import type { Check, Finding } from '../check.js'
 import { isDnsService } from '../checks/network/dns-services.js'
 import { controllerManagerSubjects, machineSubject, networkSubject, type Subject, subjectOf } from '../subject.js'

@@ -1,5 +1,5 @@
-import type { Scratch } from '../../traffic/scratch.js'
-import type { Station } from '../../traffic/stations.js'
+import type { Scratch } from '../../test-pods/scratch.js'
+import type { Station } from '../../test-pods/stations.js'
 import type { ClusterView } from '../cluster-view.js'
 
 /** The context of the checks that send traffic. */

@@ -1,7 +1,7 @@
 /** Finds the TCP ports on which a pod listens. */
 import type { Pod } from '../../api/types/core-v1.js'
-import type { Scratch } from '../../traffic/scratch.js'
-import { runInPod } from '../../traffic/test-pods.js'
+import type { Scratch } from '../../test-pods/scratch.js'
+import { runInPod } from '../../test-pods/test-pods.js'
 
 export interface Listener {
   readonly port: number

@@ -1,6 +1,6 @@
 import { hasReason } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
-import { withTimeLimit } from '../../traffic/wait.js'
+import { withTimeLimit } from '../../test-pods/wait.js'
 import type { E2eCheck } from '../check.js'
 
 const watchMs = 20_000

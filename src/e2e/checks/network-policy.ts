@@ -1,7 +1,7 @@
 import { resources } from '../../client/resources.js'
-import { attemptText, hasFailed, isBlocked, tryPodsOnOneNode } from '../../traffic/attempts.js'
-import { type Station, startServer } from '../../traffic/stations.js'
-import { poll } from '../../traffic/wait.js'
+import { attemptText, hasFailed, isBlocked, tryPodsOnOneNode } from '../../test-pods/attempts.js'
+import { type Station, startServer } from '../../test-pods/stations.js'
+import { poll } from '../../test-pods/wait.js'
 import { type CheckContext, type E2eCheck, Skipped } from '../check.js'
 
 const enforcementMs = 15_000

@@ -8,7 +8,7 @@ import {
   tryPodsAcrossNodes,
   tryPodsOnOneNode,
   tryServices,
-} from '../../traffic/attempts.js'
+} from '../../test-pods/attempts.js'
 import { type E2eCheck, eventually, Skipped } from '../check.js'
 
 const endpointsMs = 30_000

@@ -1,5 +1,5 @@
-import { readLog } from '../../traffic/exec.js'
-import { runInPod } from '../../traffic/test-pods.js'
+import { readLog } from '../../test-pods/exec.js'
+import { runInPod } from '../../test-pods/test-pods.js'
 import { type E2eCheck, eventually, requirePrograms } from '../check.js'
 
 const logMs = 10_000

@@ -1,6 +1,6 @@
 import type { SubjectAccessReview } from '../../api/types/authorization-v1.js'
 import { resources } from '../../client/resources.js'
-import { testAccount } from '../../traffic/scratch.js'
+import { testAccount } from '../../test-pods/scratch.js'
 import { type CheckContext, type E2eCheck, eventually } from '../check.js'
 
 const reviews = { group: 'authorization.k8s.io', version: 'v1', resource: 'localsubjectaccessreviews' }

@@ -1,8 +1,8 @@
 import type { Deployment } from '../../api/types/apps-v1.js'
 import { resources } from '../../client/resources.js'
 import { isPodReady } from '../../controllers/common/pods.js'
-import { podStartMs, startError, testPodSpec } from '../../traffic/test-pods.js'
-import { poll } from '../../traffic/wait.js'
+import { podStartMs, startError, testPodSpec } from '../../test-pods/test-pods.js'
+import { poll } from '../../test-pods/wait.js'
 import type { CheckContext, E2eCheck } from '../check.js'
 import { workerAffinity } from '../context.js'
 

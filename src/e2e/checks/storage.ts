@@ -3,7 +3,7 @@ import type { StorageClass } from '../../api/types/storage-v1.js'
 import { defaultStorageClassAnnotations } from '../../api/well-known.js'
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
-import { dataDirectory, runInPod, startTestPod, type TestPodOptions } from '../../traffic/test-pods.js'
+import { dataDirectory, runInPod, startTestPod, type TestPodOptions } from '../../test-pods/test-pods.js'
 import { type CheckContext, type E2eCheck, Skipped } from '../check.js'
 import { workerAffinity } from '../context.js'
 

@@ -5,7 +5,7 @@
 import type { ComponentDeps, RunningComponent } from '../../base/component.js'
 import { QuorateError } from '../../base/errors.js'
 import { writeFileWhole } from '../../base/node/files.js'
-import { running } from '../../node/components/component.js'
+import { running } from '../../component-base/components/component.js'
 import { startKubeletComponent } from '../../components/kubelet/main.js'
 import { serveControl } from '../node-process/control.js'
 import { type ContainerHostConfig, meetingPlace, socketNames } from './config.js'

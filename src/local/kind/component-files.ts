@@ -1,7 +1,7 @@
 /** Validates the configuration files that a kind configuration mounts for the control plane components. */
 import { existsSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import { checkArgs, checkFlagFile } from '../../node/components/check-args.js'
+import { checkArgs, checkFlagFile } from '../../component-base/components/check-args.js'
 import type { ClusterSettings, NodeSettings } from '../layout/settings.js'
 import type { Review } from './review.js'
 

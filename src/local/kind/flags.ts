@@ -1,8 +1,8 @@
 /** Decides which additional flags of a kind configuration a component gets. */
 import { flagDocuments } from '../../components/kubelet/config-sources.js'
 import { runtimeFields } from '../../components/kubelet/supported-fields.js'
-import { checkArgs } from '../../node/components/check-args.js'
-import { privilegedAddOns } from '../../node/ignored/ignored-flags.js'
+import { checkArgs } from '../../component-base/components/check-args.js'
+import { privilegedAddOns } from '../../component-base/ignored/ignored-flags.js'
 import type { Arg } from '../layout/settings.js'
 import type { PatchedArg } from './patches.js'
 import type { Review } from './review.js'

@@ -1,5 +1,5 @@
 /** Turns a kind configuration into the options of `up`. Every field is honored, reported as ignored, or rejected. */
-import { checkArgs } from '../../node/components/check-args.js'
+import { checkArgs } from '../../component-base/components/check-args.js'
 import { kubeletArgsOf, type Layout } from '../layout/settings.js'
 import { controlPlanesMax } from '../quorum.js'
 import { controlPlaneSettings, kubeletSettings } from './cluster-fields.js'

@@ -1,7 +1,7 @@
 /** Finds the settings without effect that an existing cluster got from its kind configuration, for an `up` without the file. */
 import { ignoredKubeletFields } from '../../components/kubelet/ignored-fields.js'
-import { checkArgs } from '../../node/components/check-args.js'
-import type { IgnoredSetting } from '../../node/ignored/ignored-settings.js'
+import { checkArgs } from '../../component-base/components/check-args.js'
+import type { IgnoredSetting } from '../../component-base/ignored/ignored-settings.js'
 import type { ClusterSettings, NodeSettings } from '../layout/settings.js'
 import type { IgnoredField } from './review.js'
 

@@ -1,5 +1,5 @@
 import { QuorateError } from '../../base/errors.js'
-import { checkArgs } from '../../node/components/check-args.js'
+import { checkArgs } from '../../component-base/components/check-args.js'
 import { kubeletArgsOf, type NodeSettings } from './settings.js'
 
 /** Throws QuorateError for settings that only a simulated worker can have, because any other node has a kubelet of its own. */

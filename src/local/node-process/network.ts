@@ -1,6 +1,6 @@
 /** Determines where a node process connects to for an address of the cluster. */
 import type { HostedDeps } from '../../client/hosted.js'
-import { routeToLoopback } from '../../node/simulated-networks.js'
+import { routeToLoopback } from '../../component-base/simulated-networks.js'
 import { connectThrough, connectTo, isOutsideTunnel } from '../container-host/tunnel.js'
 
 /** The tunnel to the node of `--runtime cri`. */

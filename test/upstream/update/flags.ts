@@ -1,6 +1,6 @@
 /** Updates a component's flag table from its --help. */
 import { readFileSync, writeFileSync } from 'node:fs'
-import type { FlagDefinition } from '../../../src/node/flags/flags.js'
+import type { FlagDefinition } from '../../../src/component-base/flags/flags.js'
 
 const sectionLine = /^(\S.*) flags:$/
 const flagLine = /^ {2}(?:-(\w), | {4})--([\w-]+)(?: (\S+))?(?: {2,}(.*))?$/

@@ -52,9 +52,9 @@ async function main(): Promise<void> {
     execFileSync(process.execPath, [join(root, 'scripts', script), directory], { stdio: 'inherit' })
   }
   for (const component of components) {
-    updateFlags(join(root, 'src/node/flags/data', `${component}.json`), await must(binaryPath(component), ['--help']))
+    updateFlags(join(root, 'src/component-base/flags/data', `${component}.json`), await must(binaryPath(component), ['--help']))
   }
-  updateGates(join(root, 'src/node/features'), described.gates)
+  updateGates(join(root, 'src/component-base/features'), described.gates)
   console.log('The generated files are up to date. Continue with "Updating Kubernetes" in CONTRIBUTING.md.')
 }
 

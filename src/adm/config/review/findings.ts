@@ -1,5 +1,5 @@
 /** The result of checking settings with the validators of the components that will run with them. */
-import { type IgnoredSetting, ignoredText } from '../../../node/ignored/ignored-settings.js'
+import { type IgnoredSetting, ignoredText } from '../../../component-base/ignored/ignored-settings.js'
 
 /** Each entry is a line that starts with the place in the configuration. A line is recorded only once. */
 export class Findings {

@@ -4,7 +4,7 @@ import { ignoredProxyFields } from '../../../components/kube-proxy/ignored-field
 import { withFlagValues } from '../../../components/kubelet/config-sources.js'
 import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
 import type { Document } from '../../../kubelet/configuration/read.js'
-import { checkCommandLine, rejections, rejectionText } from '../../../node/components/check-args.js'
+import { checkCommandLine, rejections, rejectionText } from '../../../component-base/components/check-args.js'
 import { configOf } from '../../../proxy/config.js'
 import { kubeProxyConfigShape } from '../../../proxy/config-shape.js'
 import { pathsIn } from '../../manifests/container-pod.js'

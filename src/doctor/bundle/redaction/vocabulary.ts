@@ -3,12 +3,12 @@
  * and the names of flags, feature gates and CoreDNS plugins. If a new check looks for a word in a log, add the word to vocabulary.json.
  */
 import { knownPlugins } from '../../../dns/plugins/registry.js'
-import gates from '../../../node/features/gates.json' with { type: 'json' }
-import apiServerFlags from '../../../node/flags/data/kube-apiserver.json' with { type: 'json' }
-import controllerManagerFlags from '../../../node/flags/data/kube-controller-manager.json' with { type: 'json' }
-import proxyFlags from '../../../node/flags/data/kube-proxy.json' with { type: 'json' }
-import schedulerFlags from '../../../node/flags/data/kube-scheduler.json' with { type: 'json' }
-import kubeletFlags from '../../../node/flags/data/kubelet.json' with { type: 'json' }
+import gates from '../../../component-base/features/gates.json' with { type: 'json' }
+import apiServerFlags from '../../../component-base/flags/data/kube-apiserver.json' with { type: 'json' }
+import controllerManagerFlags from '../../../component-base/flags/data/kube-controller-manager.json' with { type: 'json' }
+import proxyFlags from '../../../component-base/flags/data/kube-proxy.json' with { type: 'json' }
+import schedulerFlags from '../../../component-base/flags/data/kube-scheduler.json' with { type: 'json' }
+import kubeletFlags from '../../../component-base/flags/data/kubelet.json' with { type: 'json' }
 import lines from './vocabulary.json' with { type: 'json' }
 
 const flags = [...apiServerFlags, ...controllerManagerFlags, ...proxyFlags, ...schedulerFlags, ...kubeletFlags]

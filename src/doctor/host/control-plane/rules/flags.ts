@@ -1,10 +1,10 @@
 /** Rules for flags that stop a component from starting. Flags change between releases, so all apply only to a failing component. */
 import { gitVersion } from '../../../../api/version.js'
-import apiServerFlags from '../../../../node/flags/data/kube-apiserver.json' with { type: 'json' }
-import controllerManagerFlags from '../../../../node/flags/data/kube-controller-manager.json' with { type: 'json' }
-import schedulerFlags from '../../../../node/flags/data/kube-scheduler.json' with { type: 'json' }
-import { type FlagDefinition, FlagError, parseFlags } from '../../../../node/flags/flags.js'
-import { apiServerOwnFlags, controllerManagerOwnFlags } from '../../../../node/flags/own-flags.js'
+import apiServerFlags from '../../../../component-base/flags/data/kube-apiserver.json' with { type: 'json' }
+import controllerManagerFlags from '../../../../component-base/flags/data/kube-controller-manager.json' with { type: 'json' }
+import schedulerFlags from '../../../../component-base/flags/data/kube-scheduler.json' with { type: 'json' }
+import { type FlagDefinition, FlagError, parseFlags } from '../../../../component-base/flags/flags.js'
+import { apiServerOwnFlags, controllerManagerOwnFlags } from '../../../../component-base/flags/own-flags.js'
 import { tellingLine } from '../../../log-lines.js'
 import { nearestWord } from '../../../typos.js'
 import { replaceText } from '../edits.js'

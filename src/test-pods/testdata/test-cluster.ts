@@ -3,7 +3,7 @@ import { onTestFinished } from 'vitest'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
-import { type Cluster, type ClusterOptions, startCluster } from '../../testing/cluster.js'
+import { type Cluster, type ClusterOptions, startCluster } from '../../sdk/cluster.js'
 import { scratchLabel, type TestAccess } from '../scratch.js'
 
 export interface TestCluster extends Cluster {

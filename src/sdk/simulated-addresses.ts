@@ -2,7 +2,7 @@ import { isIP } from 'node:net'
 import type { Pod } from '../api/types/core-v1.js'
 import type { ServerAccess } from '../apiserver/access.js'
 import { resources } from '../client/resources.js'
-import { routeToLoopback } from '../node/simulated-networks.js'
+import { routeToLoopback } from '../component-base/simulated-networks.js'
 
 /**
  * Returns a function that maps the address of a simulated pod to 127.0.0.1, because a real host on the user's network may have that
