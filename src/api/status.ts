@@ -48,6 +48,16 @@ export function hasReason(error: unknown, reason: string): error is StatusError 
   return error instanceof StatusError && error.reason === reason
 }
 
+/** Returns the result of a request, or undefined if its object does not exist. */
+export async function ignoreNotFound<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request
+  } catch (error) {
+    if (hasReason(error, 'NotFound')) return undefined
+    throw error
+  }
+}
+
 export interface About {
   readonly group?: string
   /** The resource in errors about a named object ("pods"), the kind in Invalid ("Pod"): as upstream does. */

@@ -59,3 +59,27 @@ export const simulationPrefix = 'sim.quorate.dev/'
 export const runAsAnnotation = 'quorate.dev/run-as'
 
 export const zoneLabel = 'topology.kubernetes.io/zone'
+
+export const serviceNameLabel = 'kubernetes.io/service-name'
+export const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time'
+export const ingressClassAnnotation = 'kubernetes.io/ingress.class'
+export const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost'
+
+export const selectedNodeAnnotation = 'volume.kubernetes.io/selected-node'
+export const provisionedByAnnotation = 'pv.kubernetes.io/provisioned-by'
+export const bindCompletedAnnotation = 'pv.kubernetes.io/bind-completed'
+export const boundByControllerAnnotation = 'pv.kubernetes.io/bound-by-controller'
+export const storageProvisionerAnnotation = 'volume.kubernetes.io/storage-provisioner'
+export const betaStorageProvisionerAnnotation = 'volume.beta.kubernetes.io/storage-provisioner'
+export const betaStorageClassAnnotation = 'volume.beta.kubernetes.io/storage-class'
+/** The provisioner of a StorageClass whose volumes an administrator creates. */
+export const noProvisioner = 'kubernetes.io/no-provisioner'
+
+export const serviceAccountNameAnnotation = 'kubernetes.io/service-account.name'
+export const enforceMountableSecretsAnnotation = 'kubernetes.io/enforce-mountable-secrets'
+export const legacyTokenLastUsedLabel = 'kubernetes.io/legacy-token-last-used'
+export const legacyTokenInvalidSinceLabel = 'kubernetes.io/legacy-token-invalid-since'
+
+export const seccompPodAnnotation = 'seccomp.security.alpha.kubernetes.io/pod'
+export const seccompContainerPrefix = 'container.seccomp.security.alpha.kubernetes.io/'
+export const appArmorContainerPrefix = 'container.apparmor.security.beta.kubernetes.io/'

@@ -1,5 +1,5 @@
 /** Finds objects that are not healthy yet. Checks give them time to start, but the report must not pass them off as healthy. */
-import { isPodReady } from '../controllers/common/pods.js'
+import { isPodReady } from '../api/pods/pod-state.js'
 import type { KubeObject, TypedResource } from '../api/object.js'
 import { StatusError } from '../api/status.js'
 import type { Deployment, StatefulSet } from '../api/types/apps-v1.js'

@@ -1,5 +1,5 @@
 /** Judgements that many drills share: by what the cluster does, not by how its objects are written. */
-import { hasReason } from '../api/status.js'
+import { ignoreNotFound } from '../api/status.js'
 import type { Pod } from '../api/types/core-v1.js'
 import { QuorateError } from '../base/errors.js'
 import { resources } from '../client/resources.js'
@@ -7,7 +7,7 @@ import type { Bench } from './drill.js'
 
 /** Whether so many replicas of a Deployment work, all of them of its newest version. */
 export async function replicasMissing({ client, namespace }: Bench, name: string, wanted: number): Promise<readonly string[]> {
-  const found = await orAbsent(client.resource(resources.deployments).get(namespace, name))
+  const found = await ignoreNotFound(client.resource(resources.deployments).get(namespace, name))
   if (!found) return [`Deployment ${name} does not exist`]
   const { metadata, status: { observedGeneration = 0, replicas = 0, updatedReplicas = 0, availableReplicas = 0 } = {} } = found
   if (observedGeneration < (metadata.generation ?? 0)) return [`the latest change to Deployment ${name} has not been processed yet`]
@@ -25,16 +25,6 @@ export async function backendsOf({ client, namespace }: Bench, name: string): Pr
       return pod && conditions?.ready !== false ? [{ pod, ports: (ports ?? []).flatMap(({ port }) => port ?? []) }] : []
     }),
   )
-}
-
-/** undefined for an object that is not there. */
-export async function orAbsent<T>(asked: Promise<T>): Promise<T | undefined> {
-  try {
-    return await asked
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
 }
 
 const pollMs = 200

@@ -1,25 +1,26 @@
 /** Reads the objects that a drill evaluates. The user may have deleted any of them. */
 import type { GroupVersionResource, KubeObject, TypedResource } from '../api/object.js'
+import { ignoreNotFound } from '../api/status.js'
 import type { Pod } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
-import { isPodActive } from '../controllers/common/pods.js'
+import { isPodActive } from '../api/pods/pod-state.js'
 import type { Bench } from './drill.js'
-import { orAbsent, replicasMissing } from './judge.js'
+import { replicasMissing } from './judge.js'
 import type { Requirement } from './task.js'
 
 /** Returns an object of the drill's namespace, or undefined if it does not exist. */
 export function lookUp<T extends KubeObject>(bench: Bench, of: TypedResource<T>, name: string): Promise<T | undefined> {
-  return orAbsent(bench.client.resource(of).get(bench.namespace, name))
+  return ignoreNotFound(bench.client.resource(of).get(bench.namespace, name))
 }
 
 /** Returns a cluster-scoped object, or undefined if it does not exist. */
 export function lookUpGlobal<T extends KubeObject>(bench: Bench, of: TypedResource<T>, name: string): Promise<T | undefined> {
-  return orAbsent(bench.client.resource(of).get('', name))
+  return ignoreNotFound(bench.client.resource(of).get('', name))
 }
 
 /** Deletes a cluster-scoped object if it exists. */
 export async function removeGlobal({ client }: Bench, of: GroupVersionResource, name: string): Promise<void> {
-  await orAbsent(client.resource(of).delete('', name))
+  await ignoreNotFound(client.resource(of).delete('', name))
 }
 
 /** Returns the pods of an application that have not finished and are not being deleted. */

@@ -1,10 +1,10 @@
 /** A drill's own namespace: most of what it makes, and what the trainee adds, goes with it. */
-import { hasReason } from '../api/status.js'
+import { hasReason, ignoreNotFound } from '../api/status.js'
 import { QuorateError } from '../base/errors.js'
 import { sh } from '../base/shell-word.js'
 import { resources } from '../client/resources.js'
 import type { Bench } from './drill.js'
-import { orAbsent, until } from './judge.js'
+import { until } from './judge.js'
 
 /** Resolves when pods can be made in it. */
 export async function createNamespace(bench: Bench): Promise<void> {
@@ -18,7 +18,7 @@ export async function createNamespace(bench: Bench): Promise<void> {
     })
   }
   const accounts = client.resource(resources.serviceAccounts)
-  await until(bench, 'create the default ServiceAccount', async () => Boolean(await orAbsent(accounts.get(namespace, 'default'))))
+  await until(bench, 'create the default ServiceAccount', async () => Boolean(await ignoreNotFound(accounts.get(namespace, 'default'))))
 }
 
 /** Resolves when nothing is left of it: no pod that still ends, no volume. */
@@ -26,14 +26,14 @@ export async function removeNamespace(bench: Bench): Promise<void> {
   const { client, namespace } = bench
   const namespaces = client.resource(resources.namespaces)
   const volumes = client.resource(resources.persistentVolumes)
-  await orAbsent(namespaces.delete('', namespace))
-  await until(bench, `delete the namespace ${namespace}`, async () => !(await orAbsent(namespaces.get('', namespace))))
+  await ignoreNotFound(namespaces.delete('', namespace))
+  await until(bench, `delete the namespace ${namespace}`, async () => !(await ignoreNotFound(namespaces.get('', namespace))))
   const { items } = await volumes.list()
   const own = items.filter(({ spec }) => spec?.claimRef?.namespace === namespace)
   for (const {
     metadata: { name = '' },
   } of own) {
-    await orAbsent(volumes.delete('', name))
-    await until(bench, `delete the PersistentVolume ${name}`, async () => !(await orAbsent(volumes.get('', name))))
+    await ignoreNotFound(volumes.delete('', name))
+    await until(bench, `delete the PersistentVolume ${name}`, async () => !(await ignoreNotFound(volumes.get('', name))))
   }
 }

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isReady } from '../api/conditions.js'
 import { messageOf, QuorateError } from '../base/errors.js'
 import type { GroupVersionResource, KubeObject } from '../api/object.js'
 import { hasReason, StatusError } from '../api/status.js'
@@ -201,8 +202,4 @@ export function whyNotReady(node: Node | undefined): string {
   if (!node) return 'its kubelet has not registered it'
   const condition = node.status?.conditions?.find(({ type, status }) => type === 'Ready' && status !== 'True')
   return condition?.message || 'its kubelet has not reported a current status'
-}
-
-export function isReady({ status }: Node): boolean {
-  return status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') ?? false
 }

@@ -2,6 +2,7 @@
  * `quorate status`: what a cluster is made of, what of it works, who leads, and how much more may fail. Everything is asked at once and
  * with a bound, so that a cluster that hangs is shown as one.
  */
+import { isReady } from '../api/conditions.js'
 import type { Lease } from '../api/types/coordination-v1.js'
 import type { Node } from '../api/types/core-v1.js'
 import { type Replica, type Tolerance, type ToleranceInput, toleranceOf } from '../availability/tolerance.js'
@@ -18,7 +19,6 @@ import { zoneLabel } from '../api/well-known.js'
 import type { ClusterProbes, ComponentStatus, NodeStatus, ProcessStatus } from './probes.js'
 import { processProbes } from './process-probes.js'
 import { balancerProcess, storeProcess } from './process-specs.js'
-import { isReady } from './ready.js'
 
 export interface ClusterStatus {
   readonly name: string

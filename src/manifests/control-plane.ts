@@ -1,4 +1,5 @@
 /** The static pods of a control plane: kubeadm's flags, probes and mounts. Where an address or a port differs its maker says so. */
+import { joinHostPort } from '../base/host-port.js'
 import { type ComponentExtras, type HostPath, probes, type StaticPod, staticPod } from './static-pod.js'
 
 export interface ControlPlaneOptions {
@@ -45,7 +46,7 @@ function apiServer(options: ControlPlaneOptions): StaticPod {
   return staticPod({
     name: 'kube-apiserver',
     image: options.image('kube-apiserver'),
-    annotations: { 'kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint': hostPort(host, port) },
+    annotations: { 'kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint': joinHostPort(host, port) },
     flags: {
       'advertise-address': host,
       'allow-privileged': 'true',
@@ -146,9 +147,4 @@ function scheduler(options: ControlPlaneOptions): StaticPod {
 
 function sorted(volumes: readonly HostPath[]): HostPath[] {
   return volumes.toSorted(([a], [b]) => (a < b ? -1 : 1))
-}
-
-/** An IPv6 address goes in brackets. */
-export function hostPort(host: string, port: number): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }

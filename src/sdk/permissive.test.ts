@@ -7,7 +7,7 @@ import type { KubeObject } from '../api/object.js'
 import type { PodSpec } from '../api/types/core-v1.js'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { resources } from '../client/resources.js'
-import { discover } from '../controllers/common/discovery.js'
+import { discover } from '../client/served-resources.js'
 import { createAuthority, createLeaf } from '../pki/certificates.js'
 import { startCluster } from './cluster.js'
 

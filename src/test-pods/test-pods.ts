@@ -1,8 +1,9 @@
 /** Short-lived pods that satisfy the restricted Pod Security Standard, and need no program that BusyBox lacks. */
+import { findCondition } from '../api/conditions.js'
 import type { Container, Pod, PodSpec, Volume } from '../api/types/core-v1.js'
 import { controlPlaneLabel } from '../api/well-known.js'
 import { resources } from '../client/resources.js'
-import { isPodFinished, isPodReady, podCondition } from '../controllers/common/pods.js'
+import { isPodFinished, isPodReady } from '../api/pods/pod-state.js'
 import type { CommandResult } from './exec.js'
 import { type Scratch, testAccount } from './scratch.js'
 import { poll, withTimeLimit } from './wait.js'
@@ -90,7 +91,7 @@ export async function startError({ client, namespace, image }: Scratch, pod: Pod
     return new PodStartError('image', `image ${image} ${problem}. ${advice}`)
   }
   if (!spec?.nodeName) {
-    const why = podCondition(pod, 'PodScheduled')?.message ?? 'no scheduler has considered it'
+    const why = findCondition(pod, 'PodScheduled')?.message ?? 'no scheduler has considered it'
     return new PodStartError('stuck', `pod ${metadata.name} was not scheduled: ${why}`)
   }
   const subject = `pod ${metadata.name} did not start on node ${spec.nodeName}`

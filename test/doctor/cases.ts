@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseYamlFile } from '../../src/api/codec/yaml/yaml-file.js'
-import type { FleetNode } from '../../src/sdk/cluster.js'
+import type { FleetNode } from '../../src/sdk/index.js'
 import type { Objects } from './objects.js'
 
 export interface Case {

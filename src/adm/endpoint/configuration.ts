@@ -4,7 +4,7 @@
  */
 import { parseIp } from '../../api/ip.js'
 import type { FieldError } from '../../api/status.js'
-import { hostPort } from '../../manifests/control-plane.js'
+import { joinHostPort } from '../../base/host-port.js'
 import { hostOf, portOf } from '../certs/specs.js'
 import { wrong } from '../config/rules.js'
 import type { Shape } from '../../api/codec/config-shape.js'
@@ -39,7 +39,7 @@ export function withEndpoint(
   const certSANs = [...new Set([...(cluster.apiServer.certSANs ?? []), ...names, ...(virtualIP ? [virtualIP] : [])])]
   return {
     ...cluster,
-    ...(endpoint ? { controlPlaneEndpoint: hostPort(hostOf(endpoint), portOf(endpoint) ?? bindPort) } : {}),
+    ...(endpoint ? { controlPlaneEndpoint: joinHostPort(hostOf(endpoint), portOf(endpoint) ?? bindPort) } : {}),
     ...(certSANs.length > 0 ? { apiServer: { ...cluster.apiServer, certSANs } } : {}),
   }
 }

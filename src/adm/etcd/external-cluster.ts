@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../base/errors.js'
-import { hostPort } from '../../manifests/control-plane.js'
+import { joinHostPort } from '../../base/host-port.js'
 import { etcdFlags, type EtcdVersion } from '../../manifests/etcd.js'
 import { CertificateDirectory, specOf } from '../certs/directory.js'
 import { leaves } from '../certs/specs.js'
@@ -83,7 +83,7 @@ function endpointOf({ address }: ExternalMember) {
 }
 
 export function clientUrl(address: string): string {
-  return `https://${hostPort(address, clientPort)}`
+  return `https://${joinHostPort(address, clientPort)}`
 }
 
 function clusterDocument(members: readonly ExternalMember[]): string {

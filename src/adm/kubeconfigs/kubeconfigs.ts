@@ -2,9 +2,9 @@
 import { X509Certificate } from 'node:crypto'
 import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { joinHostPort } from '../../base/host-port.js'
 import { type Config, currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { EntryReader } from '../../client/kubeconfig/files.js'
-import { hostPort } from '../../manifests/control-plane.js'
 import { createKubeconfig, type Kubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
 import type { CertificateDirectory, Outcome } from '../certs/directory.js'
 import { hostOf, portOf } from '../certs/specs.js'
@@ -52,11 +52,11 @@ function specOf(name: KubeconfigName, nodeName: string): Spec {
 /** Where everybody reaches the API: the endpoint that was chosen, or the API server itself. */
 export function clusterUrl({ controlPlaneEndpoint }: ClusterConfiguration, endpoint: ApiEndpoint): string {
   if (!controlPlaneEndpoint) return localUrl(endpoint)
-  return `https://${hostPort(hostOf(controlPlaneEndpoint), portOf(controlPlaneEndpoint) ?? defaultBindPort)}`
+  return `https://${joinHostPort(hostOf(controlPlaneEndpoint), portOf(controlPlaneEndpoint) ?? defaultBindPort)}`
 }
 
 export function localUrl({ advertiseAddress, bindPort }: ApiEndpoint): string {
-  return `https://${hostPort(advertiseAddress, bindPort)}`
+  return `https://${joinHostPort(advertiseAddress, bindPort)}`
 }
 
 export function kubeconfigPath(name: KubeconfigName): string {

@@ -1,5 +1,6 @@
 /** The static pods that a configuration asks for, as files of the machine. */
-import { controlPlanePod, type ControlPlaneComponentName, hostPort } from '../../manifests/control-plane.js'
+import { joinHostPort } from '../../base/host-port.js'
+import { controlPlanePod, type ControlPlaneComponentName } from '../../manifests/control-plane.js'
 import { etcdPod, type EtcdVersion } from '../../manifests/etcd.js'
 import { nativeImage } from '../../manifests/images.js'
 import { type ComponentExtras, type HostPath, manifestText, type StaticPod } from '../../manifests/static-pod.js'
@@ -96,7 +97,7 @@ export function peerUrlOf({ advertiseAddress }: ApiEndpoint): string {
 }
 
 function url(host: string, port: number): string {
-  return `https://${hostPort(host, port)}`
+  return `https://${joinHostPort(host, port)}`
 }
 
 export function writePod(files: NodeFiles, pod: StaticPod): void {

@@ -10,7 +10,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../a
 import type { CSIDriver, VolumeAttachment } from '../../api/types/storage-v1.js'
 import { resources } from '../../client/resources.js'
 import { claimNamesOf, indexPodsByClaim, podsOfClaim } from '../common/claims-of-pods.js'
-import { isPodStopped } from '../common/pods.js'
+import { isPodStopped } from '../../api/pods/pod-state.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { attachmentName, uniqueVolumeName } from './names.js'
 

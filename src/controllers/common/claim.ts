@@ -1,7 +1,7 @@
 import type { GroupVersionKind, GroupVersionResource, KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
-import { controllerOf, controllerReference } from './owner.js'
+import { controllerOf, controllerReference } from '../../api/owner.js'
 
 export interface Claim<T extends KubeObject> {
   readonly owner: KubeObject

@@ -2,7 +2,7 @@
 import type { Pod, PersistentVolumeClaim, Volume } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import type { View } from '../controller.js'
-import { isControlledBy } from './owner.js'
+import { isControlledBy } from '../../api/owner.js'
 
 const claimIndex = 'volumeClaim'
 

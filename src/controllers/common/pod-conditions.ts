@@ -1,8 +1,8 @@
+import { findCondition } from '../../api/conditions.js'
 import type { Pod, PodCondition } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import { podCondition } from './pods.js'
 
 interface StatusChange {
   readonly condition?: Omit<PodCondition, 'lastTransitionTime'>
@@ -13,7 +13,7 @@ interface StatusChange {
 export async function patchPodStatus(client: Client, pod: Pod, change: StatusChange, nowMs: number): Promise<boolean> {
   const { namespace = '', name = '', uid } = pod.metadata
   const { condition, phase } = change
-  const old = condition && podCondition(pod, condition.type)
+  const old = condition && findCondition(pod, condition.type)
   const isNews = condition && (old?.status !== condition.status || old.reason !== condition.reason || old.message !== condition.message)
   if (!isNews && (phase === undefined || phase === pod.status?.phase)) return false
   const conditions = isNews

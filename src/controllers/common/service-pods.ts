@@ -7,7 +7,7 @@ import { keyOf } from '../../api/object.js'
 import type { Pod, Service, ServicePort } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import type { View } from '../controller.js'
-import { isPodFinished, isPodReady } from './pods.js'
+import { isPodFinished, isPodReady } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
 
 /** Put on Endpoints and slices of a Service without a cluster IP, so that proxies need not look at them. */

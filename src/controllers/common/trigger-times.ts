@@ -1,5 +1,5 @@
+import { findCondition } from '../../api/conditions.js'
 import type { Pod, Service } from '../../api/types/core-v1.js'
-import { podCondition } from './pods.js'
 
 interface Known {
   readonly service: string
@@ -23,7 +23,7 @@ export class TriggerTimes {
       if (isLater(time, past) && (earliest === undefined || isLater(earliest, time))) earliest = time
     }
     for (const pod of pods) {
-      const time = podCondition(pod, 'Ready')?.lastTransitionTime
+      const time = findCondition(pod, 'Ready')?.lastTransitionTime
       if (!time) continue
       times.set(pod.metadata.name ?? '', time)
       note(time, before?.pods.get(pod.metadata.name ?? ''))

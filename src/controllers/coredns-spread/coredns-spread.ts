@@ -7,7 +7,7 @@ import { requiredNodeMatcher, untoleratedTaint } from '../../api/selectors/node.
 import { hasReason } from '../../api/status.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
-import { isPodActive, isPodReady } from '../common/pods.js'
+import { isPodActive, isPodReady } from '../../api/pods/pod-state.js'
 import type { Controller, Outcome, View } from '../controller.js'
 
 const namespace = 'kube-system'

@@ -3,7 +3,7 @@ import { cloneJson } from '../../api/clone-json.js'
 import { zonedTimestamp, zoneNamed } from '../../api/cron/zone.js'
 import type { CronJob, Job } from '../../api/types/batch-v1.js'
 import { finishedCondition } from '../common/jobs.js'
-import { controllerReference } from '../common/owner.js'
+import { controllerReference } from '../../api/owner.js'
 
 export const cronJobKind = { group: 'batch', version: 'v1', kind: 'CronJob' } as const
 /** The time a Job was meant for, on the wall clock of the CronJob's zone. */

@@ -1,9 +1,9 @@
 /** A DaemonSet's pods: making one for a node, and telling which node and template one is of. Pure. */
 import type { DaemonSet } from '../../api/types/apps-v1.js'
 import type { Affinity, Pod } from '../../api/types/core-v1.js'
-import { controllerReference } from '../common/owner.js'
+import { controllerReference } from '../../api/owner.js'
 import { podFromTemplate } from '../common/pod-template.js'
-import { isPodFinished } from '../common/pods.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 import { revisionLabel } from '../history/history.js'
 import { daemonTolerations } from './nodes.js'
 

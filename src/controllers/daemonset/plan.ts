@@ -2,7 +2,7 @@
 import type { DaemonSet, DaemonSetStatus } from '../../api/types/apps-v1.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { scaledValue } from '../common/int-or-percent.js'
-import { isPodAvailable, isPodReady } from '../common/pods.js'
+import { isPodAvailable, isPodReady } from '../../api/pods/pod-state.js'
 import { isUpdated, oldestFirst } from './daemon-pods.js'
 import type { Placement } from './nodes.js'
 

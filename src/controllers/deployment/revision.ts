@@ -1,7 +1,7 @@
 /** A Deployment's notes: revision numbers and the annotations that its ReplicaSets carry. Pure. */
 import { cloneJson } from '../../api/clone-json.js'
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
-import { controllerReference } from '../common/owner.js'
+import { controllerReference } from '../../api/owner.js'
 import { hashOf } from '../common/pod-template.js'
 import { boundsOf } from './bounds.js'
 import { annotations, podTemplateHashLabel, revisionOf } from './replica-sets.js'

@@ -1,7 +1,7 @@
 /** A Deployment's status: counts, the Available and Progressing conditions, and when progress must have been made by. Pure. */
 import { timestamp } from '../../base/clock.js'
 import type { Deployment, DeploymentCondition, DeploymentStatus, ReplicaSet } from '../../api/types/apps-v1.js'
-import { withCondition, withoutCondition } from '../common/conditions.js'
+import { withCondition, withoutCondition } from '../../api/conditions.js'
 import { boundsOf } from './bounds.js'
 import { totalOf, totalReplicas } from './replica-sets.js'
 

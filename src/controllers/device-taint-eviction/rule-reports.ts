@@ -5,7 +5,7 @@ import type { Pod } from '../../api/types/core-v1.js'
 import type { Condition } from '../../api/types/meta-v1.js'
 import type { DeviceTaintRule, ResourceSlice } from '../../api/types/resource-v1.js'
 import { resources } from '../../client/resources.js'
-import { withConditionInPlace } from '../common/conditions.js'
+import { withConditionInPlace } from '../../api/conditions.js'
 import { unlessGone } from '../common/refusals.js'
 import type { View } from '../controller.js'
 

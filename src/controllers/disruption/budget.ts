@@ -4,7 +4,7 @@ import type { Condition } from '../../api/types/meta-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { scaledValue } from '../common/int-or-percent.js'
-import { isPodReady } from '../common/pods.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 
 /** An evicted pod that is not being deleted after so long was not evicted after all. */
 const deletionTimeoutMs = 2 * 60_000

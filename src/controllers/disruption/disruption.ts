@@ -2,6 +2,7 @@
  * Works out how many pods of each PodDisruptionBudget may be evicted; the eviction API grants by that. Also takes the condition
  * DisruptionTarget back from pods that were to be disrupted and were not.
  */
+import { findCondition } from '../../api/conditions.js'
 import { type GroupVersionResource, keyOf } from '../../api/object.js'
 import { labelSelectorOf, type Selector } from '../../api/selectors/label.js'
 import { hasReason } from '../../api/status.js'
@@ -13,7 +14,7 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { Pace, paced } from '../common/pace.js'
 import { sameJson } from '../../api/same-json.js'
-import { isPodFinished, podCondition } from '../common/pods.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 import { selectorText } from '../common/selector-text.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { asksForScale, budgetStatus, disruptedOf, expectedOf, failSafeStatus, healthyOf } from './budget.js'
@@ -137,13 +138,13 @@ function unmanagedMessage(selector: LabelSelector | undefined): string {
 }
 
 function isDisruptionTarget(pod: Pod): boolean {
-  return podCondition(pod, 'DisruptionTarget')?.status === 'True' && !pod.metadata.deletionTimestamp && !isPodFinished(pod)
+  return findCondition(pod, 'DisruptionTarget')?.status === 'True' && !pod.metadata.deletionTimestamp && !isPodFinished(pod)
 }
 
 async function takeBackTarget(key: string, view: View): Promise<Outcome | void> {
   const pod = view.lister<Pod>(resources.pods).get(key)
   if (!pod || !isDisruptionTarget(pod)) return
-  const since = Date.parse(podCondition(pod, 'DisruptionTarget')?.lastTransitionTime ?? '')
+  const since = Date.parse(findCondition(pod, 'DisruptionTarget')?.lastTransitionTime ?? '')
   const leftMs = since + staleMs - view.clock.now()
   if (leftMs > 0) return { requeueAfterMs: leftMs }
   const { namespace = '', name = '', uid, resourceVersion } = pod.metadata

@@ -8,7 +8,7 @@ import type { Deployment, ReplicaSet, StatefulSet } from '../../api/types/apps-v
 import type { Pod, ReplicationController } from '../../api/types/core-v1.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
 import { resources } from '../../client/resources.js'
-import { controllerOf } from '../common/owner.js'
+import { controllerOf } from '../../api/owner.js'
 import type { View } from '../controller.js'
 
 /** How long what an API group serves is remembered. */

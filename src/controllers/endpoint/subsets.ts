@@ -4,7 +4,7 @@
  */
 import type { EndpointAddress, EndpointPort, EndpointSubset, Pod, Service } from '../../api/types/core-v1.js'
 import { familyOf, hostnameIn, isEndpoint, isHeadless, podIps, targetPort } from '../common/service-pods.js'
-import { isPodReady } from '../common/pods.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 import { orderPorts } from '../common/port-order.js'
 
 /** More addresses than this are cut off and the object says so (KEP-1904). */

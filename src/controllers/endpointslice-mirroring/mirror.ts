@@ -1,7 +1,7 @@
 /** The slices that show an Endpoints object which somebody made by hand. Pure. One slice a subset and address family. */
 import type { EndpointAddress, EndpointPort as OldPort, Endpoints } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort, EndpointSlice } from '../../api/types/discovery-v1.js'
-import { controllerReference } from '../common/owner.js'
+import { controllerReference } from '../../api/owner.js'
 import { sameJson } from '../../api/same-json.js'
 import { orderSlicePorts } from '../common/port-order.js'
 import { familyOf, triggerTimeAnnotation, type Family } from '../common/service-pods.js'

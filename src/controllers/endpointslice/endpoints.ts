@@ -2,7 +2,7 @@
 import type { Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort } from '../../api/types/discovery-v1.js'
 import { familyOf, hostnameIn, isHeadless, podIps, targetPort, type Family } from '../common/service-pods.js'
-import { isPodReady } from '../common/pods.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 
 /**
  * A terminating pod is never ready, so that a client that knows no other condition leaves it alone, unless the Service publishes

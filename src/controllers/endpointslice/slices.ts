@@ -5,7 +5,7 @@
  */
 import type { Service } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort, EndpointSlice } from '../../api/types/discovery-v1.js'
-import { controllerReference, isControlledBy } from '../common/owner.js'
+import { controllerReference, isControlledBy } from '../../api/owner.js'
 import { hasClusterIp, headlessLabel, type Family } from '../common/service-pods.js'
 import { sameJson } from '../../api/same-json.js'
 import { identityOf, portMapKey } from './endpoints.js'

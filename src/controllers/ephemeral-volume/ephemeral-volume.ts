@@ -4,7 +4,7 @@ import type { PersistentVolumeClaim, Pod, Volume } from '../../api/types/core-v1
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { ephemeralClaimName, indexPodsByClaim, podsOfClaim } from '../common/claims-of-pods.js'
-import { controllerReference, isControlledBy } from '../common/owner.js'
+import { controllerReference, isControlledBy } from '../../api/owner.js'
 import { isGoingNamespace } from '../common/refusals.js'
 import type { Controller, View } from '../controller.js'
 

@@ -7,7 +7,7 @@
  */
 import { apiVersionOf, type KubeObject } from '../../api/object.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
-import type { DiscoveredResource } from '../common/discovery.js'
+import type { DiscoveredResource } from '../../client/served-resources.js'
 import { AbsentOwners } from './absent-owners.js'
 import { foregroundFinalizer, hasFinalizer, type Identity, Node, orphanFinalizer, refersTo, sameIdentity } from './node.js'
 

@@ -1,6 +1,6 @@
 import { parseApiVersion } from '../../api/object.js'
 import type { Clock } from '../../base/clock.js'
-import { type DiscoveredResource, type Discovery, kindKey } from '../common/discovery.js'
+import { type DiscoveredResource, type Discovery, kindKey } from '../../client/served-resources.js'
 
 /** Between two looks at discovery for the sake of a kind that is not known. */
 const refreshMsMin = 10_000

@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../api/object.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
-import type { DiscoveredResource } from '../common/discovery.js'
+import type { DiscoveredResource } from '../../client/served-resources.js'
 
 export const orphanFinalizer = 'orphan'
 export const foregroundFinalizer = 'foregroundDeletion'

@@ -2,7 +2,7 @@
 import { apiVersionOf, keyOf, type KubeObject } from '../../api/object.js'
 import type { Cancel } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
-import { discover, type DiscoveredResource, type Discovery, supports } from '../common/discovery.js'
+import { discover, type DiscoveredResource, type Discovery, supports } from '../../client/served-resources.js'
 import type { ObjectMonitor, ObjectMonitors } from '../common/object-monitors.js'
 import type { View } from '../controller.js'
 import { Kinds } from './kinds.js'

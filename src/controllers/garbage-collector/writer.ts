@@ -3,7 +3,7 @@ import type { KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
 import { canonical } from '../common/pod-template.js'
-import type { DiscoveredResource } from '../common/discovery.js'
+import type { DiscoveredResource } from '../../client/served-resources.js'
 
 const triesMax = 5
 

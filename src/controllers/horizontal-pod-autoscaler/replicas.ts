@@ -2,8 +2,9 @@
  * How many pods a metric asks for (HorizontalPodAutoscaler documentation, "Algorithm details"): the ratio of use to target, with
  * pods that are not ready, and those without a metric, counted so that they never make the change bigger. Pure.
  */
+import { findCondition } from '../../api/conditions.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import { isPodReady, podCondition } from '../common/pods.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 
 /** Of one pod, in thousandths. */
 export interface PodMetric {
@@ -68,7 +69,7 @@ function groupPods({ pods, metrics, isCpu, readiness, nowMs }: Asked): Groups {
 
 /** Its CPU use says nothing yet: it starts, or was measured before it was ready. */
 function isStarting(pod: Pod, metric: PodMetric, { cpuInitializationMs, initialReadinessDelayMs }: Readiness, nowMs: number): boolean {
-  const condition = podCondition(pod, 'Ready')
+  const condition = findCondition(pod, 'Ready')
   if (!condition || !pod.status?.startTime) return true
   const startMs = Date.parse(pod.status.startTime)
   const changedMs = Date.parse(condition.lastTransitionTime ?? pod.status.startTime)

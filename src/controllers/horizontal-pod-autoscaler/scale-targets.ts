@@ -5,7 +5,7 @@ import type { CrossVersionObjectReference } from '../../api/types/autoscaling-v2
 import type { Scale } from '../../api/types/autoscaling-v1.js'
 import type { Client } from '../../client/client.js'
 import { parseResponse } from '../../client/rest-client.js'
-import { discover } from '../common/discovery.js'
+import { discover } from '../../client/served-resources.js'
 
 const encoder = new TextEncoder()
 const triesMax = 5

@@ -6,7 +6,7 @@
  */
 import type { Job, JobCondition } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import { isPodActive, isPodReady } from '../common/pods.js'
+import { isPodActive, isPodReady } from '../../api/pods/pod-state.js'
 import { IndexSet } from './indexes.js'
 import {
   allFailuresOf,

@@ -1,9 +1,9 @@
 /** A Job's pods: making one, and reading index, failures and times off one. Pure. */
+import { findCondition } from '../../api/conditions.js'
 import type { Job } from '../../api/types/batch-v1.js'
 import type { Container, Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
-import { controllerReference } from '../common/owner.js'
+import { controllerReference } from '../../api/owner.js'
 import { podFromTemplate } from '../common/pod-template.js'
-import { podCondition } from '../common/pods.js'
 import { matchFailurePolicy } from './policies.js'
 
 export const jobKind = { group: 'batch', version: 'v1', kind: 'Job' } as const
@@ -107,7 +107,7 @@ export function isTerminating(pod: Pod): boolean {
 export function finishedAtMs(pod: Pod): number {
   const ends = (pod.status?.containerStatuses ?? []).map((each) => each.state?.terminated?.finishedAt)
   if (ends.length > 0 && ends.every((each) => each)) return Math.max(...ends.map((each) => Date.parse(each ?? '')))
-  const ready = podCondition(pod, 'Ready')
+  const ready = findCondition(pod, 'Ready')
   if (ready?.status === 'False' && ready.lastTransitionTime) return Date.parse(ready.lastTransitionTime)
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, creationTimestamp } = pod.metadata
   if (deletionTimestamp) return Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000

@@ -5,9 +5,9 @@ import type { Pod } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import { type DiscoveredResource, type Discovery, supports } from '../common/discovery.js'
+import { type DiscoveredResource, type Discovery, supports } from '../../client/served-resources.js'
 import { inParallel } from '../common/parallel.js'
-import { isPodFinished } from '../common/pods.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 
 export interface ContentReport {
   /** Group-versions that could not be asked, and why. */

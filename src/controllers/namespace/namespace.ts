@@ -5,7 +5,7 @@
 import { hasReason } from '../../api/status.js'
 import type { Namespace, Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
-import { discover } from '../common/discovery.js'
+import { discover } from '../../client/served-resources.js'
 import { updateSubresource } from '../common/subresource.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { deletionConditions } from './conditions.js'

@@ -1,12 +1,12 @@
+import { findCondition } from '../../api/conditions.js'
 import { hasReason } from '../../api/status.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { patchPodStatus } from '../common/pod-conditions.js'
-import { podCondition } from '../common/pods.js'
 import type { View } from '../controller.js'
 
 /** Takes the Ready condition from a pod whose node is lost: nobody else would, and Services must not send it requests. */
 export async function markNotReady(pod: Pod, view: View): Promise<void> {
-  const ready = podCondition(pod, 'Ready')
+  const ready = findCondition(pod, 'Ready')
   if (!ready || ready.status === 'False') return
   const { lastTransitionTime: _, ...rest } = ready
   try {

@@ -2,7 +2,7 @@
  * The look at every node: who is alive, whose turn it is to be tainted, whose pods are lost. Keeps in memory when each node last
  * showed life; a new controller manager starts with a full grace period for everyone.
  */
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node, NodeCondition, Pod } from '../../api/types/core-v1.js'
 import { nodeLeaseNamespace } from '../../api/well-known.js'
@@ -10,7 +10,6 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { concurrently } from '../common/concurrently.js'
 import { podsOnNode } from '../common/pods-by-node.js'
-import { ifFound } from '../common/refusals.js'
 import type { Outcome, View } from '../controller.js'
 import { EvictionQueue } from './eviction-queue.js'
 import { type GracePeriods, judge, type NodeHealth, type Now, readyOf, type Verdict } from './health.js'
@@ -154,7 +153,7 @@ export class Monitor {
     const nodes = view.client.resource<Node>(resources.nodes)
     let { node } = seen
     // Under load, the cache can lag behind a node that renews its Lease in time.
-    const lease = await ifFound(view.client.resource(resources.leases).get(nodeLeaseNamespace, node.metadata.name ?? ''))
+    const lease = await ignoreNotFound(view.client.resource(resources.leases).get(nodeLeaseNamespace, node.metadata.name ?? ''))
     let verdict = this.#judge(node, view, now, lease)
     for (let tries = 1; verdict.conditions; tries++) {
       try {

@@ -4,7 +4,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/co
 import { resources } from '../../client/resources.js'
 import { podsOfClaim } from '../common/claims-of-pods.js'
 import { unlessGone } from '../common/refusals.js'
-import { isPodFinished } from '../common/pods.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 import { volumeUnbound } from './binding.js'
 import type { Said } from './claim-step.js'
 import { type Caches, claimKey } from './caches.js'

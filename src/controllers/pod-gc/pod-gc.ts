@@ -8,7 +8,7 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { concurrently } from '../common/concurrently.js'
 import { disruptionTarget, patchPodStatus } from '../common/pod-conditions.js'
-import { isPodFinished } from '../common/pods.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { endingOnDeadNodes, endingUnscheduled, surplusEnded } from './garbage.js'
 

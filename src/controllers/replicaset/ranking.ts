@@ -1,5 +1,5 @@
 import type { Pod } from '../../api/types/core-v1.js'
-import { isPodReady, readySinceMs, restartsOf } from '../common/pods.js'
+import { isPodReady, readySinceMs, restartsOf } from '../../api/pods/pod-state.js'
 
 const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost'
 const phaseRank: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 }

@@ -1,8 +1,8 @@
 import type { ReplicaSetCondition, ReplicaSetStatus } from '../../api/types/apps-v1.js'
 import type { Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
-import { withCondition, withoutCondition } from '../common/conditions.js'
-import { isPodAvailable, isPodReady } from '../common/pods.js'
+import { withCondition, withoutCondition } from '../../api/conditions.js'
+import { isPodAvailable, isPodReady } from '../../api/pods/pod-state.js'
 
 export interface StatusInput {
   readonly old: ReplicaSetStatus | undefined

@@ -2,8 +2,8 @@
 import type { Pod, PodResourceClaim } from '../../api/types/core-v1.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
 import type { ResourceClaim, ResourceClaimConsumerReference, ResourceClaimTemplate } from '../../api/types/resource-v1.js'
-import { controllerReference, isControlledBy } from '../common/owner.js'
-import { isPodFinished } from '../common/pods.js'
+import { controllerReference, isControlledBy } from '../../api/owner.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 
 /** On a generated claim: which of the pod's claims it is. */
 export const podClaimAnnotation = 'resource.kubernetes.io/pod-claim-name'

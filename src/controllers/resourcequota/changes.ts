@@ -1,7 +1,7 @@
 /** Which changes of objects give something back to a quota, or take of it past admission. */
 import type { KubeObject } from '../../api/object.js'
 import type { PersistentVolumeClaim, Pod, Service } from '../../api/types/core-v1.js'
-import { isPodFinished } from '../common/pods.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
 
 /** A pod ended, or was resized. */

@@ -1,6 +1,6 @@
 /** The objects of resources of which a quota wants only the number: watched by their metadata, from when a quota first asks. */
 import type { KubeObject } from '../../api/object.js'
-import { discover, type DiscoveredResource, supports } from '../common/discovery.js'
+import { discover, type DiscoveredResource, supports } from '../../client/served-resources.js'
 import type { ObjectMonitor, ObjectMonitors } from '../common/object-monitors.js'
 import type { View } from '../controller.js'
 

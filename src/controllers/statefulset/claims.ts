@@ -7,7 +7,7 @@ import { apiVersionOf } from '../../api/object.js'
 import type { StatefulSet } from '../../api/types/apps-v1.js'
 import type { PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
-import { controllerReference } from '../common/owner.js'
+import { controllerReference } from '../../api/owner.js'
 import { isInRange, ordinalOf, statefulSetKind } from './identity.js'
 
 const podKind: GroupVersionKind = { group: '', version: 'v1', kind: 'Pod' }

@@ -2,7 +2,7 @@
 import { cloneJson } from '../../api/clone-json.js'
 import type { StatefulSet } from '../../api/types/apps-v1.js'
 import type { PersistentVolumeClaim, Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
-import { controllerReference } from '../common/owner.js'
+import { controllerReference } from '../../api/owner.js'
 import { podFromTemplate } from '../common/pod-template.js'
 import { revisionLabel } from '../history/history.js'
 

@@ -5,7 +5,7 @@
 import type { StatefulSet } from '../../api/types/apps-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { scaledValue } from '../common/int-or-percent.js'
-import { isPodAvailable, isPodFinished, isPodReady } from '../common/pods.js'
+import { isPodAvailable, isPodFinished, isPodReady } from '../../api/pods/pod-state.js'
 import { isInRange, ordinalOf, replicasOf, revisionOfPod, startOrdinal } from './identity.js'
 
 export interface Plan {

@@ -8,11 +8,11 @@ import type { ControllerRevision, StatefulSet } from '../../api/types/apps-v1.js
 import type { Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import { claimObjects, liveOwner } from '../common/claim.js'
-import { controllerOf, orphansOf, ownerIndex, ownerIndexValues } from '../common/owner.js'
+import { controllerOf, orphansOf, ownerIndex, ownerIndexValues } from '../../api/owner.js'
 import { isGoingNamespace } from '../common/refusals.js'
 import { Pace, paced } from '../common/pace.js'
 import { sameJson } from '../../api/same-json.js'
-import { msUntilAvailable } from '../common/pods.js'
+import { msUntilAvailable } from '../../api/pods/pod-state.js'
 import { slowStartBatch } from '../common/slow-start.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import {

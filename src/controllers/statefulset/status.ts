@@ -1,7 +1,7 @@
 /** The status of a StatefulSet from its pods. Pure. */
 import type { StatefulSet, StatefulSetStatus } from '../../api/types/apps-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import { isPodAvailable } from '../common/pods.js'
+import { isPodAvailable } from '../../api/pods/pod-state.js'
 import { ordinalOf, replicasOf, revisionOfPod } from './identity.js'
 import { isRunningAndReady } from './plan.js'
 

@@ -1,16 +1,16 @@
 /** Records a migration in the status of the CRD whose objects it rewrites. Built-in resources have no CRD and need nothing. */
 import type { GroupVersionResource } from '../../api/object.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { CustomResourceDefinition } from '../../api/types/apiextensions-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { resources } from '../../client/resources.js'
-import { type Condition, withoutCondition } from '../common/conditions.js'
-import { ifFound } from '../common/refusals.js'
+import { type Condition, withoutCondition } from '../../api/conditions.js'
 import type { View } from '../controller.js'
 
 const type = 'StorageMigrating'
 
 function crdOf({ client }: View, { group, resource }: GroupVersionResource): Promise<CustomResourceDefinition | undefined> {
-  return ifFound(client.resource(resources.customResourceDefinitions).get('', `${resource}.${group || 'core'}`))
+  return ignoreNotFound(client.resource(resources.customResourceDefinitions).get('', `${resource}.${group || 'core'}`))
 }
 
 async function write(

@@ -9,8 +9,8 @@ import { migrationIs } from '../../api/validation/storagemigration/storage-versi
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { concurrently } from '../common/concurrently.js'
-import { type Condition, withConditionInPlace } from '../common/conditions.js'
-import { discover, supports } from '../common/discovery.js'
+import { type Condition, withConditionInPlace } from '../../api/conditions.js'
+import { discover, supports } from '../../client/served-resources.js'
 import type { Controller, View } from '../controller.js'
 import { finishCrdMigration, startCrdMigration } from './crd-status.js'
 

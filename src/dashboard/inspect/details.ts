@@ -1,6 +1,6 @@
 /** Describes the selected object from the current picture, without a request to the cluster. */
 import type { ContainerStatus, Pod } from '../../api/types/core-v1.js'
-import { controllerOf } from '../../controllers/common/owner.js'
+import { controllerOf } from '../../api/owner.js'
 import type { Details, Subject } from '../model.js'
 import type { Picture } from '../view/picture.js'
 import { podState, podViews } from '../view/pods.js'

@@ -1,7 +1,7 @@
 /** Prepares the input of the what-if calculation from the current picture. */
 import { labelSelectorOf } from '../../api/selectors/label.js'
 import { type Budget, effectsOfLoss, type Leader, type PlacedService } from '../../availability/what-if.js'
-import { isPodReady } from '../../controllers/common/pods.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 import type { LossView } from '../model.js'
 import type { ApiCache } from '../observe/api-cache.js'
 import { holderNode } from '../view/leases.js'

@@ -12,8 +12,8 @@ import type { Client } from '../../client/client.js'
 import type { Informer, Lister } from '../../client/informer.js'
 import { type InformerFactory, informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
-import { controllerOf } from '../../controllers/common/owner.js'
-import { isPodFinished } from '../../controllers/common/pods.js'
+import { controllerOf } from '../../api/owner.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 
 interface Watched {
   /** The plural name for the user. */

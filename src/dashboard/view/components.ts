@@ -1,5 +1,5 @@
 /** The control plane's components, from the hosts of a local cluster or from the mirror pods of any other. */
-import { isPodReady, restartsOf } from '../../controllers/common/pods.js'
+import { isPodReady, restartsOf } from '../../api/pods/pod-state.js'
 import type { ComponentView, NodeView } from '../model.js'
 import type { ApiCache } from '../observe/api-cache.js'
 import type { HostReadings } from '../observe/host-poller.js'

@@ -1,6 +1,6 @@
 import type { Node } from '../../api/types/core-v1.js'
 import { zoneLabel } from '../../api/well-known.js'
-import { isPodReady } from '../../controllers/common/pods.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 import type { NodeView } from '../model.js'
 import { isMirror } from '../observe/api-cache.js'
 import type { HostNode } from '../source.js'

@@ -1,7 +1,7 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import type { PlacedPod } from '../../availability/what-if.js'
-import { controllerOf } from '../../controllers/common/owner.js'
-import { isPodReady } from '../../controllers/common/pods.js'
+import { controllerOf } from '../../api/owner.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 import type { PodView } from '../model.js'
 import { isMirror } from '../observe/api-cache.js'
 

@@ -5,7 +5,7 @@
 import type { Pod, Service, ServicePort } from '../../api/types/core-v1.js'
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
-import { isPodReady, readySinceMs } from '../../controllers/common/pods.js'
+import { isPodReady, readySinceMs } from '../../api/pods/pod-state.js'
 import { isHeadless, targetPort } from '../../controllers/common/service-pods.js'
 import { runtimeOf } from '../../test-pods/test-nodes.js'
 import type { Check, Finding } from '../check.js'

@@ -1,7 +1,7 @@
+import { ignoreNotFound } from '../../api/status.js'
 import type { PodDisruptionBudget } from '../../api/types/policy-v1.js'
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
-import { orAbsent } from '../judge.js'
 import { livePods, lookUp, lookUpGlobal, stillRuns } from '../lookup.js'
 import { patchNode } from '../nodes.js'
 import { create, createRunning } from '../objects.js'
@@ -64,6 +64,8 @@ export const fanswap: Drill = task({
   async undo(bench) {
     const name = bench.notes.get('node')
     if (name)
-      await orAbsent(patchNode(bench, { metadata: { name } }, { metadata: { labels: { [label]: null } }, spec: { unschedulable: null } }))
+      await ignoreNotFound(
+        patchNode(bench, { metadata: { name } }, { metadata: { labels: { [label]: null } }, spec: { unschedulable: null } }),
+      )
   },
 })

@@ -1,4 +1,4 @@
-import { isPodReady } from '../../controllers/common/pods.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 import { resources } from '../../client/resources.js'
 import type { Bench, Drill } from '../drill.js'
 import { replicasMissing, until } from '../judge.js'

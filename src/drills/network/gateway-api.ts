@@ -1,8 +1,9 @@
 /** Minimal CRDs for the Gateway API. They have the real names but no schema, so a reader must expect any shape. */
 import type { KubeObject } from '../../api/object.js'
+import { ignoreNotFound } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
 import type { Bench } from '../drill.js'
-import { orAbsent, until } from '../judge.js'
+import { until } from '../judge.js'
 import { lookUpGlobal } from '../lookup.js'
 import { create } from '../objects.js'
 
@@ -61,5 +62,5 @@ export async function removeGatewayApi(bench: Bench): Promise<void> {
 /** Returns the spec of a Gateway API object in the drill's namespace. */
 export async function specOf<Spec>({ client, namespace }: Bench, kind: keyof typeof plurals, name: string): Promise<Spec | undefined> {
   const objects = client.resource<KubeObject & { readonly spec?: Spec }>({ group: gatewayGroup, version: 'v1', resource: plurals[kind] })
-  return (await orAbsent(objects.get(namespace, name)))?.spec
+  return (await ignoreNotFound(objects.get(namespace, name)))?.spec
 }

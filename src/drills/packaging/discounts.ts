@@ -1,8 +1,7 @@
 import type { KubeObject } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
-import { orAbsent } from '../judge.js'
 import { removeGlobal } from '../lookup.js'
 import { applyCommand, task } from '../task.js'
 import type { Bench, Drill } from '../drill.js'
@@ -35,7 +34,7 @@ const definition = {
 async function accepts({ client, namespace }: Bench, percent: number): Promise<boolean | undefined> {
   const object = { ...discount('', percent), metadata: { generateName: 'check-', namespace } }
   try {
-    return await orAbsent(
+    return await ignoreNotFound(
       client
         .resource<Discount>(resource)
         .create(object, { dryRun: true })
@@ -69,7 +68,7 @@ export const discounts: Drill = task({
   },
   async evaluate(bench) {
     const [below, lowest, highest, above] = await Promise.all([0, 1, 50, 51].map((percent) => accepts(bench, percent)))
-    const spring = await orAbsent(bench.client.resource<Discount>(resource).get(bench.namespace, 'spring'))
+    const spring = await ignoreNotFound(bench.client.resource<Discount>(resource).get(bench.namespace, 'spring'))
     return {
       goals: [
         [lowest && highest, 'the API server does not accept valid Discounts in this namespace'],

@@ -1,7 +1,7 @@
+import { ignoreNotFound } from '../../api/status.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
-import { orAbsent } from '../judge.js'
 import { lookUpGlobal, removeGlobal } from '../lookup.js'
 import { create } from '../objects.js'
 import { task } from '../task.js'
@@ -58,7 +58,7 @@ export const drafts: Drill = task({
     for (const { metadata, ...rest } of originals(bench)) {
       const { name = '', labels = {}, annotations = {} } = metadata
       const body = { metadata: { annotations: { [annotation]: annotations[annotation] ?? null } } }
-      const patched = await orAbsent(classes.patch('', name, { type: 'merge', body }))
+      const patched = await ignoreNotFound(classes.patch('', name, { type: 'merge', body }))
       if (!patched) await classes.create({ ...rest, metadata: { name, labels, annotations } })
     }
   },

@@ -1,6 +1,7 @@
+import { ignoreNotFound } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
 import type { Drill } from '../drill.js'
-import { orAbsent, replicasMissing } from '../judge.js'
+import { replicasMissing } from '../judge.js'
 import { app, create } from '../objects.js'
 import { applyCommand } from '../task.js'
 import { claim } from './volumes.js'
@@ -49,5 +50,5 @@ export const invoices: Drill = {
     return keeps ? [] : ['the invoices are not on a persistent volume and would be lost with the pod']
   },
   // Making the class is a repair, too.
-  undo: async ({ client }) => void (await orAbsent(client.resource(resources.storageClasses).delete('', className))),
+  undo: async ({ client }) => void (await ignoreNotFound(client.resource(resources.storageClasses).delete('', className))),
 }

@@ -1,4 +1,4 @@
-import { isPodReady } from '../../controllers/common/pods.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 import { quantityValue } from '../../api/quantity.js'
 import { resources } from '../../client/resources.js'
 import { demoImage } from '../../manifests/images.js'

@@ -1,8 +1,9 @@
+import { ignoreNotFound } from '../../api/status.js'
 import type { ValidatingWebhookConfiguration } from '../../api/types/admissionregistration-v1.js'
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
 import type { Bench, Drill } from '../drill.js'
-import { orAbsent, replicasMissing } from '../judge.js'
+import { replicasMissing } from '../judge.js'
 import { app, create } from '../objects.js'
 
 const name = 'image-policy.shop.example.com'
@@ -47,5 +48,5 @@ export const returns: Drill = {
   },
   inject: (bench) => create(bench, policy(bench), app({ name: 'returns' })),
   faults: (bench) => replicasMissing(bench, 'returns', 2),
-  undo: async ({ client }) => void (await orAbsent(client.resource(resources.validatingWebhookConfigurations).delete('', name))),
+  undo: async ({ client }) => void (await ignoreNotFound(client.resource(resources.validatingWebhookConfigurations).delete('', name))),
 }

@@ -1,6 +1,6 @@
 import type { Deployment } from '../../api/types/apps-v1.js'
 import { resources } from '../../client/resources.js'
-import { isPodReady } from '../../controllers/common/pods.js'
+import { isPodReady } from '../../api/pods/pod-state.js'
 import { podStartMs, startError, testPodSpec } from '../../test-pods/test-pods.js'
 import { poll } from '../../test-pods/wait.js'
 import type { CheckContext, E2eCheck } from '../check.js'

@@ -1,8 +1,8 @@
 /** The parts of a cluster's own endpoint: a virtual address of its control planes, a load balancer of each node. */
 import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { joinHostPort } from '../../../base/host-port.js'
 import { httpsTransport } from '../../../client/https/transport.js'
-import { hostPort } from '../../../manifests/control-plane.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { loadBalancerPod, virtualIpPod } from '../../endpoint/manifests.js'
 import { endpointObjects } from '../../endpoint/objects.js'
@@ -27,7 +27,7 @@ export const endpointPhase: Phase<InitContext> = {
         const { advertiseAddress, bindPort } = init.localAPIEndpoint
         say(`[endpoint] Creating static Pod manifest for the node-local load balancer at ${loadBalancerUrl}`)
         const caFile = `${cluster.certificatesDir}/ca.crt`
-        writePod(files, loadBalancerPod({ caFile, firstServer: hostPort(advertiseAddress, bindPort) }))
+        writePod(files, loadBalancerPod({ caFile, firstServer: joinHostPort(advertiseAddress, bindPort) }))
       },
     },
     {

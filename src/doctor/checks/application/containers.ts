@@ -1,6 +1,6 @@
 /** What checks of containers share: how a container is named, what the kubelet has told of it, what its probes ask. */
 import type { Container, Event, LifecycleHandler, Pod, Probe } from '../../../api/types/core-v1.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import { isSidecar } from '../../../kubelet/pods/containers.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'

@@ -1,7 +1,7 @@
+import { findCondition } from '../../../api/conditions.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { podCondition } from '../../../controllers/common/pods.js'
 import { msSince } from '../../age.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -36,7 +36,7 @@ export const sandboxFailed: Check = {
         isToRun(pod) &&
         pod.status?.phase === 'Pending' &&
         pod.spec?.nodeName &&
-        msSince(cluster.nowMs, podCondition(pod, 'PodScheduled')?.lastTransitionTime) > graceMs,
+        msSince(cluster.nowMs, findCondition(pod, 'PodScheduled')?.lastTransitionTime) > graceMs,
     )
     const stuck = (await Promise.all(waiting.map((pod) => stuckOf(cluster, pod)))).flat()
     const workload = await workloadOf(cluster)

@@ -1,7 +1,7 @@
 /** Reads the logs of workloads that look healthy. Many applications stay ready while every request that they make fails. */
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectText } from '../../subject.js'
 import { grouped, isStatic, isToRun, workloadOf } from '../../workloads.js'

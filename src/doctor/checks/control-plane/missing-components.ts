@@ -1,5 +1,5 @@
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Check } from '../../check.js'
 import { componentSubject } from '../../subject.js'
 import { componentOf, components, controlPlaneNodes, staticPodOn, staticPods } from './components.js'

@@ -1,7 +1,7 @@
 import type { Pod } from '../../../api/types/core-v1.js'
 import { quorumMargin } from '../../../availability/tolerance.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Check, Finding } from '../../check.js'
 import { etcdMemberSubject, type Subject, subjectOf } from '../../subject.js'
 import { componentOf, controlPlaneNodes, staticPods } from './components.js'

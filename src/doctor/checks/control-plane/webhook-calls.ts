@@ -1,6 +1,6 @@
 /** Failed calls of admission webhooks, as events and the webhook's own log record them. The doctor cannot call a webhook itself. */
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import { type ClusterView, seenAt } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'

@@ -1,6 +1,6 @@
 import type { Pod, Service } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'

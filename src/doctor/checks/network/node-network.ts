@@ -1,6 +1,6 @@
 import type { Node, NodeCondition, Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import { targetNode } from '../../../controllers/daemonset/daemon-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { machineSubject, networkSubject, subjectOf, subjectText } from '../../subject.js'

@@ -1,6 +1,6 @@
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import { isHeadless } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf, subjectText } from '../../subject.js'

@@ -1,5 +1,6 @@
+import { findCondition } from '../../../api/conditions.js'
 import { sh } from '../../../base/shell-word.js'
-import { isPodReady, podCondition } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Check } from '../../check.js'
 import { subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
@@ -27,7 +28,7 @@ export const serviceNoEndpoints: Check = {
     const reasonsOf = await unreadyReasons(cluster)
     return dead.map(({ service, pods }) => {
       const { namespace, name } = service.metadata
-      const { message } = podCondition(pods[0], 'Ready') ?? podCondition(pods[0], 'PodScheduled') ?? {}
+      const { message } = findCondition(pods[0], 'Ready') ?? findCondition(pods[0], 'PodScheduled') ?? {}
       return {
         cause: `Service ${namespace}/${name} has no endpoints: ${pods.length === 1 ? 'its pod is not ready' : `none of its ${pods.length} pods is ready`}`,
         about: [subjectOf('Service', service)],

@@ -1,3 +1,4 @@
+import { findCondition } from '../../../api/conditions.js'
 import type { Event, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
@@ -6,7 +7,6 @@ import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, isToRun, manifestSubjects, podsText, workloadOf } from '../../workloads.js'
 import { msSince } from '../../age.js'
-import { podCondition } from '../../../controllers/common/pods.js'
 import { clipped } from '../../text.js'
 import { visible } from '../../visible.js'
 
@@ -29,7 +29,7 @@ export const mountFailed: Check = {
     const pods = await cluster.list(resources.pods)
     const waiting = pods.filter((pod) => isToRun(pod) && pod.spec?.nodeName && pod.spec.volumes && !isStarted(pod))
     const late = waiting.filter(
-      (pod) => msSince(cluster.nowMs, podCondition(pod, 'PodScheduled')?.lastTransitionTime ?? pod.metadata.creationTimestamp) > graceMs,
+      (pod) => msSince(cluster.nowMs, findCondition(pod, 'PodScheduled')?.lastTransitionTime ?? pod.metadata.creationTimestamp) > graceMs,
     )
     if (late.length === 0) return []
     const claims = await cluster.list(resources.persistentVolumeClaims)

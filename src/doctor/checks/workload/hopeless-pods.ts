@@ -1,6 +1,6 @@
+import { findCondition } from '../../../api/conditions.js'
 import type { Pod, PodSpec } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
-import { podCondition } from '../../../controllers/common/pods.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { visible } from '../../visible.js'
 import { grouped } from '../../workloads.js'
@@ -12,7 +12,7 @@ const cloudProvider = /^(?!kind:|k3s:)./
 
 /** Returns a test for the rejected pods that would fit on no node even if all nodes were empty. Waiting does not help such a pod. */
 export async function hopelessPods(cluster: ClusterView, waiting: readonly (Pod & { spec: PodSpec })[]): Promise<(pod: Pod) => boolean> {
-  const rejected = waiting.filter((pod) => podCondition(pod, 'PodScheduled')?.reason === 'Unschedulable')
+  const rejected = waiting.filter((pod) => findCondition(pod, 'PodScheduled')?.reason === 'Unschedulable')
   const nodes = rejected.length > 0 ? await visible(cluster, resources.nodes) : []
   if (nodes.length === 0 || nodes.some(({ spec }) => cloudProvider.test(spec?.providerID ?? ''))) return () => false
   const emptyNodes = roomOf(nodes, [])

@@ -1,8 +1,9 @@
+import { findCondition } from '../../../api/conditions.js'
 import type { StatefulSet } from '../../../api/types/apps-v1.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady, podCondition } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import { changedAt, msSince, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { jsonPatch } from '../../kubectl.js'
@@ -49,7 +50,7 @@ function blockingPod({ spec, status }: StatefulSet, pods: readonly Pod[], nowMs:
   return unready.find(
     (pod) =>
       Number(pod.metadata.name?.split('-').at(-1)) >= firstUpdated &&
-      msSince(nowMs, podCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp) > unreadyMs,
+      msSince(nowMs, findCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp) > unreadyMs,
   )
 }
 

@@ -1,3 +1,4 @@
+import { findCondition } from '../../../api/conditions.js'
 import type { KubeObject } from '../../../api/object.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
@@ -7,7 +8,7 @@ import { kubectlOn } from '../../kubectl.js'
 import { controllerManagerSubjects, type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
 import { changedAt, msSince, startMs } from '../../age.js'
-import { isPodReady, podCondition } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import { unreadyReasons } from '../node/lost-nodes.js'
 
 interface Workload {
@@ -85,13 +86,13 @@ function isHeldUp({ status }: Pod): boolean {
 }
 
 function isLate(nowMs: number, pod: Pod): boolean {
-  return msSince(nowMs, podCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp) > startMs
+  return msSince(nowMs, findCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp) > startMs
 }
 
 function findingOf({ subject, wanted, ready, stuck }: Workload, unready: readonly Pod[], reasons: readonly Subject[]): Finding {
   const { kind } = subject
   const [first, ...others] = unready
-  const why = first && (podCondition(first, 'Ready')?.message ?? podCondition(first, 'PodScheduled')?.message)
+  const why = first && (findCondition(first, 'Ready')?.message ?? findCondition(first, 'PodScheduled')?.message)
   return {
     cause:
       ready < wanted

@@ -1,3 +1,4 @@
+import { findCondition } from '../../../api/conditions.js'
 import type { Pod, PodSpec } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
@@ -6,7 +7,6 @@ import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { grouped, isToRun, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
 import { msSince, startMs } from '../../age.js'
-import { podCondition } from '../../../controllers/common/pods.js'
 import { hopelessPods } from './hopeless-pods.js'
 import { misfitOf } from './node-fit.js'
 import { missingCompanion, missingTopology, rolloutDeadlock } from './placement-rules.js'
@@ -48,13 +48,13 @@ export const unschedulable: Check = {
     const [nodes, claimsOf] = details
     const overdue = held.filter((pod) => !isGettingVolume(cluster.nowMs, pod, claimsOf(pod)))
     // While a volume is made for the node that it has chosen, the scheduler says nothing yet.
-    const isUnseen = (pod: Pod) => !podCondition(pod, 'PodScheduled') && !claimsOf(pod).boundLater
+    const isUnseen = (pod: Pod) => !findCondition(pod, 'PodScheduled') && !claimsOf(pod).boundLater
     const room = roomOf(nodes, pods)
     const deployments = new Map(
       (await cluster.list(resources.deployments)).map((each) => [subjectText(subjectOf('Deployment', each)), each]),
     )
     const ruleOf = (pod: Pod): Verdict | undefined => {
-      const message = podCondition(pod, 'PodScheduled')?.message ?? ''
+      const message = findCondition(pod, 'PodScheduled')?.message ?? ''
       return (
         missingTopology(pod, nodes) ??
         missingCompanion(pod, message, pods) ??
@@ -63,7 +63,7 @@ export const unschedulable: Check = {
       )
     }
     const explained = (pod: Waiting): Verdict =>
-      rolloutDeadlock(pod, podCondition(pod, 'PodScheduled')?.message ?? '', deployments.get(subjectText(owner(pod)))) ??
+      rolloutDeadlock(pod, findCondition(pod, 'PodScheduled')?.message ?? '', deployments.get(subjectText(owner(pod)))) ??
       verdictOf(pod, room, claimsOf(pod), ruleOf)
     const groups = grouped(
       overdue.filter((pod) => !isUnseen(pod)),
@@ -78,7 +78,7 @@ export const unschedulable: Check = {
 
 /** Reports the scheduler's own message, for a user who cannot read nodes or volumes. */
 function statusFindings(held: readonly Waiting[], owner: WorkloadOf, nowMs: number): readonly Finding[] {
-  const messageOf = (pod: Pod) => podCondition(pod, 'PodScheduled')?.message ?? ''
+  const messageOf = (pod: Pod) => findCondition(pod, 'PodScheduled')?.message ?? ''
   const mayGetVolume = (pod: Pod) => messageOf(pod).includes('unbound') && msSince(nowMs, pod.metadata.creationTimestamp) < startMs
   const rejected = held.filter((pod) => messageOf(pod) !== '' && !mayGetVolume(pod))
   return grouped(rejected, (pod) => subjectText(owner(pod))).map((group) =>
@@ -91,12 +91,12 @@ function statusFindings(held: readonly Waiting[], owner: WorkloadOf, nowMs: numb
 
 /** Clouds need a while to make a disk; until then nothing is wrong. */
 function isGettingVolume(nowMs: number, pod: Pod, { unbound, boundLater }: PodClaims): boolean {
-  const claim = unbound ? unbound.because : podCondition(pod, 'PodScheduled') ? undefined : boundLater
+  const claim = unbound ? unbound.because : findCondition(pod, 'PodScheduled') ? undefined : boundLater
   return claim !== undefined && msSince(nowMs, pod.metadata.creationTimestamp) < startMs
 }
 
 async function isOverdue(cluster: ClusterView, pod: Waiting): Promise<boolean> {
-  const { status, reason, lastTransitionTime = pod.metadata.creationTimestamp } = podCondition(pod, 'PodScheduled') ?? {}
+  const { status, reason, lastTransitionTime = pod.metadata.creationTimestamp } = findCondition(pod, 'PodScheduled') ?? {}
   const ms = msSince(cluster.nowMs, lastTransitionTime)
   if (status === undefined) return ms > unseenMs
   if (reason === 'SchedulingGated') return ms > patienceMs
@@ -122,7 +122,7 @@ function verdictOf(
   const { namespace, name } = pod.metadata
   return (
     ruleOf(pod) ??
-    saidByScheduler(podCondition(pod, 'PodScheduled')?.message ?? '') ??
+    saidByScheduler(findCondition(pod, 'PodScheduled')?.message ?? '') ??
     boundLater ?? {
       why: 'the scheduler rejects every node',
       remedy: "Read the scheduler's message in the pod's events.",
@@ -132,7 +132,7 @@ function verdictOf(
 }
 
 function findingOf(group: readonly [Waiting, ...Waiting[]], owner: string, { why, remedy, commands, because }: Verdict): Finding {
-  const message = podCondition(group[0], 'PodScheduled')?.message
+  const message = findCondition(group[0], 'PodScheduled')?.message
   return {
     cause: `${owner} cannot be scheduled: ${why}`,
     about: group.map((pod) => subjectOf('Pod', pod)),

@@ -1,6 +1,6 @@
 /** Finds the flag, volume or probe that breaks a control plane component. One mistake trips several rules, so only the first is reported. */
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Check, Finding } from '../../check.js'
 import { staticPodOn } from '../../checks/control-plane/components.js'
 import { shownLines } from '../../log-lines.js'

@@ -1,4 +1,4 @@
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Check, Finding } from '../../check.js'
 import { type Addon, addonsOf, affectedBy } from '../../checks/network/addons/addons.js'
 import { corefileOf, forwardsToResolvConf } from '../../checks/network/addons/corefile.js'

@@ -1,6 +1,6 @@
 /** Works out the names and addresses that each serving certificate must cover, from the way in which its clients connect. */
 import { formatIp, parseCidr } from '../../../api/ip.js'
-import { hostPort } from '../../../manifests/control-plane.js'
+import { joinHostPort } from '../../../base/host-port.js'
 import type { HostPki } from './inventory.js'
 import { hostsIn } from './pem-files.js'
 import type { Role } from './roles.js'
@@ -47,5 +47,5 @@ export function sharedEndpoint({ nodes }: Survey, usersMin = 1): string | undefi
 /** Returns the URL of a node's own API server. */
 export function apiServerUrl({ components }: HostPki): string | undefined {
   const flags = components['kube-apiserver']?.flags
-  return flags && `https://${hostPort(flags.get('advertise-address') ?? '127.0.0.1', Number(flags.get('secure-port') ?? 6443))}`
+  return flags && `https://${joinHostPort(flags.get('advertise-address') ?? '127.0.0.1', Number(flags.get('secure-port') ?? 6443))}`
 }

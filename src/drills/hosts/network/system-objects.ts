@@ -1,10 +1,11 @@
 /** Changes the objects of the network add-ons, and restores them when the drill ends. */
 import type { KubeObject } from '../../../api/object.js'
+import { ignoreNotFound } from '../../../api/status.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Bench } from '../../drill.js'
-import { orAbsent, until } from '../../judge.js'
+import { until } from '../../judge.js'
 
 type Kind = 'configMaps' | 'services' | 'deployments' | 'daemonSets' | 'clusterRoleBindings'
 /** The value of the label k8s-app on an add-on's pods. */
@@ -49,8 +50,8 @@ export async function restoreObjects(bench: Bench): Promise<void> {
   for (const [kind, object] of savedObjects(bench).toReversed()) {
     const [objects, namespace, name] = [clientOf(bench, kind), namespaceOf(kind), object.metadata.name ?? '']
     // The cluster IP and the roleRef cannot be updated.
-    if (kind === 'services' || kind === 'clusterRoleBindings') await orAbsent(objects.delete(namespace, name))
-    await ((await orAbsent(objects.get(namespace, name))) ? objects.update(object) : objects.create(object))
+    if (kind === 'services' || kind === 'clusterRoleBindings') await ignoreNotFound(objects.delete(namespace, name))
+    await ((await ignoreNotFound(objects.get(namespace, name))) ? objects.update(object) : objects.create(object))
   }
   bench.notes.set(notesKey, '[]')
 }
@@ -63,7 +64,7 @@ async function podsOf({ client }: Bench, addon: AddonLabel) {
 export async function replacePods(bench: Bench, addon: AddonLabel): Promise<void> {
   const pods = bench.client.resource(resources.pods)
   const old = (await podsOf(bench, addon)).map(({ metadata }) => metadata.name ?? '')
-  await Promise.all(old.map((name) => orAbsent(pods.delete('kube-system', name, { gracePeriodSeconds: 1 }))))
+  await Promise.all(old.map((name) => ignoreNotFound(pods.delete('kube-system', name, { gracePeriodSeconds: 1 }))))
   await until(
     bench,
     `stop the pods of ${addon}`,

@@ -1,11 +1,12 @@
 /** Grades network faults with real traffic. Each check uses a new pod and new Services, so no leftover rule or pod edit can pass it. */
+import { ignoreNotFound } from '../../../api/status.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../controllers/common/pods.js'
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import { demoImage } from '../../../manifests/images.js'
 import type { Bench, Machines } from '../../drill.js'
-import { orAbsent, replicasMissing, until } from '../../judge.js'
+import { replicasMissing, until } from '../../judge.js'
 import { app, create } from '../../objects.js'
 
 const servers = ['frontend', 'backend'] as const
@@ -54,8 +55,8 @@ export async function trafficSymptoms(bench: Bench): Promise<readonly string[]> 
   try {
     return await resultOf(bench, probe)
   } finally {
-    await orAbsent(pods.delete(namespace, probe.metadata.name ?? '', { gracePeriodSeconds: 0 }))
-    await Promise.all([near, far].map((service) => orAbsent(services.delete(namespace, service?.metadata.name ?? ''))))
+    await ignoreNotFound(pods.delete(namespace, probe.metadata.name ?? '', { gracePeriodSeconds: 0 }))
+    await Promise.all([near, far].map((service) => ignoreNotFound(services.delete(namespace, service?.metadata.name ?? ''))))
   }
 }
 

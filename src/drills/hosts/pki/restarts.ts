@@ -1,9 +1,10 @@
 /** Restarts the components that have read a changed certificate, and grades whether they work. */
+import { ignoreNotFound } from '../../../api/status.js'
 import { sh } from '../../../base/shell-word.js'
 import { nodeLeaseNamespace } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { Bench, Machines } from '../../drill.js'
-import { orAbsent, until } from '../../judge.js'
+import { until } from '../../judge.js'
 import { restoreFiles } from '../host-files.js'
 
 const startMs = 180_000
@@ -37,7 +38,7 @@ export async function restorePods(bench: Bench, nodes: readonly string[], ...com
 }
 
 async function leaseOf({ client }: Bench, node: string): Promise<string> {
-  return (await orAbsent(client.resource(resources.leases).get(nodeLeaseNamespace, node)))?.spec?.renewTime ?? ''
+  return (await ignoreNotFound(client.resource(resources.leases).get(nodeLeaseNamespace, node)))?.spec?.renewTime ?? ''
 }
 
 /** Restarts a kubelet, and records its last heartbeat for `hasReported`. */

@@ -1,9 +1,10 @@
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
+import { ignoreNotFound } from '../../../api/status.js'
 import { assert } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Bench, Drill } from '../../drill.js'
-import { orAbsent, until } from '../../judge.js'
+import { until } from '../../judge.js'
 import { removeGlobal } from '../../lookup.js'
 import { controlPlane, hostTask, joinSymptoms, joinWorker, lacks, worker } from './nodes.js'
 
@@ -28,7 +29,7 @@ export const homecoming: Drill = {
     await removeWorker(bench)
     const secrets = bench.client.resource(resources.secrets)
     const { items } = await secrets.list({ namespace: 'kube-system', fieldSelector: 'type=bootstrap.kubernetes.io/token' })
-    for (const { metadata } of items) await orAbsent(secrets.delete('kube-system', metadata.name ?? ''))
+    for (const { metadata } of items) await ignoreNotFound(secrets.delete('kube-system', metadata.name ?? ''))
   },
   faults: (bench) => joinSymptoms(bench, worker),
   async undo(bench) {

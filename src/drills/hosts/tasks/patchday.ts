@@ -1,9 +1,10 @@
+import { ignoreNotFound } from '../../../api/status.js'
 import { gitVersion } from '../../../api/version.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { nativeImage, nativeTag } from '../../../manifests/images.js'
 import type { Bench, Drill } from '../../drill.js'
-import { orAbsent, until } from '../../judge.js'
+import { until } from '../../judge.js'
 import { lookUp, lookUpGlobal } from '../../lookup.js'
 import { graded, type Requirement } from '../../task.js'
 import { manifestOf, restartMs, succeeds, unhealthy } from '../control-plane/components.js'
@@ -86,7 +87,7 @@ export const patchday: Drill = {
       const [areAddonsDone] = await hasNewAddons(bench)
       if (!isNodeDone || !areAddonsDone) await machines.shell(node, switchTo('quorate'))
       await until(bench, `upgrade ${node}`, async () => (await kubeletVersionOf(bench, node)) === gitVersion)
-      await orAbsent(client.resource(resources.nodes).patch('', node, { type: 'merge', body: { spec: { unschedulable: null } } }))
+      await ignoreNotFound(client.resource(resources.nodes).patch('', node, { type: 'merge', body: { spec: { unschedulable: null } } }))
       await machines.shell(node, sh`rm -rf ${oldPackage}`)
     }
   },
@@ -105,7 +106,7 @@ async function isUpgraded(bench: Bench, node: string): Promise<Requirement> {
 }
 
 async function hasNewAddons({ client }: Bench): Promise<Requirement> {
-  const found = await orAbsent(client.resource(resources.daemonSets).get('kube-system', 'kube-proxy'))
+  const found = await ignoreNotFound(client.resource(resources.daemonSets).get('kube-system', 'kube-proxy'))
   return [found?.spec?.template.spec?.containers[0]?.image === nativeImage('kube-proxy'), 'kube-proxy is not that of the new release']
 }
 

@@ -1,7 +1,7 @@
+import { ignoreNotFound } from '../../../api/status.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Drill } from '../../drill.js'
-import { orAbsent } from '../../judge.js'
 import { succeeds } from '../control-plane/components.js'
 import { restoreFiles, saveFile } from '../host-files.js'
 import { controlPlane, hostTask, lacks } from './nodes.js'
@@ -46,6 +46,6 @@ export const yearend: Drill = {
   async undo(bench) {
     await restoreFiles(bench)
     const name = bench.notes.get(marker)
-    if (name) await orAbsent(bench.client.resource(resources.configMaps).delete('default', name))
+    if (name) await ignoreNotFound(bench.client.resource(resources.configMaps).delete('default', name))
   },
 }

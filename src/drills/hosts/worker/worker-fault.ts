@@ -1,9 +1,10 @@
 /** The parts that all faults of a worker share: the choice of the node, the test of whether it works, and its restoration. */
+import { ignoreNotFound } from '../../../api/status.js'
 import { sh } from '../../../base/shell-word.js'
 import { nodeLeaseNamespace } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { Bench, Fault } from '../../drill.js'
-import { orAbsent, until } from '../../judge.js'
+import { until } from '../../judge.js'
 import { restoreFiles } from '../host-files.js'
 
 export const kubeletConfig = '/var/lib/kubelet/config.yaml'
@@ -52,7 +53,7 @@ export function workerFault({ damage, cleanUp = '', symptoms }: WorkerFault): Fa
 }
 
 async function renewedAt({ client }: Bench, node: string): Promise<string | undefined> {
-  return (await orAbsent(client.resource(resources.leases).get(nodeLeaseNamespace, node)))?.spec?.renewTime
+  return (await ignoreNotFound(client.resource(resources.leases).get(nodeLeaseNamespace, node)))?.spec?.renewTime
 }
 
 /** Prints one line for each symptom. A kubelet that was started by hand, or that lets everyone in, does not count as repaired. */
@@ -66,7 +67,7 @@ done
 /** The Ready condition lags by almost a minute, so the Lease must also have been renewed since the fault began. */
 export async function nodeSymptoms(bench: Bench, node: string): Promise<readonly string[]> {
   const { client, clock, machines, notes } = bench
-  const [found, renewed] = await Promise.all([orAbsent(client.resource(resources.nodes).get('', node)), renewedAt(bench, node)])
+  const [found, renewed] = await Promise.all([ignoreNotFound(client.resource(resources.nodes).get('', node)), renewedAt(bench, node)])
   const isReady = found?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True')
   const isFresh = renewed !== undefined && renewed !== notes.get(lastRenewal) && clock.now() - Date.parse(renewed) < leaseMs
   if (!isReady || !isFresh || !machines.isOn(node)) return [`${node} is not reporting that it is ready`]

@@ -1,6 +1,6 @@
 /** Reads the logs of an add-on's pods, and matches them against known errors. */
 import type { Pod } from '../../../../api/types/core-v1.js'
-import { isPodReady } from '../../../../controllers/common/pods.js'
+import { isPodReady } from '../../../../api/pods/pod-state.js'
 import type { Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
 import { clipped } from '../../../text.js'

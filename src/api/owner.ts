@@ -1,6 +1,6 @@
-import type { GroupVersionKind, KubeObject } from '../../api/object.js'
-import { apiVersionOf } from '../../api/object.js'
-import type { OwnerReference } from '../../api/types/meta-v1.js'
+import type { GroupVersionKind, KubeObject } from './object.js'
+import { apiVersionOf } from './object.js'
+import type { OwnerReference } from './types/meta-v1.js'
 
 /** The one owner that manages the object, if any (API convention: at most one reference has controller: true). */
 export function controllerOf(object: KubeObject): OwnerReference | undefined {

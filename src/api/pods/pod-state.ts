@@ -1,4 +1,5 @@
-import type { Pod, PodCondition } from '../../api/types/core-v1.js'
+import { findCondition } from '../conditions.js'
+import type { Pod } from '../types/core-v1.js'
 
 /** A pod that is neither finished nor being deleted. */
 export function isPodActive(pod: Pod): boolean {
@@ -18,17 +19,13 @@ export function isPodStopped(pod: Pod): boolean {
   )
 }
 
-export function podCondition(pod: Pod, type: string): PodCondition | undefined {
-  return pod.status?.conditions?.find((condition) => condition.type === type)
-}
-
 export function isPodReady(pod: Pod): boolean {
-  return podCondition(pod, 'Ready')?.status === 'True'
+  return findCondition(pod, 'Ready')?.status === 'True'
 }
 
 /** When the pod became Ready, in ms since 1970; undefined when it is not. */
 export function readySinceMs(pod: Pod): number | undefined {
-  const ready = podCondition(pod, 'Ready')
+  const ready = findCondition(pod, 'Ready')
   if (ready?.status !== 'True') return undefined
   return ready.lastTransitionTime ? Date.parse(ready.lastTransitionTime) : 0
 }

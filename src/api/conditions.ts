@@ -1,4 +1,5 @@
-import { timestamp } from '../../base/clock.js'
+/** Reads and sets the status conditions of any kind. */
+import { timestamp } from '../base/clock.js'
 
 /** The members that every condition of the workload APIs has. */
 export interface Condition {
@@ -8,6 +9,23 @@ export interface Condition {
   message?: string
   lastTransitionTime?: string
   lastUpdateTime?: string
+}
+
+interface WithConditions<C> {
+  readonly status?: { readonly conditions?: readonly C[] }
+}
+
+export function findCondition<C extends Partial<Condition>>(object: WithConditions<C> | undefined, type: string): C | undefined {
+  return object?.status?.conditions?.find((condition) => condition.type === type)
+}
+
+export function isConditionTrue(object: WithConditions<Partial<Condition>> | undefined, type: string): boolean {
+  return findCondition(object, type)?.status === 'True'
+}
+
+/** Returns whether the Ready condition of a pod, a node or another object is True. */
+export function isReady(object: WithConditions<Partial<Condition>> | undefined): boolean {
+  return isConditionTrue(object, 'Ready')
 }
 
 /**

@@ -2,11 +2,11 @@
  * What an API server serves, for controllers that act on every kind of object: read from aggregated discovery (KEP-3352), two
  * requests for everything. Where a server does not aggregate, group by group.
  */
-import { apiVersionOf, type GroupVersionKind, type GroupVersionResource, parseApiVersion } from '../../api/object.js'
-import type { APIGroupList, APIResourceList } from '../../api/types/meta-v1.js'
-import { messageOf } from '../../base/errors.js'
-import type { Client } from '../../client/client.js'
-import { parseResponse } from '../../client/rest-client.js'
+import { apiVersionOf, type GroupVersionKind, type GroupVersionResource, parseApiVersion } from '../api/object.js'
+import type { APIGroupList, APIResourceList } from '../api/types/meta-v1.js'
+import { messageOf } from '../base/errors.js'
+import type { Client } from './client.js'
+import { parseResponse } from './rest-client.js'
 
 export interface DiscoveredResource extends GroupVersionResource {
   readonly kind: string

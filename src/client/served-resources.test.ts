@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { VirtualClock } from '../../base/virtual-clock.js'
-import type { Client, TransportRequest } from '../../client/client.js'
-import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
-import { type Discovery, discover, supports } from './discovery.js'
+import { VirtualClock } from '../base/virtual-clock.js'
+import type { Client, TransportRequest } from './client.js'
+import { type TestApiServer, testApiServer } from './testdata/api-server.js'
+import { type Discovery, discover, supports } from './served-resources.js'
 
 /** A client that answers paths with these documents, and 503 to the rest. */
 function clientOf(documents: Readonly<Record<string, unknown>>): Client {

@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest'
+import { poll, pollUntil } from './poll.js'
+import { VirtualClock } from './virtual-clock.js'
+
+test.each([
+  { name: 'stops at the first accepted result', wanted: 2, callsMin: 1, calls: 2 },
+  { name: 'checks once more at the deadline', wanted: 99, callsMin: 1, calls: 4 },
+  { name: 'makes the minimum number of checks after the deadline', wanted: 99, callsMin: 6, calls: 6 },
+])('$name', async ({ wanted, callsMin, calls }) => {
+  const clock = new VirtualClock()
+  let count = 0
+  const last = poll(
+    { clock, timeoutMs: 300, intervalMs: 100, callsMin },
+    () => ++count,
+    (value) => value === wanted,
+  )
+  await clock.advance(1_000)
+  expect(await last).toBe(calls)
+})
+
+test('an abort interrupts a check that hangs', async () => {
+  const stop = new AbortController()
+  const polling = pollUntil(
+    { clock: new VirtualClock(), timeoutMs: 300, intervalMs: 100, signal: stop.signal },
+    () => new Promise(() => {}),
+  )
+  stop.abort(new Error('stopped'))
+  await expect(polling).rejects.toThrow('stopped')
+})

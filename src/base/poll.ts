@@ -1,0 +1,29 @@
+/** Repeats a check until it passes or a deadline has passed. A check that throws ends the polling with its error. */
+import type { Clock } from './clock.js'
+import { untilAborted } from './until-aborted.js'
+
+export interface PollOptions {
+  readonly clock: Clock
+  readonly timeoutMs: number
+  readonly intervalMs: number
+  /** Aborting it rejects immediately, even during a check. */
+  readonly signal?: AbortSignal
+  /** The number of checks to make even if slow ones use up the time. Defaults to 1. */
+  readonly callsMin?: number
+}
+
+/** Calls `read` until `isDone` accepts its result or the time is up, and returns the last result. */
+export async function poll<T>(options: PollOptions, read: () => T | Promise<T>, isDone: (value: T) => boolean): Promise<T> {
+  const { clock, timeoutMs, intervalMs, signal, callsMin = 1 } = options
+  const deadline = clock.monotonic() + timeoutMs
+  for (let calls = 1; ; calls++) {
+    const value = await (signal ? untilAborted(Promise.resolve(read()), signal) : read())
+    if (isDone(value) || (calls >= callsMin && clock.monotonic() >= deadline)) return value
+    await clock.sleep(intervalMs, signal)
+  }
+}
+
+/** Returns whether the condition became true in time. */
+export function pollUntil(options: PollOptions, condition: () => boolean | Promise<boolean>): Promise<boolean> {
+  return poll(options, condition, (isMet) => isMet)
+}
