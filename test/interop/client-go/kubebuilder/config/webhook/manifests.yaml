@@ -8,7 +8,7 @@ webhooks:
     sideEffects: None
     failurePolicy: Fail
     clientConfig:
-      service: {name: webhook-service, namespace: system, path: /mutate-storage-example-com-v1-backup}
+      service: { name: webhook-service, namespace: system, path: /mutate-storage-example-com-v1-backup }
     rules:
       - apiGroups: [storage.example.com]
         apiVersions: [v1]
@@ -25,7 +25,7 @@ webhooks:
     sideEffects: None
     failurePolicy: Fail
     clientConfig:
-      service: {name: webhook-service, namespace: system, path: /validate-storage-example-com-v2-backup}
+      service: { name: webhook-service, namespace: system, path: /validate-storage-example-com-v2-backup }
     rules:
       - apiGroups: [storage.example.com]
         apiVersions: [v2]

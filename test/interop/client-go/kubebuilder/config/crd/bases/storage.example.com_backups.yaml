@@ -6,12 +6,12 @@ metadata:
 spec:
   group: storage.example.com
   scope: Namespaced
-  names: {kind: Backup, listKind: BackupList, plural: backups, singular: backup}
+  names: { kind: Backup, listKind: BackupList, plural: backups, singular: backup }
   versions:
     - name: v1
       served: true
       storage: true
-      subresources: {status: {}}
+      subresources: { status: {} }
       schema:
         openAPIV3Schema:
           type: object
@@ -20,17 +20,17 @@ spec:
               type: object
               required: [target]
               properties:
-                target: {type: string}
-                keep: {type: integer, format: int32}
-                contact: {type: string}
+                target: { type: string }
+                keep: { type: integer, format: int32 }
+                contact: { type: string }
             status:
               type: object
               properties:
-                activeTarget: {type: string}
+                activeTarget: { type: string }
     - name: v2
       served: true
       storage: false
-      subresources: {status: {}}
+      subresources: { status: {} }
       selectableFields:
         - jsonPath: .spec.target.bucket
       schema:
@@ -45,10 +45,10 @@ spec:
                   type: object
                   required: [bucket, path]
                   properties:
-                    bucket: {type: string}
-                    path: {type: string}
-                copies: {type: integer, format: int32}
-                owner: {type: string}
+                    bucket: { type: string }
+                    path: { type: string }
+                copies: { type: integer, format: int32 }
+                owner: { type: string }
             status:
               type: object
               properties:
