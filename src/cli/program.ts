@@ -3,6 +3,7 @@
  * their flags, call into another layer and print the result. Shell completion and docs/cli.md are derived from this tree.
  */
 import { Command, Option } from 'commander'
+import { packageDigest, runningPackage } from '../adm/provider/build-digest.js'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { gitVersion, packageVersion, platformName } from '../api/version.js'
 import { componentPurposes } from '../component-base/components/mains.js'
@@ -156,7 +157,12 @@ function versionText(output: 'short' | 'json' | 'yaml' | undefined): string {
   if (output === undefined) return `quorate ${packageVersion} (Kubernetes ${gitVersion})`
   if (output === 'short') return gitVersion
   const [, major, minor] = /^v(\d+)\.(\d+)/.exec(gitVersion) ?? []
-  const all = { version: packageVersion, gitVersion, clientVersion: { major, minor, gitVersion, platform: platformName } }
+  const all = {
+    version: packageVersion,
+    build: packageDigest(runningPackage()),
+    gitVersion,
+    clientVersion: { major, minor, gitVersion, platform: platformName },
+  }
   return output === 'json' ? JSON.stringify(all) : writeYaml(all).trimEnd()
 }
 

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterAll, describe, expect, it } from 'vitest'
 import { writeFileWhole } from '../../base/node/files.js'
+import { packageDigest, tarballDigest } from './build-digest.js'
 import { packInstallation, readTarball } from './tarball.js'
 import { specifiedPackage } from './vagrant-package.js'
 
@@ -21,9 +22,15 @@ describe('packing an installation', () => {
     const others = ['.env', 'src/main.ts', 'node_modules/a/index.js', 'dist/bench/a.js', 'dist/a.cache', 'dist/a.cache.12']
     for (const name of [...published, ...others]) writeFileWhole(join(root, name), name)
     const before = readdirSync(root, { recursive: true })
-    const listing = execFileSync('tar', ['-tzf', '-'], { input: packInstallation(root), encoding: 'utf8' })
+    const tarball = packInstallation(root)
+    const listing = execFileSync('tar', ['-tzf', '-'], { input: tarball, encoding: 'utf8' })
     expect(listing.trim().split('\n').sort()).toEqual([...published, 'package.json'].map((name) => `package/${name}`))
     expect(readdirSync(root, { recursive: true })).toEqual(before)
+    expect(tarballDigest(tarball)).toBe(packageDigest(root))
+  })
+
+  it('rejects a tarball without a build', () => {
+    expect(() => tarballDigest(gzipSync(Buffer.alloc(1024)))).toThrow(unreadable('dist/quorate.cjs'))
   })
 
   it('names a directory that contains no package', () => {

@@ -1,5 +1,5 @@
 /** `quorate provider`: machines for a cluster, from Vagrant or by ssh. */
-import { existsSync, realpathSync, rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
 import { QuorateError } from '../../base/errors.js'
@@ -7,6 +7,7 @@ import { writeFileWhole } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
 import { hasControls } from '../../base/terminal-text.js'
 import { packageVersion } from '../../api/version.js'
+import { packageDigest, runningPackage, tarballDigest } from '../../adm/provider/build-digest.js'
 import { makeControlDir } from '../../adm/provider/ssh/control-dir.js'
 import { exampleHostsFile, readHostsFile } from '../../adm/provider/ssh/hosts-file.js'
 import { installCluster, removeCluster } from '../../adm/provider/ssh/install.js'
@@ -113,6 +114,7 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
   const deps = {
     remotes: new Map(hosts.map((host) => [host.name, sshRemote(host, file.ssh, controlDir)])),
     version: packageVersion,
+    build: buildOf(specified),
     hostPackage: () => specified ?? packRunningCopy(),
     provision: (packageSpec: string) => provisionScript({ nodeVersion: process.version, packageSpec }),
     say: (host: string, line: string) => console.log(`${host.padEnd(Math.max(...hosts.map(({ name }) => name.length)))} ${line}`),
@@ -127,8 +129,12 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
 }
 
 function packRunningCopy(): Uint8Array {
-  // The command is a link to bin/quorate.js in the package.
-  return packInstallation(resolve(realpathSync(process.argv[1] as string), '..', '..'))
+  return packInstallation(runningPackage())
+}
+
+function buildOf(specified: Uint8Array | string | undefined): string | undefined {
+  if (typeof specified === 'string') return undefined
+  return specified ? tarballDigest(specified) : packageDigest(runningPackage())
 }
 
 function count(text: string): number {

@@ -1,6 +1,6 @@
 /**
- * A cluster on machines that are reached by ssh: each is made ready, the first control plane is made, the others join. What is done already
- * is left as it is, so the same file can be run again after a failure, or with more machines in it.
+ * Creates a cluster over SSH: it provisions each host, runs init on the first control plane node, and joins the others. It skips finished
+ * steps, so the same file can be run again after a failure, or with more hosts in it.
  */
 import { readFileSync } from 'node:fs'
 import { QuorateError } from '../../../base/errors.js'
@@ -10,8 +10,9 @@ import type { Remote, RemoteResult } from './remote.js'
 
 export interface InstallDeps {
   readonly remotes: ReadonlyMap<string, Remote>
-  /** Of this package: machines are to have the same. */
   readonly version: string
+  /** The digest of the build that hosts must have. It is unknown for a package that the hosts download, so only versions are compared. */
+  readonly build: string | undefined
   /** Returns a tarball to upload, or an npm package spec. It is called at most once, before any host is changed. */
   hostPackage(): Uint8Array | string
   /** Returns the script that prepares a host and installs `packageSpec`. Its $1 is the host's address. */
@@ -25,7 +26,7 @@ interface State {
   readonly isControlPlane: boolean
 }
 
-const probe = `quorate version 2>/dev/null || echo none
+const probe = `quorate version -o json 2>/dev/null || echo none
 test -e /etc/kubernetes/kubelet.conf && echo node || echo none
 test -e /etc/kubernetes/admin.conf && echo control-plane || echo none`
 /** Only root can enter the new directory, so no other user can replace the tarball before npm reads it. */
@@ -33,7 +34,7 @@ const upload = 'dir=$(mktemp -d) && { cat > "$dir/quorate.tgz" && echo "$dir/quo
 const removeUpload = 'rm -f "$1" && rmdir "$(dirname "$1")"'
 const configPath = '/etc/kubernetes/quorate-init.yaml'
 
-/** Returns the administrator's kubeconfig. Throws QuorateError HostFailed with every machine that could not be done. */
+/** Returns the administrator's kubeconfig. Throws HostFailed, which names every host that failed. */
 export async function installCluster(file: HostsFile, deps: InstallDeps): Promise<string> {
   const { controlPlanes, workers } = file
   const remote = (name: string) => deps.remotes.get(name) as Remote
@@ -52,7 +53,7 @@ export async function installCluster(file: HostsFile, deps: InstallDeps): Promis
   const [joiningPlanes, joiningWorkers] = [missing(controlPlanes), missing(workers)]
   if (joiningPlanes.length + joiningWorkers.length > 0) {
     const words = await joinWords(remote(first.name), joiningPlanes.length > 0, deps)
-    // One after the other: each changes who is a member of etcd.
+    // These nodes join one at a time, because each one changes etcd's membership.
     for (const { name, address } of joiningPlanes) {
       await copyFiles(remote(name), file, deps)
       await must(remote(name), [...words, '--node-name', name, '--apiserver-advertise-address', address], deps)
@@ -63,7 +64,7 @@ export async function installCluster(file: HostsFile, deps: InstallDeps): Promis
   return (await must(remote(first.name), ['cat', '/etc/kubernetes/admin.conf'], deps, { quiet: true })).stdout
 }
 
-/** Workers first: the last control plane takes the cluster with it. */
+/** Resets the workers first, because the API stops with the last control plane node. */
 export async function removeCluster({ controlPlanes, workers }: HostsFile, deps: InstallDeps): Promise<void> {
   const reset = async ({ name }: { name: string }) =>
     void (await must(deps.remotes.get(name) as Remote, ['quorate', 'reset', '--force'], deps))
@@ -75,11 +76,16 @@ async function stateOf(remote: Remote, deps: InstallDeps): Promise<State> {
   const asked = await must(remote, ['sh', '-c', probe], deps, { quiet: true })
   const [found = '', node, controlPlane] = asked.stdout.trim().split('\n')
   const state = {
-    isProvisioned: found.includes(` ${deps.version} `),
+    isProvisioned: found.includes(deps.build ? `"build":"${deps.build}"` : `"version":"${deps.version}"`),
     isNode: node === 'node',
     isControlPlane: controlPlane === 'control-plane',
   }
   if (state.isProvisioned) deps.say(remote.host.name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
+  if (state.isProvisioned && !deps.build)
+    deps.say(
+      remote.host.name,
+      `has version ${deps.version}, but may have another build. To compare builds, set "package" to a tarball file.`,
+    )
   return state
 }
 
@@ -115,7 +121,7 @@ async function copyFiles(remote: Remote, { files }: HostsFile, deps: InstallDeps
   }
 }
 
-/** `quorate join ...`, for control planes where some are to come. */
+/** Returns the words of the join command. */
 async function joinWords(first: Remote, forControlPlanes: boolean, deps: InstallDeps): Promise<string[]> {
   const quiet = { quiet: true }
   const shared = forControlPlanes
@@ -131,7 +137,7 @@ function withoutControlPlane(words: readonly string[]): string[] {
   return at < 0 ? [...words] : words.slice(0, at)
 }
 
-/** Throws QuorateError HostFailed with the end of what the machine has said. */
+/** Throws HostFailed with the last lines of output if the command fails. */
 async function must(
   remote: Remote,
   command: readonly string[],
@@ -157,7 +163,7 @@ async function must(
   )
 }
 
-/** All at once; one that fails does not stop the others. */
+/** Processes the items concurrently. A failure does not stop the others. */
 async function forAll<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   const failures = (await Promise.allSettled(items.map(work))).flatMap((outcome) =>
     outcome.status === 'rejected' ? [outcome.reason as QuorateError] : [],

@@ -7,7 +7,8 @@ import { exampleHostsFile, readHostsFile } from './hosts-file.js'
 import { installCluster, type InstallDeps } from './install.js'
 import type { Remote, RemoteResult } from './remote.js'
 
-const version = '0.1.0'
+const version = '0.2.0'
+const build = 'a1'
 
 /** Machines that do what they are told, and fail where they are told to. */
 function machines(made: Readonly<Record<string, 'node' | 'control-plane'>> = {}, failing: Readonly<Record<string, string>> = {}) {
@@ -24,7 +25,7 @@ function machines(made: Readonly<Record<string, 'node' | 'control-plane'>> = {},
           if (line.startsWith('sh -c quorate version'))
             return {
               code: 0,
-              stdout: `quorate ${version} (v1)\n${what ? 'node' : 'none'}\n${what === 'control-plane' ? what : 'none'}\n`,
+              stdout: `${JSON.stringify({ version, build })}\n${what ? 'node' : 'none'}\n${what === 'control-plane' ? what : 'none'}\n`,
               stderr: '',
             }
           if (line.startsWith('quorate')) log.push(`${host.name}: ${line}`)
@@ -42,6 +43,7 @@ function machines(made: Readonly<Record<string, 'node' | 'control-plane'>> = {},
   const deps: InstallDeps = {
     remotes,
     version,
+    build,
     hostPackage: () => expect.unreachable('no host needs the package'),
     provision: () => '',
     say: () => undefined,
@@ -66,6 +68,16 @@ describe('a cluster by ssh', () => {
     await installCluster(file, deps)
     expect(log.filter((line) => / (init --config|join) /.test(line))).toHaveLength(1)
     expect(log.at(-1)).toMatch(/^worker-1: quorate join/)
+  })
+
+  it.each([
+    ['provisions a host that has another build of the same version', 'b2', 'is being provisioned'],
+    ['reports that it cannot compare the build of a package that hosts download', undefined, 'may have another build'],
+  ])('%s', async (_, wanted, expected) => {
+    const { file, deps } = machines()
+    const lines: string[] = []
+    await installCluster(file, { ...deps, build: wanted, hostPackage: () => 'example', say: (_host, line) => lines.push(line) })
+    expect(lines.filter((line) => line.includes(expected))).toHaveLength(deps.remotes.size)
   })
 
   it('names the machine that fails, and what it has said', async () => {
