@@ -2,10 +2,11 @@
 // It also builds the dashboard's page into dist/dashboard.
 // With --types also dist/types, the library's declarations: only a package that is published or installed needs them.
 import { spawnSync } from 'node:child_process'
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { writeDeclarations } from './declarations.mjs'
+import { noticesOf } from './notices.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'))
@@ -47,8 +48,9 @@ function buildDashboard() {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   rmSync(`${root}dist`, { recursive: true, force: true })
-  await build({
+  const command = await build({
     ...bundling,
+    metafile: true,
     entryPoints: [`${root}src/cli/main.ts`],
     outfile: `${root}dist/quorate.cjs`,
     format: 'cjs',
@@ -61,8 +63,9 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     // A script that comes out of V8's code cache has no callback for import(): what stays outside (lmdb) is required instead.
     supported: { 'dynamic-import': false },
   })
-  await build({
+  const sdk = await build({
     ...bundling,
+    metafile: true,
     entryPoints: { index: `${root}src/sdk/index.ts` },
     outdir: `${root}dist`,
     format: 'esm',
@@ -82,6 +85,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     sourcemap: false,
     supported: { 'dynamic-import': false },
   })
+  writeFileSync(`${root}dist/THIRD-PARTY-NOTICES.txt`, noticesOf([command.metafile, sdk.metafile]))
   buildDashboard()
   // The first run makes the code cache, which the first cluster is not to wait for.
   spawnSync(process.execPath, [`${root}bin/quorate.js`, 'version'], { stdio: 'ignore' })
