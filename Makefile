@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test test-unit test-lab test-flannel test-faults test-runtimes test-versions test-upstream test-install test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-system test-unit test-lab test-flannel test-faults test-runtimes test-versions test-upstream test-install test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -28,11 +28,14 @@ up: build ## Start a cluster with three control plane nodes and two workers (NAM
 down: ## Stop the cluster and keep its data
 	@node bin/quorate.js down $(NAME)
 
-test: build packages test/examples/jest/node_modules/.installed ## Run all checks and all tests
-	@node scripts/test.mjs
+test: build ## Run the static checks, the unit tests and a short test of a real cluster (needs no root)
+	@node scripts/test.mjs --lint --project=unit --project=smoke
+
+test-system: build packages test/examples/jest/node_modules/.installed ## Test with real clients, etcd, containers and a browser (some tests need root)
+	@node scripts/test.mjs --project=system
 
 test-unit: build ## Run the unit tests only (COVERAGE=1 writes a report to coverage/)
-	@npx --no-install vitest run --config vitest.unit.config.ts $(if $(COVERAGE),--coverage)
+	@npx --no-install vitest run --project=unit $(if $(COVERAGE),--coverage)
 
 test-lab: build packages ## Test five-host clusters through failures and an upgrade, as root
 	@npx --no-install vitest run --config vitest.lab.config.ts test/lab
@@ -47,7 +50,7 @@ test-stock: package packages ## Follow docs/deploy.md on stock Debian roots, as 
 	@node scripts/bundle.mjs test/stock/main.ts node_modules/.cache/quorate/stock.cjs
 	@node node_modules/.cache/quorate/stock.cjs
 
-docs: build ## Regenerate docs/cli.md and docs/component-flags.md
+docs: build ## Regenerate the generated pages in docs/reference
 	@npx --no-install vitest run test/reference --update
 
 update-kubernetes: setup ## Regenerate the API data from the Kubernetes release in src/api/version.ts (needs Go)

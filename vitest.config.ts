@@ -1,15 +1,29 @@
+// `make test` runs the projects "unit" and "smoke", which need nothing but Node.js. `make test-system` runs the project "system".
 import { configDefaults, defineConfig } from 'vitest/config'
+
+/** These tests in src/ start etcd, create network namespaces, or replay recorded cases for minutes. */
+const systemTestsInSource = [
+  'src/adm/etcd/{etcd-operations,restore}.test.ts',
+  'src/components/kube-scheduler/main.test.ts',
+  'src/network/ruleset/render.test.ts',
+  'src/proxy/nftables/{history,packets}.test.ts',
+  'src/proxy/proxier.test.ts',
+  'src/storage/etcd/{etcd,faults}.test.ts',
+]
+const smokeTests = 'test/smoke/*.test.ts'
+/** These suites have their own make targets. */
+const longSuites = ['test/{lab,flannel,faults,differential}/**', 'test/install/npm-versions.test.ts']
+
+function project(name: string, include: string[], exclude: string[] = []) {
+  return { extends: true as const, test: { name, include, exclude: [...configDefaults.exclude, ...exclude] } }
+}
 
 export default defineConfig({
   test: {
-    include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
-    exclude: [
-      ...configDefaults.exclude,
-      'test/lab/**',
-      'test/flannel/**',
-      'test/faults/**',
-      'test/differential/**',
-      'test/install/npm-versions.test.ts',
+    projects: [
+      project('unit', ['src/**/*.test.ts'], systemTestsInSource),
+      project('smoke', [smokeTests]),
+      project('system', ['test/**/*.test.ts', ...systemTestsInSource], [smokeTests, ...longSuites]),
     ],
     // Test files share a process (they hold no global state), which makes the suite several times faster.
     pool: 'threads',
@@ -17,5 +31,10 @@ export default defineConfig({
     maxWorkers: 2,
     testTimeout: 20_000,
     hookTimeout: 60_000,
+    coverage: {
+      include: ['src/**/*.ts'],
+      exclude: ['src/**/*.contract.ts', 'src/**/testdata/**', 'src/api/types/**'],
+      reporter: ['text-summary', 'html'],
+    },
   },
 })

@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config'
 
-// These tests use both cores for minutes, so they run alone and not in `make test`.
+// These tests use both cores for minutes, so they run alone and not in `make test-system`.
 export default defineConfig({
   test: {
     include: ['test/lab/*.test.ts', 'test/flannel/*.test.ts', 'test/faults/*.test.ts', 'test/install/npm-versions.test.ts'],

@@ -1,4 +1,3 @@
-# This workflow passes actionlint but has not run on GitHub yet.
 name: CI
 
 on:
