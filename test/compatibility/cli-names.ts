@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { Command, Option } from 'commander'
+import { sourceFolder } from './source-folder.js'
 
 /** Returns every command, alias, argument and flag, hidden ones included, with the values that it accepts. */
 export async function commandNames(root: string): Promise<string[]> {
@@ -32,15 +33,14 @@ function formsOf({ short, long, required, optional, argChoices = [], envVar }: O
 
 /** Returns the flags that components implement, and the upstream flags that they accept at their default. */
 export async function componentFlags(root: string): Promise<string[]> {
-  const mains = (await import(
-    join(root, 'src/component-base/components/mains.ts')
-  )) as typeof import('../../src/component-base/components/mains.js')
+  const base = sourceFolder(root, 'component-base')
+  const mains = (await import(join(base, 'components/mains.ts'))) as typeof import('../../src/component-base/components/mains.js')
   const form = (type: string | undefined) => (type === undefined || type === 'bool' ? '' : ' VALUE')
   const implemented = Object.keys(mains.componentPurposes).map(async (component) => {
     const help = (await mains.componentMain(component))?.help() ?? ''
     return [...help.matchAll(/^ {6}(--\S+)(?: ([^\s(]\S*))?/gm)].map(([, flag, type]) => `${component} ${flag}${form(type)}`)
   })
-  const tables = join(root, 'src/component-base/flags/data')
+  const tables = join(base, 'flags/data')
   const known = readdirSync(tables).flatMap((file) => {
     const flags = JSON.parse(readFileSync(join(tables, file), 'utf8')) as { name: string; short?: string; type: string }[]
     return flags.flatMap(({ name, short, type }) =>

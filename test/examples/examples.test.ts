@@ -1,5 +1,5 @@
 /** Runs the example operators' tests, and the SDK in other test runners, against the packed tarball. */
-import { cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -52,12 +52,23 @@ describe('the packed tarball', { timeout: timeoutMs }, () => {
     await succeeds(node('users', tool('typescript/bin/tsc')))
   })
 
+  it('has types that need no bundled library', async () => {
+    const flags = ['--ignoreConfig', '--listFilesOnly', '--module', 'nodenext', '--noLib']
+    const files = await succeeds(node('.', tool('typescript/bin/tsc'), ...flags, join(installed, 'dist/types/sdk/index.d.ts')))
+    const packages = new Set(files.match(/(?<=node_modules\/)[^/]+/g))
+    expect([...packages].filter((name) => name !== '@types' && name !== 'undici-types')).toEqual(['quorate'])
+  })
+
+  it('has the license notices of the bundled libraries', () => {
+    expect(readFileSync(join(installed, 'dist/THIRD-PARTY-NOTICES.txt'), 'utf8')).toMatch(/^yaml [\d.]+ \(ISC\)\n\nCopyright/m)
+  })
+
   it.for([
     ['node:test', ['--test', 'node.mjs']],
     ['Vitest', [tool('vitest/vitest.mjs'), 'run']],
     ['Jest with its default configuration', [jest, '--testMatch', '**/jest.cjs']],
   ] as const)('prints the report of a failing test in %s', async ([name, args], { skip }) => {
-    skip(name.startsWith('Jest') && !existsSync(jest), 'Jest is not installed, which `make test` does')
+    skip(name.startsWith('Jest') && !existsSync(jest), 'Jest is not installed, which `make test-system` does')
     const { code, stdout, stderr } = await node('users', ...args)
     const output = stdout + stderr
     expect(code).toBe(1)
