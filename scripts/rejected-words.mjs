@@ -38,3 +38,9 @@ const words = [
 
 /** @type {readonly (readonly [pattern: RegExp, replacement: string])[]} */
 export const rejectedWords = words.map(([pattern, replacement]) => [new RegExp(`(?<![\\w-])(?:${pattern})(?![\\w-])`, 'i'), replacement])
+
+/**
+ * A comment that starts with one of these words does not name its subject.
+ * @type {typeof rejectedWords}
+ */
+export const rejectedOpenings = [[/^(What|Of)(?= )/, 'a sentence that names the thing']]

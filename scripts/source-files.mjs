@@ -36,12 +36,13 @@ export function readText(file) {
  * @param {string} file
  * @param {string} text
  * @param {import('oxc-parser').VisitorObject} visitor
- * @returns {void}
+ * @returns {import('oxc-parser').Comment[]} The comments of the file.
  */
 export function visit(file, text, visitor) {
-  const { program, errors } = parseSync(file, text)
+  const { program, comments, errors } = parseSync(file, text)
   if (errors.length > 0) throw new Error(`cannot parse ${file}: ${errors[0].message}`)
   new Visitor(visitor).visit(program)
+  return comments
 }
 
 /**
