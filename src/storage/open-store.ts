@@ -15,11 +15,11 @@ import type { Store } from './store.js'
 
 export interface StoreAddress {
   readonly servers: readonly string[]
-  /** --etcd-cafile, --etcd-certfile, --etcd-keyfile: the files' contents. */
+  /** The contents of --etcd-cafile, --etcd-certfile and --etcd-keyfile. */
   readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string }
-  /** --etcd-prefix: where the API server's keys lie instead of below /registry. */
+  /** The value of --etcd-prefix, which replaces /registry in all keys. */
   readonly prefix: string
-  /** --etcd-compaction-interval: how often etcd's history is cut; 0: not by this server. Quorate's own store cuts its own. */
+  /** The value of --etcd-compaction-interval. 0 disables compaction by this server. The embedded store compacts itself. */
   readonly compactionIntervalMs: number
   readonly clock: Clock
   readonly logger: Logger
@@ -27,10 +27,10 @@ export interface StoreAddress {
 }
 
 const framedScheme = 'quorate+https:'
-/** What the API server's keys begin with. */
+/** The prefix of the keys that the API server uses. */
 const ownPrefix = '/registry'
 
-/** Rejects with QuorateError for an address that cannot be meant. */
+/** Rejects with QuorateError if the address is invalid. */
 export async function openStore(address: StoreAddress): Promise<Store> {
   const store = isEtcd(address.servers) ? await openEtcd(address) : openFramed(address)
   const prefix = `/${address.prefix.replace(/^\/+|\/+$/g, '')}`
@@ -49,7 +49,7 @@ async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: S
   if (!secure && (tls.ca || tls.cert)) throw refused(servers, '--etcd-cafile and --etcd-certfile require https:// URLs')
   if (Boolean(tls.cert) !== Boolean(tls.key)) throw refused(servers, '--etcd-certfile and --etcd-keyfile must be set together')
   const [url = ''] = servers
-  // Several servers are members of one etcd: any of them may die.
+  // Several servers are members of one etcd cluster, and need the failover of the gRPC client.
   if (servers.length === 1 && (await offersFrames({ url, tls }, clock))) return connectFramed({ address: { url, tls }, clock })
   const store = openEtcdStore({ endpoints: servers, tls, clock, logger })
   const compactor: Compactor | undefined =
@@ -62,7 +62,7 @@ async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: S
   return store
 }
 
-/** A store that is started at the same time gets a moment; one that is not there by then is asked by gRPC, which all of them speak. */
+/** How long to wait for a store that is still starting. After that, the client uses gRPC, which every store supports. */
 const startingMs = 1_000
 const askAgainMs = 50
 

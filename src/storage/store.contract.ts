@@ -54,7 +54,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         expect(stale).toMatchObject({ ok: false, current: { revision: second.revision, version: 2 } })
       })
 
-      it('deletes what is expected and starts over afterwards', async () => {
+      it('deletes only the expected revision, and restarts the version afterward', async () => {
         const key = `${fresh()}a`
         const first = await put(key, 'one')
         expect((await store.commit({ key, expect: first.revision + 1000 })).ok).toBe(false)
@@ -63,11 +63,11 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         expect(await put(key, 'again', 'absent')).toMatchObject({ version: 1 })
       })
 
-      it('refuses to delete what is not there', async () => {
+      it('fails to delete a key that does not exist', async () => {
         expect(await store.commit({ key: `${fresh()}a`, expect: 'any' })).toMatchObject({ ok: false, current: undefined })
       })
 
-      it('lets one of many rivals win each revision', async () => {
+      it('lets exactly one concurrent writer win each revision', async () => {
         const key = `${fresh()}counter`
         await put(key, '0')
         let conflicts = 0
@@ -88,7 +88,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         expect(conflicts).toBeGreaterThan(0)
       })
 
-      it('keeps any bytes', async () => {
+      it('stores arbitrary bytes', async () => {
         const key = `${fresh()}binary`
         const value = Uint8Array.from({ length: 70_000 }, (_, i) => i & 0xff)
         await store.commit({ key, expect: 'any', value })
@@ -97,7 +97,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
     })
 
     describe('range', () => {
-      it('gives keys under the prefix in bytewise order', async () => {
+      it('returns the keys under the prefix in bytewise order', async () => {
         const prefix = fresh()
         for (const key of ['b', 'a/x', 'a', 'ä', 'z', 'a-1']) await put(prefix + key, key)
         const { entries, more, count } = await store.range(prefix)
@@ -127,7 +127,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         expect(await store.get(`${prefix}b`, { at: revision })).toBeUndefined()
       })
 
-      it('refuses a revision that has not happened', async () => {
+      it('rejects a future revision', async () => {
         const prefix = fresh()
         const revision = (await store.revision()) + 1_000_000
         await expect(store.range(prefix, { at: revision })).rejects.toBeInstanceOf(FutureRevisionError)
@@ -136,7 +136,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
     })
 
     describe('watch', () => {
-      it('delivers every change from a past revision on, in order, and goes on with new ones', async () => {
+      it('delivers past changes in order, and continues with new ones', async () => {
         const prefix = fresh()
         const { revision } = await put(`${prefix}a`, '1')
         await put(`${prefix}b`, '2')
@@ -163,7 +163,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         await events.end()
       })
 
-      it('tells how far it has come when asked', async () => {
+      it('reports progress on request', async () => {
         const prefix = fresh()
         const events = collect(store, prefix, (await store.revision()) + 1)
         const { revision } = await put(fresh(), 'elsewhere')
@@ -182,7 +182,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
     })
 
     describe('compact', () => {
-      it('forgets what is older, keeps what is newer', async () => {
+      it('discards older revisions and keeps newer ones', async () => {
         const prefix = fresh()
         const first = await put(`${prefix}a`, 'one')
         const second = await put(`${prefix}a`, 'two')
@@ -201,7 +201,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
     })
 
     describe('lease', () => {
-      it('takes its keys along when it ends', async () => {
+      it('deletes its keys when it expires', async () => {
         const prefix = fresh()
         const lease = await store.grantLease(2)
         await store.commit({ key: `${prefix}a`, expect: 'absent', value: bytes('x'), lease })
@@ -214,7 +214,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         await events.end()
       })
 
-      it('takes them along when it is revoked', async () => {
+      it('deletes its keys when it is revoked', async () => {
         const key = `${fresh()}a`
         const lease = await store.grantLease(1000)
         await store.commit({ key, expect: 'absent', value: bytes('x'), lease })
@@ -223,7 +223,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         expect(await store.get(key)).toBeUndefined()
       })
 
-      it('lets a key go that is written again without it', async () => {
+      it('detaches a key that is rewritten without the lease', async () => {
         const key = `${fresh()}a`
         const lease = await store.grantLease(1000)
         await store.commit({ key, expect: 'absent', value: bytes('x'), lease })
@@ -233,7 +233,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
       })
     })
 
-    it('answers a ping and knows its size', async () => {
+    it('responds to a ping and reports its size', async () => {
       await put(`${fresh()}a`, 'x')
       await store.ping()
       expect(await store.sizeBytes()).toBeGreaterThan(0)

@@ -1,4 +1,4 @@
-/** Batches that are in the log and not yet in the database, merged: a revision that compaction has removed meanwhile never gets there. */
+/** Merges the batches that are in the log but not yet in the database. A revision that is compacted in the meantime is never applied. */
 import type { LeaseId } from '../store.js'
 import type { LoggedBatch } from './format/batch.js'
 
@@ -8,7 +8,7 @@ export class Changes {
   readonly leases = new Map<LeaseId, number | undefined>()
   readonly removed: number[] = []
   compacted: number | undefined
-  /** The log's number of the last batch. */
+  /** The log sequence number of the last batch. */
   sequence = 0
   sizeBytes = 0
 

@@ -28,7 +28,7 @@ storeContract('embedded', async () => {
 describe('embedded store', () => {
   const value = (text: string) => new TextEncoder().encode(text)
 
-  it('has everything again after it was closed', async () => {
+  it('keeps all data after it is closed and reopened', async () => {
     const dir = newDir()
     const clock = new VirtualClock()
     let store = await openEmbeddedStore({ dir, clock })
@@ -98,14 +98,14 @@ describe('embedded store', () => {
     await store.close()
   })
 
-  it('is not kept closed by a process that only has the same id', async () => {
+  it('ignores a stale lock whose PID has been reused', async () => {
     const dir = newDir()
     writeFileSync(join(dir, 'lock'), `${process.ppid} another-start`)
     const store = await openEmbeddedStore({ dir, clock: realClock() })
     await store.close()
   })
 
-  it('compacts by itself', async () => {
+  it('compacts automatically', async () => {
     const clock = new VirtualClock()
     const store = await openEmbeddedStore({ dir: newDir(), clock, compactionIntervalMs: 1_000 })
     const first = await store.commit({ key: '/a', expect: 'any', value: value('1') })

@@ -1,4 +1,4 @@
-/** The embedded store: the engine over LMDB in a directory of its own, open in one process at a time. */
+/** The embedded store runs the engine on LMDB. Its directory can be open in one process at a time. */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Cancel, Clock } from '../../base/clock.js'
@@ -18,9 +18,9 @@ import { WriteAheadLog } from './write-ahead-log.js'
 export interface EmbeddedOptions {
   readonly dir: string
   readonly clock: Clock
-  /** History is kept at least this long and at most twice as long; 0: for ever. Default 5 minutes, as kube-apiserver asks of etcd. */
+  /** History is kept for one to two intervals, or forever with 0. Defaults to 5 minutes, as in kube-apiserver. */
   readonly compactionIntervalMs?: number
-  /** False: writes are told of before they are durable, for tests whose data nobody needs after a power cut. */
+  /** If false, writes are acknowledged before they are durable. Use it only for tests. */
   readonly syncs?: boolean
   /** Puts are rejected while the records take more bytes than this. Defaults to no limit. */
   readonly quotaBytes?: number
@@ -93,14 +93,14 @@ async function prepareFiles({ dir, clock, mustExist, logger = silentLogger }: Em
   return undefined
 }
 
-/** Each time round, what was the present one time ago becomes the oldest that can be read. */
+/** On each tick, compacts to the revision that was current at the previous tick. */
 function compactPeriodically(engine: Engine, clock: Clock, intervalMs: number): Cancel {
   let previous = engine.durableRevision
   let cancel: Cancel
   const tick = () => {
     const target = previous
     previous = engine.durableRevision
-    // A revision that was compacted by request meanwhile needs nothing more.
+    // Skip a revision that a client has already compacted.
     if (target > engine.compactedRevision) engine.compact(target).catch(() => undefined)
     cancel = clock.timer(intervalMs, tick)
   }

@@ -31,7 +31,7 @@ describe('format 1', () => {
     const store = await open(dir)
     const [contents, revision] = [await contentsOf(store), await store.revision()]
     expectFixtureContents(contents)
-    // What the release that wrote the fixture reads from it.
+    // The release that wrote the fixture reads these values from it.
     expect([Object.keys(contents).length, revision, store.leases.ids().length]).toEqual([268, 324, 2])
     expect(await put(store, '/next', 'next')).toBe(revision + 1)
     await store.close()
@@ -113,7 +113,7 @@ describe('a newer format', () => {
     expect(fingerprint(dir)).toEqual(before)
   }
 
-  it('of the log is rejected, whatever the data file is', async () => {
+  it('is rejected in the log, regardless of the data file', async () => {
     const dir = unpackFixture(2, newDir())
     writeFileSync(join(dir, 'wal-0'), encodeEnvelope('QUOR-WAL', Buffer.alloc(99), 3))
     await expectUpgradeAdvice(dir, 'wal-0')
@@ -121,7 +121,7 @@ describe('a newer format', () => {
     await expectUpgradeAdvice(dir, 'wal-0')
   })
 
-  it('of the data file is rejected', async () => {
+  it('is rejected in the data file', async () => {
     const dir = unpackFixture(2, newDir())
     const root = openLmdb({ path: join(dir, 'data.mdb'), noSubdir: true, maxDbs: 4, overlappingSync: false })
     await root.openDB({ name: 'meta', encoding: 'binary' }).put('state', encodeEnvelope('QUOR-MDB', Buffer.alloc(99), 3))

@@ -37,7 +37,7 @@ export interface Inspection {
 /** Returns undefined when the directory has never held a store. Throws QuorateError StoreUnusable or StoreFormatTooNew. */
 export function inspectDirectory(dir: string): Inspection | undefined {
   const dataFile = join(dir, dataName)
-  // Only a newer release can judge its files, so the version comes before every other finding.
+  // Only a newer release can validate its files, so check the version first.
   for (const name of logNames) rejectNewerLog(join(dir, name))
   if (!existsSync(dataFile)) {
     const evidence = [...logNames, dataName + lmdbLockSuffix].find((name) => existsSync(join(dir, name)))

@@ -47,7 +47,7 @@ export async function installFiles(dir: string, contents: Contents, beforeCommit
   finishInstallation(dir, stagedLogs)
 }
 
-/** Moves staged log files into place once their data file is. */
+/** Moves the staged log files into place, after their data file has been installed. */
 export function finishInstallation(dir: string, logFiles: readonly string[]): void {
   const staged = logFiles.filter((file) => file.endsWith(stagedSuffix))
   if (staged.length > 0) {
@@ -74,7 +74,7 @@ async function writeDataFile(file: string, storeId: string, { source, changes = 
   }
 }
 
-/** Returns what remains to be applied: the last records, the leases and the compacted revision. */
+/** Returns the changes that remain to be applied: the last records, the leases and the compacted revision. */
 function copyRecords(table: RecordTable, { file, commit }: NonNullable<Contents['source']>): Changes {
   let chunk = new Changes()
   const { leases, state } = withSource(file, (bytes) =>

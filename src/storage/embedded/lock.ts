@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { processStart } from '../../base/node/process-start.js'
 
-/** A file that names the process which has the store; one whose process is gone is nobody's. */
+/** Creates a lock file that identifies this process. A lock whose process has exited is stale, and is replaced. */
 export function takeLock(dir: string): { release(): void } {
   const file = join(dir, 'lock')
   try {
@@ -36,7 +36,7 @@ export function takeLock(dir: string): { release(): void } {
   }
 }
 
-/** The process that a lock names, if it is still the one that wrote it: process ids are used again, after a restart of the machine at once. */
+/** Returns the lock holder's PID if it is still running. The start time must match, because PIDs are reused, especially after a reboot. */
 function holderOf(lock: string): number | undefined {
   const [, pid, start] = /^(\d+) (.+)$/.exec(lock) ?? []
   return pid !== undefined && processStart(Number(pid)) === start ? Number(pid) : undefined

@@ -1,6 +1,6 @@
 /**
- * The engine's records on disk: durable in the log at once, and brought into the database now and then, many at a time. What
- * the database does not have yet is read from memory.
+ * Stores the engine's records on disk. Each write becomes durable in the write-ahead log, and is applied to the database later in a batch.
+ * Until then, reads come from memory.
  */
 import { statSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -16,10 +16,10 @@ import type { Inspection } from './inspect.js'
 import type { RecordTable } from './record-table.js'
 import type { WriteAheadLog } from './write-ahead-log.js'
 
-/** How long a change may wait in the log, and how much: what a start after a crash has to read again. */
+/** These limits on the age and size of unapplied changes bound the replay after a crash. */
 const applyAfterMs = 5_000
 const applyAtBytes = 2 * 2 ** 20
-/** A database that is this far behind is waited for. */
+/** Writes wait while the database is this far behind the log. */
 const behindBytesMax = 64 * 2 ** 20
 
 export class LoggedBackend implements Backend {
@@ -28,7 +28,7 @@ export class LoggedBackend implements Backend {
   readonly #clock: Clock
   readonly #onDamage: (error: Error) => void
   #waiting = new Changes()
-  /** On their way into the database. */
+  /** The changes that are being applied to the database. */
   #leaving: Changes | undefined
   /** Work on the database file, one task at a time. Never rejects. */
   #tasks: Promise<unknown> = Promise.resolve()
@@ -45,7 +45,7 @@ export class LoggedBackend implements Backend {
     this.#clock = clock
   }
 
-  /** Brings what a crash has left in the log into the database. Before anything else. */
+  /** Applies the entries that a crash left in the log. Call it before any other method. */
   async replay({ data, changes }: Inspection): Promise<void> {
     if (changes.sequence > data.state.applied) {
       this.#waiting = changes
@@ -110,7 +110,7 @@ export class LoggedBackend implements Backend {
     return statSync(this.#table.file).size
   }
 
-  /** Writes continue meanwhile: they wait in the log. */
+  /** Writes continue during defragmentation, and stay in the log until it finishes. */
   async defragment(): Promise<void> {
     await this.#applyAll()
     await this.#enqueue(() => this.#table.defragment())
@@ -124,7 +124,7 @@ export class LoggedBackend implements Backend {
     await this.#table.close()
   }
 
-  /** The database may show records before they are durable there: those that are in memory are taken from there alone. */
+  /** The database can return records that are not durable there yet, so records that are still in memory are read only from memory. */
   *#records(from: number, to: number): Iterable<[revision: number, bytes: Buffer]> {
     const recent = [this.#leaving?.records, this.#waiting.records].filter((each) => each !== undefined && each.size > 0)
     const [oldest = Number.POSITIVE_INFINITY] = recent[0]?.keys() ?? []
@@ -157,7 +157,7 @@ export class LoggedBackend implements Backend {
     if (this.#failure !== undefined) throw this.#failure
   }
 
-  /** A database that fails ends the store with the next write. */
+  /** If applying fails, the next write stops the store. */
   #applySoon(): void {
     if (this.#isApplyQueued) return
     this.#isApplyQueued = true

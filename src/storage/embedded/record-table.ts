@@ -64,7 +64,7 @@ export class RecordTable {
     return this.#sizeBytes
   }
 
-  /** All or nothing; resolves when it survives a crash. */
+  /** Applies the changes atomically, and resolves when they are durable. */
   async apply(changes: Changes): Promise<void> {
     const { root } = this.#databases
     await root.batch(() => this.#write(changes, changes.sequence))
@@ -79,7 +79,7 @@ export class RecordTable {
     })
   }
 
-  /** The database's own memory: valid until the next read. */
+  /** Returns a buffer that LMDB owns. It is valid only until the next read. */
   read(revision: number): Buffer | undefined {
     return this.#databases.records.getBinaryFast(revisionKey(revision))
   }
@@ -90,7 +90,7 @@ export class RecordTable {
       yield [key.readDoubleBE(), value]
   }
 
-  /** The database's own copy of itself, made beside it and removed once it has been read. */
+  /** Copies the database to a temporary file in the same directory. The file is removed after it has been read. */
   async snapshot(): Promise<Snapshot> {
     const file = `${this.file}.snapshot-${process.pid}-${++this.#snapshots}`
     await this.#copyTo(file)

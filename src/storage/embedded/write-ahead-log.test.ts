@@ -22,7 +22,7 @@ describe('write-ahead log', () => {
   const open = (sequence: number, syncs = true) =>
     new WriteAheadLog(dir, new VirtualClock(), { storeId, sequence, fileBytes: entriesAt + room, syncs })
   const append = (log: WriteAheadLog, text: string) => {
-    // A virtual clock finds every disk quick: the entry is durable at once.
+    // With a virtual clock, every sync looks fast, so the append is synchronous.
     expect(log.append(Buffer.concat([Buffer.alloc(entryHeadBytes), Buffer.from(text), Buffer.alloc(entryTailBytes)]), true)).toBeUndefined()
   }
   const replay = (applied: number) => {
@@ -36,7 +36,7 @@ describe('write-ahead log', () => {
     return entries.map(({ sequence, body }) => `${sequence}:${body.toString()}`)
   }
 
-  it('has every entry that the database has not', () => {
+  it('holds every entry that the database lacks', () => {
     const log = open(7)
     expect(found(7)).toEqual([])
     for (const text of ['a', 'b', 'c']) append(log, text)
@@ -46,7 +46,7 @@ describe('write-ahead log', () => {
     log.close()
   })
 
-  it('has them too when it does not wait for the disk, in files no larger than they are', () => {
+  it('holds the entries without preallocating when syncing is off', () => {
     const log = open(0, false)
     for (const text of ['a', 'b']) append(log, text)
     expect(found(0)).toEqual(['1:a', '2:b'])
@@ -54,7 +54,7 @@ describe('write-ahead log', () => {
     log.close()
   })
 
-  it('is written round and round, whatever is released when', () => {
+  it('reuses its files after any pattern of releases', () => {
     const log = open(0)
     let applied = 0
     for (let sequence = 1; sequence <= 500; sequence++) {
@@ -83,7 +83,7 @@ describe('write-ahead log', () => {
     }
   })
 
-  it('refuses to go on over a gap', () => {
+  it('reports a gap instead of replaying past it', () => {
     const log = open(5)
     append(log, 'sixth')
     log.close()

@@ -1,10 +1,10 @@
 /**
- * The log in front of the database, as etcd has one: a write is durable after one synced write to a file whose blocks are there
- * already, where a transaction of the database costs two, each with the file system's own journal.
+ * The write-ahead log makes a write durable with one sync of a preallocated file. A database transaction needs two syncs, and each also
+ * goes through the file system's journal.
  *
- * Two files (format/log-file.ts) are written in turn; one is used again once everything in it is in the database. After each entry
- * its sequence number is written as the mark of the other file, so that recovery notices when acknowledged entries are missing. That
- * write is not synced: it survives the death of the process, and after a power cut the mark is at worst too low.
+ * Two files (format/log-file.ts) are written in turn. A file is reused once all of its entries are in the database. After each entry, its
+ * sequence number is written as the mark of the other file, so that recovery notices when acknowledged entries are missing. That write is
+ * not synced: it survives a process crash, and after a power failure the mark is at worst too low.
  */
 import { closeSync, fdatasync, fdatasyncSync, fstatSync, fsyncSync, ftruncateSync, openSync, write, writeSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,9 +14,9 @@ import { logNames } from './data-files.js'
 import { entriesAt, fillMark, markAt, markBytes, sealEntry, tagOf } from './format/log-file.js'
 
 /**
- * A lone write is made on the spot while the disk usually answers within `quickSyncMs`: handing it to another thread and back
- * costs as much again as such a write. A slower disk would keep everybody else waiting. What is usual is learned from every
- * write, the last one counting for `latestShare`: a single slow one on a quick disk is soon forgotten.
+ * A lone write is synchronous while the average sync takes at most `quickSyncMs`, because the thread pool would double its cost. On a
+ * slower disk, it would block the event loop. The average is exponential, with the weight `latestShare` for the latest write, so a single
+ * slow sync has little effect.
  */
 const quickSyncMs = 1
 const latestShare = 0.2
@@ -28,9 +28,9 @@ export interface LogOptions {
   readonly storeId: string
   /** The last sequence number in use. `checkpoint` and `release` must cover it before the first `append`. */
   readonly sequence: number
-  /** The size that a file is preallocated to; entries go on beyond it while the other file is not free. */
+  /** The preallocated size of a file. A file grows past it while the other file is still in use. */
   readonly fileBytes?: number
-  /** False: what the system has not written yet is lost when the machine fails; nothing is when this process does. */
+  /** If false, a host failure loses the writes that the kernel has not flushed. A process crash loses nothing. */
   readonly syncs?: boolean
 }
 
@@ -93,8 +93,9 @@ export class WriteAheadLog {
   }
 
   /**
-   * Writes an entry that has room for a head and a tail around its body. Durable when it returns undefined, else when the promise
-   * resolves. One at a time. `lone`: nobody else waits for the disk or the processor. Rejects or throws when the disk takes no more.
+   * Writes an entry, which must have room for a head and a tail around its body. The entry is durable when the promise resolves, or
+   * immediately if the result is undefined. Only one append may run at a time. `lone` means that no other write is waiting. Rejects or
+   * throws if the disk write fails.
    */
   append(entry: Buffer, lone: boolean): Promise<void> | undefined {
     const file = this.#current
@@ -135,9 +136,9 @@ export class WriteAheadLog {
 
 interface LogFile {
   readonly descriptor: number
-  /** Where the next entry goes. */
+  /** The offset of the next entry. */
   at: number
-  /** Number of the last entry in it. */
+  /** The sequence number of the file's last entry. */
   last: number
   isAllocated: boolean
 }
@@ -152,10 +153,10 @@ function writeWhole(descriptor: number, bytes: Buffer, at: number): void {
   for (let written = 0; written < bytes.length; ) written += writeSync(descriptor, bytes, written, bytes.length - written, at + written)
 }
 
-/** Linux caches a file in pieces as large as they were written, and looks through a whole piece for every entry that goes into it. */
+/** Linux caches a file in chunks as large as the writes that filled it, and scans a whole chunk for each entry written to it. */
 const fillBytes = 32 * 1024
 
-/** Filled with zeros first: a write into blocks that are there changes nothing else on the disk. */
+/** Fills the file with zeros, so that later writes allocate no blocks. */
 function allocate(file: LogFile, bytes: number): void {
   const { size } = fstatSync(file.descriptor)
   if (size < bytes) {

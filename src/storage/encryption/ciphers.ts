@@ -1,4 +1,4 @@
-/** Encryption with keys of the configuration file, in upstream's formats: what one API server wrote the other reads. */
+/** Ciphers for the keys of an EncryptionConfiguration. The stored formats are compatible with upstream's kube-apiserver. */
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js'
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto'
 import { firstOf, type Transformer } from './transformer.js'
@@ -17,7 +17,7 @@ const cbcBlockBytes = 16
 const secretboxNonceBytes = 24
 const tooShort = 'the stored data was shorter than the required size'
 
-/** AES-GCM: nonce, ciphertext, tag. The path is authenticated. A key is good for 2^32 writes at most (NIST SP 800-38D). */
+/** AES-GCM, stored as nonce, ciphertext and tag. The path is authenticated. A key is safe for at most 2^32 writes (NIST SP 800-38D). */
 export function aesGcm(key: Uint8Array): Cipher {
   const algorithm = `aes-${key.length * 8}-gcm` as 'aes-256-gcm'
   return {
@@ -38,7 +38,7 @@ export function aesGcm(key: Uint8Array): Cipher {
   }
 }
 
-/** AES-CBC with PKCS#7 padding: vector, ciphertext. Nothing is authenticated: for clusters that have such values. */
+/** AES-CBC with PKCS#7 padding, stored as IV and ciphertext. It is unauthenticated, and exists for clusters that already use it. */
 export function aesCbc(key: Uint8Array): Cipher {
   const algorithm = `aes-${key.length * 8}-cbc`
   return {
@@ -55,7 +55,7 @@ export function aesCbc(key: Uint8Array): Cipher {
   }
 }
 
-/** XSalsa20 and Poly1305, as NaCl's secretbox: nonce, tag, ciphertext. */
+/** NaCl's secretbox (XSalsa20 and Poly1305), stored as nonce, tag and ciphertext. */
 export function secretbox(key: Uint8Array): Cipher {
   return {
     encrypt(plain) {
@@ -72,7 +72,7 @@ export function secretbox(key: Uint8Array): Cipher {
 
 const seedInfoBytes = 32
 
-/** AES-GCM with a key of its own for every value, derived from a seed (HKDF expand, SHA-256): the seed never wears out. */
+/** AES-GCM with a separate key for each value, derived from a seed with HKDF-Expand and SHA-256. This avoids the write limit of a key. */
 export function aesGcmOfSeed(seed: Uint8Array): Cipher {
   const cipherOf = (info: Uint8Array) => aesGcm(createHmac('sha256', seed).update(info).update(Uint8Array.of(1)).digest())
   return {
@@ -87,7 +87,7 @@ export function aesGcmOfSeed(seed: Uint8Array): Cipher {
   }
 }
 
-/** A provider with several keys: the first writes, all read. */
+/** Returns a provider that encrypts with the first key and decrypts with any key. */
 export function keyed(prefix: string, keys: readonly Key[], cipher: (key: Uint8Array) => Cipher): Transformer {
   return firstOf(
     keys.map(({ name, secret }) => ({ prefix: `${name}:`, ...cipher(secret) })),

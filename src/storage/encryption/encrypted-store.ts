@@ -2,16 +2,13 @@ import type { Batch, Entry, Store, StoreEvent } from '../store.js'
 import { type Decrypted, type Transformer, UnreadableValueError } from './transformer.js'
 
 export interface EncryptionOptions {
-  /** What encrypts the values below a key or prefix; undefined: they are no objects and stay as they are. Asked for every call. */
+  /** Returns the transformer for a key or prefix, or undefined for values that are not API objects. It is called for every operation. */
   transformerOf(key: string): Transformer | undefined
-  /** The key as the store itself has it (--etcd-prefix), which is authenticated with the value. */
+  /** Returns the stored key, including --etcd-prefix. It is authenticated together with the value. */
   pathOf(key: string): string
 }
 
-/**
- * A store whose values are encrypted on the way down and decrypted, once, on the way up: its users never see the difference, but
- * for UnreadableValueError where no provider knows a value.
- */
+/** Wraps a store to encrypt values on write and decrypt them on read. A value that no provider can decrypt causes UnreadableValueError. */
 export function encryptedStore(store: Store, { transformerOf, pathOf }: EncryptionOptions): Store {
   const opened = <E extends Entry>(transformer: Transformer, entry: E): E | Promise<E> => {
     const { key, value } = entry
@@ -70,7 +67,7 @@ export function encryptedStore(store: Store, { transformerOf, pathOf }: Encrypti
   }
 }
 
-/** Waits only for what has to be waited for. */
+/** Like Promise.all, but returns synchronously if no item is a promise. */
 function settled<T>(all: readonly (T | Promise<T>)[]): readonly T[] | Promise<readonly T[]> {
   return all.some((one) => one instanceof Promise) ? Promise.all(all.map(async (one) => one)) : (all as readonly T[])
 }

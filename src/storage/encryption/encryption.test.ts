@@ -37,7 +37,7 @@ describe('values in the store', () => {
   const cbc = keyed('k8s:enc:aescbc:v1:', others, aesCbc)
   const box = keyed('k8s:enc:secretbox:v1:', others, secretbox)
 
-  it.each([gcm, cbc, box])('are sealed by $prefix and read back', async (transformer) => {
+  it.each([gcm, cbc, box])('are encrypted by $prefix and read back', async (transformer) => {
     const { plain, store } = stores(transformer)
     await store.commit({ key, expect: 'absent', value: bytes('hidden') })
     const stored = text((await plain.get(key))?.value)
@@ -46,7 +46,7 @@ describe('values in the store', () => {
     expect(text((await store.get(key))?.value)).toBe('hidden')
   })
 
-  it('lie there as upstream writes them: key name, nonce, ciphertext and tag, with the path authenticated', async () => {
+  it("have upstream's format: key name, nonce, ciphertext and tag, with the path authenticated", async () => {
     const { plain, store } = stores(gcm)
     await store.commit({ key, expect: 'absent', value: bytes('hidden') })
     const sealed = (await plain.get(key))?.value.subarray('k8s:enc:aesgcm:v1:one:'.length) ?? new Uint8Array()
@@ -54,14 +54,14 @@ describe('values in the store', () => {
     expect(text(Buffer.concat([decipher.update(sealed.subarray(12, -16)), decipher.final()]))).toBe('hidden')
   })
 
-  it('cannot be put in the place of one another', async () => {
+  it('cannot be moved to another key', async () => {
     const { plain, store } = stores(gcm)
     await store.commit({ key, expect: 'absent', value: bytes('hidden') })
     await plain.commit({ key: `${key}2`, expect: 'absent', value: (await plain.get(key))?.value ?? new Uint8Array() })
     await expect(store.get(`${key}2`)).rejects.toThrow(/unable to transform key "\/registry\/secrets\/ns\/x2"/)
   })
 
-  it('are read by every provider and written by the first; the others are stale', async () => {
+  it('are readable with any provider, and stale unless the first one wrote them', async () => {
     const { under } = stores()
     await under(identity).commit({ key: '/a', expect: 'absent', value: bytes('plain') })
     await under(cbc).commit({ key: '/b', expect: 'absent', value: bytes('old') })
@@ -73,7 +73,7 @@ describe('values in the store', () => {
     expect([await under(rotated).isStale?.('/c'), text((await under(rotated).get('/c'))?.value)]).toEqual([true, 'new'])
   })
 
-  it('that no provider can read say so, and are not taken for plain ones', async () => {
+  it('cause an error instead of being treated as plaintext if no provider can read them', async () => {
     const { store, under } = stores(gcm)
     await store.commit({ key, expect: 'absent', value: bytes('hidden') })
     await expect(under(cbc, identity).range('/registry/secrets/')).rejects.toThrow(
@@ -106,7 +106,7 @@ describe('a KMS plugin', () => {
     return { provider, misses: () => misses }
   }
 
-  it('is asked once for all values of a key, and by another server once more', async () => {
+  it('is called once per key and server, not once per value', async () => {
     const { provider, misses } = await started()
     const { plain, store, under } = stores(provider)
     for (const name of ['/a', '/b', '/c']) await store.commit({ key: name, expect: 'absent', value: bytes(name) })
@@ -124,7 +124,7 @@ describe('a KMS plugin', () => {
     for (const one of [provider, second.provider, rotated.provider]) one.close()
   })
 
-  it('that is not well is no provider', async () => {
+  it('fails the start if it is unhealthy', async () => {
     plugin.health = 'locked'
     await expect(started()).rejects.toThrow('KMS provider "mine": got unexpected healthz status: locked')
     plugin.health = 'ok'

@@ -1,14 +1,14 @@
-/** Messages of KMS v2 and the stored EncryptedObject: fields of bytes and text, and one map of bytes. */
+/** Encodes the KMS v2 messages and the stored EncryptedObject. Their fields are bytes and strings, with one map of annotations. */
 import { ProtoReader, ProtoWriter, wire } from '../../base/protowire.js'
 
 export type Annotations = readonly (readonly [string, Uint8Array])[]
 
-/** A seed (or key) as the plugin has encrypted it. */
+/** A seed or key that the plugin has encrypted. */
 export interface SealedSeed {
   readonly keyId: string
   readonly sealed: Uint8Array
   readonly annotations: Annotations
-  /** False: what was sealed is the key itself (clusters of Kubernetes 1.27 and before). */
+  /** False if the plugin encrypted the data encryption key itself, as in Kubernetes 1.27 and earlier. */
   readonly isSeed: boolean
 }
 
@@ -40,7 +40,7 @@ interface ReadFields {
   readonly annotations: Annotations
 }
 
-/** `mapField`: the one with the annotations. */
+/** `mapField` is the field number of the annotations. */
 export function readFields(bytes: Uint8Array, mapField = 0): ReadFields {
   const reader = new ProtoReader(bytes)
   const values = new Map<number, Uint8Array>()
@@ -67,7 +67,7 @@ export function writeEncryptedObject({ keyId, sealed, annotations, isSeed }: Sea
   return isSeed ? Buffer.concat([body, Uint8Array.of(5 * 8, seedType)]) : body
 }
 
-/** Throws for bytes that are no such object. */
+/** Throws if the bytes are not a valid EncryptedObject. */
 export function readEncryptedObject(bytes: Uint8Array): { readonly seed: SealedSeed; readonly data: Uint8Array } {
   const { values, numbers, annotations } = readFields(bytes, 4)
   const [data, sealed] = [values.get(1), values.get(3)]

@@ -1,6 +1,6 @@
 /**
- * KMS v2 (KEP-3299): a plugin on a Unix socket keeps the key that matters. It is asked for its state now and then, and to encrypt
- * one seed per key of its own; values are encrypted here, with keys derived from that seed.
+ * The KMS v2 provider (KEP-3299). A plugin on a Unix socket holds the key encryption key. The provider polls the plugin's status, and has
+ * it encrypt one seed per key ID. Values are encrypted locally with keys derived from that seed.
  */
 import { randomBytes, randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
@@ -16,16 +16,16 @@ export interface KmsOptions {
   readonly client: GrpcClient
   readonly timeoutMs: number
   readonly clock: Clock
-  /** Called when a seed is not known and the plugin has to be asked. */
+  /** Called when a seed is not cached and the plugin must decrypt it. */
   onCacheMiss(): void
 }
 
 const pollMs = 60_000
 const retryMs = 3_000
-/** A key whose plugin has not answered for so long writes no more: it may have been withdrawn. */
+/** Writes fail after the plugin has been unavailable for this long, because its key may have been revoked. */
 const validMs = 3 * 60_000
 const seedBytes = 32
-/** As many as there were keys and starts of API servers; each is small. */
+/** Each key rotation and each API server start adds one small seed. */
 const knownSeedsMax = 1_000
 const keyIdBytesMax = 1024
 
@@ -37,7 +37,7 @@ export class KmsProvider implements Transformer {
   readonly prefix: string
   readonly #options: KmsOptions
   readonly #seeds = new LRUCache<string, Pick<Transformer, 'decrypt'>>({ max: knownSeedsMax })
-  /** Seeds that the plugin is being asked for: a list has thousands of values under one. */
+  /** The Decrypt calls in flight. They are shared, because a list can have thousands of values with the same seed. */
   readonly #opening = new Map<string, Promise<Pick<Transformer, 'decrypt'>>>()
   #writeKey: WriteKey | undefined
   #answeredMs = 0
@@ -50,7 +50,7 @@ export class KmsProvider implements Transformer {
     this.prefix = `k8s:enc:kms:v2:${options.name}:`
   }
 
-  /** Asks the plugin for its state and goes on doing so. Rejects when it cannot be used. */
+  /** Starts polling the plugin's status. Rejects if the first poll fails. */
   async start(): Promise<void> {
     await this.#refresh()
     if (this.#failure !== undefined) {
@@ -59,7 +59,7 @@ export class KmsProvider implements Transformer {
     }
   }
 
-  /** Throws why the plugin cannot be used now. */
+  /** Throws if the plugin is unhealthy. */
   check(): void {
     if (this.#failure !== undefined) throw new Error(`kmsv2 provider ${this.#options.name} is not healthy: ${this.#failure}`)
   }

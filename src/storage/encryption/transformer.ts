@@ -1,11 +1,11 @@
 /**
- * How values lie in the store: encrypted, behind a prefix that says by what ("k8s:enc:aesgcm:v1:KEY:"). `path` is the value's key
- * in the store: it is authenticated with the value, so that one cannot be put in the place of another.
+ * Encrypts values for storage. A stored value starts with a prefix that identifies the provider, such as "k8s:enc:aesgcm:v1:KEY:". `path`
+ * is the value's key in the store. Authenticating it prevents a value from being moved to another key.
  */
 export interface Transformer {
   readonly prefix: string
   encrypt(plain: Uint8Array, path: string): Uint8Array
-  /** Without the prefix. `isStale`: it would be written differently today. A promise only where another process has to be asked. */
+  /** Takes a value without its prefix. `isStale` means that the value should be rewritten. Returns a promise only if it calls a plugin. */
   decrypt(sealed: Uint8Array, path: string): Decrypted | Promise<Decrypted>
 }
 
@@ -14,7 +14,7 @@ export interface Decrypted {
   readonly isStale: boolean
 }
 
-/** Nothing that is configured can read a value. The store has it unharmed. */
+/** No configured provider can decrypt a value. The stored value is unchanged. */
 export class UnreadableValueError extends Error {
   override readonly name = 'UnreadableValueError'
   /** Holds the revision of the value, so that a caller can delete exactly this one. */
@@ -27,7 +27,7 @@ export class UnreadableValueError extends Error {
 
 const anyPrefix = 'k8s:enc:'
 
-/** Values as they are. What is encrypted is none of its own. */
+/** Stores values unencrypted. It rejects encrypted values on read. */
 export const identity: Transformer = {
   prefix: '',
   encrypt: (plain) => plain,
@@ -37,7 +37,7 @@ export const identity: Transformer = {
   },
 }
 
-/** Writes with the first and reads with any of them: what another one wrote is stale. */
+/** Encrypts with the first transformer and decrypts with any of them. A value is stale unless the first one wrote it. */
 export function firstOf(transformers: readonly Transformer[], prefix = ''): Transformer {
   const [first = identity] = transformers
   return {

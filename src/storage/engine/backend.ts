@@ -8,10 +8,10 @@ export interface RevisionRecord {
 
 export type PutEvent = Extract<StoreEvent, { type: 'put' }>
 
-/** What has to become durable together. */
+/** Changes that must become durable atomically. */
 export interface WriteBatch {
   readonly records: readonly RevisionRecord[]
-  /** Leases granted (their time to live in seconds) or ended (undefined). */
+  /** The TTL in seconds of each granted lease, or undefined for a lease that has ended. */
   readonly leases: ReadonlyMap<LeaseId, number | undefined>
   /** The new compacted revision. */
   readonly compacted?: number
@@ -19,7 +19,7 @@ export interface WriteBatch {
   readonly remove?: readonly number[]
 }
 
-/** What a backend holds when it is opened. */
+/** The contents of a backend when it is opened. */
 export interface Recovered {
   readonly compacted: number
   readonly leases: ReadonlyMap<LeaseId, number>
@@ -28,19 +28,19 @@ export interface Recovered {
 }
 
 /**
- * Where the engine keeps its records: an ordered log of revisions with holes. The engine calls `write` again only after the
- * previous one has settled; reads see every settled write at once.
+ * Stores the engine's records as an ordered log of revisions with gaps. The engine calls `write` only after the previous call has settled.
+ * Reads see every settled write immediately.
  */
 export interface Backend {
-  /** Runs `fn` when the callers that are ready now have had their say, so that their commits share one write. */
+  /** Runs `fn` after the callbacks that are ready now, so that their commits share one write. */
   defer(fn: () => void): void
-  /** All or nothing. Resolves when the batch survives a crash; undefined when it already does (memory). */
+  /** Writes a batch atomically. Resolves when the batch is durable, or returns undefined if it already is. */
   write(batch: WriteBatch): Promise<void> | undefined
-  /** The event that put `key` at `revision`; undefined when that record is gone. */
+  /** Returns the event that put `key` at `revision`, or undefined if that record has been removed. */
   read(revision: number, key: string): PutEvent | undefined
   /**
-   * Walks records with from <= revision <= to in order. `wants` says whether the event of a key is of interest; others may be
-   * skipped without being decoded. The walk ends early when `visit` returns false.
+   * Visits the records with from <= revision <= to in order, until `visit` returns false. Events whose key `wants` rejects may be skipped
+   * without decoding.
    */
   history(from: number, to: number, wants: (key: string) => boolean, visit: (record: RevisionRecord) => boolean): void
   recover(): Recovered
@@ -56,6 +56,6 @@ export interface Backend {
 
 export interface Snapshot {
   readonly sizeBytes: number
-  /** Reading to the end, or giving up, frees it. */
+  /** Finishing or abandoning the iteration frees the snapshot. */
   readonly chunks: AsyncIterable<Uint8Array>
 }

@@ -1,9 +1,9 @@
 /**
- * The store's one engine: etcd's multi-version model over a Backend that only keeps records.
+ * The storage engine implements etcd's MVCC model on a Backend that only stores records.
  *
- * A write is judged and numbered the moment it is asked for, against everything asked for before it; its answer, like any
- * read that could see it, waits until its record is durable. Writes that arrive while the backend is busy share the next
- * batch (group commit). Reads see the last durable revision, never a pending one.
+ * A write is evaluated against all earlier writes and gets its revision as soon as it is requested. Its response waits until its record is
+ * durable. Writes that arrive while the backend is busy share the next batch (group commit). Reads see the last durable revision, never a
+ * pending one.
  */
 import { assert, messageOf } from '../../base/errors.js'
 import type { Clock } from '../../base/clock.js'
@@ -33,15 +33,15 @@ type Operation =
   | { readonly type: 'put'; readonly key: string; readonly value: Uint8Array; readonly lease?: LeaseId }
   | { readonly type: 'delete'; readonly key: string }
 
-/** What a transaction's work can do: it sees its own writes and every pending one. Keys are byte strings, in entries too. */
+/** A transaction sees its own writes and all pending writes. All keys are byte strings, including those in entries. */
 export interface Transaction {
   get(key: string): Entry | undefined
   range(range: KeyRange): Entry[]
-  /** Throws when there is no such lease; check before the first write. */
+  /** Throws if the lease does not exist, so check it before the first write. */
   put(key: string, value: Uint8Array, lease?: LeaseId): void
-  /** False when the key did not exist. */
+  /** Returns false if the key did not exist. */
   delete(key: string): boolean
-  /** The revision of its writes, or of what it has read when it wrote nothing. */
+  /** The revision of the transaction's writes, or the revision that it read if it wrote nothing. */
   readonly revision: number
 }
 
@@ -68,7 +68,7 @@ export class Engine implements Store {
   readonly #index = new KeyIndex()
   readonly #leases: Leases
   readonly #hub: WatchHub
-  /** The last revision given out, and the last one that is durable. The first revision of a store is 1, as in etcd. */
+  /** The last assigned revision and the last durable revision. A store starts at revision 1, as in etcd. */
   #revision = 1
   #durable = 1
   #compacted = 0
@@ -89,7 +89,7 @@ export class Engine implements Store {
     this.#backend = backend
     this.#clock = clock
     this.#leases = new Leases(clock, (id) => {
-      // A write that fails has ended the engine already; every caller is told so.
+      // A failed write has already stopped the engine, and every later call reports the error.
       this.#endLease(id).catch(() => undefined)
     })
     this.#hub = new WatchHub({
@@ -134,13 +134,13 @@ export class Engine implements Store {
     return this.readRange(after !== undefined && after > range.start ? { ...range, start: after } : range, options)
   }
 
-  /** A range by byte strings, as the etcd API asks for it. `keysOnly` leaves values empty. */
+  /** Reads a range of byte strings for the etcd API. `keysOnly` leaves the values empty. */
   readRange(range: KeyRange, options: { at?: number; limit?: number; keysOnly?: boolean; byteKeys?: boolean } = {}): RangeResult {
     const at = this.#readAt(options.at)
     const limit = options.limit ?? Number.POSITIVE_INFINITY
     const entries: Entry[] = []
     let count = 0
-    // Beyond the limit only the number of keys matters: the index knows it by block when the present is read.
+    // Past the limit, only the count matters. For the latest revision, the index can count whole blocks.
     const countAtOnce = at === this.#revision
     this.#index.scan(range, at, (item, revision) => {
       count++
@@ -180,7 +180,7 @@ export class Engine implements Store {
     return { ok: true, revision: event.revision, createRevision: event.createRevision, version: event.version }
   }
 
-  /** Does every operation at one new revision, which is pending from now on. */
+  /** Applies the operations at one new, pending revision. */
   #enter(operations: readonly Operation[]): readonly StoreEvent[] {
     const revision = ++this.#revision
     const events = operations.map((operation) => this.#eventOf(operation, revision))
@@ -190,8 +190,8 @@ export class Engine implements Store {
   }
 
   /**
-   * Runs `work` at once against the newest state, all its writes at one revision (each key at most once), and resolves with what
-   * it gives when that state is durable. `work` must not throw once it has written.
+   * Runs `work` synchronously against the latest state, and resolves with its result when that state is durable. All writes share one
+   * revision. `work` may write each key once, and must not throw after its first write.
    */
   async atomically<T>(work: (transaction: Transaction) => T): Promise<T> {
     this.#assertOpen()
@@ -235,13 +235,13 @@ export class Engine implements Store {
     return result
   }
 
-  /** The state of a key with all pending writes applied; for judging a transaction's comparisons. */
+  /** Returns the state of a key with all pending writes applied. */
   peek(key: string): Readonly<KeyItem> | undefined {
     const item = this.#index.find(key)
     return item && item.version > 0 ? item : undefined
   }
 
-  /** Byte strings of the keys in a range, pending writes applied. */
+  /** Returns the keys of a range as byte strings, with all pending writes applied. */
   keysIn(range: KeyRange): string[] {
     const keys: string[] = []
     this.#index.scan(range, this.#revision, (item) => keys.push(item.key) > 0)
@@ -261,18 +261,18 @@ export class Engine implements Store {
     }
   }
 
-  /** The pull form of `watch`, for servers that pass many watches on. */
+  /** A pull-based form of `watch`, for servers that forward many watches. */
   subscribe(prefix: string, from: number): Subscription {
     return this.subscribeRange(prefixRange(keyBytesOf(prefix)), from)
   }
 
-  /** Events of a range of byte strings. `byteKeys`: their keys stay byte strings. */
+  /** Subscribes to a range of byte strings. With `byteKeys`, the keys of the events stay byte strings. */
   subscribeRange(range: KeyRange, from: number, options: { byteKeys?: boolean } = {}): Subscription {
     this.#assertOpen()
     return this.#hub.subscribe({ ...range, byteKeys: options.byteKeys ?? false }, from)
   }
 
-  /** A consistent copy of everything that is durable; undefined when the backend cannot make one. */
+  /** Returns a consistent copy of the durable data, or undefined if the backend does not support snapshots. */
   async snapshot(): Promise<Snapshot | undefined> {
     this.#assertOpen()
     return this.#backend.snapshot?.()
@@ -397,7 +397,7 @@ export class Engine implements Store {
     })
   }
 
-  /** Like #flushed, but free when nothing is pending. */
+  /** Like #flushed, but resolves immediately if nothing is pending. */
   #settled(): Promise<void> {
     if (this.#pending.records.length === 0 && this.#pending.leases.size === 0 && !this.#writing) return Promise.resolve()
     return this.#flushed()
@@ -438,7 +438,7 @@ export class Engine implements Store {
     this.#hub.publish(records)
   }
 
-  /** One write at a time. A failed one ends the engine: what is on disk is unknown, and guessing would lose writes. */
+  /** Writes one batch at a time. A failure stops the engine, because the state on disk is unknown and continuing could lose writes. */
   async #write(batch: WriteBatch): Promise<void> {
     while (this.#writing) await this.#flushed()
     this.#writing = true
@@ -470,7 +470,7 @@ export class Engine implements Store {
     return entry
   }
 
-  /** undefined when a compaction that ran meanwhile has removed the record. */
+  /** Returns undefined if a concurrent compaction has removed the record. */
   #entryIfKept(key: string, revision: number, form: { keysOnly?: boolean; byteKeys?: boolean } = {}): Entry | undefined {
     const pending = this.#unsettled.size > 0 ? this.#unsettled.get(revision)?.events.find((each) => each.key === key) : undefined
     const event = pending?.type === 'put' ? pending : this.#backend.read(revision, key)
@@ -505,7 +505,7 @@ function readableOrAborted(subscription: Subscription, signal: AbortSignal): Pro
   })
 }
 
-/** A positive 63-bit id, as etcd makes them. */
+/** Returns a positive 63-bit ID, as etcd does. */
 function newLeaseId(): LeaseId {
   const parts = globalThis.crypto.getRandomValues(new Uint32Array(2))
   return String((BigInt((parts[0] ?? 0) & 0x7fffffff) << 32n) | BigInt(parts[1] ?? 0) || 1n)

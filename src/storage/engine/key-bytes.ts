@@ -11,25 +11,24 @@ export function isAscii(key: string): boolean {
   return asciiOnly.test(key)
 }
 
-/** The byte string of a key given as text. */
+/** Converts a key to a byte string of its UTF-8 encoding. */
 export function keyBytesOf(key: string): string {
   return asciiOnly.test(key) ? key : byteString(encoder.encode(key))
 }
 
-/** The text of a byte string. */
+/** Decodes a byte string as UTF-8. */
 export function keyTextOf(keyBytes: string): string {
   if (asciiOnly.test(keyBytes)) return keyBytes
   return decoder.decode(Uint8Array.from(keyBytes, (char) => char.charCodeAt(0)))
 }
 
-/** The byte string of raw bytes. */
 export function byteString(bytes: Uint8Array): string {
   let text = ''
   for (const byte of bytes) text += String.fromCharCode(byte)
   return text
 }
 
-/** The first byte string after every one that starts with `prefix`; undefined when there is none (all keys are below it). */
+/** Returns the first byte string that sorts after all keys with `prefix`, or undefined if there is none. */
 export function prefixEnd(prefix: string): string | undefined {
   for (let at = prefix.length - 1; at >= 0; at--) {
     const code = prefix.charCodeAt(at)
@@ -38,7 +37,7 @@ export function prefixEnd(prefix: string): string | undefined {
   return undefined
 }
 
-/** Keys from `start` up to, not including, `end`; without `end`: every key from `start` on. */
+/** The keys from `start` (inclusive) to `end` (exclusive). Without `end`, the range has no upper bound. */
 export interface KeyRange {
   readonly start: string
   readonly end?: string

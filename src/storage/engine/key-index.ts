@@ -2,8 +2,8 @@ import type { LeaseId, StoreEvent } from '../store.js'
 import type { KeyRange } from './key-bytes.js'
 
 /**
- * Which revisions each key has, in key order, in memory; values stay in the backend. Sorted blocks of at most `blockSize`
- * keys, each with its number of live keys, so that a count costs a step per block and an insert moves a few hundred pointers.
+ * The in-memory index holds the revisions of each key, and the backend holds the values. Keys are in sorted blocks of at most `blockSize`,
+ * and each block counts its live keys. So a count takes one step per block, and an insert moves a few hundred pointers.
  */
 export interface KeyItem {
   readonly key: string
@@ -12,7 +12,7 @@ export interface KeyItem {
   createRevision: number
   version: number
   lease: LeaseId | undefined
-  /** Earlier revisions that can still be read, oldest first; negative: a deletion. */
+  /** The earlier revisions that are still readable, oldest first. A negative number marks a deletion. */
   older: number[] | undefined
 }
 
@@ -25,7 +25,7 @@ const blockSize = 512
 
 export class KeyIndex {
   readonly #blocks: Block[] = []
-  /** Records with more than one event: how many of them are still reachable. Single ones need no entry. */
+  /** The number of reachable events in each record that has more than one event. */
   readonly #shared = new Map<number, number>()
   /**
    * For each key, the shared records that contain a compacted put of it. While one of them is stored, the key's deletion must stay
@@ -34,12 +34,12 @@ export class KeyIndex {
   readonly #stalePuts = new Map<string, number[]>()
   #live = 0
 
-  /** Keys that exist now. */
+  /** The number of keys that currently exist. */
   get live(): number {
     return this.#live
   }
 
-  /** The key's item, also when its last change was a deletion. */
+  /** Returns the key's item, even if its last change was a deletion. */
   find(key: string): KeyItem | undefined {
     const block = this.#blocks[this.#blockOf(key)]
     if (!block) return undefined
@@ -53,7 +53,7 @@ export class KeyIndex {
     for (const event of events) this.#applyOne(event)
   }
 
-  /** Says that `count` events, applied one by one, happened at one revision. */
+  /** Records that `count` events that were applied separately share one revision. */
   share(revision: number, count: number): void {
     if (count > 1) this.#shared.set(revision, count)
   }
@@ -66,7 +66,7 @@ export class KeyIndex {
     })
   }
 
-  /** How many keys of the range exist now. */
+  /** Counts the keys in the range that currently exist. */
   count(range: KeyRange): number {
     let count = 0
     for (let b = this.#blockOf(range.start); b < this.#blocks.length; b++) {
@@ -88,8 +88,8 @@ export class KeyIndex {
   }
 
   /**
-   * Forgets what no read at or after `revision` can reach: of each key every revision before the last one at or below it, and
-   * a deletion below it. Returns the records that hold nothing reachable any more.
+   * Drops the versions that no read at or after `revision` can reach: those superseded at or before it, and earlier deletions. Returns the
+   * revisions of the records that have no reachable events left.
    */
   compact(revision: number): number[] {
     const freed: number[] = []
@@ -180,7 +180,7 @@ export class KeyIndex {
     }
   }
 
-  /** The last block whose first key is at or before `key` (the first one when there is none). */
+  /** Returns the index of the last block whose first key is at or before `key`, or 0 if there is none. */
   #blockOf(key: string): number {
     let low = 0
     let high = this.#blocks.length
@@ -204,7 +204,7 @@ function lowerBound(items: readonly KeyItem[], key: string): number {
   return low
 }
 
-/** The revision whose value the key has as of `at`; 0 when it does not exist then. */
+/** Returns the revision of the key's value as of `at`, or 0 if the key did not exist then. */
 export function visibleAt(item: KeyItem, at: number): number {
   if (item.revision <= at) return item.version > 0 ? item.revision : 0
   const older = item.older
@@ -216,7 +216,7 @@ export function visibleAt(item: KeyItem, at: number): number {
   return 0
 }
 
-/** A deleted key of which nothing can be read any more; compactItem marks it by revision 0. */
+/** Returns whether a deleted key has no readable history left. compactItem marks such a key with revision 0. */
 function isGone(item: KeyItem): boolean {
   return item.revision === 0
 }
@@ -231,8 +231,8 @@ function compactItem(
   if (older) {
     let keepFrom = 0
     const next = (i: number) => (i < older.length ? Math.abs(older[i] as number) : item.revision)
-    // An old version is unreachable once its successor is at or below the compacted revision. A deletion needs no reader below
-    // its successor either, but is an event that a watch from `revision` on must still see.
+    // A version is unreachable once its successor is at or below the compacted revision. A deletion is also dropped once it is older than
+    // `revision`. Until then, watches must still see it.
     while (keepFrom < older.length) {
       const at = older[keepFrom] as number
       if (next(keepFrom + 1) > revision && !(at < 0 && -at < revision)) break

@@ -7,7 +7,7 @@ interface Lease {
   expiresAtMs: number
 }
 
-/** Which keys hang on which lease, and when each lease ends. One timer for all: it is set to the earliest end. */
+/** Tracks the keys and the expiry time of each lease. A single timer is set to the earliest expiry. */
 export class Leases {
   readonly #clock: Clock
   readonly #onExpired: (id: LeaseId) => void
@@ -20,7 +20,7 @@ export class Leases {
     this.#onExpired = onExpired
   }
 
-  /** Starts (or, after recovery, starts again) a lease with its full time to live, as etcd does after a change of leader. */
+  /** Starts a lease with its full TTL. Recovered leases also get their full TTL, as they do in etcd after a leader change. */
   start(id: LeaseId, ttlSeconds: number): void {
     this.#byId.set(id, { ttlSeconds, keys: new Set(), expiresAtMs: this.#clock.monotonic() + ttlSeconds * 1000 })
     this.#schedule()
@@ -34,7 +34,7 @@ export class Leases {
     return [...this.#byId.keys()]
   }
 
-  /** The lease's times and keys; undefined when there is no such lease. */
+  /** Returns the lease's TTL and keys, or undefined if the lease does not exist. */
   describe(id: LeaseId): { ttlSeconds: number; leftSeconds: number; keys: string[] } | undefined {
     const lease = this.#byId.get(id)
     if (!lease) return undefined
@@ -42,7 +42,7 @@ export class Leases {
     return { ttlSeconds: lease.ttlSeconds, leftSeconds, keys: [...lease.keys] }
   }
 
-  /** Gives the lease its full time again; its time to live, or undefined when it is gone. */
+  /** Resets the lease to its full TTL. Returns the TTL, or undefined if the lease does not exist. */
   renew(id: LeaseId): number | undefined {
     const lease = this.#byId.get(id)
     if (!lease) return undefined
@@ -57,7 +57,7 @@ export class Leases {
     if (to !== undefined) this.#byId.get(to)?.keys.add(key)
   }
 
-  /** Forgets the lease and gives the keys that hung on it. */
+  /** Removes the lease and returns the keys that were attached to it. */
   end(id: LeaseId): string[] {
     const lease = this.#byId.get(id)
     this.#byId.delete(id)

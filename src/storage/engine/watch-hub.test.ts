@@ -6,7 +6,7 @@ import { type Subscription, WatchHub } from './watch-hub.js'
 const key = fc.string({ unit: fc.constantFrom('/', '.', 'a'), maxLength: 4 })
 const range = fc.record({ start: key, end: fc.option(key, { nil: undefined }) })
 
-it('tells each subscription of just the keys of its range, wherever that begins and ends, and whenever it was made', () => {
+it('notifies each subscription of exactly the keys in its range, whenever it was created', () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(key, range), { minLength: 30 }), (steps) => {
       const hub = new WatchHub({ visibleRevision: () => 0, compactedRevision: () => 0, read: () => undefined })

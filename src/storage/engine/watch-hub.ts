@@ -2,13 +2,13 @@ import { type Batch, CompactedError, type StoreEvent } from '../store.js'
 import { inRange, isAscii, type KeyRange, keyTextOf } from './key-bytes.js'
 import type { RevisionRecord } from './backend.js'
 
-/** Events a subscription may hold before it is made to read history instead of being told. */
+/** A subscription that buffers more events than this drops them and catches up from history. */
 const bufferedEventsMax = 10_000
 /** Records read from history at a time. */
 const historyRecordsMax = 1_000
 const foldersMax = 4_096
 
-/** What the hub needs of the engine. */
+/** The part of the engine that the hub uses. */
 export interface History {
   /** Every revision up to this one is durable and may be shown. */
   visibleRevision(): number
@@ -16,7 +16,7 @@ export interface History {
   read(from: number, to: number, wants: (key: string) => boolean, visit: (record: RevisionRecord) => boolean): void
 }
 
-/** The keys that a subscription is about, and whether their events name them as byte strings or as text. */
+/** The key range of a subscription, and whether its events have byte strings as keys. */
 export type Selection = KeyRange & { readonly byteKeys: boolean }
 
 interface Group {
@@ -25,20 +25,20 @@ interface Group {
 }
 
 /**
- * Hands every durable revision, in order, to those who watch its keys. A subscription that does not keep up costs bounded
- * memory: it loses its buffer and reads the missed revisions from history when it asks again.
+ * Delivers each durable revision, in order, to the subscriptions that watch its keys. A slow subscription uses bounded memory: it drops its
+ * buffer and later reads the missed revisions from history.
  */
 export class WatchHub {
   readonly #history: History
   readonly #groups = new Map<string, Group>()
-  /** The groups that may want a key, by what it begins with up to its last slash: of hundreds, one or two. */
+  /** Caches the candidate groups for each key prefix up to the last slash. Typically, one or two of hundreds of groups match. */
   readonly #ofFolders = new Map<string, readonly Group[]>()
 
   constructor(history: History) {
     this.#history = history
   }
 
-  /** Keys in `records` are byte strings; all are visible now. */
+  /** Publishes records that have become durable. Their keys are byte strings. */
   publish(records: readonly RevisionRecord[]): void {
     if (this.#groups.size === 0) return
     const concerned = new Set<Group>()
@@ -64,13 +64,13 @@ export class WatchHub {
     return groups
   }
 
-  /** An empty batch at the visible revision, to everyone. */
+  /** Sends every subscription an empty batch at the visible revision. */
   progress(): void {
     const revision = this.#history.visibleRevision()
     for (const { subscriptions } of this.#groups.values()) for (const each of subscriptions) each.offerProgress(revision)
   }
 
-  /** Events of the selected keys from revision `from` on. Throws CompactedError when that has been forgotten. */
+  /** Subscribes to the selected keys, starting at revision `from`. Throws CompactedError if that revision has been compacted. */
   subscribe(selection: Selection, from: number): Subscription {
     if (from <= this.#history.compactedRevision() && from > 0) throw new CompactedError(this.#history.compactedRevision())
     const name = JSON.stringify([selection.start, selection.end, selection.byteKeys])
@@ -92,7 +92,7 @@ export class WatchHub {
   }
 }
 
-/** One watch, read by whoever serves it: `take` what is there, else wait to be told that there is something. */
+/** One watch. Its reader calls `take`, and waits for `onReadable` when there are no batches. */
 export class Subscription {
   readonly #selection: Selection
   readonly #history: History
@@ -105,7 +105,7 @@ export class Subscription {
   #progress = 0
   #error: Error | undefined
   #closed = false
-  /** Called (once per idle period) when `take` would give something or throw. */
+  /** Called when `take` would return batches or throw. */
   onReadable: (() => void) | undefined
 
   constructor(selection: Selection, from: number, history: History, onClose: () => void) {
@@ -116,7 +116,7 @@ export class Subscription {
     if (from <= history.visibleRevision()) this.#behindFrom = Math.max(1, from)
   }
 
-  /** What has happened since the last call, in order; empty when nothing has. Throws the error that ended the subscription. */
+  /** Returns the batches since the last call, in order. Throws the error that ended the subscription. */
   take(): Batch[] {
     if (this.#error) throw this.#error
     if (this.#behindFrom !== undefined) return this.#catchUp(this.#behindFrom)
@@ -130,13 +130,13 @@ export class Subscription {
     return batches
   }
 
-  /** True when `take` would give something or throw. */
+  /** True if `take` would return batches or throw. */
   get readable(): boolean {
     return this.#error !== undefined || this.#behindFrom !== undefined || this.#buffer.length > 0 || this.#progress > 0
   }
 
   offer(batches: readonly Batch[]): void {
-    // While it reads history it will find these there.
+    // A subscription that is catching up will find these batches in the history.
     if (this.#behindFrom !== undefined || this.#closed) return
     for (const batch of batches) {
       if (batch.revision < this.#from) continue
@@ -190,7 +190,7 @@ export class Subscription {
   }
 }
 
-/** A record's events of the selected keys; undefined when it has none. */
+/** Returns a record's events for the selected keys, or undefined if it has none. */
 function eventsOf(selection: Selection, record: RevisionRecord): StoreEvent[] | undefined {
   let events: StoreEvent[] | undefined
   for (const event of record.events) {

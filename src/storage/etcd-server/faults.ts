@@ -1,4 +1,4 @@
-/** The errors of the etcd API, with etcd's own codes and texts: clients compare them. */
+/** The errors of the etcd API. The codes and messages match etcd's, because clients compare them. */
 import { messageOf } from '../../base/errors.js'
 import { grpcCode, RpcFault } from '../../base/node/grpc/status.js'
 import { CompactedError, FutureRevisionError, StoreUnavailableError } from '../store.js'
@@ -21,7 +21,7 @@ export const faults = {
   unsupported: (what: string) => new RpcFault(grpcCode.unimplemented, `etcdserver: ${what} is not supported by this server`),
 } as const
 
-/** The fault that an error of the engine is in this API. */
+/** Converts an engine error to an etcd API error. */
 export function faultOf(error: unknown): RpcFault {
   if (error instanceof RpcFault) return error
   if (error instanceof CompactedError) return faults.compacted()

@@ -1,6 +1,6 @@
 /**
- * The KV service for who has no gRPC: JSON by POST below /v3/kv/, as etcd's gateway reads and writes it. Keys and values are in base64,
- * 64-bit numbers are text, members at their default are left out. Of the other services, and of transactions, nothing is served here.
+ * Serves the KV service as JSON under /v3/kv/, like etcd's gRPC gateway. Keys and values are base64, 64-bit numbers are strings, and fields
+ * with default values are omitted. Transactions and the other services are not served.
  */
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import * as rpc from '../etcd/rpc.js'
@@ -10,7 +10,7 @@ import type { KvService } from './kv.js'
 import { requestBytesMax } from './member.js'
 
 type Members = Record<string, unknown>
-/** What routes have in common: messages whose members are told from each other by their defaults alone. */
+/** A message of any type. The gateway infers the type of each field from its default value. */
 interface AnyMessage {
   encode(value: object): Uint8Array
   decode(bytes: Uint8Array): object
@@ -22,11 +22,11 @@ interface Route {
 }
 
 const root = '/v3/kv/'
-/** Base64 is a third longer than what it says. */
+/** Base64 adds a third to the size of the data. */
 const bodyBytesMax = (requestBytesMax * 4) / 3 + 4096
 const choices: Readonly<Record<string, Readonly<Record<string, number>>>> = { sortOrder: rpc.sortOrder, sortTarget: rpc.sortTarget }
 
-/** Requests of other paths are `next`'s. */
+/** Returns a listener that passes requests for other paths to `next`. */
 export function jsonGateway(kv: KvService, next: RequestListener): RequestListener {
   const routes = new Map<string, Route>([
     ['range', { request: rpc.rangeRequest, response: rpc.rangeResponse, serve: (bytes) => kv.range(bytes) }],
@@ -51,7 +51,7 @@ export function jsonGateway(kv: KvService, next: RequestListener): RequestListen
   }
 }
 
-/** HTTP's status for that of gRPC, where it is not 500. */
+/** The HTTP status for each gRPC code. Other codes map to 500. */
 const statuses: Readonly<Record<number, number>> = {
   [grpcCode.invalidArgument]: 400,
   [grpcCode.outOfRange]: 400,
@@ -95,7 +95,7 @@ function parse(text: string): object {
   throw new RpcFault(grpcCode.invalidArgument, 'proto: syntax error: unexpected token')
 }
 
-/** Members of a request by their names in JSON (rangeEnd or range_end); what is not known is passed over. */
+/** Parses the fields of a request, in either spelling (rangeEnd or range_end). Unknown fields are ignored. */
 function membersOf(given: object, defaults: Members): Members {
   const found: Members = {}
   for (const [name, value] of Object.entries(given)) {
@@ -116,7 +116,7 @@ function read(name: string, value: unknown, standard: unknown): unknown {
   throw new RpcFault(grpcCode.invalidArgument, `proto: invalid value for field ${name}: ${JSON.stringify(value)}`)
 }
 
-/** A member of an answer; undefined where it is at its default. */
+/** Converts a response field to JSON. Returns undefined for a default value. */
 function shown(value: unknown): unknown {
   if (value instanceof Uint8Array) return value.length === 0 ? undefined : Buffer.from(value).toString('base64')
   if (typeof value === 'number') return value === 0 ? undefined : String(value)

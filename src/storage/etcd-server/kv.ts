@@ -98,12 +98,12 @@ export class KvService {
     if (this.#engine.isOverQuota) throw faults.noSpace()
   }
 
-  /** A range of what is durable. */
+  /** Reads a range of the durable state. */
   #read(request: RangeRequest): Encodable<typeof rpc.rangeResponse> {
     if (request.key.length === 0) throw faults.emptyKey()
     const range = rangeOf(request.key, request.rangeEnd)
     const at = request.revision > 0 ? request.revision : undefined
-    // Only the plain order lets the engine stop at the limit.
+    // The engine can stop at the limit only if the result needs no sorting or filtering.
     const plain = !isSifted(request)
     const found = this.#engine.readRange(range, {
       ...(at === undefined ? {} : { at }),
@@ -116,7 +116,7 @@ export class KvService {
     return sift(request, found.entries)
   }
 
-  /** Judges the comparisons, those of nested transactions too, before anything is done (as etcd does). */
+  /** Evaluates all comparisons, including those of nested transactions, before any operation runs, as etcd does. */
   #plan(request: TxnRequest, transaction: Transaction): Plan {
     const succeeded = request.compare.every((each) => holds(each, transaction))
     const operations = succeeded ? request.success : request.failure
@@ -128,7 +128,7 @@ export class KvService {
     }
   }
 
-  /** Everything that can be refused is refused before the first write. */
+  /** Validates every operation before the first write. */
   #checkPuts(plan: Plan, transaction: Transaction): void {
     for (const step of plan.steps) {
       if (step.nested) this.#checkPuts(step.nested, transaction)
@@ -173,7 +173,7 @@ function runPut(put: PutRequest, transaction: Transaction): Encodable<typeof rpc
   const wanted = put.prevKv || put.ignoreValue || put.ignoreLease
   const before = wanted ? transaction.get(key) : undefined
   const lease: LeaseId | undefined = put.ignoreLease ? before?.lease : put.lease === '0' ? undefined : put.lease
-  // A copy: the request's bytes are a piece of a larger buffer.
+  // Copy the value, because the request's bytes are a slice of a larger buffer.
   const value = put.ignoreValue && before ? before.value : new Uint8Array(put.value)
   transaction.put(key, value, lease)
   return put.prevKv && before ? { prevKv: keyValueOf(before) } : {}
@@ -185,14 +185,14 @@ function runDelete({ key, rangeEnd, prevKv }: DeleteRangeRequest, transaction: T
   return { deleted: found.length, prevKvs: prevKv ? found.map(keyValueOf) : [] }
 }
 
-/** True when the request wants more than entries in key order. */
+/** Returns whether the request filters by revision or needs an order other than ascending keys. */
 function isSifted(request: RangeRequest): boolean {
   const byKey = request.sortTarget === rpc.sortTarget.key && request.sortOrder !== rpc.sortOrder.descend
   const bounds = request.minModRevision + request.maxModRevision + request.minCreateRevision + request.maxCreateRevision
   return !byKey || bounds > 0
 }
 
-/** Bounds, order, limit and form, in etcd's order: `count` is that of the range before any of them. */
+/** Filters, sorts and limits the entries, in the same order as etcd. `count` is the number of entries before filtering. */
 function sift(request: RangeRequest, entries: readonly Entry[]): Encodable<typeof rpc.rangeResponse> {
   if (request.countOnly) return { count: entries.length }
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision, limit } = request
@@ -203,7 +203,7 @@ function sift(request: RangeRequest, entries: readonly Entry[]): Encodable<typeo
       createRevision >= minCreateRevision &&
       (maxCreateRevision === 0 || createRevision <= maxCreateRevision),
   )
-  // Without an order, a target other than the key sorts upwards.
+  // The order defaults to ascending if the sort target is not the key.
   const order =
     request.sortOrder === rpc.sortOrder.none && request.sortTarget !== rpc.sortTarget.key ? rpc.sortOrder.ascend : request.sortOrder
   if (order !== rpc.sortOrder.none) {
@@ -230,7 +230,7 @@ function holds(compare: Compare, transaction: Transaction): boolean {
   if (compare.rangeEnd.length > 0) {
     const found = transaction.range(rangeOf(compare.key, compare.rangeEnd))
     if (found.length > 0) return found.every((entry) => holdsFor(compare, entry))
-    // A value cannot be that of no key.
+    // A value comparison fails if the range is empty.
     return compare.target !== rpc.compareTarget.value && holdsFor(compare, undefined)
   }
   const entry = transaction.get(byteString(compare.key))
@@ -251,7 +251,7 @@ function holdsFor(compare: Compare, entry: Entry | undefined): boolean {
   }
 }
 
-/** Below, at or above what the comparison names. */
+/** Returns a negative number, zero or a positive number if the entry's field is less than, equal to or greater than the operand. */
 function signOf(compare: Compare, entry: Entry | undefined): number {
   switch (compare.target) {
     case rpc.compareTarget.version:
@@ -278,7 +278,7 @@ interface Touched {
   readonly deletes: KeyRange[]
 }
 
-/** Refuses what etcd refuses before it looks at a key: too many operations, no key, a key that is written twice on one path. */
+/** Runs etcd's static checks. It rejects too many operations, an empty key, and a key that one branch writes twice. */
 function checkTransaction(request: TxnRequest, depth: number): Touched[] {
   if (depth > nestingMax) throw faults.tooManyOperations()
   if (Math.max(request.compare.length, request.success.length, request.failure.length) > operationsMax) throw faults.tooManyOperations()

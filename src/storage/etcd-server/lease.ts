@@ -7,7 +7,7 @@ import { keyOf } from './ranges.js'
 
 /** etcd's bound on a lease's time to live, in seconds. */
 const ttlMax = 9_000_000_000
-/** etcd gives no lease less than this: its elections take about so long. */
+/** etcd's minimum TTL in seconds, which is about the duration of an election. */
 const ttlMin = 2
 
 export class LeaseService {
@@ -39,7 +39,7 @@ export class LeaseService {
     return {
       message: (bytes) => {
         const { id } = rpc.leaseKeepAliveRequest.decode(bytes)
-        // A lease that is gone is answered with no time left, not with an error.
+        // An unknown lease gets a TTL of 0 instead of an error.
         const ttl = this.#member.engine.leases.renew(id) ?? 0
         call.send(rpc.leaseKeepAliveResponse.encode({ header: headerOf(this.#member), id, ttl }))
       },

@@ -1,4 +1,4 @@
-/** etcd's Maintenance and Cluster services, as far as they have a meaning for one member on LMDB. */
+/** The parts of etcd's Maintenance and Cluster services that apply to a single member on LMDB. */
 import { createHash } from 'node:crypto'
 import * as rpc from '../etcd/rpc.js'
 import type { Entry } from '../store.js'
@@ -6,7 +6,7 @@ import { faultOf, faults } from './faults.js'
 import { apiVersion, headerOf, type Member, raftTerm } from './member.js'
 import { keyOf } from './ranges.js'
 
-/** NOSPACE, as AlarmMember names it. */
+/** The AlarmType value of NOSPACE. */
 const noSpaceAlarm = 1
 const actionGet = 0
 
@@ -36,7 +36,7 @@ export class MaintenanceService {
     })
   }
 
-  /** Alarms are facts here, not switches: NOSPACE stands while the quota is exceeded and goes by itself. */
+  /** NOSPACE is active exactly while the store is over its quota, so it never has to be disarmed. */
   async alarm(bytes: Buffer): Promise<Uint8Array> {
     const { action } = rpc.alarmRequest.decode(bytes)
     const { engine, memberId } = this.#member
@@ -69,7 +69,7 @@ export class MaintenanceService {
     }
   }
 
-  /** The database file, then its SHA-256: what etcdctl expects. embedded/restore.ts reads it. */
+  /** Streams the database file and then its SHA-256, as etcdctl expects. embedded/restore.ts reads this format. */
   async *snapshot(): AsyncGenerator<Uint8Array> {
     const snapshot = await this.#member.engine.snapshot()
     if (!snapshot) throw faults.unsupported('taking a snapshot of an in-memory store')
@@ -93,7 +93,7 @@ export class MaintenanceService {
   }
 }
 
-/** Equal for equal contents; not etcd's own figure, whose input is its file format. */
+/** Hashes the entries. The result differs from etcd's hash, which depends on etcd's file format. */
 function hashOf(entries: readonly Entry[]): number {
   const sum = createHash('sha256')
   for (const { key, value, revision, createRevision, version, lease } of entries)

@@ -1,4 +1,4 @@
-/** What etcd says of itself over HTTP/1.1: /health, /readyz, /livez, /metrics, /version. */
+/** Serves etcd's HTTP/1.1 endpoints: /health, /readyz, /livez, /metrics and /version. */
 import type { RequestListener } from 'node:http'
 import { messageOf } from '../../base/errors.js'
 import { Metrics } from '../../base/metrics.js'

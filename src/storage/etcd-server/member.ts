@@ -1,6 +1,6 @@
 import type { Engine } from '../engine/engine.js'
 
-/** What the server says of itself in every answer: one member, always the leader. */
+/** The identity that the server reports. It is the only member and always the leader. */
 export interface Member {
   readonly engine: Engine
   readonly name: string
@@ -10,9 +10,9 @@ export interface Member {
   readonly peerUrls: readonly string[]
 }
 
-/** The level of the etcd API that is served: what clients base their own decisions on. */
+/** The etcd version that the server reports. Clients use it to decide which features to rely on. */
 export const apiVersion = '3.5.21'
-/** There are no elections here: one term for ever. */
+/** The term is constant, because the store holds no elections. */
 export const raftTerm = 2
 /** The default of etcd's --max-request-bytes. */
 export const requestBytesMax = 1.5 * 2 ** 20

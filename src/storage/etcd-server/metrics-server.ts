@@ -1,4 +1,4 @@
-/** --listen-metrics-urls: the member's pages on a port of their own, over plain HTTP or TLS. */
+/** Serves the health and metrics endpoints on --listen-metrics-urls, over HTTP or HTTPS. */
 import { createServer, type Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'

@@ -1,9 +1,9 @@
-/** Ranges and entries as the etcd API writes them. */
+/** Converts ranges and entries between the etcd API and the engine. */
 import { byteString, type KeyRange, singleKey } from '../engine/key-bytes.js'
 import type { KeyValueInput } from '../etcd/rpc.js'
 import type { Entry } from '../store.js'
 
-/** No end: one key. An end of one zero byte: every key from `key` on. A key of one zero byte: from the first key on. */
+/** An empty `end` selects one key. A single zero byte as `end` means no upper bound, and as `key` it means no lower bound. */
 export function rangeOf(key: Uint8Array, end: Uint8Array): KeyRange {
   const start = byteString(key)
   if (end.length === 0) return singleKey(start)

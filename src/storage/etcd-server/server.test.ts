@@ -47,7 +47,7 @@ storeContract('frames on the port of the etcd API', async () => {
 })
 
 describe('the port of the etcd API over HTTP/1.1', () => {
-  it('has the pages of the member', async () => {
+  it('serves the health endpoint', async () => {
     const clock = new VirtualClock()
     const server = await serveEtcd({ engine: openMemoryStore({ clock }), clock, address: { host: '127.0.0.1', port: 0 } })
     expect(await (await fetch(`http://127.0.0.1:${server.port}/health`)).json()).toEqual({ health: 'true', reason: '' })
@@ -55,7 +55,7 @@ describe('the port of the etcd API over HTTP/1.1', () => {
     await server.close()
   })
 
-  it('has the KV service in JSON, as etcd spells it', async () => {
+  it("serves the KV service in etcd's JSON format", async () => {
     const clock = new VirtualClock()
     const server = await serveEtcd({ engine: openMemoryStore({ clock }), clock, address: { host: '127.0.0.1', port: 0 } })
     const ask = async (path: string, body: string) => {
@@ -87,8 +87,8 @@ describe('the port of the etcd API over HTTP/1.1', () => {
   })
 })
 
-describe('a call that its client takes back', () => {
-  it('does not hurt the server, however early it comes', async () => {
+describe('a call that the client cancels', () => {
+  it('does not crash the server, however early it is canceled', async () => {
     const clock = new VirtualClock()
     const server = await serveEtcd({ engine: openMemoryStore({ clock }), clock, address: { host: '127.0.0.1', port: 0 } })
     const faults: unknown[] = []
@@ -103,7 +103,7 @@ describe('a call that its client takes back', () => {
       call.close(constants.NGHTTP2_CANCEL)
       await closed
     }
-    // Answered after all of the above has been read.
+    // The server responds to the ping after it has read all of the calls above.
     await new Promise((resolve, reject) => session.ping((error) => (error ? reject(error) : resolve(undefined))))
     await new Promise((resolve) => session.close(() => resolve(undefined)))
     await server.close()
@@ -147,14 +147,14 @@ describe('etcd API: KV', () => {
       expect(keys(await range(channel, { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) }))).toHaveLength(3)
     }))
 
-  it('keeps keys that are no text', () =>
+  it('stores keys that are not UTF-8', () =>
     withChannel(async (channel) => {
       const key = Buffer.from([0xff, 0x00, 0xc3])
       await channel.unary(rpc.methods.put, rpc.putRequest.encode({ key, value: b('x') }), 5_000)
       expect((await range(channel, { key })).kvs[0]?.key).toEqual(key)
     }))
 
-  it('does a transaction at one revision, reads its own writes, and nests', () =>
+  it('runs a transaction at one revision, with nesting and reads of its own writes', () =>
     withChannel(async (channel) => {
       await put(channel, 'a', '1')
       const inner = rpc.txnRequest.encode({
@@ -178,7 +178,7 @@ describe('etcd API: KV', () => {
       expect(found.kvs.map(({ modRevision }) => modRevision)).toEqual([answer.header?.revision, answer.header?.revision])
     }))
 
-  it('refuses with the codes and texts of etcd', () =>
+  it("rejects invalid requests with etcd's codes and messages", () =>
     withChannel(async (channel) => {
       const twice = [{ put: { key: b('a'), value: b('1') } }, { put: { key: b('a'), value: b('2') } }]
       await expect(txn(channel, { success: twice })).rejects.toMatchObject({
@@ -204,7 +204,7 @@ describe('etcd API: KV', () => {
       await expect(channel.unary(rpc.methods.put, large, 5_000)).rejects.toMatchObject({ message: 'etcdserver: request is too large' })
     }))
 
-  it('refuses writes beyond the quota, and says so as an alarm', () =>
+  it('rejects writes over the quota and raises an alarm', () =>
     withChannel(
       async (channel) => {
         await put(channel, 'a', 'x'.repeat(2_000))
@@ -217,7 +217,7 @@ describe('etcd API: KV', () => {
 })
 
 describe('etcd API: Watch', () => {
-  it('gives previous values, filters, and answers progress after all that came before', () =>
+  it('returns previous values, filters events, and reports progress after all earlier events', () =>
     withChannel(async (channel) => {
       const responses: ReturnType<typeof rpc.watchResponse.decode>[] = []
       let wake: () => void = () => undefined
@@ -260,7 +260,7 @@ const etcdctlMissing =
   spawnSync('etcdctl', ['version']).status === 0 ? '' : 'etcdctl is not installed (Debian: apt-get install etcd-client)'
 
 describe.skipIf(etcdctlMissing)(`etcdctl ${etcdctlMissing}`, () => {
-  it('works on it', async () => {
+  it('works against the server', async () => {
     const { openEmbeddedStore } = await import('../embedded/embedded.js')
     const { etcdctl: run } = await import('./testdata/etcdctl.js')
     const dir = mkdtempSync(join(tmpdir(), 'quorate-etcdctl-'))
@@ -273,7 +273,7 @@ describe.skipIf(etcdctlMissing)(`etcdctl ${etcdctlMissing}`, () => {
       name: 'one',
       advertiseUrls: ['http://here:2379'],
     })
-    // Without a scheme: etcdctl 3.4 sends it as part of :authority to members it asks one by one, which node's HTTP/2 refuses.
+    // Omit the scheme. For per-member calls, etcdctl 3.4 puts it in the `:authority` header, which Node.js rejects.
     const etcdctl = (args: string[], input?: string) => run(`127.0.0.1:${server.port}`, args, input)
     try {
       expect(await etcdctl(['put', 'foo', 'bar'])).toBe('OK\n')

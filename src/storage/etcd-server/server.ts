@@ -1,7 +1,8 @@
 /**
- * Serves an engine as one member of the etcd v3 API, so that etcdctl, kube-apiserver and any other client of etcd work on it.
- * Not served: authentication, changes of membership, elections, locks (each refused as etcd refuses what it lacks).
- * Over HTTP/1.1 the same port has the member's pages and the KV service in JSON, and our own API servers change to a leaner transport there (framed/).
+ * Serves an engine as a single member of the etcd v3 API, for etcdctl, kube-apiserver and other etcd clients. Calls for authentication,
+ * membership changes, elections and locks are rejected.
+ *
+ * Over HTTP/1.1, the same port serves health checks, metrics, the JSON gateway, and the upgrade to the framed protocol (framed/).
  */
 import { createHash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
@@ -26,7 +27,7 @@ export interface EtcdServerOptions {
   readonly clock: Clock
   readonly address: ListenAddress
   readonly name?: string
-  /** What the member list says; default: none. */
+  /** The client URLs in the member list. Defaults to none. */
   readonly advertiseUrls?: readonly string[]
 }
 
@@ -90,7 +91,7 @@ const authMethods = [
   'RoleList',
 ]
 
-/** The same name has the same identity, after a restart too. */
+/** Derives an ID from a name, so that it is stable across restarts. */
 function idOf(text: string): string {
   return String(createHash('sha256').update(text).digest().readBigUInt64BE(0) || 1n)
 }

@@ -1,4 +1,4 @@
-/** etcd's Watch service: any number of watches on one stream, each as fast as the stream is read. */
+/** etcd's Watch service. A stream carries any number of watches, and applies backpressure to them. */
 import type { Cancel, Clock } from '../../base/clock.js'
 import { singleKey } from '../engine/key-bytes.js'
 import type { Subscription } from '../engine/watch-hub.js'
@@ -12,9 +12,9 @@ import { keyOf, keyValueOf, rangeOf } from './ranges.js'
 type Create = Decoded<typeof rpc.watchCreateRequest>
 type Event = Encodable<typeof rpc.event>
 
-/** A response with `fragment` is cut beyond this, as in etcd. */
+/** If a watch sets `fragment`, larger responses are split, as in etcd. */
 const fragmentBytes = requestBytesMax + 512 * 1024
-/** How often an idle watch with progress_notify hears how far it is: etcd's own interval. */
+/** The interval of progress notifications for an idle watch with progress_notify, as in etcd. */
 const progressEveryMs = 10 * 60_000
 /** The watch id that means every watch of the stream. */
 const everyWatch = -1
@@ -79,7 +79,7 @@ class WatchStream implements CallHandlers {
     }
     while (asked === 0 && this.#watches.has(this.#nextId)) this.#nextId++
     const watchId = asked === 0 ? this.#nextId++ : asked
-    // etcd reads an empty key as the first one there can be.
+    // etcd treats an empty key as the smallest possible key.
     const key = request.key.length === 0 ? Buffer.from([0]) : request.key
     const range = rangeOf(key, request.rangeEnd)
     if (range.end !== undefined && range.end <= range.start) {
@@ -120,7 +120,7 @@ class WatchStream implements CallHandlers {
     this.#send({ watchId, canceled: true, cancelReason: error instanceof Error ? error.message : String(error) })
   }
 
-  /** Answered only when every watch of the stream has been told all there is: then the revision is a promise. */
+  /** Reports progress only after every watch on the stream has caught up, so that no earlier event can follow. */
   #answerProgress(): void {
     if (!this.#progressWanted || [...this.#watches.values()].some((watch) => watch.pending)) return
     this.#progressWanted = false
@@ -160,7 +160,7 @@ class WatchStream implements CallHandlers {
     }
   }
 
-  /** What the key was before the event; undefined when it was not there, or when compaction has taken it. */
+  /** Returns the key's entry before the event, or undefined if it did not exist or has been compacted. */
   #previous({ key, revision }: StoreEvent) {
     try {
       const [entry] = this.#member.engine.readRange(singleKey(key), { at: revision - 1, byteKeys: true }).entries

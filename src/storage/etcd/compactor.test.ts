@@ -6,7 +6,7 @@ import { startCompactor } from './compactor.js'
 
 const value = new TextEncoder().encode('x')
 
-it('cuts history one time round after it was made, once for all servers', async () => {
+it('compacts revisions after one interval, once for all servers', async () => {
   const clock = new VirtualClock()
   const store = openMemoryStore({ clock })
   const compactions: number[] = []
@@ -23,7 +23,7 @@ it('cuts history one time round after it was made, once for all servers', async 
   expect(await store.get('/a', { at: old.revision })).toBeDefined()
   await clock.advance(3_000)
   await expect(store.get('/a', { at: old.revision })).rejects.toMatchObject({ name: 'CompactedError' })
-  // Three servers over four turns: one compaction a turn at most.
+  // The three servers compact at most once in each of the four intervals.
   expect(compactions.length).toBeLessThanOrEqual(4)
   expect(new Set(compactions).size).toBe(compactions.length)
   for (const server of servers) server.stop()

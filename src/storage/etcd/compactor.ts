@@ -1,6 +1,6 @@
 /**
- * Cuts etcd's history, as the API server is asked to (etcd keeps everything otherwise). Of all API servers one does it each time
- * round: they agree by the version of one key, the one that kube-apiserver uses too, so that both kinds can share an etcd.
+ * Compacts etcd's history, which otherwise grows without bound. One API server compacts in each interval. The servers coordinate through
+ * the version of the same key that upstream's kube-apiserver uses, so both kinds can share an etcd.
  */
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
@@ -20,19 +20,19 @@ export interface Compactor {
   stop(): void
 }
 
-/** kube-apiserver's name for it. Its value is the revision that was the present when it was written. */
+/** The key that upstream's kube-apiserver uses. Its value is the revision of the latest compaction. */
 const electionKey = 'compact_rev_key'
 
 export function startCompactor({ store, clock, logger, intervalMs }: CompactorOptions): Compactor {
   let stopped = false
   let cancel: Cancel = () => undefined
-  /** The version of the key and the store's revision one time round ago. */
+  /** The key's version and the store's revision in the previous round. */
   let knownVersion = 0
   let knownRevision = 0
 
   const round = async () => {
     const entry = await store.get(electionKey)
-    // Someone else has had this turn: take note and wait for the next.
+    // Another server has compacted in this round.
     if ((entry?.version ?? 0) !== knownVersion) {
       knownVersion = entry?.version ?? 0
       knownRevision = await store.revision()

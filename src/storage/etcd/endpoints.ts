@@ -1,6 +1,6 @@
 /**
- * The members of one etcd cluster. Calls go to one of them until it dies or hangs; then its connection is dropped with all that is
- * under way on it, and the next member takes over. Reads are tried again elsewhere within a bounded time, writes never once sent.
+ * Sends calls to one member of an etcd cluster. If that member fails or hangs, its connection and all calls in flight are dropped, and the
+ * next member takes over. Reads are retried for a bounded time. A write that may have been applied is never retried here.
  */
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
@@ -18,13 +18,13 @@ export interface EndpointsOptions {
 }
 
 export interface CallOptions {
-  /** True when doing it twice is as good as once. */
+  /** Whether the call is idempotent. */
   readonly repeatable: boolean
-  /** For one attempt. */
+  /** The timeout of one attempt. */
   readonly timeoutMs?: number
-  /** For all attempts together. */
+  /** The timeout of all attempts together. */
   readonly totalMs?: number
-  /** Gives the call up. */
+  /** Cancels the call. */
   readonly signal?: AbortSignal
 }
 
@@ -33,7 +33,7 @@ const attemptMs = 2_500
 /** Long enough for the members to elect a leader (1 to 2 s) after the old one was lost. */
 const totalMs = 8_000
 const pauseMs = 100
-/** A call that takes longer makes one ask whether the member's machine is there; one lost packet is sent again after a second. */
+/** A call that takes longer triggers a TCP probe of the member's host. The probe allows for one retransmission, which takes a second. */
 const doubtMs = 1_000
 const silenceMs = 1_200
 const logEveryMs = 10_000
@@ -41,10 +41,10 @@ const logEveryMs = 10_000
 /** The key that etcd's own health check reads. */
 const proofRequest = rangeRequest.encode({ key: Buffer.from('health'), countOnly: true })
 
-/** A member that knows of no leader says so at once, instead of letting the request wait for one (etcd's WithRequireLeader). */
+/** Makes a member without a leader fail the request immediately (etcd's WithRequireLeader). */
 const requireLeader = { hasleader: 'true' }
 
-/** Texts of answers that say: not proposed, so it did not happen and will not. */
+/** Matches the errors of requests that were not proposed to Raft, and so will never be applied. */
 const notProposed = /no leader|proposal dropped|too many requests|database space exceeded|request is too large|not capable/
 
 export class Endpoints {
@@ -55,7 +55,7 @@ export class Endpoints {
   #current = 0
   readonly #doubted = new Set<Channel>()
   #proof: Promise<void> | undefined
-  /** False while the proof is still being sought: then it goes on with the next member by itself. */
+  /** False while the leader check is running. A running check moves to the next member automatically. */
   #isProven = false
   #heardAtMs = 0
 
@@ -65,7 +65,7 @@ export class Endpoints {
     this.#channels = endpoints.map((url) => new Channel({ url, clock, ...(tls ? { tls } : {}) }))
   }
 
-  /** When a member last answered anything (monotonic). */
+  /** The monotonic time of the last response from any member. */
   get heardAtMs(): number {
     return this.#heardAtMs
   }
@@ -74,13 +74,13 @@ export class Endpoints {
     this.#heardAtMs = this.#clock.monotonic()
   }
 
-  /** Throws RpcError: the member's own when it is about the request, else the last attempt's. */
+  /** Throws the member's RpcError if the request is at fault, and otherwise the error of the last attempt. */
   async call(path: string, request: Uint8Array, options: CallOptions): Promise<Buffer> {
     const startedAtMs = this.#clock.monotonic()
     const limitMs = options.totalMs ?? totalMs
     let last: RpcError | undefined
     for (let attempt = 1; ; attempt++) {
-      // A write sent to a member that still follows a dead leader is lost without a word, and nobody may send it again.
+      // A member that still follows a dead leader silently drops a write, which then cannot be retried safely.
       if (!options.repeatable) await this.#proven()
       const channel = this.#channel()
       const leftMs = limitMs - (this.#clock.monotonic() - startedAtMs)
@@ -97,18 +97,18 @@ export class Endpoints {
         const happened = error.sent && !notProposed.test(error.message)
         if (happened && !options.repeatable) throw error
         options.signal?.throwIfAborted()
-        // That an attempt had no time left says nothing; why the one before it failed does.
+        // If the deadline cut this attempt short, the previous error is more useful.
         if (this.#clock.monotonic() - startedAtMs >= limitMs) throw leftMs < fullMs && last ? last : error
         last = error
       } finally {
         cancelDoubt()
       }
-      // Each member once, then a pause: none of them may be able to answer just now.
+      // Pause after trying every member once.
       if (attempt % this.#channels.length === 0) await this.#clock.sleep(pauseMs, options.signal)
     }
   }
 
-  /** A stream to the present member. It ends when that member is left. Rejects with RpcError when it cannot be reached. */
+  /** Opens a stream to the current member. The stream ends on failover. Rejects with RpcError if the member is unreachable. */
   async stream(path: string, metadata: Readonly<Record<string, string>>, handlers: StreamHandlers): Promise<Stream> {
     const channel = this.#channel()
     try {
@@ -132,7 +132,7 @@ export class Endpoints {
     for (const channel of this.#channels) channel.close()
   }
 
-  /** Resolves when the present member has answered a linearizable read since it was chosen: it has a leader that can be reached. */
+  /** Resolves once the current member has served a linearizable read, which proves that it can reach a leader. */
   #proven(): Promise<void> {
     if (!this.#proof) {
       const proof = this.call(methods.range, proofRequest, { repeatable: true }).then(
@@ -141,7 +141,7 @@ export class Endpoints {
         },
         (error: unknown) => {
           if (this.#proof === proof) this.#proof = undefined
-          // Whatever waited for it was never sent.
+          // The writes that waited for this check were never sent.
           throw error instanceof RpcError ? new RpcError(error.code, error.message, false) : error
         },
       )
@@ -150,7 +150,7 @@ export class Endpoints {
     return this.#proof
   }
 
-  /** What is under way with a machine that is gone need not wait for its time to run out. */
+  /** Fails over if the member's host is unreachable, so that calls in flight do not have to time out. */
   async #leaveIfGone(channel: Channel): Promise<void> {
     if (this.#doubted.has(channel)) return
     this.#doubted.add(channel)
@@ -171,7 +171,7 @@ export class Endpoints {
       if (this.#isProven) this.#proof = undefined
       this.#isProven = false
       const nowMs = this.#clock.monotonic()
-      // While no member answers, each is tried many times a second.
+      // Limit the log rate. During an outage, each member is tried many times a second.
       const isNews = nowMs - (this.#loggedAtMs.get(channel) ?? Number.NEGATIVE_INFINITY) >= logEveryMs
       if (isNews) this.#loggedAtMs.set(channel, nowMs)
       if (isNews)
@@ -181,12 +181,12 @@ export class Endpoints {
           next: this.#channel().url,
         })
     }
-    // The only member loses its streams for nothing when it just has no leader.
+    // Keep the streams of the only member open if it merely rejected the proposal, for example because it has no leader.
     if (this.#channels.length > 1 || !notProposed.test(messageOf(error))) channel.reset()
   }
 }
 
-/** Of the member, not of the request: another member may do better. */
+/** Returns whether the member caused the error, so that the request may succeed on another member. */
 function isMemberTrouble({ code: status, message }: RpcError): boolean {
   if (status === grpcCode.unavailable || status === grpcCode.deadlineExceeded || status === grpcCode.internal) return true
   if (status === grpcCode.unknown) return /server (is )?stopp|shutting down|raft: stopped|proposal dropped/.test(message)

@@ -44,7 +44,7 @@ export function openEtcdStore(options: EtcdOptions): Store {
   return new EtcdStore(options)
 }
 
-/** A page of a range: small enough that its answer takes a fraction of a call's time. */
+/** The size of the first page of a range. It is small enough to arrive well within the call's timeout. */
 const pageEntriesFirst = 500
 const pageEntriesMax = 10_000
 const pageBytesWanted = 4 * 2 ** 20
@@ -57,7 +57,7 @@ const healthKey = keyBytes('health')
 const fenceKey = keyBytes('quorate_create_fence')
 const writeTimeoutMs = 5_000
 const resendsMax = 4
-/** An election on a busy machine may take most of it, before anything can be read. */
+/** The time allowed for resolving a lost create. On a busy host, an election can take most of it. */
 const settleMs = 10_000
 
 type Header = { readonly header?: { readonly revision: number; readonly raftTerm: number } | undefined }
@@ -68,7 +68,7 @@ class EtcdStore implements Store {
   readonly #lanes: WatchLanes
   readonly #unanswered: UnansweredWrites
   #closed = false
-  /** The highest revision, and the latest term of a leader, that an answer named. */
+  /** The highest revision and Raft term in any response. */
   #seen = 0
   #term = 0
 
@@ -175,7 +175,7 @@ class EtcdStore implements Store {
   }
 
   async grantLease(ttlSeconds: number): Promise<LeaseId> {
-    // A grant that was lost ends by itself: asking again costs nothing.
+    // A retry is safe, because an unused lease expires.
     const request = rpc.leaseGrantRequest.encode({ ttl: Math.max(1, Math.ceil(ttlSeconds)) })
     return (await this.#call(rpc.methods.leaseGrant, request, rpc.leaseGrantResponse, { repeatable: true })).id
   }
@@ -239,7 +239,7 @@ class EtcdStore implements Store {
   async #transact({ key, expect }: Change, request: Uint8Array) {
     const call = (signal?: AbortSignal) =>
       this.#call(rpc.methods.txn, request, rpc.txnResponse, { repeatable: false, timeoutMs: writeTimeoutMs, ...(signal ? { signal } : {}) })
-    // What can hold twice is not sent again: its answer is all there is.
+    // An unconditional write could be applied twice, so it is never abandoned and resent.
     if (expect === 'any') return call()
     const lost = new AbortController()
     const revision = expect === 'absent' ? 0 : expect
@@ -268,7 +268,7 @@ class EtcdStore implements Store {
         if (revision >= until) return undefined
       }
     } catch {
-      // What cannot be read cannot be judged.
+      // The outcome stays unknown if the reads fail.
     } finally {
       cancel()
       ending.abort()
@@ -335,7 +335,7 @@ function isSame(a: Uint8Array, b: Uint8Array | undefined): boolean {
 }
 
 function entryOf({ key, value, modRevision, createRevision, version, lease }: rpc.KeyValue): Entry {
-  // A copy: the value is a piece of an answer that holds many.
+  // Copy the value, because it is a slice of a larger response.
   const entry = { key: Buffer.from(key).toString(), value: new Uint8Array(value), revision: modRevision, createRevision, version }
   return lease === '0' ? entry : { ...entry, lease }
 }

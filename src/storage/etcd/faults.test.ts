@@ -22,7 +22,7 @@ describe.skipIf(etcdMissing)(`etcd that loses members${etcdMissing ? ` (${etcdMi
     await cluster.end()
   })
 
-  /** Writes until it succeeds; gives how long that took. A create whose outcome is unknown counts as written once it is there. */
+  /** Retries a create until the key exists, and returns the elapsed time. */
   const writeWithin = async (key: string, limitMs: number): Promise<number> => {
     const startedAtMs = clock.monotonic()
     for (;;) {
@@ -38,7 +38,7 @@ describe.skipIf(etcdMissing)(`etcd that loses members${etcdMissing ? ` (${etcdMi
   it.each([
     ['killed', 'SIGKILL'],
     ['stopped, as if it hung', 'SIGSTOP'],
-  ] as const)('goes on within seconds when the member it talks to is %s, and its watch misses nothing', async (_, signal) => {
+  ] as const)('fails over within seconds, without missing watch events, when its member is %s', async (_, signal) => {
     await start()
     const { revision } = await store.commit({ key: '/t/0', expect: 'absent', value: value('0') })
     const seen: string[] = []
@@ -62,10 +62,10 @@ describe.skipIf(etcdMissing)(`etcd that loses members${etcdMissing ? ` (${etcdMi
   })
 
   it.each(['SIGKILL', 'SIGSTOP'] as const)(
-    'answers every creation that was under way when the leader got %s, and makes each once',
+    'applies and acknowledges each create in flight exactly once when the leader gets %s',
     async (signal) => {
       await start()
-      // The store talks to the first member: another one is to lead.
+      // The store connects to the first member, so make another member the leader.
       const member = new MemberClient({ url: cluster.endpoints[0] ?? '', clock })
       const [known, { leaderId, memberId }] = [await member.members(), await member.status()]
       const nextId = leaderId === memberId ? (known.find(({ id }) => id !== memberId)?.id ?? '') : leaderId
@@ -83,12 +83,12 @@ describe.skipIf(etcdMissing)(`etcd that loses members${etcdMissing ? ` (${etcdMi
     60_000,
   )
 
-  it('says so in time when the quorum is lost, heals when it is back, and has lost nothing that it acknowledged', async () => {
+  it('reports a lost quorum in time, recovers, and keeps all acknowledged writes', async () => {
     await start()
     const acknowledged: string[] = []
     const writers = new AbortController()
     let key = 0
-    // A watch must survive it too, and be told what came afterwards.
+    // A watch must also survive the outage and receive the later events.
     let healed = false
     const watching = new AbortController()
     const watch = (async () => {

@@ -1,4 +1,4 @@
-/** Keys as etcd takes them: bytes, and ranges by their first and their end key. */
+/** Encodes keys and range ends for the etcd API. */
 export function keyBytes(text: string): Buffer {
   return Buffer.from(text)
 }

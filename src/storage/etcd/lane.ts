@@ -16,9 +16,9 @@ export interface LaneOptions {
   readonly logger: Logger
   /** Reads a key as of a revision, linearizably. */
   get(key: string, at: number): Promise<Entry | undefined>
-  /** Called after its position has moved. */
+  /** Called after the lane's position has advanced. */
   onAdvance(lane: Lane): void
-  /** Called when it has failed for good: its watches have been told. */
+  /** Called after the lane has failed permanently and has notified its subscribers. */
   onEnd(): void
 }
 
@@ -27,10 +27,10 @@ const retryMsMax = 1_000
 const ringBatchesMax = 8_192
 const ringBytesMax = 16 * 2 ** 20
 
-/** One etcd watch of a root, resumed on another member when its stream ends, with what it brought last. See watch-lanes.ts. */
+/** One etcd watch of a root prefix, with a buffer of recent events. It resumes when its stream ends. See watch-lanes.ts. */
 export class Lane {
   readonly root: string
-  /** A key beside the root that no one else uses (its NUL sees to that): writing it moves every lane of the root. */
+  /** Writing this key advances every lane of the root. It sorts just after the root's keys, and its NUL byte prevents collisions. */
   readonly markKey: string
   readonly #options: LaneOptions
   readonly #subscribers = new Map<string, Set<Subscriber>>()
@@ -64,7 +64,7 @@ export class Lane {
     return this.position < this.#wanted
   }
 
-  /** True when a watch from this revision on misses nothing here. */
+  /** Returns whether the lane can serve a watch that starts at `from` without missing events. */
   reaches(from: number): boolean {
     return !this.#stopped && from >= this.#ringFrom
   }
@@ -97,7 +97,7 @@ export class Lane {
       const own = batch.revision >= next ? below(prefix, batch) : undefined
       if (own) subscriber.offer(own)
     }
-    // Nobody may ever ask again how far it is.
+    // Report the position now, because there may be no later progress request.
     if (subscriber.next <= this.position) subscriber.offer({ revision: this.position, events: [] })
   }
 
@@ -105,7 +105,7 @@ export class Lane {
     const same = this.#subscribers.get(subscriber.prefix)
     same?.delete(subscriber)
     if (same?.size === 0) this.#subscribers.delete(subscriber.prefix)
-    // What this lane has seen of its keys it has been handed, unless it was let go for being slow.
+    // The subscriber has received all events up to the lane's position, unless it was dropped for being slow.
     if (!subscriber.behind) subscriber.next = Math.max(subscriber.next, this.position + 1)
     subscriber.lane = undefined
   }
@@ -116,7 +116,7 @@ export class Lane {
     return all
   }
 
-  /** Tells its watches of progress, at once or when it gets there. False: not there yet. */
+  /** Reports progress to the subscribers once the lane reaches `revision`. Returns false if it has not reached it yet. */
   progressTo(revision: number): boolean {
     if (this.position < revision) {
       this.#wanted = Math.max(this.#wanted, revision)
@@ -141,7 +141,7 @@ export class Lane {
       }
       const stream = await this.#options.endpoints.stream(
         rpc.methods.watch,
-        // A member that has lost the others must end the stream instead of falling silent.
+        // A member that has lost its leader must end the stream instead of falling silent.
         { hasleader: 'true' },
         { message: (bytes) => this.#receive(bytes), end: (error) => this.#ended(error) },
       )
@@ -198,7 +198,7 @@ export class Lane {
     if (response.events.length === 0 && !response.fragment) return
     this.#failures = 0
     for (const event of response.events) this.#fragments.push(event)
-    // A revision's events belong together: the rest follows.
+    // Wait for the remaining fragments, because the events of a revision are delivered together.
     if (response.fragment) return
     const events = this.#fragments
     this.#fragments = []
@@ -235,7 +235,7 @@ export class Lane {
     this.#ring.push({ batch, bytes })
     this.#ringBytes += bytes
     if (this.#ring.length <= ringBatchesMax && this.#ringBytes <= ringBytesMax) return
-    // Half at a time: taking from the front of an array is not free.
+    // Drop half of the buffer at a time, because removing from the front of an array is slow.
     let kept = 0
     while (kept < this.#ring.length && (this.#ring.length - kept > ringBatchesMax / 2 || this.#ringBytes > ringBytesMax / 2)) {
       const oldest = this.#ring[kept++] as { batch: Batch; bytes: number }

@@ -1,4 +1,4 @@
-/** One member of a real etcd cluster, asked for itself: nobody else answers in its place, and nothing is tried again. */
+/** A client for one specific etcd member. It does not fail over or retry. */
 import type { Clock } from '../../base/clock.js'
 import { Channel, type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
@@ -6,17 +6,17 @@ import { type EtcdMember, shownMember } from './members.js'
 import * as rpc from './rpc.js'
 
 export interface MemberStatus {
-  /** Decimal, as etcd's own API has it. */
+  /** The ID in decimal. */
   readonly clusterId: string
   readonly memberId: string
   readonly version: string
-  /** Of the file of its database, and what of it is in use. */
+  /** The size of the database file, including free space. */
   readonly dbSizeBytes: number
   readonly dbSizeInUseBytes: number
-  /** undefined: it does not say (before 3.6). */
+  /** Undefined if the member is older than etcd 3.6. */
   readonly quotaBytes: number | undefined
   readonly revision: number
-  /** '0': it knows of none. */
+  /** '0' if the member has no leader. */
   readonly leaderId: string
   readonly raftTerm: number
   readonly raftIndex: number
@@ -34,12 +34,12 @@ export interface MemberClientOptions {
   readonly url: string
   readonly tls?: ChannelTls
   readonly clock: Clock
-  /** For one answer. Default 5 s. */
+  /** The timeout of one call. Defaults to 5 seconds. */
   readonly timeoutMs?: number
 }
 
 const defaultTimeoutMs = 5_000
-/** etcd goes through its whole database, or writes it anew: a few seconds a gigabyte. */
+/** Compaction and defragmentation process the whole database, which takes a few seconds per gigabyte. */
 const wholeDatabaseTimeoutMs = 10 * 60_000
 
 /** AlarmRequest's action and AlarmType. */
@@ -59,7 +59,7 @@ export class MemberClient {
     this.#timeoutMs = timeoutMs
   }
 
-  /** By its own knowledge: it answers without a quorum too. */
+  /** Returns the member's local status. It works without a quorum. */
   async status(): Promise<MemberStatus> {
     const answer = rpc.statusResponse.decode(await this.#ask(rpc.methods.status, rpc.statusRequest.encode({})))
     const { header, version, dbSize, dbSizeInUse, dbSizeQuota, leader, raftIndex, raftTerm, raftAppliedIndex, errors } = answer
@@ -97,13 +97,13 @@ export class MemberClient {
     }
   }
 
-  /** By its own knowledge. */
+  /** Returns the member list as this member knows it. */
   async members(): Promise<EtcdMember[]> {
     const answer = await this.#ask(rpc.methods.memberList, rpc.statusRequest.encode({}))
     return rpc.memberListResponse.decode(answer).members.map(shownMember)
   }
 
-  /** A linearizable read: it fails unless the quorum is there. */
+  /** Performs a linearizable read, which fails without a quorum. */
   async prove(): Promise<void> {
     await this.#ask(rpc.methods.range, rpc.rangeRequest.encode({ key: Buffer.from('health'), countOnly: true }))
   }
@@ -112,7 +112,7 @@ export class MemberClient {
     await this.#channel.unary(rpc.methods.defragment, rpc.statusRequest.encode({}), wholeDatabaseTimeoutMs)
   }
 
-  /** Every member forgets what was before the revision; this one has done so when it returns (CompactionRequest's `physical`). */
+  /** Compacts the history before `revision` on all members, and waits until this member has removed the data. */
   async compact(revision: number): Promise<void> {
     const request = rpc.compactionRequest.encode({ revision, physical: true })
     try {
@@ -123,17 +123,17 @@ export class MemberClient {
     }
   }
 
-  /** Only the leader can hand over. */
+  /** Transfers the leadership. This member must be the leader. */
   async moveLeader(targetId: string): Promise<void> {
     await this.#ask(rpc.methods.moveLeader, rpc.moveLeaderRequest.encode({ targetId }))
   }
 
-  /** Takes an alarm back: what it forbade is allowed again. */
+  /** Disarms an alarm, which lifts its restrictions. */
   async disarm({ memberId, alarm }: MemberAlarm): Promise<void> {
     await this.#ask(rpc.methods.alarm, rpc.alarmRequest.encode({ action: deactivate, memberId, alarm: alarmTypes[alarm] ?? 0 }))
   }
 
-  /** Its whole database, piece by piece, with 32 bytes of SHA-256 at the end. `write` is done with a piece when it returns. */
+  /** Streams the database, followed by its 32-byte SHA-256. `write` must consume each chunk synchronously. */
   async snapshot(write: (piece: Uint8Array) => void): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       const message = (bytes: Buffer) => write(rpc.snapshotResponse.decode(bytes).blob)
@@ -166,14 +166,14 @@ export function alarmsOf(errors: readonly string[]): MemberAlarm[] {
   })
 }
 
-/** Why a member cannot be spoken with, in words that say what to look at. */
+/** Describes why a call to a member failed, with a hint for TLS errors. */
 export function memberFault(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error)
   if (/self.signed|unable to verify|unable to get (local )?issuer/i.test(message))
     return `its certificate is not signed by the CA in --cacert: ${message}`
   if (/does not match certificate|altnames|not in the cert/i.test(message))
     return `its certificate is not valid for this host name or IP address: ${message}`
-  // Under TLS 1.3 the refusal of a client's certificate comes after the handshake.
+  // With TLS 1.3, the server rejects a client certificate after the handshake.
   const [, alert] = /alert ([\w ]+)/.exec(message) ?? []
   if (alert) return `it rejected the client certificate (--cert, --key): ${alert}`
   return message

@@ -1,11 +1,11 @@
-/** The bound of a member's database, by the metrics of its client port: before 3.6 its status does not say. */
+/** Reads a member's storage quota from the metrics on its client port. The Status call omits the quota before etcd 3.6. */
 import { request as requestHttp } from 'node:http'
 import { request as requestHttps } from 'node:https'
 import type { ChannelTls } from '../../base/node/grpc/channel.js'
 
 const answerBytesMax = 4 * 2 ** 20
 
-/** undefined when it does not answer, or does not say. */
+/** Returns undefined if the member does not respond or lacks the metric. */
 export function memberQuota(url: string, { tls = {}, timeoutMs }: { tls?: ChannelTls; timeoutMs: number }): Promise<number | undefined> {
   return new Promise((resolve) => {
     const none = () => resolve(undefined)

@@ -1,4 +1,4 @@
-/** The members of a real etcd cluster: who they are, one more, one less. A change needs the quorum of those that are there. */
+/** Lists, adds and removes the members of an etcd cluster. A change needs a quorum of the current members. */
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
 import type { ChannelTls } from '../../base/node/grpc/channel.js'
@@ -7,21 +7,21 @@ import type { Decoded } from '../../base/proto-messages.js'
 import { type member, memberAddRequest, memberAddResponse, memberIdRequest, memberListResponse, methods, statusRequest } from './rpc.js'
 
 export interface EtcdMember {
-  /** Decimal, as etcd's own API has it. */
+  /** The ID in decimal. */
   readonly id: string
-  /** '' until it has started for the first time. */
+  /** Empty until the member has started for the first time. */
   readonly name: string
   readonly peerUrls: readonly string[]
   readonly clientUrls: readonly string[]
-  /** It follows and does not vote yet. */
+  /** A learner replicates the log but does not vote. */
   readonly isLearner: boolean
 }
 
 export interface EtcdMembers {
   list(): Promise<EtcdMember[]>
-  /** Adds one that does not vote yet: it cannot break the quorum. */
+  /** Adds a non-voting member, which cannot break the quorum. */
   addLearner(peerUrl: string): Promise<EtcdMember>
-  /** Throws RpcError while it is behind. */
+  /** Throws RpcError if the learner has not caught up. */
   promote(id: string): Promise<void>
   remove(id: string): Promise<void>
   close(): void
@@ -57,7 +57,7 @@ export function etcdMembers(options: EtcdMembersOptions): EtcdMembers {
   }
 }
 
-/** As its answers have it. */
+/** Converts a member from its protobuf form. */
 export function shownMember({ id, name, peerUrls, clientUrls, isLearner }: Decoded<typeof member>): EtcdMember {
   const texts = (list: readonly Uint8Array[]) => list.map((bytes) => decoder.decode(bytes))
   return { id, name, peerUrls: texts(peerUrls), clientUrls: texts(clientUrls), isLearner }

@@ -1,4 +1,4 @@
-/** A store whose keys begin differently than its user believes: several clusters may share one etcd (--etcd-prefix). */
+/** Wraps a store and rewrites the prefix of its keys, so that several clusters can share one etcd (--etcd-prefix). */
 import type { Batch, Entry, Store } from '../store.js'
 
 export function underPrefix(store: Store, { from, to }: { from: string; to: string }): Store {

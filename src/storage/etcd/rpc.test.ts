@@ -2,7 +2,7 @@ import protobuf from 'protobufjs'
 import { describe, expect, it } from 'vitest'
 import * as rpc from './rpc.js'
 
-/** The same messages for an independent codec; the field numbers of etcd's published API. */
+/** The same messages for an independent codec, with the field numbers of etcd's published API. */
 const { root } = protobuf.parse(`syntax = "proto3";
 message KeyValue { bytes key = 1; int64 create_revision = 2; int64 mod_revision = 3; int64 version = 4; bytes value = 5; int64 lease = 6; }
 message Compare { int32 result = 1; int32 target = 2; bytes key = 3;
@@ -14,7 +14,7 @@ message WatchRequest { oneof request_union { WatchCreateRequest create_request =
 const bytes = (text: string) => new Uint8Array(new TextEncoder().encode(text))
 
 describe('messages of the etcd API', () => {
-  it('are what an independent codec reads', () => {
+  it('can be decoded by an independent codec', () => {
     const kv = {
       key: bytes('k'),
       createRevision: 3,
@@ -37,7 +37,7 @@ describe('messages of the etcd API', () => {
     })
   })
 
-  it('read what an independent codec writes, signs and unknown fields included', () => {
+  it('decode the output of an independent codec, including negative numbers and unknown fields', () => {
     const Compare = root.lookupType('Compare')
     const encoded = Compare.encode(
       Compare.fromObject({ result: 3, target: 4, key: bytes('k'), lease: -2, rangeEnd: Uint8Array.of(0) }),

@@ -141,11 +141,11 @@ export const statusResponse = message({
   raftIndex: int(5),
   raftTerm: int(6),
   raftAppliedIndex: int(7),
-  /** "etcdserver: no leader", "memberID:123 alarm:NOSPACE ". */
+  /** For example, "etcdserver: no leader" or "memberID:123 alarm:NOSPACE ". */
   errors: repeatedBytes(8),
   dbSizeInUse: int(9),
   isLearner: bool(10),
-  /** From 3.6 on. */
+  /** Added in etcd 3.6. */
   dbSizeQuota: int(12),
 })
 export const headerResponse = message({ header: nested(1, header) })

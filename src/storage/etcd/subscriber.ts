@@ -1,16 +1,16 @@
 import type { Batch } from '../store.js'
 import type { Lane } from './lane.js'
 
-/** Batches that may wait for a slow reader; beyond that it reads again from where it is, once it has taken these. */
+/** The queue limit. A slower reader is detached from its lane, and resumes after it has drained the queue. */
 const batchesMax = 20_000
 
-/** One watch: what its lane hands it and its reader takes. */
+/** One watch. Its lane adds batches to a queue, and its reader takes them. */
 export class Subscriber {
   readonly prefix: string
-  /** The first revision it has not been handed. */
+  /** The first revision that the subscriber has not received. */
   next: number
   lane: Lane | undefined
-  /** True when it was let go because its reader is slow: it must be attached again. */
+  /** True if the subscriber was detached because its reader is slow. It must be attached again. */
   behind = false
   #queue: Batch[] = []
   #error: Error | undefined
@@ -33,14 +33,14 @@ export class Subscriber {
       return
     }
     const last = this.#queue[this.#queue.length - 1]
-    // Progress that nobody has read yet is overtaken by what comes next.
+    // The new batch supersedes an unread progress batch.
     if (last && last.events.length === 0) this.#queue.pop()
     this.#queue.push(batch)
     this.next = batch.revision + 1
     this.wake()
   }
 
-  /** What has come. Throws the error that ended the watch once everything before it was taken. */
+  /** Returns the queued batches. Once the queue is empty, it throws the error that ended the watch. */
   take(): Batch[] {
     if (this.#queue.length === 0 && this.#error) throw this.#error
     const batches = this.#queue

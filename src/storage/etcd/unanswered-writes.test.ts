@@ -3,7 +3,7 @@ import { VirtualClock } from '../../base/virtual-clock.js'
 import { UnansweredWrites } from './unanswered-writes.js'
 
 describe('a write that is not answered', () => {
-  /** What became of writes to keys of these revisions, compared with revision 7 in term 3, after `seconds`. */
+  /** Sends writes that expect revision 7 in term 3, and returns the keys of those that are abandoned within `seconds`. */
   const givenUp = async (leader: { term: number }, revisions: Readonly<Record<string, number>>, { seconds = 2, answered = '' } = {}) => {
     const clock = new VirtualClock()
     const lost: string[] = []
@@ -18,11 +18,11 @@ describe('a write that is not answered', () => {
     return [...new Set(lost)]
   }
 
-  it('is given up when there is a new leader and its key is as it was', async () => {
+  it('is abandoned if the leader has changed and the key has not', async () => {
     expect(await givenUp({ term: 4 }, { a: 7, b: 8 })).toEqual(['a'])
   })
 
-  it('is waited for while its leader is only slow, and while it is young', async () => {
+  it('is not abandoned if it is recent or the leader is only slow', async () => {
     expect(await givenUp({ term: 3 }, { a: 7 })).toEqual([])
     expect(await givenUp({ term: 4 }, { a: 7 }, { seconds: 0.5 })).toEqual([])
   })

@@ -1,15 +1,15 @@
 /**
- * A write that was under way to a leader who died is lost, and etcd says so only after seven seconds. So while one takes long its key is
- * read: when that names a newer leader and an unchanged key, the write is given up, to be judged and sent again by whoever wants it. Under
- * the same leader etcd is only slow, and more requests would not help it.
+ * Detects writes that were lost with a failed leader, which etcd reports only after seven seconds. When a write is slow, its key is read.
+ * If the term is newer and the key is unchanged, the write is abandoned so that the caller can resend it. In the same term, etcd is only
+ * slow, and resending would add load.
  */
 import type { Cancel, Clock } from '../../base/clock.js'
 
 export interface UnansweredWrite {
   readonly key: string
-  /** What the key's revision was compared with; 0: that there is none. */
+  /** The revision that the write expects, or 0 if the key must not exist. */
   readonly revision: number
-  /** The leader's, as far as it was known when the write was sent. */
+  /** The latest known Raft term when the write was sent. */
   readonly term: number
   readonly sentAtMs: number
   giveUp(): void
@@ -17,11 +17,11 @@ export interface UnansweredWrite {
 
 export interface UnansweredWritesOptions {
   readonly clock: Clock
-  /** The present revision of a key (0: there is none) and the term of the leader that vouches for it. */
+  /** Returns the key's current revision, or 0 if it does not exist, and the Raft term of the response. */
   read(key: string): Promise<{ readonly revision: number; readonly term: number }>
 }
 
-/** An election takes one to two. */
+/** An election takes one to two seconds. */
 const doubtMs = 1_000
 
 export class UnansweredWrites {
@@ -47,10 +47,10 @@ export class UnansweredWrites {
     this.#cancel?.()
   }
 
-  /** One timer for all: hardly a write is ever old when it goes off. */
+  /** All writes share one timer, because slow writes are rare. */
   #watch(): void {
     this.#cancel = this.#options.clock.timer(doubtMs, () => {
-      // What cannot be read cannot be judged: the next time may tell.
+      // If a read fails, the next check tries again.
       const judged = this.#judge().catch(() => undefined)
       void judged.then(() => {
         this.#cancel = undefined

@@ -1,10 +1,10 @@
 /**
- * Watches on etcd. All watches below one root ("/registry/") share a lane: one etcd watch of the whole root, so that events of every
- * key come in one order and an event at a revision proves that all before it were seen. That makes progress exact on every version
- * (the manual progress of etcd before 3.4.25 and 3.5.8 may overtake events, etcd issue 15220), and each event is decoded once.
+ * Multiplexes watches on etcd. All watches under one root, such as "/registry/", share a lane: a single etcd watch of the whole root.
+ * Events arrive in one order, so an event proves that all earlier revisions were seen, and each event is decoded once. This makes progress
+ * exact on every version. Before etcd 3.4.25 and 3.5.8, a requested progress notification can overtake events (etcd issue 15220).
  *
- * A lane remembers what came last: a watch that starts a little in the past joins it; one that starts earlier gets a lane of its own,
- * which is given up once it has caught up.
+ * A lane buffers recent events, so a watch that starts slightly in the past can join it. An older watch gets its own lane until it has
+ * caught up.
  */
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
@@ -18,19 +18,19 @@ export interface WatchLanesOptions {
   readonly endpoints: Endpoints
   readonly clock: Clock
   readonly logger: Logger
-  /** The highest revision that any answer of the store named. */
+  /** Returns the highest revision in any response from the store. */
   seen(): number
   /** Writes a key that only marks a place in the order of events. */
   touch(key: string): Promise<void>
-  /** A linearizable read; a member that does not answer it is left. */
+  /** Performs a linearizable read, which causes a failover if the member does not respond. */
   probe(): Promise<void>
   /** Reads a key as of a revision, linearizably. */
   get(key: string, at: number): Promise<Entry | undefined>
 }
 
-/** A member that was silent for so long is asked whether it lives. */
+/** A member that has been silent for this long is probed. */
 const silenceMs = 2_000
-/** How long an event that is on its way may take before a mark is written to learn of progress. */
+/** How long to wait for events in flight before writing a marker key to force progress. */
 const graceMs = 20
 
 export class WatchLanes {
@@ -111,7 +111,7 @@ export class WatchLanes {
     return lane
   }
 
-  /** Moves the watches of a lane that has caught up with an earlier one there. */
+  /** Moves the subscribers of a lane that has caught up to the first lane of its root. */
   #merge(late: Lane): void {
     const first = this.#lanes.find((each) => each.root === late.root)
     if (!first || first === late || !first.reaches(late.position + 1) || first.position < late.position) return
@@ -130,7 +130,7 @@ export class WatchLanes {
     this.#cancelProbe = undefined
   }
 
-  /** A connection whose other end hangs looks open: only a question tells. */
+  /** Probes a silent member, because the connection to a hung peer still looks open. */
   #watchSilence(): void {
     const { endpoints, clock, probe } = this.#options
     this.#cancelProbe = clock.timer(silenceMs, () => {
@@ -156,7 +156,7 @@ export class WatchLanes {
   }
 }
 
-/** Up to the second slash: "/registry/pods/" is below "/registry/". */
+/** Returns the prefix up to its second slash. The root of "/registry/pods/" is "/registry/". */
 export function rootOf(prefix: string): string {
   const at = prefix.indexOf('/', 1)
   return at < 0 ? prefix : prefix.slice(0, at + 1)

@@ -1,6 +1,6 @@
 /**
- * The store contract over frames. One connection, many requests at once; when it breaks, what was under way is told that its
- * outcome is unknown, watches end, and the next request connects anew.
+ * Implements Store over the framed protocol, with concurrent requests on one connection. If the connection breaks, writes in flight fail
+ * with an unknown outcome, watches end, and the next request reconnects.
  */
 import { connect as connectPlain, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
@@ -28,7 +28,7 @@ import { type UpgradeAddress, upgradedSocket } from './upgrade.js'
 export interface FramedClientOptions {
   readonly address: FramedAddress | UpgradeAddress
   readonly clock: Clock
-  /** After so long without an answer the request fails and the connection is given up. Default 5 s. */
+  /** A request that takes longer fails and closes the connection. Defaults to 5 seconds. */
   readonly requestTimeoutMs?: number
 }
 
@@ -47,7 +47,7 @@ interface Answer {
 
 interface Pending {
   readonly kind: 'read' | 'write' | 'watch'
-  /** A watch waits for ever. */
+  /** Absent for a watch, which has no deadline. */
   readonly cancelDeadline?: Cancel
   resolve(answer: Answer, payload: Buffer): void
   reject(error: Error): void
@@ -64,7 +64,7 @@ export function connectFramed(options: FramedClientOptions): Store {
 
 class FramedClient implements Store {
   readonly #options: FramedClientOptions
-  /** A promise while it is being made. */
+  /** Holds a promise while the client is connecting. */
   #connection: Wire | Promise<Wire> | undefined
   #closed = false
 
@@ -212,8 +212,8 @@ function connectedSocket(address: FramedAddress): Promise<Socket> {
 }
 
 /**
- * One connection with its open requests. Events are told a turn after the answers that came with them: who wrote an object knows
- * what it is when its event comes, and need not read it again.
+ * One connection and its pending requests. Events are delivered one event loop turn after the responses that arrived with them. A writer
+ * then already has the object when its event arrives, and need not decode it again.
  */
 class Wire {
   readonly #socket: Socket
@@ -225,7 +225,7 @@ class Wire {
   readonly #outgoing = new Outgoing()
   #events: Frame[] = []
   #flushing = false
-  /** Reads and writes that have had no answer yet. */
+  /** The number of reads and writes that are waiting for a response. */
   #unanswered = 0
   #nextId = 1
   #failure: Error | undefined
@@ -265,13 +265,13 @@ class Wire {
     this.#pending.set(i, pending)
     this.#outgoing.add({ i, ...head }, value && [value])
     if (pending.kind !== 'watch') this.#unanswered++
-    // A store that has nothing else to do begins at once.
+    // Send a lone write immediately, so that an idle store can start on it.
     if (pending.kind === 'write' && this.#unanswered === 1 && !this.#flushing) this.#socket.write(this.#outgoing.take())
     else this.#flush()
     return i
   }
 
-  /** Once what is ready now has run: a system call for each frame would cost more than the frame. */
+  /** Batches the frames of this event loop turn, because a system call costs more than a frame. */
   #flush(): void {
     if (this.#flushing) return
     this.#flushing = true
@@ -293,7 +293,7 @@ class Wire {
     this.#failure = cause
     for (const { cancelDeadline } of this.#pending.values()) cancelDeadline?.()
     this.#deadlines.close()
-    // Whoever asks next connects anew.
+    // The next request reconnects.
     this.#onClose()
     this.#socket.destroy()
     const pending = [...this.#pending.values()]

@@ -1,10 +1,10 @@
 /**
- * Frames on a byte stream: 4 bytes length of what follows, 4 bytes length of the header, the header as JSON, then the values'
- * bytes one after the other, their lengths in the header. Both ends are Quorate of one version: the format is nobody else's.
+ * The wire format of the framed protocol. A frame has a 4-byte length of the rest, a 4-byte header length, a JSON header, and the
+ * concatenated values, whose lengths are in the header. The format is private: both ends run the same version of Quorate.
  */
 import type { Batch, Entry, StoreEvent } from '../store.js'
 
-/** Larger frames are a mistake or an attack: a value is at most a few MiB, a range is sent in pieces below this. */
+/** A larger frame is treated as a protocol error. A single value is at most a few MiB. */
 export const frameBytesMax = 512 * 2 ** 20
 
 export interface Frame {
@@ -12,7 +12,7 @@ export interface Frame {
   readonly payload: Buffer
 }
 
-/** Frames that go out together, in pieces until they do: every byte is copied once. */
+/** Collects the frames of one write, so that each byte is copied only once. */
 export class Outgoing {
   #frames: { readonly header: string; readonly values: readonly Uint8Array[] }[] = []
   #sizeBytes = 0
@@ -45,13 +45,13 @@ export class Outgoing {
 
 const noPayload = Buffer.alloc(0)
 
-/** Puts frames together from chunks as they come. */
+/** Reassembles frames from the chunks of a stream. */
 export class FrameReader {
   #held: Buffer[] = []
   #heldBytes = 0
   #wanted = 4
 
-  /** The frames that this chunk completes. Throws when the peer sends something else. */
+  /** Returns the frames that this chunk completes. Throws if the data is not a valid frame. */
   push(chunk: Buffer): Frame[] {
     this.#held.push(chunk)
     this.#heldBytes += chunk.length
@@ -83,7 +83,7 @@ export class FrameReader {
 
 /** [key, value length, revision, create revision, version, lease] */
 export type EntryHead = [string, number, number, number, number, string?]
-/** [key, revision] of a deletion, an EntryHead of a put. */
+/** An EntryHead for a put, or [key, revision] for a deletion. */
 export type EventHead = EntryHead | [string, number]
 
 export function entryHead({ key, value, revision, createRevision, version, lease }: Entry): EntryHead {
@@ -92,7 +92,7 @@ export function entryHead({ key, value, revision, createRevision, version, lease
     : [key, value.length, revision, createRevision, version, lease]
 }
 
-/** Cuts a payload into the values that heads describe, in order. A value is a piece of a larger buffer: whoever keeps it copies it. */
+/** Splits a payload into values, in the order of their headers. Each value is a slice of a larger buffer, so copy it to keep it. */
 export class Values {
   readonly #payload: Buffer
   #at = 0

@@ -30,13 +30,13 @@ async function open() {
 
 storeContract('framed', open)
 
-it('is open to this user alone', async () => {
+it('restricts the socket to the current user', async () => {
   const { path, end } = await open()
   expect(statSync(path).mode & 0o777).toBe(0o600)
   await end()
 })
 
-it('tells writers whose answer was lost that their outcome is unknown, and connects again', async () => {
+it('fails writes and watches when the connection is lost, and reconnects', async () => {
   const { store, path, server, engine, end } = await open()
   await store.ping()
   await server.close()
@@ -53,7 +53,7 @@ it('tells writers whose answer was lost that their outcome is unknown, and conne
   await end()
 })
 
-it('answers a write before it tells watches of it', async () => {
+it('responds to a write before it delivers the watch event', async () => {
   const { store, end } = await open()
   const stop = new AbortController()
   const watch = store.watch('/', { from: 1, signal: stop.signal })[Symbol.asyncIterator]()
@@ -67,7 +67,7 @@ it('answers a write before it tells watches of it', async () => {
   await end()
 })
 
-it('gives a connection up that leaves the oldest request without an answer for its time', async () => {
+it('closes the connection when the oldest request times out', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-framed-'))
   const path = join(dir, 'silent.sock')
   const server = createServer().listen(path)
@@ -95,7 +95,7 @@ it('gives a connection up that leaves the oldest request without an answer for i
   rmSync(dir, { recursive: true, force: true })
 })
 
-it('passes on that the outcome of a write is unknown to the store itself', async () => {
+it('forwards an unknown write outcome from the store', async () => {
   const { store, engine, end } = await open()
   engine.commit = () => Promise.reject(new StoreUnavailableError('the store cannot write', { unknownOutcome: true }))
   await expect(store.commit({ key: '/a', expect: 'absent', value: new Uint8Array(1) })).rejects.toMatchObject({ unknownOutcome: true })

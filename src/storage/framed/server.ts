@@ -1,4 +1,4 @@
-/** Serves a store's contract over frames, on a Unix socket, a Windows pipe or TLS with client certificates. */
+/** Serves a Store over the framed protocol, on a Unix socket, a Windows pipe, or TLS with client certificates. */
 import { chmodSync, mkdirSync, rmSync } from 'node:fs'
 import { createServer as createPlainServer, type Server, type Socket } from 'node:net'
 import { dirname } from 'node:path'
@@ -50,7 +50,7 @@ export function serveFramed(engine: Engine, address: FramedAddress): Promise<Fra
     if ('path' in address) {
       if (!isPipe(address.path)) {
         mkdirSync(dirname(address.path), { recursive: true, mode: 0o700 })
-        // What a process that was killed has left; the data directory's lock has made sure that it is nobody's.
+        // Remove the socket of a killed process. The lock on the data directory guarantees that it is not in use.
         rmSync(address.path, { force: true })
       }
       server.listen(address.path, done)
@@ -58,12 +58,12 @@ export function serveFramed(engine: Engine, address: FramedAddress): Promise<Fra
   })
 }
 
-/** Serves one connection that has been opened otherwise. */
+/** Serves a connection that is already open. */
 export function serveConnection(engine: Engine, socket: Socket): void {
   new Connection(engine, socket)
 }
 
-/** A request's header. `i` names it in the answer. */
+/** A request's header. `i` is the request ID, which the response repeats. */
 export interface RequestHead {
   readonly i: number
   readonly m: 'get' | 'range' | 'commit' | 'revision' | 'progress' | 'compact' | 'grant' | 'revoke' | 'size' | 'watch' | 'end'
@@ -71,7 +71,7 @@ export interface RequestHead {
   readonly at?: number
   readonly after?: string
   readonly limit?: number
-  /** expect */
+  /** The `expect` field of a commit. */
   readonly x?: number | 'absent' | 'any'
   /** Set when the payload is the new value. */
   readonly v?: 1
@@ -84,7 +84,7 @@ class Connection {
   readonly #socket: Socket
   readonly #reader = new FrameReader()
   readonly #watches = new Map<number, Subscription>()
-  /** Watches that have something to tell. */
+  /** The IDs of the watches that have batches to send. */
   readonly #readable = new Set<number>()
   readonly #outgoing = new Outgoing()
   #flushing = false
@@ -170,13 +170,13 @@ class Connection {
   }
 
   /**
-   * What a turn brings, answers and events, goes out in one write at its end: waking the peer costs more than all the rest.
-   * Events wait in their subscriptions while the peer reads too slowly.
+   * Sends the responses and events of this turn in one write, because waking the peer is the largest cost. While the peer reads too slowly,
+   * events stay in their subscriptions.
    */
   #flush(): void {
     if (this.#flushing) return
     this.#flushing = true
-    // Answers and events come out of promises, and a tick that is asked for there comes after all of them.
+    // Responses and events come from promise callbacks. A tick that one of them schedules runs after all of them.
     process.nextTick(() => {
       this.#flushing = false
       if (this.#socket.destroyed) return
@@ -195,7 +195,7 @@ class Connection {
       try {
         const batches = subscription.take()
         for (let at = 0; at < batches.length; at += batchesPerFrame) this.#addBatches(i, batches.slice(at, at + batchesPerFrame))
-        // It reads history in parts.
+        // A subscription that is catching up reads the history in chunks.
         if (subscription.readable) setImmediate(() => this.#onReadable(i))
       } catch (error) {
         this.#endWatch(i)

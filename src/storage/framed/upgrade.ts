@@ -1,6 +1,6 @@
 /**
- * Frames on the port of the etcd API: a client asks by an HTTP/1.1 upgrade (RFC 9110, 7.8). `quorate etcd` agrees; real etcd has no
- * such page and says so, and the connection is used for nothing else.
+ * Negotiates the framed protocol on the etcd API port with an HTTP/1.1 upgrade (RFC 9110, 7.8). `quorate etcd` accepts the upgrade. A real
+ * etcd rejects it, and the client discards the connection.
  */
 import { type ClientRequest, type IncomingMessage, request as plainRequest } from 'node:http'
 import { request as tlsRequest } from 'node:https'
@@ -19,12 +19,12 @@ export interface UpgradeAddress {
   readonly tls?: { readonly ca?: string; readonly cert?: string; readonly key?: string }
 }
 
-/** What answers at the address does not speak frames. */
+/** The server does not support the framed protocol. */
 export class FramesNotOffered extends Error {
   override readonly name = 'FramesNotOffered'
 }
 
-/** Takes a connection over when its client asks for frames; any other upgrade ends it. */
+/** Takes over a connection that requests the framed protocol. Any other upgrade gets a 404. */
 export function acceptUpgrade(engine: Engine, message: IncomingMessage, socket: Socket): void {
   if (message.url !== path || message.headers.upgrade !== protocol)
     return void socket.end('HTTP/1.1 404 Not Found\r\nConnection: close\r\n\r\n')
@@ -32,7 +32,7 @@ export function acceptUpgrade(engine: Engine, message: IncomingMessage, socket: 
   serveConnection(engine, socket)
 }
 
-/** A connection that speaks frames. Rejects with FramesNotOffered, or with the error of a server that cannot be reached. */
+/** Opens a connection and upgrades it. Rejects with FramesNotOffered, or with the connection error if the server is unreachable. */
 export function upgradedSocket({ url, tls = {} }: UpgradeAddress): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const options = { method: 'GET', path, agent: false, timeout: answerTimeoutMs, headers: { connection: 'Upgrade', upgrade: protocol } }
@@ -50,7 +50,7 @@ export function upgradedSocket({ url, tls = {} }: UpgradeAddress): Promise<Socke
     })
     asking.once('timeout', () => asking.destroy(new FramesNotOffered(`${url} did not respond to an HTTP/1.1 request`)))
     asking.once('error', (error: NodeJS.ErrnoException) => {
-      // A connection that was made and then dropped, or an answer that is none: somebody is there, and speaks something else.
+      // A reset or an invalid HTTP response means that a server is listening, but uses another protocol.
       const isThere = error.code === 'ECONNRESET' || error.code?.startsWith('HPE_')
       reject(isThere ? new FramesNotOffered(`${url}: ${error.message}`, { cause: error }) : error)
     })

@@ -1,6 +1,6 @@
 import type { Backend, PutEvent, Recovered, RevisionRecord, WriteBatch } from '../engine/backend.js'
 
-/** Records in an array by revision. Nothing outlives the process, so every write is "durable" at once. */
+/** Stores records in an array indexed by revision. Nothing outlives the process, so every write counts as durable immediately. */
 export class MemoryBackend implements Backend {
   readonly #records: (RevisionRecord | undefined)[] = []
   #sizeBytes = 0

@@ -14,7 +14,7 @@ export interface LoggedBatch {
 interface Head {
   /** Revision and length of each record, in the order of their bytes. */
   readonly records: readonly (readonly [revision: number, bytes: number])[]
-  /** Time to live in seconds; null: ended. */
+  /** The TTL of each lease in seconds, or null for a lease that has ended. */
   readonly leases?: readonly (readonly [LeaseId, number | null])[]
   readonly compacted?: number
   readonly remove?: readonly number[]

@@ -41,7 +41,7 @@ function throwsOnlyFormatError(parse: () => unknown) {
 }
 
 describe('records', () => {
-  it('decode to what was encoded, alone and in a batch', () =>
+  it('round-trip alone and in a batch', () =>
     fc.assert(
       fc.property(record, ({ revision, events }) => {
         expect(decodeRecord(encode(revision, events), revision)).toEqual(events)

@@ -1,7 +1,7 @@
 /**
- * A revision's record as bytes: each event as type, key, revisions, lease and value, all lengths before their bytes. Keys are
- * byte strings (engine/key-bytes.ts), written as latin1.
- * A CRC-32 follows the last event. It is seeded with the revision, which is the record's key in the database, so it covers that too.
+ * Encodes the record of a revision. Each event has a type, key, revisions, lease and value, with all lengths in its header. Keys are byte
+ * strings (engine/key-bytes.ts), written as latin1.
+ * A CRC-32 follows the last event. It is seeded with the revision, so it also covers the record's key in the database.
  */
 import { crc32 } from 'node:zlib'
 import type { StoreEvent } from '../../store.js'
@@ -58,8 +58,8 @@ export function checksumOf(record: Buffer): number {
 }
 
 /**
- * Verifies and decodes a record; throws FormatError. `wants` saves the copying of values that nobody will look at: their events are
- * left out. `withValues: false` leaves values empty.
+ * Verifies and decodes a record, or throws FormatError. Events that `wants` rejects are omitted, which saves copying their values.
+ * `withValues: false` leaves the values empty.
  */
 export function decodeRecord(
   bytes: Buffer,
@@ -87,7 +87,7 @@ export function decodeRecord(
     const key = bytes.toString('latin1', keyAt, leaseAt)
     if (!wants || wants(key)) {
       if (isPut) {
-        // A copy: the database's own memory is only good until its transaction ends.
+        // Copy the value, because LMDB's buffer is valid only until its transaction ends.
         const value = withValues ? new Uint8Array(bytes.subarray(valueAt, end)) : empty
         const lease = bytes.toString('latin1', leaseAt, valueAt)
         events.push({ type: 'put', key, value, revision, createRevision, version, ...(lease ? { lease } : {}) })

@@ -1,4 +1,4 @@
-/** Decides which log entries to replay, and tells a write that a crash interrupted from damage. */
+/** Decides which log entries to replay, and distinguishes an interrupted write from damage. */
 import type { BrokenEntry, LogContents, LogEntry } from './log-file.js'
 
 export interface Replay {

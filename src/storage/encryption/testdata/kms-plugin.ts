@@ -1,4 +1,4 @@
-/** A KMS v2 plugin of tests, on a Unix socket: what it encrypts it turns round, and it says under which key. */
+/** A fake KMS v2 plugin on a Unix socket. It "encrypts" by reversing the bytes, and reports its key ID. */
 import type { GrpcServer } from '../../../base/node/grpc/listen.js'
 import { serveGrpc } from '../../../base/node/grpc/server.js'
 import { readFields, writeFields } from '../kms-messages.js'

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 
-/** Runs the real etcdctl against an endpoint; gives all that it prints. */
+/** Runs etcdctl against an endpoint, and returns its combined output. */
 export function etcdctl(endpoint: string, args: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = spawn('etcdctl', [`--endpoints=${endpoint}`, ...args], { env: { PATH: process.env['PATH'], ETCDCTL_API: '3' } })

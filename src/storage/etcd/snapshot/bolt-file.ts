@@ -1,6 +1,6 @@
 /**
- * Reads a bbolt database (the file that etcd keeps its data in; format version 2) page by page, so that its size does not matter. It reads
- * and nothing else: a file that is being written to must be copied first, which is what etcd's snapshots are.
+ * Reads etcd's data file, a bbolt database of format version 2, one page at a time. The file must not change while it is read, so use a
+ * snapshot or another copy.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { QuorateError } from '../../../base/errors.js'
@@ -17,9 +17,9 @@ const elementBytes = 16
 const bucketHeaderBytes = 16
 const branchPage = 0x01
 const leafPage = 0x02
-/** Of a leaf's element: its value is a bucket. */
+/** The flag of a leaf element whose value is a bucket. */
 const isBucket = 0x01
-/** A tree of more levels than this is none: 2^16 pages fit into three. */
+/** A deeper tree must be corrupt, because three levels already hold 2^16 pages. */
 const depthMax = 32
 const pageBytesMax = 2 ** 30
 
@@ -30,7 +30,7 @@ export class BoltFile {
   readonly #root: number
   readonly #metaPage: number
 
-  /** Throws QuorateError SnapshotUnusable when the file is no such database. */
+  /** Throws QuorateError SnapshotUnusable if the file is not a bbolt database. */
   constructor(path: string) {
     this.#path = path
     this.#file = openSync(path, 'r')
@@ -49,13 +49,13 @@ export class BoltFile {
     }
   }
 
-  /** What a bucket of the first level holds, in the order of its keys; nothing when there is none of that name. */
+  /** Yields the entries of a top-level bucket in key order. Yields nothing if the bucket does not exist. */
   *entries(bucket: string): Generator<BoltEntry> {
     for (const { key, value, flags } of this.#walk(this.#page(this.#root), 0)) {
       if (!(flags & isBucket) || key.toString() !== bucket) continue
       if (value.length < bucketHeaderBytes) throw this.#fault('a bucket has no header')
       const root = Number(value.readBigUInt64LE(0))
-      // A small bucket lies in its own entry.
+      // A small bucket is stored inline.
       const page = root === 0 ? value.subarray(bucketHeaderBytes) : this.#page(root)
       for (const entry of this.#walk(page, 0)) if (!(entry.flags & isBucket)) yield entry
     }
@@ -104,7 +104,7 @@ export class BoltFile {
     return [{ page, root: Number(bytes.readBigUInt64LE(16)), transaction: bytes.readBigUInt64LE(48) }]
   }
 
-  /** With the pages that it flows over to. */
+  /** Reads a page and its overflow pages. */
   #page(id: number): Buffer {
     const at = id * this.#pageBytes
     const more = this.#read(at, pageHeaderBytes).readUInt32LE(12)

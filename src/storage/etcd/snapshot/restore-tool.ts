@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { QuorateError } from '../../../base/errors.js'
 
-/** etcd 3.6 has moved it from etcdctl to etcdutl, and can there set the revision forward, so that no client takes new for old. */
+/** Finds etcdutl or etcdctl. In etcd 3.6, only etcdutl restores. It can also bump the revision, so clients never see one reused. */
 export function restoreTool(): { program: string; flags: readonly string[] } {
   for (const program of ['etcdutl', 'etcdctl']) {
     const { stdout, error } = spawnSync(program, ['snapshot', 'restore', '--help'], {

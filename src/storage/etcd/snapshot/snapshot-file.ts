@@ -1,4 +1,4 @@
-/** A snapshot of etcd or the embedded store as a file: its database with a SHA-256 of it at the end, as etcdctl writes and reads it. */
+/** Reads a snapshot file of etcd or the embedded store. As with etcdctl, the file holds the database followed by its SHA-256. */
 import { statSync } from 'node:fs'
 import { QuorateError } from '../../../base/errors.js'
 import { isEmbeddedFile, verifySnapshot } from '../../embedded/restore.js'
@@ -11,7 +11,7 @@ export interface SnapshotInfo {
   readonly sizeBytes: number
   /** The last revision that it holds. */
   readonly revision: number
-  /** Stored versions of keys: history counts. */
+  /** The number of stored key versions, including history. */
   readonly totalKeys: number
   /** The voting members of the cluster that it was taken from. */
   readonly members: readonly SnapshotMember[]
@@ -22,7 +22,10 @@ export interface SnapshotMember {
   readonly peerUrls: readonly string[]
 }
 
-/** Throws QuorateError SnapshotUnusable for a file that is none, or that was cut or changed. `checkDigest` false: a copy of a member's own file. */
+/**
+ * Throws QuorateError SnapshotUnusable for an invalid, truncated or modified file. Turn `checkDigest` off for a copy of a member's data
+ * file, which has no checksum.
+ */
 export function readSnapshot(path: string, { checkDigest = true }: { checkDigest?: boolean } = {}): SnapshotInfo {
   const sizeBytes = statSync(path, { throwIfNoEntry: false })?.size
   if (sizeBytes === undefined) throw new QuorateError('SnapshotUnusable', `the snapshot file ${path} does not exist`)

@@ -1,4 +1,4 @@
-/** Real etcd members for tests, each a process in a directory of its own under the system's temporary one. */
+/** Runs real etcd members for tests, each as a process with its own temporary directory. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,7 +12,7 @@ export interface EtcdCluster {
   readonly endpoints: string[]
   dataDir(member: number): string
   start(member: number): void
-  /** Ends the process of a member the hard way, or sends it another signal. */
+  /** Sends a signal to a member's process. */
   signal(member: number, signal: NodeJS.Signals): Promise<void>
   end(): Promise<void>
 }
