@@ -1,6 +1,6 @@
 /**
- * What plugins give back. The records are in a `Body`, which whoever keeps an answer keeps: its wire form is worked out once and
- * later answers are made by patching a copy of those bytes.
+ * The result of a plugin. A `Body` holds the records and caches their wire format, so that later responses only patch a copy of those
+ * bytes.
  */
 import { flags, rcodes } from './wire/constants.js'
 import type { Rr } from './wire/record.js'
@@ -24,7 +24,7 @@ export class Body {
     this.additional = additional
   }
 
-  /** The shortest and the longest time to live of its records; Infinity and 0 without any. */
+  /** The shortest and longest TTL of the records, or Infinity and 0 if there are none. */
   get ttls(): { readonly least: number; readonly most: number } {
     if (this.#ttls) return this.#ttls
     let [least, most] = [Number.POSITIVE_INFINITY, 0]
@@ -41,19 +41,19 @@ export interface Answer {
   /** AA, RA, AD, TC. */
   readonly flags: number
   readonly body: Body
-  /** Every record's time to live, instead of its own: the answer has been kept for a while. */
+  /** Overrides the TTL of every record in a cached answer. */
   readonly ttl?: number
-  /** The addresses are to come in any order. */
+  /** Whether to shuffle the address records. */
   readonly shuffle?: boolean
-  /** Who answered. */
+  /** The name of the plugin that answered. */
   readonly plugin?: string
-  /** What went wrong, for the log. */
+  /** An error message for the log. */
   readonly error?: string
 }
 
 export type Handler = (query: Query) => Answer | Promise<Answer>
 
-/** A plugin's fault or refusal without records. */
+/** Returns an error response without records. */
 export function failure(rcode: number, error?: string): Answer {
   return { rcode, flags: 0, body: emptyBody, ...(error === undefined ? {} : { error }) }
 }
@@ -62,7 +62,7 @@ export function authoritative(plugin: string, body: Body, rcode: number = rcodes
   return { rcode, flags: flags.AA, body, plugin }
 }
 
-/** Carries on with the answer, at once when it is there: a promise costs more than most answers. */
+/** Passes the answer to `fn`, synchronously if possible, because a promise costs more than most answers. */
 export function afterwards<T>(answer: Answer | Promise<Answer>, fn: (answer: Answer) => T): T | Promise<T> {
   return answer instanceof Promise ? answer.then(fn) : fn(answer)
 }

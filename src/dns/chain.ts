@@ -19,11 +19,11 @@ export interface Endpoint {
 
 export interface Configured {
   readonly endpoints: readonly (Endpoint & { readonly server: DnsServer; readonly zones: readonly string[] })[]
-  /** In the order in which they are started. */
+  /** Holds the plugin links in the order in which they start. */
   readonly instance: InstanceState
 }
 
-/** Throws CorefileError, or a QuorateError from what a plugin needs. */
+/** Throws CorefileError, or a QuorateError if a plugin's dependency fails. */
 export function configure(blocks: readonly ServerBlock[], deps: DnsDeps): Configured {
   const bySocket = new Map<string, Endpoint & { sites: Site[]; unmatched: Link[] }>()
   const servers = new Map<string, DnsServer>()
@@ -93,7 +93,7 @@ function setUp(block: ServerBlock, deps: DnsDeps, { servers, instance }: Shared)
     block,
     zones: block.keys.map(({ zone }) => zone),
     port,
-    // By the first of its ports, and by its address once `bind` has been read.
+    // The name uses the block's first port, and its first address once `bind` has been set up.
     get server() {
       return serverName(hosts[0] ?? '', port)
     },

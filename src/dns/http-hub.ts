@@ -1,11 +1,11 @@
-/** HTTP pages of the process: several plugins and server blocks share an address, and a reload takes one over without a gap. */
+/** Shares HTTP listeners between plugins and server blocks, and keeps them open across reloads. */
 import type { HttpPage, Listening, Network } from './sockets/network.js'
 
 export type Page = () => HttpPage
 
 interface Shared {
   readonly listening: Promise<Listening>
-  /** The newest of each path answers. */
+  /** The handlers of each path. The newest one responds. */
   readonly pages: Map<string, Page[]>
 }
 
@@ -17,7 +17,7 @@ export class HttpHub {
     this.#network = network
   }
 
-  /** Serves a page until the returned function is called. Rejects when the address cannot be had. */
+  /** Serves a page until `close` is called. Rejects if the address cannot be bound. */
   async serve(host: string, port: number, path: string, page: Page): Promise<{ readonly port: number; close(): Promise<void> }> {
     const key = `${host}\0${port}`
     let shared = this.#shared.get(key)

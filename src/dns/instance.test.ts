@@ -1,4 +1,4 @@
-/** The life of a server: start, readiness, change of the Corefile, loops, end. */
+/** Tests the server's lifecycle: startup, readiness, reloads, loop detection and shutdown. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { FakeNetwork, type TestDns, type TestDnsOptions, testDns } from './testdata/dns-server.js'
@@ -35,7 +35,7 @@ describe('a Corefile', () => {
     ['. {\n loadbalance weighted\n}', "the policy 'weighted' is not implemented"],
     ['. {\n reload 1s\n}', 'interval value must be greater or equal to 2s'],
     ['. {\n bind eth0\n}', 'not a valid IP address: eth0'],
-  ])('%j is refused, and nothing listens', async (text, message) => {
+  ])('%j is rejected, and nothing listens', async (text, message) => {
     await expect(start(text)).rejects.toThrow(message)
     expect([network.dns.size, network.pages.size]).toEqual([0, 0])
   })
@@ -49,7 +49,7 @@ describe('a Corefile', () => {
 describe('reload', () => {
   const corefile = (ip: string, more = '') => `. {\n reload 4s 2s\n health\n${answer(ip)}\n${more}\n}`
 
-  it('takes a changed Corefile over while it listens', async () => {
+  it('applies a changed Corefile without closing the listener', async () => {
     const server = await start(corefile('10.0.0.1'))
     const before = network.dns.get(':53')
     server.corefile = `${corefile('10.0.0.2')}\nother.test:5353 {\n${answer('10.0.0.3')}\n}`
@@ -73,7 +73,7 @@ describe('reload', () => {
   it.each([
     ['a fault', '. {\n reload 4s 2s\n nonsense\n}', "Unknown directive 'nonsense'"],
     ['a port that is taken', '. {\n reload 4s 2s\n}\n.:99 {\n}', 'listen udp :99: bind: address already in use'],
-  ])('leaves all as it is on %s, and says so once', async (_, bad, why) => {
+  ])('keeps the running configuration after %s, and logs the error once', async (_, bad, why) => {
     const server = await start(corefile('10.0.0.1'))
     network.dns.set(':99', () => undefined)
     server.corefile = bad
@@ -88,14 +88,14 @@ describe('reload', () => {
     expect((await server.ask('a.test')).answers).toEqual(['a.test. 1 A 10.0.0.9'])
   })
 
-  it('sees a change of what is imported', async () => {
+  it('detects a change in an imported file', async () => {
     const server = await start('. {\n reload 4s 2s\n import more\n}', { files: { more: answer('10.0.0.1') } })
     server.files.set('more', answer('10.0.0.2'))
     await clock.advance(6_000)
     expect((await server.ask('a.test')).answers).toEqual(['a.test. 1 A 10.0.0.2'])
   })
 
-  it('off, or not there: nothing is looked at', async () => {
+  it('ignores changes when it is off', async () => {
     const server = await start(`. {\n reload off\n${answer('10.0.0.1')}\n}`)
     server.corefile = `. {\n${answer('10.0.0.2')}\n}`
     await clock.advance(120_000)
@@ -106,7 +106,7 @@ describe('reload', () => {
 describe('loop', () => {
   const forwards = '. {\n loop\n forward . 10.0.0.53\n}'
 
-  it('ends the process and names the loop', async () => {
+  it('stops the process and reports the loop', async () => {
     // The upstream sends everything back to this server, as a resolv.conf with a local resolver does.
     network.upstream = (bytes) =>
       new Promise((resolve) =>
@@ -121,7 +121,7 @@ describe('loop', () => {
     expect(server.failed).toHaveLength(1)
   })
 
-  it('is none when an upstream answers, and after that nothing is watched', async () => {
+  it('reports no loop when an upstream answers', async () => {
     network.upstream = (bytes, to) =>
       to === '127.0.0.1:53'
         ? new Promise((resolve) => network.dns.get(':53')?.(bytes, { transport: 'udp', address: '127.0.0.1', port: 1 }, resolve))
@@ -147,7 +147,7 @@ describe('probes', () => {
     expect(page(':8181', '/other')).toBeUndefined()
   })
 
-  it('/ready is 503 while the server waits for its end, and /health is not', async () => {
+  it('/ready returns 503 in lameduck mode, and /health returns 200', async () => {
     const server = await start(`. {\n ready\n health {\n lameduck 5s\n}\n${answer('10.0.0.1')}\n}`)
     expect(page(':8181', '/ready')).toMatchObject({ status: 200, body: 'OK' })
     const stopping = server.instance.stop()

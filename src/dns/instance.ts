@@ -1,6 +1,6 @@
 /**
- * The running server: takes a Corefile over while it serves. What listens stays open across a change; a Corefile that cannot be
- * used leaves everything as it is.
+ * Runs the DNS server and reloads its Corefile. Listeners stay open across a reload. An invalid Corefile leaves the running configuration
+ * in place.
  */
 import { createHash } from 'node:crypto'
 import { assert, messageOf } from '../base/errors.js'
@@ -13,16 +13,16 @@ import type { DnsServer } from './server.js'
 import type { Listening } from './sockets/network.js'
 
 export interface InstanceOptions extends Omit<DnsDeps, 'http' | 'checkCorefile'> {
-  /** The Corefile now. Throws when it cannot be read. */
+  /** Returns the current Corefile. Throws if it cannot be read. */
   readCorefile(): CorefileOptions
-  /** "CoreDNS-…" lines and the like, once it listens. */
+  /** The version lines to print once the server is listening. */
   readonly banner: readonly string[]
   readonly quiet: boolean
 }
 
 interface Socket {
   readonly listening: Listening
-  /** Who answers. */
+  /** The server that handles this socket's queries. A reload replaces it. */
   server: DnsServer
 }
 
@@ -46,7 +46,7 @@ export class DnsInstance {
     return [...this.#sockets.values()].map(({ listening }) => listening.port)
   }
 
-  /** Rejects with what is wrong: CorefileError, ListenFailed, or a plugin's. */
+  /** Rejects with a CorefileError, a ListenFailed error or a plugin's error. */
   async start(): Promise<void> {
     const { log, banner, quiet } = this.#options
     const read = this.#read()
@@ -59,7 +59,7 @@ export class DnsInstance {
     for (const line of banner) log.line(line)
   }
 
-  /** One after the other; never rejects. */
+  /** Reloads the Corefile if it has changed. Calls run one at a time and never reject. */
   checkCorefile(): Promise<void> {
     this.#busy = this.#busy.then(() => this.#check())
     return this.#busy
@@ -77,10 +77,10 @@ export class DnsInstance {
     this.#sockets.clear()
   }
 
-  /** undefined: what runs already is what it says. */
+  /** Returns undefined if the Corefile has not changed. */
   #read(): { readonly configured: Configured; readonly hash: string } | undefined {
     const options = this.#options.readCorefile()
-    // What is imported counts: all that was read.
+    // The hash also covers imported files.
     const digest = createHash('sha512').update(options.text)
     const blocks = parseCorefile({
       ...options,
@@ -96,7 +96,7 @@ export class DnsInstance {
     return { configured: configure(blocks, this.#deps), hash }
   }
 
-  /** The new one listens and is ready before the old one is let go. */
+  /** Prepares the new configuration and opens its listeners before stopping the old one. */
   async #take(configured: Configured, hash: string): Promise<void> {
     const opened: string[] = []
     try {
@@ -153,7 +153,7 @@ export class DnsInstance {
       log.info('Reloading complete')
     } catch (error) {
       metrics.reloadFailed.inc()
-      // Said once for each text, not at every look.
+      // Log an error once instead of at every check.
       const text = messageOf(error)
       if (text !== this.#refused) log.of('reload').error(`Corefile changed but reload failed: ${text}`)
       this.#refused = text

@@ -1,12 +1,12 @@
-/** Log lines as CoreDNS writes them: "[INFO] plugin/reload: …", what people know from `kubectl logs`. */
+/** Writes log lines in CoreDNS's format, such as "[INFO] plugin/reload: …". */
 export interface DnsLog {
-  /** A line as it is. */
+  /** Writes a line without a prefix. */
   line(text: string): void
   info(text: string): void
   warning(text: string): void
   error(text: string): void
   fatal(text: string): void
-  /** Lines of a plugin. */
+  /** Returns a logger that prefixes lines with a plugin's name. */
   of(plugin: string): DnsLog
 }
 

@@ -12,7 +12,7 @@ const options = { serviceSubnet: '10.96.0.0/12', dnsDomain: 'cluster.local', tag
 const reference = join(process.env.QUORATE_REFERENCE ?? '/nowhere', 'facts/kubeadm/objects.json')
 
 describe("the cluster's DNS objects", () => {
-  it.skipIf(!existsSync(reference))("are kubeadm's but for the image (skipped without $QUORATE_REFERENCE)", () => {
+  it.skipIf(!existsSync(reference))("match kubeadm's except for the image (skipped without $QUORATE_REFERENCE)", () => {
     const theirs = JSON.parse(readFileSync(reference, 'utf8')) as UnknownObject[]
     for (const ours of dnsManifests(options)) {
       const same = theirs.find(({ kind, metadata }) => kind === ours.kind && metadata.name === ours.metadata.name)
@@ -26,7 +26,7 @@ describe("the cluster's DNS objects", () => {
     }
   })
 
-  it('are taken by an API server', async () => {
+  it('are accepted by an API server', async () => {
     const api = await testApiServer()
     const of: Readonly<Record<string, keyof typeof resources>> = {
       ServiceAccount: 'serviceAccounts',
@@ -44,7 +44,7 @@ describe("the cluster's DNS objects", () => {
     await api.stop()
   })
 
-  it('have a Corefile whose every plugin is there', () => {
+  it('have a Corefile that uses only implemented plugins', () => {
     const [block] = parseCorefile({
       file: 'f',
       text: corefile('cluster.local'),

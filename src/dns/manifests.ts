@@ -1,29 +1,29 @@
-/** The objects of the cluster's DNS in kube-system, as kubeadm makes them; only the image is Quorate's own. */
+/** The cluster DNS objects in kube-system. They match kubeadm's, except for the image. */
 import type { UnknownObject } from '../api/object.js'
 import { parseCidr, formatIp } from '../api/ip.js'
 import { QuorateError } from '../base/errors.js'
 
 export interface DnsManifestOptions {
-  /** --service-cluster-ip-range; of two families the first decides the Service's address. */
+  /** The value of --service-cluster-ip-range. With dual-stack, the Service's IP comes from the first range. */
   readonly serviceSubnet: string
-  /** "cluster.local" */
+  /** The cluster domain, such as "cluster.local". */
   readonly dnsDomain: string
-  /** Of the image quorate/coredns. */
+  /** The tag of the quorate/coredns image. */
   readonly tag: string
   readonly replicas?: number
 }
 
 const namespace = 'kube-system'
 const labels = { 'k8s-app': 'kube-dns' }
-/** Of the service network's addresses. */
+/** The offset of the DNS Service's IP in the Service CIDR. */
 const dnsAddress = 10n
 
-/** In the order in which they are to be made. */
+/** Returns the objects in creation order. */
 export function dnsManifests(options: DnsManifestOptions): UnknownObject[] {
   return [serviceAccount(), clusterRole(), clusterRoleBinding(), configMap(options), service(options), deployment(options)]
 }
 
-/** The tenth address of the service network. Throws QuorateError when it has not so many. */
+/** Returns the tenth address of the Service CIDR. Throws QuorateError if the range is invalid or too small. */
 export function dnsServiceIp(serviceSubnet: string): string {
   const cidr = parseCidr(serviceSubnet.split(',')[0]?.trim() ?? '')
   if (!cidr) throw new QuorateError('BadSubnet', `the service subnet ${JSON.stringify(serviceSubnet)} is not a valid CIDR`)
@@ -132,13 +132,13 @@ function podSpec(tag: string) {
     ],
     nodeSelector: { 'kubernetes.io/os': 'linux' },
     containers: [container(tag)],
-    // The node's own servers: the cluster's would be this pod itself.
+    // Use the node's resolvers, because the cluster DNS is this pod itself.
     dnsPolicy: 'Default',
     volumes: [{ name: 'config-volume', configMap: { name: 'coredns', items: [{ key: 'Corefile', path: 'Corefile' }] } }],
   }
 }
 
-/** Two replicas on one node die together. */
+/** Spreads the replicas, so that one node failure does not stop all of them. */
 const apart = {
   weight: 100,
   podAffinityTerm: {

@@ -1,7 +1,7 @@
-/** The server's own metrics, by CoreDNS's names. One set a process: a reload goes on counting. */
+/** The server's metrics, with CoreDNS's names. They belong to the process, so a reload does not reset them. */
 import type { Counter, Histogram, Metrics } from '../base/metrics.js'
 
-/** 0.25 ms, doubling. */
+/** The buckets start at 0.25 ms and double. */
 const durationBuckets = Array.from({ length: 16 }, (_, at) => 0.00025 * 2 ** at)
 const sizeBuckets = [0, 100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16e3, 32e3, 48e3, 64e3]
 
@@ -41,7 +41,7 @@ export function dnsMetrics(registry: Metrics, version: string): DnsMetrics {
   const cached = ['server', 'zones', 'view']
   const counter = (name: string, help: string, labels: readonly string[] = []) => {
     const made = registry.counter(`coredns_${name}`, help, labels)
-    // One without labels is there from the beginning.
+    // A counter without labels is exported from the start.
     if (labels.length === 0) made.inc([], 0)
     return made
   }

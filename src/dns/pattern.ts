@@ -1,4 +1,4 @@
-/** Regular expressions of a Corefile: Go's (RE2), so that no name takes long to match. */
+/** Regular expressions in a Corefile use RE2, as in Go, so matching takes linear time. */
 import { RE2JS } from 're2js'
 import { messageOf } from '../base/errors.js'
 import type { Place } from './corefile/error.js'
@@ -7,7 +7,7 @@ import { fault } from './plugin.js'
 const lengthMax = 10_000
 
 export interface Match {
-  /** Group 0 is all of it; a group that took no part is ''. */
+  /** Group 0 is the whole match. An unmatched group is ''. */
   readonly groups: readonly string[]
   readonly named: ReadonlyMap<string, string>
 }
@@ -36,7 +36,7 @@ export function pattern(place: Place, text: string): Pattern {
   }
 }
 
-/** {1} and the like stand for what the groups matched. */
+/** Replaces {1}, {2} and so on with the captured groups. */
 export function expand(text: string, { groups }: Match): string {
   return text.replace(/\{(\d+)\}/g, (whole, digits: string) => groups[Number(digits)] ?? whole)
 }

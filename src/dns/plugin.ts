@@ -1,6 +1,6 @@
 /**
- * What a plugin is: a folder that reads its lines of a server block and gives back a link of the chain. The chain's order is
- * CoreDNS's, whatever the order of the lines.
+ * A plugin parses its directives in a server block and returns a link of the handler chain. The chain has CoreDNS's order, regardless of
+ * the order in the file.
  */
 import type { Clock } from '../base/clock.js'
 import type { Metrics } from '../base/metrics.js'
@@ -16,28 +16,28 @@ import type { DnsMetrics } from './metrics.js'
 import type { Query } from './wire/reader.js'
 import type { Network } from './sockets/network.js'
 
-/** What the process lends to plugins. */
+/** The dependencies that the process provides to plugins. */
 export interface DnsDeps {
   readonly clock: Clock
   readonly random: Random
   readonly log: DnsLog
-  /** Of the client's own machinery (informers). */
+  /** The logger for the API client's informers. */
   readonly logger: Logger
   readonly registry: Metrics
   readonly metrics: DnsMetrics
   readonly network: Network
   /** A file's text. Throws when it cannot be read. */
   readFile(path: string): string
-  /** Access to the cluster. Throws QuorateError when there is none to be had. */
+  /** Returns an API client. Throws QuorateError if no credentials are available. */
   cluster(access: ClusterAccessOptions): Client
   readonly http: HttpHub
-  /** Reads the Corefile again and takes it over when it has changed. Never rejects. */
+  /** Reloads the Corefile if it has changed. Never rejects. */
   checkCorefile(): Promise<void>
-  /** Ends the process: a fault that must not go on. */
+  /** Stops the process after a fatal error. */
   fail(error: Error): void
 }
 
-/** `endpoint`, `tls` and `kubeconfig` of the kubernetes plugin; none of them: the pod's own service account. */
+/** The kubernetes plugin's `endpoint`, `tls` and `kubeconfig` options. Without them, it uses the pod's ServiceAccount. */
 export interface ClusterAccessOptions {
   readonly kubeconfig?: string
   readonly context?: string
@@ -45,55 +45,55 @@ export interface ClusterAccessOptions {
   readonly tls?: { readonly cert: string; readonly key: string; readonly ca: string }
 }
 
-/** One server block while its chain is made. */
+/** The context in which the plugins of one server block are set up. */
 export interface Setup extends DnsDeps {
   readonly block: ServerBlock
-  /** Of the block's keys. */
+  /** The zones of the block's keys. */
   readonly zones: readonly string[]
   readonly port: number
-  /** "dns://:53": the name of the server in metrics. */
+  /** The server's name in metrics, such as "dns://:53". */
   readonly server: string
-  /** Asks this server itself, from the beginning: where an alias leads. */
+  /** Sends a query through this server's whole chain, for example to follow a CNAME. */
   resolve(query: Query): Promise<Answer>
-  /** The port that is listened on: another one than `port` when that is 0. */
+  /** Returns the actual listening port, which differs from `port` if that is 0. */
   boundPort(): number
   readonly instance: InstanceState
-  /** Which of the block's plugins are on; complete once it has started. */
+  /** The enabled plugins of the block. The map is complete once the block has started. */
   readonly plugins: ReadonlyMap<string, Link>
   /** Addresses to listen on instead of all. */
   readonly hosts: string[]
 }
 
-/** What is shared by all server blocks of one Corefile. */
+/** The state that all server blocks of one Corefile share. */
 export interface InstanceState {
   readonly links: { readonly name: string; readonly link: Link }[]
-  /** It has been told to end. */
+  /** True once shutdown has begun. */
   ending: boolean
 }
 
-/** What a plugin adds to a server. */
+/** The hooks that a plugin adds to a server. */
 export interface Link {
   handler?(next: Handler): Handler
-  /** Told of each answer once its bytes are known. */
+  /** Called for each response after it has been encoded. */
   observe?(event: Answered): void
-  /** After the server listens, or when it does already. */
+  /** Called once the server is listening. */
   start?(): Promise<void> | void
-  /** Before the server listens: what must be there first. */
+  /** Called before the server starts listening. */
   prepare?(): Promise<void> | void
   stop?(): Promise<void> | void
-  /** Before the end of the process, while the server still answers. */
+  /** Called during shutdown, while the server still answers queries. */
   lameduck?(): Promise<void>
-  /** Absent: always. */
+  /** A plugin without this method is always ready. */
   ready?(): boolean
 }
 
 export interface Answered {
   readonly query: Query
   readonly answer: Answer
-  /** "dns://:53" */
+  /** The server's name, such as "dns://:53". */
   readonly server: string
   readonly zone: string
-  /** The answer's bytes, and those of the query. */
+  /** The size of the encoded response. */
   readonly sizeBytes: number
   readonly truncated: boolean
   readonly elapsedMs: number
@@ -101,11 +101,11 @@ export interface Answered {
 
 export interface Plugin {
   readonly name: string
-  /** Throws CorefileError. `directives`: the plugin's lines in the block, one at least. */
+  /** Takes the plugin's directives in the block, of which there is at least one. Throws CorefileError. */
   setup(directives: readonly Directive[], setup: Setup): Link
 }
 
-/** The one line of a plugin that may stand once in a block. */
+/** Returns the directive of a plugin that may appear only once in a block. */
 export function onlyOne(directives: readonly Directive[]): Directive {
   const [first, second] = directives
   if (second) throw new CorefileError(second, `${JSON.stringify(second.name)} can only be specified once in each server block`)
@@ -116,7 +116,7 @@ export function argumentError({ file, line, name }: Directive): CorefileError {
   return new CorefileError({ file, line }, `Wrong argument count or unexpected line ending after '${name}'`)
 }
 
-/** The arguments, as many as they must be. Throws CorefileError. */
+/** Returns the arguments. Throws CorefileError unless their number is between `min` and `max`. */
 export function argsOf(directive: Directive, min: number, max = min): readonly string[] {
   if (directive.args.length < min || directive.args.length > max) throw argumentError(directive)
   return directive.args
@@ -126,7 +126,7 @@ export function unknownProperty({ file, line, name }: Directive): CorefileError 
   return new CorefileError({ file, line }, `unknown property '${name}'`)
 }
 
-/** A property that CoreDNS has. */
+/** Returns the error for a CoreDNS property that Quorate does not implement. */
 export function notImplemented({ file, line, name }: Directive): CorefileError {
   return new CorefileError({ file, line }, `Quorate does not implement the CoreDNS property '${name}'`)
 }

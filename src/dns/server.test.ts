@@ -1,4 +1,4 @@
-/** What the server does whatever its plugins are: routing by zone, refusals, damaged packets. */
+/** Tests the behavior that is independent of plugins: routing by zone, rejected queries and malformed packets. */
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { queryBytes, replyOf, type TestDns, testDns } from './testdata/dns-server.js'
@@ -50,7 +50,7 @@ describe('queries go to the longest zone of the port', () => {
     expect((await dns.ask(name, 'A', { port })).answers).toEqual([`${name}. 60 A ${ip}`])
   })
 
-  it('and are refused where there is none', async () => {
+  it('and get REFUSED if no zone matches', async () => {
     for (const name of ['org', 'myexample.org', '.', 'other.test']) {
       const reply = await dns.ask(name)
       expect([reply.rcode, reply.packet.flag_aa, reply.answers]).toEqual(['REFUSED', false, []])
@@ -69,7 +69,7 @@ describe('queries go to the longest zone of the port', () => {
     expect((await dns.ask('a.empty.test')).rcode).toBe('SERVFAIL')
   })
 
-  it('one zone on one port twice is a fault that names the place', async () => {
+  it('a duplicate zone on one port is an error with a line number', async () => {
     await expect(testDns('a.test {\n}\nb.test a.test {\n}')).rejects.toThrow(
       'Corefile:3 - Error during parsing: cannot serve dns://a.test.:53 - it is already defined',
     )
@@ -77,7 +77,7 @@ describe('queries go to the longest zone of the port', () => {
 })
 
 describe('refusals', () => {
-  it('of zone transfers, other classes and unknown versions of EDNS', async () => {
+  it('cover zone transfers, other classes and unknown EDNS versions', async () => {
     for (const type of ['AXFR', 'IXFR']) expect((await dns.ask('example.org', type, { transport: 'tcp' })).rcode).toBe('REFUSED')
     const chaos = queryBytes('example.org', 'TXT')
     chaos.writeUInt16BE(3, chaos.length - 2)
@@ -89,7 +89,7 @@ describe('refusals', () => {
     expect([(reply[3] as number) & 15, reply[reply.length - 6]]).toEqual([0, 1])
   })
 
-  it('of what is no query: by code, or in silence', async () => {
+  it('cover packets that are not queries, which get an error code or are dropped', async () => {
     const good = queryBytes('example.org', 'A')
     expect(await raw(good.subarray(0, 5))).toBeUndefined()
     const reply = Buffer.from(good)
@@ -101,7 +101,7 @@ describe('refusals', () => {
     expect((((await raw(update)) as Buffer)[3] as number) & 15).toBe(4)
   })
 
-  it('no packet at all ends the server', async () => {
+  it('no packet crashes the server', async () => {
     const good = queryBytes('www.example.org', 'A', { udpSize: 4096 })
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 80 }), fc.nat(good.length), async (noise, at) => {
@@ -115,8 +115,8 @@ describe('refusals', () => {
   })
 })
 
-describe('what is told of an answer', () => {
-  it("is a line in CoreDNS's format and its metrics", async () => {
+describe('each response', () => {
+  it("is logged in CoreDNS's format and counted in the metrics", async () => {
     dns.log.length = 0
     await dns.ask('Log.example.org', 'A', { udpSize: 1232, transport: 'tcp', address: 'fd00::9' })
     expect(dns.log[0]).toMatch(

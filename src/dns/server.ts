@@ -1,6 +1,6 @@
 /**
- * Answers packets: finds the site with the longest zone that holds the name, lets its chain answer, writes the answer. No packet
- * ends it: what cannot be read is refused by its code or dropped, what a plugin throws is SERVFAIL and a line in the log.
+ * Routes each query to the chain of the longest matching zone, and encodes the answer. No packet can crash the server. A malformed packet
+ * gets an error code or is dropped. An exception in a plugin is logged and becomes SERVFAIL.
  */
 import type { Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
@@ -22,10 +22,10 @@ export interface Site {
 }
 
 export interface ServerOptions {
-  /** "dns://:53": its name in metrics. */
+  /** The server's name in metrics, such as "dns://:53". */
   readonly name: string
   readonly sites: readonly Site[]
-  /** Told of queries for no zone of ours. */
+  /** The observers of queries that match no zone. */
   readonly unmatched: readonly Link[]
   readonly clock: Clock
   readonly random: Random
@@ -42,7 +42,7 @@ export class DnsServer {
   readonly #sites: ReadonlyMap<string, Site>
   readonly #writer: MessageWriter
   readonly #nowhere: Site
-  /** That is listened on; 0 before. */
+  /** The listening port, or 0 until the server listens. */
   port = 0
 
   constructor(options: ServerOptions) {
@@ -65,9 +65,9 @@ export class DnsServer {
     else finish(answer)
   }
 
-  /** An answer for this process itself: the same chain, without the wire. */
+  /** Resolves an internal query through the same chain, without encoding it. */
   async resolve(query: Query): Promise<Answer> {
-    // An alias may lead back to itself by way of what else this server does with names.
+    // A CNAME can lead back to itself, for example through a rewrite.
     if (query.depth > depthMax) return failure(rcodes.SERVFAIL)
     try {
       return await this.#ask(this.#siteOf(query.key), query)
@@ -79,7 +79,7 @@ export class DnsServer {
   #ask(site: Site, query: Query): Answer | Promise<Answer> {
     if (query.edns !== undefined && query.edns.version !== 0) return failure(rcodes.BADVERS)
     if (query.class !== classes.IN) return failure(rcodes.REFUSED)
-    // Zones are not given away as a whole: there is no transfer plugin.
+    // Zone transfers are rejected, because the transfer plugin is not implemented.
     if (query.type === types.AXFR || query.type === types.IXFR) return failure(rcodes.REFUSED)
     try {
       return site.handler(query)
@@ -102,7 +102,6 @@ export class DnsServer {
       const site = this.#sites.get(from === 0 ? key : key.slice(from))
       if (site) return site
       const dot = key.indexOf('.', from)
-      // A zone cannot begin within an escape: such a label has no dot of its own to stop at.
       from = dot < 0 ? key.length : dot + 1
     }
     return this.#sites.get('.') ?? this.#nowhere

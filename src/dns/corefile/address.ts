@@ -1,4 +1,4 @@
-/** The keys of server blocks and the zones of plugins: SCHEME://ZONE:PORT, and networks for their reverse zones. */
+/** Parses server block keys (SCHEME://ZONE:PORT) and plugin zones. A CIDR stands for its reverse zones. */
 import { parseCidr } from '../../api/ip.js'
 import { keyOfName, absolute, isName } from '../wire/name.js'
 
@@ -7,10 +7,10 @@ export interface ServerKey {
   readonly port: number
 }
 
-/** Schemes of CoreDNS that this server does not speak. */
+/** The CoreDNS schemes that this server does not support. */
 const otherSchemes = ['tls', 'quic', 'grpc', 'https', 'https3']
 
-/** Throws a plain Error that says what is wrong. One key may be several zones (a network that ends within a byte). */
+/** Throws a plain Error for an invalid key. A CIDR that does not end on a label boundary expands to several zones. */
 export function serverKeys(text: string, defaultPort: number): ServerKey[] {
   let rest = text
   const scheme = /^([a-z0-9]+):\/\//i.exec(text)?.[1]?.toLowerCase()
@@ -59,7 +59,7 @@ function reverseZones(family: 'IPv4' | 'IPv6', first: bigint, prefix: number): s
   return zones
 }
 
-/** The address that a reverse name stands for; undefined when it is not a whole one. `key` is a key. */
+/** Returns the IP address of a lowercase reverse name, or undefined if the name is not a complete address. */
 export function addressOfReverse(key: string): string | undefined {
   if (key.endsWith('.in-addr.arpa.')) {
     const parts = key.slice(0, -'.in-addr.arpa.'.length).split('.')

@@ -13,7 +13,7 @@ const parse = (text: string, more?: Partial<CorefileOptions>) => parseCorefile(o
 const plain = ({ name, args, block }: Directive): unknown => [name, ...args, ...(block ? [block.map(plain)] : [])]
 
 describe('server blocks', () => {
-  it('have zones, schemes and ports; the default port where none is written', () => {
+  it('have zones, schemes and ports, with a default port', () => {
     const [block] = parse('dns://Example.ORG:1053, other.net {\n errors\n}', { port: 5300 })
     expect(block?.keys).toEqual([
       { zone: 'example.org.', port: 1053 },
@@ -22,33 +22,33 @@ describe('server blocks', () => {
     expect(block?.directives.map(plain)).toEqual([['errors']])
   })
 
-  it('may have keys on several lines when a comma says so', () => {
+  it('continue their keys on the next line after a comma', () => {
     expect(parse('a.test,\nb.test:54 {\n}').flatMap(({ keys }) => keys.map(({ zone, port }) => `${zone}${port}`))).toEqual([
       'a.test.53',
       'b.test.54',
     ])
   })
 
-  it('stand for the reverse zones of a network, also one that ends within a byte', () => {
+  it('expand a CIDR to its reverse zones, even if it is not byte-aligned', () => {
     const zones = (text: string) => parse(`${text} {\n}`).flatMap(({ keys }) => keys.map(({ zone }) => zone))
     expect(zones('10.0.0.0/24')).toEqual(['0.0.10.in-addr.arpa.'])
     expect(zones('10.0.0.0/23:1053')).toEqual(['0.0.10.in-addr.arpa.', '1.0.10.in-addr.arpa.'])
     expect(zones('fd00:10::/32')).toEqual(['0.1.0.0.0.0.d.f.ip6.arpa.'])
   })
 
-  it('need no braces when the file has one', () => {
+  it('need no braces if the file has only one block', () => {
     const [block] = parse('.\nerrors\nforward . 10.0.0.1')
     expect(block?.directives.map(plain)).toEqual([['errors'], ['forward', '.', '10.0.0.1']])
   })
 })
 
 describe('words', () => {
-  it('are joined by quotes, cut off by comments, kept with backslashes', () => {
+  it('can be quoted, exclude comments, and keep backslashes', () => {
     const [block] = parse('. { # the root\n template "a b" c#d \\d+ "say \\"x\\" {" # gone\n}')
     expect(block?.directives.map(plain)).toEqual([['template', 'a b', 'c#d', '\\d+', 'say "x" {']])
   })
 
-  it('take variables of the environment, and nothing where one is not set', () => {
+  it('expand environment variables, and treat unset ones as empty', () => {
     const environment = (name: string) => ({ ZONE: 'x.test', PORT: '99' })[name]
     const [block] = parse('{$ZONE}:{%PORT%} {\n log a{$NONE}b\n}', { environment })
     expect(block?.keys).toEqual([{ zone: 'x.test.', port: 99 }])
@@ -73,18 +73,18 @@ describe('imports', () => {
     ])
   })
 
-  it('read files, whose faults name them', () => {
+  it('read files, and name them in errors', () => {
     const readFiles = (pattern: string) => (pattern === 'more' ? [{ file: '/etc/more', text: 'x.test {\n log "\n}' }] : [])
     expect(() => parse('import more', { readFiles })).toThrow('/etc/more:2 - Error during parsing')
   })
 
-  it('say when there is nothing to import, and when they go round', () => {
+  it('report a missing file and an import cycle', () => {
     expect(() => parse('. {\n import nothing\n}')).toThrow('Corefile:2 - Error during parsing: File to import not found: nothing')
     expect(() => parse('(a) {\n import a\n}\n. {\n import a\n}')).toThrow('does a import itself?')
   })
 })
 
-describe('faults name file, line and word', () => {
+describe('errors name the file, the line and the token', () => {
   it.each([
     ['. {\n errors\n', "Corefile:1 - Error during parsing: Unexpected EOF: '{' has no matching '}'"],
     ['. {\n}\n}', "Corefile:3 - Error during parsing: unexpected '}'"],

@@ -1,16 +1,16 @@
 /**
- * Reads a Corefile into server blocks: who is served where, and by which plugins in which order they are written. Snippets and
- * files are imported here; what a plugin's lines mean is the plugin's to say. Every fault names file, line and word.
+ * Parses a Corefile into server blocks, and expands imports of snippets and files. Each plugin interprets its own directives. Every error
+ * names the file and the line.
  */
 import { type ServerKey, serverKeys } from './address.js'
 import { CorefileError, type Place } from './error.js'
 import { type Environment, type Token, tokensOf } from './lexer.js'
 
-/** A line: a word, its arguments, and lines in braces. */
+/** A directive has a name, arguments and an optional block of nested directives. */
 export interface Directive extends Place {
   readonly name: string
   readonly args: readonly string[]
-  /** undefined: no braces. */
+  /** Undefined if the directive has no braces. */
   readonly block: readonly Directive[] | undefined
 }
 
@@ -23,13 +23,13 @@ export interface CorefileOptions {
   readonly file: string
   readonly text: string
   readonly environment: Environment
-  /** -dns.port */
+  /** The value of -dns.port. */
   readonly port: number
-  /** The files that an import's pattern names, with their texts. */
+  /** Returns the name and contents of each file that matches an import pattern. */
   readFiles(pattern: string, from: string): readonly { readonly file: string; readonly text: string }[]
 }
 
-/** A snippet or file that imports itself would go on for ever. */
+/** Stops a snippet or file that imports itself. */
 const importsMax = 500
 const rowsPerImport = 1_000_000
 /** Each import can add as many tokens as the file has. */
@@ -64,7 +64,7 @@ class Parser {
     return blocks
   }
 
-  /** undefined: it was a snippet, or an import that has been put in place. */
+  /** Returns undefined after a snippet definition or an import. */
   #block(): ServerBlock | undefined {
     const first = this.#tokens[this.#at] as Token
     if (isWord(first, 'import')) {
@@ -110,7 +110,7 @@ class Parser {
     })
   }
 
-  /** The tokens between the braces that begin here. */
+  /** Consumes the block at the current position, and returns the tokens between its braces. */
   #skipBlock(): Token[] {
     const open = this.#tokens[this.#at] as Token
     const from = ++this.#at
@@ -156,7 +156,7 @@ class Parser {
     return { name: name.text, file: name.file, line: name.line, args, block: undefined }
   }
 
-  /** Puts the lines of a snippet or of files in the import's place. */
+  /** Replaces an import directive with the tokens of its snippet or files. */
   #import(): void {
     const word = this.#tokens[this.#at] as Token
     const line: Token[] = []

@@ -5,13 +5,13 @@ export interface Place {
   readonly line: number
 }
 
-/** A Corefile that cannot be used: says where. */
+/** An error in a Corefile, with its file and line. */
 export class CorefileError extends QuorateError {
   constructor({ file, line }: Place, message: string) {
     super('BadCorefile', `${file}:${line} - Error during parsing: ${message}`)
   }
 
-  /** The same, with the plugin that found it. */
+  /** Prefixes an error with the name of the plugin that reported it. */
   static inPlugin(plugin: string, error: CorefileError): QuorateError {
     return new QuorateError('BadCorefile', `plugin/${plugin}: ${error.message}`, { cause: error })
   }

@@ -1,19 +1,19 @@
-/** A Corefile as words with their places: blanks separate, quotes join, # begins a comment, {$NAME} is the environment's. */
+/** Splits a Corefile into tokens at whitespace. It supports quotes, # comments and {$NAME} environment variables. */
 import { CorefileError } from './error.js'
 
 export interface Token {
   readonly text: string
   readonly file: string
   readonly line: number
-  /** What is on one line has one number. */
+  /** Tokens of one line share a row. Unlike `line`, it is distinct for each import. */
   readonly row: number
-  /** A quoted brace is a word. */
+  /** A quoted brace does not open or close a block. */
   readonly quoted: boolean
 }
 
 export type Environment = (name: string) => string | undefined
 
-/** Throws CorefileError on a quote without its end. */
+/** Throws CorefileError for an unterminated quote. */
 export function tokensOf(text: string, file: string, environment: Environment): Token[] {
   const tokens: Token[] = []
   let line = 1
@@ -31,7 +31,7 @@ export function tokensOf(text: string, file: string, environment: Environment): 
       at++
       while (at < text.length && text[at] !== '"') {
         if (text[at] === '\n') line++
-        // Only the quote needs an escape; every other backslash is one (regular expressions are written this way).
+        // Only a quote can be escaped. Other backslashes are literal, because regular expressions need them.
         if (text[at] === '\\' && text[at + 1] === '"') at++
         word += text[at] as string
         at++
@@ -57,7 +57,7 @@ function endOfLine(text: string, at: number): number {
   return end < 0 ? text.length : end
 }
 
-/** {$NAME} and {%NAME%}; one that is not set is nothing. */
+/** Expands {$NAME} and {%NAME%}. An unset variable expands to an empty string. */
 function substitute(text: string, environment: Environment): string {
   if (!text.includes('{')) return text
   return text.replace(/\{\$([^{}\s]+)\}|\{%([^{}%\s]+)%\}/g, (_, unix: string | undefined, windows: string | undefined) => {

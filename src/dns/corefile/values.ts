@@ -1,4 +1,4 @@
-/** Values in directives. Each throws a CorefileError that names the word. */
+/** Parses the arguments of directives. Each function throws CorefileError for an invalid value. */
 import { parseDurationMs } from '../../base/duration.js'
 import { isWithin } from '../wire/name.js'
 import { zonesOf } from './address.js'
@@ -30,12 +30,12 @@ export function zones(place: Place, texts: readonly string[]): string[] {
   })
 }
 
-/** Zones given, or those of the server block. */
+/** Parses the zones, and defaults to those of the server block. */
 export function zonesOrServer(place: Place, texts: readonly string[], server: readonly string[]): readonly string[] {
   return texts.length === 0 ? server : zones(place, texts)
 }
 
-/** `fallthrough [ZONES...]`: whether a name that is not found goes on to the next plugin. */
+/** Implements `fallthrough [ZONES...]`. Returns whether a query for an unknown name is passed to the next plugin. */
 export type Fallthrough = (key: string) => boolean
 
 export const noFallthrough: Fallthrough = () => false

@@ -36,7 +36,7 @@ const implemented: readonly Plugin[] = [
   template,
 ]
 
-/** By name; those that CoreDNS has beside ours are refused as such. */
+/** The names of all CoreDNS plugins. Those that Quorate lacks are reported as not implemented. */
 export const knownPlugins: readonly string[] = [
   'root',
   'metadata',

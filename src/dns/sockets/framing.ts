@@ -1,6 +1,6 @@
-/** Messages on a stream: two bytes of length before each (RFC 1035, 4.2.2). */
+/** On a stream, each message has a two-byte length prefix (RFC 1035, 4.2.2). */
 
-/** Gives whole messages to `message` as chunks of the stream come. Holds one message at most. */
+/** Returns a chunk handler that calls `message` for each complete message. It buffers at most one message. */
 export function unframer(message: (bytes: Buffer) => void): (chunk: Buffer) => void {
   let rest: Buffer = Buffer.alloc(0)
   return (chunk) => {
@@ -11,7 +11,7 @@ export function unframer(message: (bytes: Buffer) => void): (chunk: Buffer) => v
       message(bytes.subarray(2, length + 2))
       bytes = bytes.subarray(length + 2)
     }
-    // What is kept must not hold a big chunk for the sake of a few bytes.
+    // Copy the remainder, so that a few bytes do not keep a large chunk alive.
     rest = Buffer.from(bytes)
   }
 }

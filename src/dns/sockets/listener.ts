@@ -6,17 +6,17 @@ import { QuorateError } from '../../base/errors.js'
 import { framed, unframer } from './framing.js'
 import type { Listening, Serve } from './network.js'
 
-/** A connection on which nothing is asked for so long is closed (RFC 7766, 6.2.3). */
+/** A connection that is idle for this long is closed (RFC 7766, 6.2.3). */
 const idleMs = 10_000
-/** Queries of one connection that are being answered at once; more wait in the socket. */
+/** The maximum number of concurrent queries on one connection. Additional queries wait in the socket. */
 const pipelineMax = 64
 const connectionsMax = 2_000
-/** Answers that the other side does not take: no more is read until it does. */
+/** Reading pauses while more response bytes than this are unsent. */
 const unsentBytesMax = 256 * 1024
 const receiveBufferBytes = 2 ** 21
 
 export async function listenDns(host: string, port: number, serve: Serve): Promise<Listening> {
-  // A free port is free for both only when it has been taken for both.
+  // With port 0, the chosen UDP port may be in use for TCP, so try again.
   for (let attempt = 0; ; attempt++) {
     const udp = await bindUdp(host, port)
     const bound = udp.address().port
@@ -32,12 +32,12 @@ export async function listenDns(host: string, port: number, serve: Serve): Promi
 }
 
 async function bindUdp(host: string, port: number): Promise<UdpSocket> {
-  // One socket for both families where the machine has both.
+  // Use one dual-stack socket if the host supports IPv6.
   const families = host === '' ? (['udp6', 'udp4'] as const) : ([isIPv6(host) ? 'udp6' : 'udp4'] as const)
   for (const [at, type] of families.entries()) {
     const lookup = (address: string, _: unknown, callback: (error: null, address: string, family: number) => void) =>
       callback(null, address, type === 'udp6' ? 6 : 4)
-    // Addresses only: without this each answer would wait for a turn of the loop to look up what is no name.
+    // Destinations are always IP addresses. The default lookup would delay each response by an event loop turn.
     const socket = createSocket({ type, lookup: lookup as never })
     try {
       const listening = once(socket, 'listening')
@@ -46,7 +46,7 @@ async function bindUdp(host: string, port: number): Promise<UdpSocket> {
       try {
         socket.setRecvBufferSize(receiveBufferBytes)
       } catch {
-        // The machine's own size will do.
+        // The system's default size is sufficient.
       }
       return socket
     } catch (error) {
@@ -60,7 +60,7 @@ async function bindUdp(host: string, port: number): Promise<UdpSocket> {
 }
 
 function receive(socket: UdpSocket, serve: Serve): void {
-  // Errors of single packets (a client's port that is gone) are not the server's.
+  // Ignore the errors of single packets, such as a closed client port.
   socket.on('error', () => undefined)
   socket.on('message', (bytes, { address, port }) => {
     const client = { transport: 'udp' as const, address: plain(address), port }
@@ -68,7 +68,7 @@ function receive(socket: UdpSocket, serve: Serve): void {
       try {
         socket.send(reply, port, address)
       } catch {
-        // Closed since.
+        // The socket has been closed in the meantime.
       }
     })
   })
@@ -76,7 +76,7 @@ function receive(socket: UdpSocket, serve: Serve): void {
 
 const ignore = () => undefined
 
-/** An IPv4 address that came over a socket for both families. */
+/** Converts an IPv4-mapped address from a dual-stack socket to plain IPv4. */
 function plain(address: string): string {
   return address.startsWith('::ffff:') ? address.slice(7) : address
 }
@@ -115,7 +115,6 @@ function serveConnection(socket: Socket, serve: Serve): void {
       open++
       flow()
       let answered = false
-      // A copy: the answer may come after the chunk that the query is part of has been given back.
       serve(bytes, client, (reply) => {
         if (answered) return
         answered = true

@@ -1,4 +1,4 @@
-/** The machine's own network. */
+/** Implements Network with the host's real sockets. */
 import { once } from 'node:events'
 import { createServer, get } from 'node:http'
 import type { AddressInfo } from 'node:net'

@@ -1,21 +1,21 @@
-/** What the server needs of the machine's network, so that plugins can be tested without one. */
+/** The network operations that the server needs. Tests replace them with a fake. */
 import type { Client } from '../wire/reader.js'
 
 export interface Network {
-  /** DNS over UDP and TCP on one port. `host` '': every address. Port 0 takes a free one. */
+  /** Serves DNS over UDP and TCP on one port. An empty `host` means all addresses, and port 0 picks a free port. */
   listen(host: string, port: number, serve: Serve): Promise<Listening>
-  /** A small HTTP server: for probes and metrics. */
+  /** Starts an HTTP server for probes and metrics. */
   http(host: string, port: number, page: (path: string) => HttpPage | undefined): Promise<Listening>
-  /** Asks an HTTP server of this machine; resolves with the status. */
+  /** Sends a GET request to a local HTTP server, and resolves with the status code. */
   httpStatus(host: string, port: number, path: string, timeoutMs: number): Promise<number>
   udp(to: Peer, handlers: PeerHandlers): Connection
-  /** Over TCP, or TLS where `to.tls` is given; messages are framed by their length. */
+  /** Connects over TCP, or over TLS if `to.tls` is set. Messages have a length prefix. */
   stream(to: Peer, handlers: PeerHandlers): Connection
-  /** This machine's addresses but for loopback. */
+  /** Returns the host's addresses, except for loopback. */
   localAddresses(): readonly string[]
 }
 
-/** Answers by `send`, at most once; never throws. */
+/** Handles a packet. It calls `send` at most once and never throws. */
 export type Serve = (bytes: Buffer, client: Client, send: (reply: Buffer) => void) => void
 
 export interface Listening {
@@ -37,7 +37,7 @@ export interface Peer {
 
 export interface PeerHandlers {
   message(bytes: Buffer): void
-  /** The connection is of no use any more. */
+  /** Called when the connection has failed or the peer has closed it. */
   closed(error: Error): void
 }
 

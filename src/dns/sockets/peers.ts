@@ -6,7 +6,7 @@ import { trustingEach } from '../../base/node/trust.js'
 import { framed, unframer } from './framing.js'
 import type { Connection, Peer, PeerHandlers } from './network.js'
 
-/** A connected socket: the kernel drops what comes from elsewhere, and says when nobody listens there. */
+/** Uses a connected socket, so that the kernel drops packets from other sources and reports a closed port. */
 export function udpPeer({ host, port }: Peer, { message, closed }: PeerHandlers): Connection {
   const socket = createSocket(isIPv6(host.split('%')[0] ?? '') ? 'udp6' : 'udp4')
   let waiting: Buffer[] | undefined = []
@@ -17,7 +17,7 @@ export function udpPeer({ host, port }: Peer, { message, closed }: PeerHandlers)
     socket.close()
     closed(error)
   }
-  // A refusal is told once, to the next call: the callback must hear of it too.
+  // The kernel reports ECONNREFUSED only once, to the next call, so the send callback must handle it too.
   const put = (bytes: Buffer) => void (ended || socket.send(bytes, (error) => void (error && end(error))))
   socket.on('error', end)
   socket.on('message', message)

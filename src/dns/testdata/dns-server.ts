@@ -1,4 +1,4 @@
-/** A server from a Corefile in this process, without sockets unless a test asks for them: queries go in as packets. */
+/** Runs a DNS server in the test process. By default, it receives packets through a fake network instead of sockets. */
 import { decode, encode, type Packet } from 'dns-packet'
 import { silentLogger } from '../../base/logger.js'
 import type { Clock } from '../../base/clock.js'
@@ -17,7 +17,7 @@ export interface TestDns {
   readonly log: string[]
   readonly metrics: Metrics
   readonly failed: Error[]
-  /** The text of the Corefile from now on. */
+  /** The current Corefile. Assign to it to test a reload. */
   corefile: string
   readonly files: Map<string, string>
   ask(name: string, type?: string, options?: AskOptions): Promise<Reply>
@@ -27,7 +27,7 @@ export interface TestDns {
 export interface AskOptions {
   readonly transport?: 'udp' | 'tcp'
   readonly port?: number
-  /** Of the OPT record; absent: none is sent. */
+  /** The UDP size in the OPT record. Without it, no OPT record is sent. */
   readonly udpSize?: number
   readonly dnssec?: boolean
   readonly address?: string
@@ -43,12 +43,12 @@ export interface Reply {
   readonly additional: readonly string[]
 }
 
-/** Listening is a table of functions; HTTP pages are called. */
+/** Stores DNS and HTTP handlers in maps instead of listening, so that tests can call them. */
 export class FakeNetwork implements Network {
   readonly dns = new Map<string, Serve>()
   readonly pages = new Map<string, (path: string) => HttpPage | undefined>()
   readonly addresses: string[] = []
-  /** Stands for other servers: the answer to a query, or undefined for silence. */
+  /** Simulates upstream servers. Resolves with the response, or with undefined to send none. */
   upstream: (bytes: Buffer, to: string, transport: 'udp' | 'tcp' | 'tls') => Promise<Buffer | undefined | Error> = () => Promise.resolve(undefined)
 
   listen: Network['listen'] = (host, port, serve) => {

@@ -1,4 +1,4 @@
-/** Answers of a made-up server that queries are forwarded to. */
+/** Builds the responses of a fake upstream server. */
 import { decode, encode, type Packet } from 'dns-packet'
 
 export interface UpstreamAnswer {
@@ -9,7 +9,7 @@ export interface UpstreamAnswer {
   readonly truncated?: boolean
   readonly id?: number
   readonly question?: string
-  /** RA, AD. */
+  /** Header flags, such as RA and AD. */
   readonly flags?: number
 }
 

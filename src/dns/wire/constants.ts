@@ -53,17 +53,16 @@ export const types = {
 
 const typeNames = new Map<number, string>(Object.entries(types).map(([name, code]) => [code, name]))
 
-/** Whether it has a name. */
 export function isKnownType(type: number): boolean {
   return typeNames.has(type)
 }
 
-/** RFC 3597's TYPE123 for one without a name. */
+/** Returns the type's name, or the form TYPE123 (RFC 3597) for an unknown type. */
 export function typeName(type: number): string {
   return typeNames.get(type) ?? `TYPE${type}`
 }
 
-/** undefined when there is no such type. */
+/** Returns undefined for an unknown type name. */
 export function typeOf(name: string): number | undefined {
   const upper = name.toUpperCase()
   if (Object.hasOwn(types, upper)) return types[upper as keyof typeof types]
@@ -120,6 +119,6 @@ export const flags = {
 } as const
 
 export const headerBytes = 12
-/** What UDP carries without EDNS0 (RFC 1035, 4.2.1). */
+/** The maximum UDP message size without EDNS0 (RFC 1035, 4.2.1). */
 export const plainUdpBytesMax = 512
 export const messageBytesMax = 65_535

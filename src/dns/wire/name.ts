@@ -1,6 +1,6 @@
 /**
- * Names as presentation text: absolute ("a.b."), the root ".", bytes that would mislead escaped as RFC 1035 says (\. \\ \DDD).
- * Comparison is of `keyOfName`: ASCII letters without case.
+ * DNS names in presentation format. Names are absolute ("a.b."), and the root is ".". Special bytes are escaped as in RFC 1035 (\. \\
+ * \DDD). Names are compared by their key, the lowercase form that `keyOfName` returns.
  */
 
 /** A message that does not follow RFC 1035. */
@@ -15,12 +15,12 @@ export function keyOfName(name: string): string {
   return name.toLowerCase()
 }
 
-/** The name ends with a dot from now on. */
+/** Adds a trailing dot if the name has none. */
 export function absolute(name: string): string {
   return name.endsWith('.') ? name : `${name}.`
 }
 
-/** Whether `key` is `zone` or below it; both as keys. */
+/** Returns whether `key` is `zone` or a subdomain of it. Both must be normalized with keyOfName. */
 export function isWithin(key: string, zone: string): boolean {
   if (zone === '.') return true
   if (!key.endsWith(zone)) return false
@@ -53,7 +53,7 @@ export function labelText(bytes: Uint8Array, from: number, to: number): string {
   return text
 }
 
-/** The labels of a name as bytes; undefined when it is no name. */
+/** Returns the labels of a name as bytes, or undefined if the name is invalid. */
 export function labelsOf(name: string): Uint8Array[] | undefined {
   if (name === '.') return []
   const labels: Uint8Array[] = []

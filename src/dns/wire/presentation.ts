@@ -1,4 +1,4 @@
-/** Records as text (RFC 1035, 5.1): "name. 60 IN A 10.0.0.1". Throws a plain Error that says what is wrong. */
+/** Parses records in presentation format (RFC 1035, 5.1), such as "name. 60 IN A 10.0.0.1". Throws a plain Error for invalid input. */
 import { classes, classOf, typeName, typeOf, types } from './constants.js'
 import { absolute, isName } from './name.js'
 import { addressData, characterString, type Rr, shorts, soa } from './record.js'
@@ -13,7 +13,7 @@ export function parseRecord(text: string): Rr {
   if (name === undefined || !isName(absolute(name.text))) throw new Error(`not a valid DNS record: ${JSON.stringify(text)}`)
   let ttl = defaultTtl
   let cls: number = classes.IN
-  // Time to live and class are in either order, or left out.
+  // The TTL and the class are optional, and can be in either order.
   while (rest.length > 0) {
     const word = rest[0]?.text as string
     if (/^\d+$/.test(word)) ttl = Number(word)

@@ -1,13 +1,13 @@
 /**
- * Reads messages. Whatever the bytes are, it ends in time linear in them and throws nothing but WireError: compression pointers
- * only go back, a name has at most 255 bytes, counts are bounded by what is there.
+ * Decodes DNS messages. For any input, it takes linear time and throws only WireError. Compression pointers must point backward, a name has
+ * at most 255 bytes, and record counts are bounded by the input.
  */
 import { classes, flags, headerBytes, messageBytesMax, plainUdpBytesMax, types } from './constants.js'
 import { keyOfName, labelText, nameBytesMax, WireError } from './name.js'
 import { layoutOf, type Rr } from './record.js'
 
 export interface Edns {
-  /** The UDP payload that the sender takes. */
+  /** The largest UDP payload that the sender accepts. */
   readonly size: number
   readonly version: number
   /** DNSSEC OK */
@@ -60,7 +60,7 @@ class WireReader {
     return value
   }
 
-  /** A copy: what is kept must not hold the packet that it came in. */
+  /** Returns a copy, so that a cached record does not keep its packet alive. */
   take(count: number): Uint8Array {
     if (count < 0 || this.at + count > this.bytes.length) throw truncated()
     const part = new Uint8Array(this.bytes.subarray(this.at, this.at + count))
@@ -75,7 +75,7 @@ class WireReader {
     let next = -1
     let total = 1
     let pointers = 0
-    // A pointer must lead before everything read of this name so far, so that there is no way round in a circle.
+    // To rule out cycles, a pointer must point before every part of the name that has been read.
     let floor = this.at
     for (;;) {
       if (at >= bytes.length) throw truncated()
@@ -118,7 +118,7 @@ class WireReader {
 
   #data(type: number, end: number): (Uint8Array | string)[] {
     const data: (Uint8Array | string)[] = []
-    // An empty RDATA is that of an update (RFC 2136); it has no fields.
+    // An update (RFC 2136) can have an empty RDATA, which has no fields.
     for (const field of end > this.at ? (layoutOf(type) ?? []) : []) {
       if (field === 'name') data.push(this.name())
       else if (field === 'text') data.push(this.take((this.bytes[this.at] ?? 0) + 1))
@@ -138,7 +138,7 @@ function labelOf(bytes: Buffer, from: number, to: number): string {
   return bytes.toString('latin1', from, to)
 }
 
-/** A whole message. Throws WireError. */
+/** Decodes a whole message. Throws WireError. */
 export function readMessage(bytes: Buffer): Message {
   if (bytes.length < headerBytes) throw truncated()
   const reader = new WireReader(bytes)
@@ -177,7 +177,7 @@ function ednsOf(opt: Rr): Edns {
   return { size: opt.class, version: (opt.ttl >>> 16) & 255, dnssec: (opt.ttl & 0x8000) !== 0 }
 }
 
-/** How a query came. */
+/** The transport and source address of a query. */
 export interface Client {
   readonly transport: 'udp' | 'tcp'
   readonly address: string
@@ -194,9 +194,9 @@ export class Query {
   readonly type: number
   readonly class: number
   readonly edns: Edns | undefined
-  /** How many questions of the server's own led to this one; 0: it is a client's. */
+  /** The nesting depth of an internal query, or 0 for a client's query. */
   readonly depth: number
-  /** The question as it came, from byte 12 of `bytes` to here; 0 when the question is not one of a packet. */
+  /** The end offset of the question, which starts at byte 12 of `bytes`. It is 0 if the query did not come from a packet. */
   readonly questionEnd: number
   readonly bytes: Buffer
 
@@ -225,7 +225,7 @@ export class Query {
     this.bytes = fields.bytes ?? noBytes
   }
 
-  /** The same query for something else. */
+  /** Returns a copy of the query with another name, type or class. */
   asking(change: { readonly name?: string; readonly type?: number; readonly class?: number }): Query {
     const { client, id, flags: word, edns, depth } = this
     return new Query({ client, id, flags: word, edns, depth, name: this.name, type: this.type, class: this.class, ...change })
@@ -239,7 +239,7 @@ export class Query {
     return (this.flags & flags.CD) !== 0
   }
 
-  /** What the answer may take on this transport. */
+  /** The maximum response size on this transport. */
   get sizeMax(): number {
     return this.client.transport === 'tcp' ? messageBytesMax : Math.max(plainUdpBytesMax, this.edns?.size ?? 0)
   }
@@ -247,11 +247,11 @@ export class Query {
 
 const noBytes = Buffer.alloc(0)
 
-/** What a packet is to a server: a query, something to refuse by a code, or nothing to answer (a reply, too short). */
+/** A decoded query, an error code to respond with, or undefined for a packet to drop because it is a response or too short. */
 export type Packet = { readonly query: Query } | { readonly refuse: 'FORMERR' | 'NOTIMP' } | undefined
 
 export function readQuery(bytes: Buffer, client: Client): Packet {
-  // Replies are not answered: two servers would talk for ever.
+  // Never answer a response, or two servers could loop forever.
   if (bytes.length < headerBytes || ((bytes[2] as number) & 0x80) !== 0) return undefined
   const word = bytes.readUInt16BE(2)
   if ((word & 0x7800) !== 0) return { refuse: 'NOTIMP' }
@@ -279,7 +279,7 @@ export function readQuery(bytes: Buffer, client: Client): Packet {
   }
 }
 
-/** A question of the server's own, such as one for the target of an alias (`from`: on whose behalf). */
+/** Creates an internal query, for example for the target of a CNAME. `from` is the query that caused it. */
 export function ownQuery(name: string, type: number, { from, flags: word }: { from?: Query; flags?: number } = {}): Query {
   return new Query({
     client: from?.client ?? { transport: 'tcp', address: '127.0.0.1', port: 0 },

@@ -8,7 +8,7 @@ export interface Rr {
   readonly type: number
   readonly class: number
   readonly ttl: number
-  /** Bytes as they are; texts are names. */
+  /** Strings are domain names, and byte arrays are written unchanged. */
   readonly data: readonly (Uint8Array | string)[]
 }
 
@@ -54,7 +54,7 @@ const rr = (name: string, type: number, ttl: number, data: readonly (Uint8Array 
   data,
 })
 
-/** The bytes of an address, and which record holds it. undefined when the text is no address. */
+/** Returns an address's record type and bytes, or undefined if the address is invalid. */
 export function addressData(ip: string): { readonly type: number; readonly bytes: Uint8Array } | undefined {
   const parsed = parseIp(ip)
   if (!parsed) return undefined
@@ -68,7 +68,7 @@ export function addressData(ip: string): { readonly type: number; readonly bytes
   return { type: length === 4 ? types.A : types.AAAA, bytes }
 }
 
-/** One spelling for each address: IPv6 has many. */
+/** Returns the canonical form of an address, because an IPv6 address has many spellings. */
 export function canonicalIp(text: string): string {
   const parsed = text.includes(':') ? parseIp(text) : undefined
   return parsed ? formatIp(parsed) : text
@@ -124,7 +124,7 @@ export function soa(name: string, ttl: number, data: SoaData): Rr {
   return rr(name, types.SOA, ttl, [absolute(data.mname), absolute(data.rname), tail])
 }
 
-/** How long the absence may be remembered (RFC 2308, 5). */
+/** Returns the TTL for negative caching (RFC 2308, 5). */
 export function soaMinimum({ ttl, data }: Rr): number {
   const tail = data[2]
   if (!(tail instanceof Uint8Array) || tail.length < soaTail) return ttl

@@ -28,7 +28,7 @@ function queryOf(name: string, { type = 'A', client = udp, udpSize = 0 } = {}): 
 }
 
 describe('answers', () => {
-  it('are read by another implementation as they were meant', () => {
+  it('are decoded correctly by an independent implementation', () => {
     const query = queryOf('web.default.svc.cluster.local')
     const records = [
       a('web.default.svc.cluster.local.', '10.0.0.1'),
@@ -77,7 +77,7 @@ describe('answers', () => {
     }
   })
 
-  it('are right for whatever is asked next: one body answers questions that share more, less or nothing with its names', () => {
+  it('stay correct when one body is reused for questions with different suffixes', () => {
     const label = fc.constantFrom('a', 'b', 'a.b', 'ab')
     const name = fc.array(label, { minLength: 1, maxLength: 4 })
     const text = (labels: readonly string[]) => `${labels.map((each) => each.replace('.', '\\.')).join('.')}.`
@@ -98,7 +98,7 @@ describe('answers', () => {
     )
   })
 
-  it('are cut at a record with TC where UDP takes no more, and are whole over TCP', () => {
+  it('are truncated at a record boundary with TC over UDP, and are complete over TCP', () => {
     const ips = Array.from({ length: 100 }, (_, at) => `10.0.0.${at}`)
     const body = new Body(ips.map((ip) => a('web.test.', ip)))
     const answer = authoritative('test', body)
@@ -113,7 +113,7 @@ describe('answers', () => {
     expect(size(queryOf('web.test', { client: tcp }))).toEqual([true, false, 100])
   })
 
-  it('that no message holds are cut over TCP too', () => {
+  it('are truncated over TCP if they exceed the maximum message size', () => {
     const body = new Body(Array.from({ length: 5000 }, (_, at) => a('web.test.', `10.1.${at >> 8}.${at & 255}`)))
     const bytes = writer.answer(queryOf('web.test', { client: tcp, udpSize: 1232 }), authoritative('test', body))
     expect(bytes.length).toBeLessThan(65_536)
@@ -135,7 +135,7 @@ describe('answers', () => {
     expect(new Set(orders).size).toBeGreaterThan(5)
   })
 
-  it('have the time that is left everywhere but in OPT', () => {
+  it('have the remaining TTL in every record except OPT', () => {
     const packet = decode(
       writer.answer(queryOf('web.test', { udpSize: 1232 }), { ...authoritative('test', new Body([a('web.test.', '10.0.0.1')])), ttl: 7 }),
     )
@@ -170,8 +170,8 @@ describe('names', () => {
   })
 })
 
-describe('whatever comes in', () => {
-  it('is a message, or a WireError; nothing else and in bounded time', () => {
+describe('arbitrary input', () => {
+  it('decodes to a message or throws WireError', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) => {
         try {
@@ -184,7 +184,7 @@ describe('whatever comes in', () => {
     )
   })
 
-  it('is a query, a refusal by code, or nothing: also when a good packet is damaged', () => {
+  it('becomes a query, an error code or nothing when a valid packet is corrupted', () => {
     const good = writer.query(1, queryOf('web.default.svc.cluster.local', { udpSize: 1232 }))
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(good.length - 1), fc.nat(255)), { maxLength: 6 }), fc.nat(good.length), (changes, length) => {
@@ -201,7 +201,7 @@ describe('whatever comes in', () => {
     )
   })
 
-  it('survives the way there and back: records of any names and bytes', () => {
+  it('round-trips as records with any names and bytes', () => {
     const label = fc.uint8Array({ minLength: 1, maxLength: 20 })
     const name = fc
       .array(label, { maxLength: 6 })
@@ -220,7 +220,7 @@ describe('whatever comes in', () => {
     )
   })
 
-  it('a pointer that leads forward or round in a circle is refused', () => {
+  it('is rejected if a compression pointer points forward or forms a cycle', () => {
     const head = Buffer.from('000101000001000000000000', 'hex')
     for (const name of ['c00c', 'c00e', '0161c00c', 'c0ff', 'c000'])
       expect(readQuery(Buffer.concat([head, Buffer.from(`${name}00010001`, 'hex')]), udp)).toEqual({ refuse: 'FORMERR' })

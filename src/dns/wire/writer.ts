@@ -1,7 +1,7 @@
 /**
- * Writes messages, names compressed. An answer's bytes are made once for its body (a template) and patched for each query: id,
- * the question as the client spelled it (owner names point there, so that they have its case too), times to live, the order of
- * addresses. What does not fit is cut at a record's border and TC says so.
+ * Encodes DNS messages with name compression. Each body is encoded once as a template. A response patches a copy with the ID, the client's
+ * question, the TTLs and the order of addresses. Owner names point into the question, so they also get the client's letter case. An
+ * oversized response is truncated at a record boundary and has the TC bit.
  */
 import type { Random } from '../../base/random.js'
 import type { Answer, Body } from '../answer.js'
@@ -11,21 +11,21 @@ import type { Edns, Query } from './reader.js'
 import { compressesData, type Rr } from './record.js'
 
 export interface Template {
-  /** The question that it was made for. */
+  /** The question that the template was built for. */
   readonly question: { readonly key: string; readonly type: number; readonly class: number; readonly end: number }
-  /** What names of the records share with the question: it is good for every question of one length that ends so. */
+  /** The suffix of the question that records point into. The template fits any question with this suffix and the same length. */
   readonly shared: string
-  /** With id and flags zero, without an OPT record. */
+  /** The encoded message, with a zero ID and flags and no OPT record. */
   readonly bytes: Buffer
   /** Where each record ends, in the order of the sections. */
   readonly ends: readonly number[]
-  /** Where each record's time to live stands. */
+  /** The offset of each record's TTL. */
   readonly ttls: readonly number[]
-  /** Records of the first, second and third section that are in `bytes`. */
+  /** The number of encoded records in each of the three sections. */
   readonly counts: readonly [number, number, number]
-  /** Records did not fit into any message. */
+  /** True if some records exceeded the maximum message size. */
   readonly cut: boolean
-  /** A run of address records of one size that nothing points into: they may change places as they are. */
+  /** A run of equally sized address records that no pointer refers to, so they can be shuffled in place. */
   readonly addresses: { readonly start: number; readonly size: number; readonly count: number } | undefined
 }
 
@@ -35,7 +35,7 @@ const pointerOffsetMax = 0x3fff
 export class MessageWriter {
   readonly #bytes = Buffer.allocUnsafe(messageBytesMax)
   #at = 0
-  /** A new one for each message: a map that is cleared holds on to all it ever had once it is old. */
+  /** Each message gets a new map, because a cleared map in V8's old generation retains its earlier entries. */
   #offsets = new Map<string, number>()
   /** The first byte of the question that a name points to. */
   #sharedFrom = Number.POSITIVE_INFINITY
@@ -45,11 +45,11 @@ export class MessageWriter {
     this.#random = random
   }
 
-  /** The answer to a query, no longer than the client takes. */
+  /** Encodes a response within the client's size limit. */
   answer(query: Query, answer: Answer): Buffer {
     const template = this.#templateOf(query, answer.body)
     const edns = query.edns
-    // An extended code needs the OPT record, and only who sent one gets one.
+    // The response has an OPT record, which extended codes need, only if the query had one.
     const optSize = edns ? optBytes : 0
     const size = template.bytes.length
     if (size + optSize > query.sizeMax || template.cut) return this.#cut(query, answer, template, query.sizeMax - optSize)
@@ -61,7 +61,7 @@ export class MessageWriter {
     return out
   }
 
-  /** A query to another server. */
+  /** Encodes a query for an upstream server. */
   query(id: number, query: Pick<Query, 'name' | 'type' | 'class' | 'flags' | 'edns'>): Buffer {
     const { edns } = query
     this.#begin()
@@ -82,7 +82,7 @@ export class MessageWriter {
   }
 
   #patch(out: Buffer, query: Query, answer: Answer, template: Template): void {
-    // The question as it came: the same bytes but for the case of letters.
+    // Copy the question from the packet, which preserves the client's letter case.
     if (query.questionEnd > 0) query.bytes.copy(out, headerBytes, headerBytes, query.questionEnd)
     if (answer.ttl !== undefined) for (const at of template.ttls) out.writeUInt32BE(answer.ttl, at)
     if (answer.shuffle && template.addresses) this.#shuffle(out, template.addresses)
@@ -163,7 +163,7 @@ export class MessageWriter {
     this.#at = this.#bytes.writeUInt16BE(cls, this.#at)
   }
 
-  /** Where its time to live stands; undefined when it does not fit, and nothing is written. */
+  /** Writes a record and returns the offset of its TTL. If the record does not fit, it writes nothing and returns undefined. */
   #record(record: Rr, questionKey: string): number | undefined {
     const start = this.#at
     let size = 300
@@ -215,7 +215,7 @@ export class MessageWriter {
     if (offset < this.#sharedFrom) this.#sharedFrom = offset
   }
 
-  /** A name with bytes that text must escape: rare, and not worth a pointer. */
+  /** Writes a name with escapes. Such names are rare, so they are not compressed. */
   #escapedName(name: string): void {
     for (const label of labelsOf(name) ?? []) {
       this.#bytes[this.#at++] = label.length
@@ -226,7 +226,7 @@ export class MessageWriter {
   }
 }
 
-/** The header alone, with a code: for a packet whose question cannot be read. */
+/** Returns a header-only error response, for a packet whose question cannot be decoded. */
 export function refusal(bytes: Buffer, rcode: number): Buffer {
   const out = Buffer.alloc(headerBytes)
   bytes.copy(out, 0, 0, 2)
@@ -234,7 +234,7 @@ export function refusal(bytes: Buffer, rcode: number): Buffer {
   return out
 }
 
-/** The question itself is copied from the packet, where there is one. */
+/** Returns whether a template can be reused. A question from a packet is copied in, so only its length and suffix must match. */
 function fits({ question, shared }: Template, query: Query): boolean {
   if (query.questionEnd > 0) return query.questionEnd === question.end && isWithin(query.key, shared)
   return query.key === question.key && query.type === question.type && query.class === question.class
@@ -261,7 +261,7 @@ function putCounts(out: Buffer, [answers, authority, additional]: readonly [numb
   out.writeUInt16BE(additional + options, 10)
 }
 
-/** OPT (RFC 6891): the client's own size is given back, as CoreDNS does. */
+/** Writes an OPT record (RFC 6891). It echoes the client's UDP size, as CoreDNS does. */
 function putOpt(out: Buffer, at: number, size: Edns['size'], rcode: number, dnssec: boolean): void {
   out[at] = 0
   out.writeUInt16BE(types.OPT, at + 1)
@@ -272,7 +272,7 @@ function putOpt(out: Buffer, at: number, size: Edns['size'], rcode: number, dnss
   out.writeUInt16BE(0, at + 9)
 }
 
-/** Addresses whose owner is a pointer have one size, and no later name can point into them. */
+/** Finds the address records to shuffle. If their owner name is a pointer, they have equal sizes and no later name points into them. */
 function addressRun(bytes: Buffer, { answers }: Body, ends: readonly number[], count: number): Template['addresses'] {
   const isAddress = (record: Rr | undefined) => record !== undefined && record.class === classes.IN && addressTypes.has(record.type)
   const last = count - 1

@@ -1,4 +1,4 @@
-/** Queries of type ANY get the least there is (RFC 8482): a HINFO record that says so. */
+/** Answers ANY queries with a minimal HINFO record (RFC 8482). */
 import { authoritative, Body } from '../../answer.js'
 import { argsOf, type Link, onlyOne, type Plugin } from '../../plugin.js'
 import { types } from '../../wire/constants.js'

@@ -6,7 +6,7 @@ import { asked, type UpstreamAnswer, upstreamReply } from '../../testdata/upstre
 const clock = new VirtualClock()
 let network: FakeNetwork
 let dns: TestDns
-/** What was asked of the upstream. */
+/** The queries that reached the upstream. */
 let questions: string[]
 let answer: (name: string, type: string) => UpstreamAnswer | undefined
 
@@ -28,8 +28,8 @@ async function start(cache: string): Promise<void> {
   dns = await testDns(`. {\n forward . 10.0.0.53\n ${cache}\n}`, { clock, network })
 }
 
-describe('answers are kept', () => {
-  it('for their time to live, and given out with what is left of it', async () => {
+describe('answers are cached', () => {
+  it('for their TTL, and served with the remaining TTL', async () => {
     await start('cache')
     expect((await dns.ask('a.test')).answers).toEqual(['a.test. 100 A 192.0.2.1'])
     await clock.advance(40_000)
@@ -41,7 +41,7 @@ describe('answers are kept', () => {
     expect(questions).toHaveLength(2)
   })
 
-  it('at most for the time of the Corefile, which the first answer says too; at least for five seconds', async () => {
+  it("for at least five seconds and at most the Corefile's TTL, which also caps the first answer", async () => {
     await start('cache 30')
     expect((await dns.ask('a.test')).answers).toEqual(['a.test. 30 A 192.0.2.1'])
     answer = (name) => ({ answers: [`${name} 0 A 192.0.2.9`] })
@@ -51,7 +51,7 @@ describe('answers are kept', () => {
     expect(questions).toHaveLength(2)
   })
 
-  it('apart for each type and for DNSSEC', async () => {
+  it('separately for each type and for DNSSEC', async () => {
     await start('cache')
     await dns.ask('a.test', 'A')
     await dns.ask('a.test', 'AAAA')
@@ -60,19 +60,19 @@ describe('answers are kept', () => {
     expect(questions).toEqual(['a.test A', 'a.test AAAA', 'a.test A'])
   })
 
-  it('in the zones of the Corefile, and not where it is switched off', async () => {
+  it('only in the configured zones, unless disabled', async () => {
     await start('cache 30 in.test {\n disable success off.in.test\n }')
     for (const name of ['out.test', 'out.test', 'x.in.test', 'x.in.test', 'off.in.test', 'off.in.test']) await dns.ask(name)
     expect(questions).toEqual(['out.test A', 'out.test A', 'x.in.test A', 'off.in.test A', 'off.in.test A'])
   })
 
-  it('with AD only for who asked for DNSSEC', async () => {
+  it('with the AD bit only for clients that request DNSSEC', async () => {
     await start('cache')
     answer = (name) => ({ answers: [`${name} 100 A 192.0.2.1`], flags: 0xa0 })
     for (const dnssec of [false, false, true, true]) expect((await dns.ask('a.test', 'A', { dnssec })).packet.flag_ad).toBe(dnssec)
   })
 
-  it('no more than there is room for', async () => {
+  it('up to the capacity', async () => {
     await start('cache {\n success 2\n }')
     for (const name of ['a', 'b', 'c', 'b', 'c', 'a']) await dns.ask(`${name}.test`)
     expect(questions.map((each) => each[0]).join('')).toBe('abca')
@@ -80,13 +80,13 @@ describe('answers are kept', () => {
   })
 })
 
-describe('absence is kept (RFC 2308)', () => {
+describe('negative caching (RFC 2308)', () => {
   const soa = 'test 300 SOA ns.test h.test 20'
 
   it.each([
     ['NXDOMAIN', 3],
     ['NOERROR', 0],
-  ])('%s for the minimum of the SOA', async (rcode, code) => {
+  ])('caches %s for the SOA minimum', async (rcode, code) => {
     await start('cache')
     answer = () => ({ rcode: code, authorities: [soa] })
     expect((await dns.ask('a.test')).rcode).toBe(rcode)
@@ -97,7 +97,7 @@ describe('absence is kept (RFC 2308)', () => {
     expect(questions).toHaveLength(2)
   })
 
-  it('without an SOA nothing says for how long: not kept', async () => {
+  it('does not cache a response without an SOA record', async () => {
     await start('cache')
     answer = () => ({ rcode: 3 })
     await dns.ask('a.test')
@@ -105,7 +105,7 @@ describe('absence is kept (RFC 2308)', () => {
     expect(questions).toHaveLength(2)
   })
 
-  it('SERVFAIL for five seconds, REFUSED not at all', async () => {
+  it('caches SERVFAIL for five seconds, and never REFUSED', async () => {
     await start('cache')
     answer = () => ({ rcode: 2 })
     for (let n = 0; n < 3; n++) await dns.ask('a.test')
@@ -129,7 +129,7 @@ describe('absence is kept (RFC 2308)', () => {
   })
 })
 
-describe('what is not a whole answer is not kept', () => {
+describe('incomplete answers are not cached', () => {
   it.each<[string, UpstreamAnswer]>([
     ['truncated', { truncated: true, answers: ['a.test 100 A 192.0.2.1'] }],
     ['an alias that leads to nothing', { answers: [{ name: 'a.test', ttl: 100, type: 'CNAME', data: 'b.test' }] }],
@@ -143,7 +143,7 @@ describe('what is not a whole answer is not kept', () => {
 })
 
 describe('refinements', () => {
-  it('prefetch: a popular name is fetched before its end', async () => {
+  it('prefetch refreshes a popular name before it expires', async () => {
     await start('cache 100 {\n prefetch 2 1m 10%\n }')
     await dns.ask('a.test')
     for (let n = 0; n < 3; n++) {
@@ -156,7 +156,7 @@ describe('refinements', () => {
     expect(questions).toHaveLength(2)
   })
 
-  it('serve_stale: past its end an answer is given with no time left while it is fetched', async () => {
+  it('serve_stale returns an expired answer with TTL 0 while refreshing it', async () => {
     await start('cache {\n serve_stale 1h\n }')
     await dns.ask('a.test')
     await clock.advance(200_000)
@@ -169,7 +169,7 @@ describe('refinements', () => {
     expect((await dns.ask('a.test')).answers).toEqual(['a.test. 100 A 192.0.2.9'])
   })
 
-  it('serve_stale verify: the old answer only when there is no new one', async () => {
+  it('serve_stale verify returns an expired answer only if the refresh fails', async () => {
     await start('cache {\n serve_stale 1h verify\n }')
     await dns.ask('a.test')
     await clock.advance(200_000)
@@ -179,7 +179,7 @@ describe('refinements', () => {
     expect((await dns.ask('a.test')).answers).toEqual(['a.test. 100 A 192.0.2.9'])
   })
 
-  it('keepttl: the time is given out as it came', async () => {
+  it('keepttl returns the original TTL', async () => {
     await start('cache {\n keepttl\n }')
     await dns.ask('a.test')
     await clock.advance(50_000)
@@ -192,7 +192,7 @@ describe('refinements', () => {
     ['cache {\n prefetch 1 1m 10\n}', 'last character of percentage should be `%`'],
     ['cache\ncache', '"cache" can only be specified once in each server block'],
     ['cache {\n servfail 10m\n}', 'caching SERVFAIL responses over 5 minutes is not permitted'],
-  ])('%j is refused', async (text, message) => {
+  ])('%j is rejected', async (text, message) => {
     await start('cache')
     await expect(testDns(`. {\n${text}\n}`)).rejects.toThrow(message)
   })

@@ -1,6 +1,6 @@
 /**
- * Keeps answers of the plugins behind it for their time to live: those with records, and (RFC 2308) those that say there are
- * none. What is kept is given out with the time that is left; its bytes are made once.
+ * Caches the positive and negative (RFC 2308) answers of later plugins for their TTL. A cached answer is encoded once, and is served with
+ * its remaining TTL.
  */
 import { LRUCache } from 'lru-cache'
 import { type Answer, Body, type Handler } from '../../answer.js'
@@ -87,7 +87,7 @@ class CacheLink implements Link {
     return nowMs - item.storedAtMs < item.ttl * 1000 + this.#options.staleMs
   }
 
-  /** Past its end: given out with no time left while it is fetched anew, or after it could not be. */
+  /** Serves an expired entry with a TTL of 0, either while it is being refreshed or after the refresh has failed. */
   #stale(item: Item, { key, query, next, kind }: { key: string; query: Query; next: Handler; kind: Kind }): Answer | Promise<Answer> {
     const old = () => {
       this.#counts.stale()
@@ -120,7 +120,7 @@ class CacheLink implements Link {
     void Promise.resolve(next(query)).then(
       (answer) => {
         item.refreshing = false
-        // A failure must not take the place of what is still good.
+        // A failure must not replace a usable entry.
         if (answer.rcode !== rcodes.NOERROR && answer.rcode !== rcodes.NXDOMAIN) return
         this.#keep(key, query, answer)
         const renewed = this.#stores.success.peek(key) ?? this.#stores.denial.peek(key)
@@ -132,13 +132,13 @@ class CacheLink implements Link {
     )
   }
 
-  /** The answer as it is given out now; kept when it may be. */
+  /** Caches the answer if it is cacheable, and returns the form to send. */
   #keep(key: string, query: Query, answer: Answer): Answer {
     const kind = kindOf(answer, query)
     if (!kind) return answer
     const share = this.#options[kind]
     const ttl = answer.rcode === rcodes.SERVFAIL ? Math.floor(this.#options.servfailMs / 1000) : ttlOf(answer, kind, share)
-    // A first answer with hours to live and a second with seconds would surprise.
+    // Cap the first response too, so that its TTL is consistent with later cache hits.
     const kept = answer.body.ttls.most > ttl ? { ...answer, body: capped(answer.body, ttl) } : answer
     if (ttl <= 0 || zoneOf(share.except, query.key) !== undefined) return kept
     const { clock, metrics } = this.#setup
@@ -150,25 +150,25 @@ class CacheLink implements Link {
   }
 }
 
-/** DNSSEC records and unchecked answers are others. */
+/** The key includes the DO and CD bits, because they change the answer. */
 function keyOf({ key, type, class: cls, dnssec, checkingDisabled }: Query): string {
   return `${type} ${cls} ${dnssec ? 1 : 0}${checkingDisabled ? 1 : 0} ${key}`
 }
 
-/** AA is set whatever the answer came from: some resolver libraries take no other (CoreDNS's rule). */
+/** As in CoreDNS, a cache hit always sets the AA bit, because some resolver libraries require it. */
 function hit(item: Item, query: Query, ttl: number | undefined): Answer {
   const { answer } = item
   const word = flagsFor(answer, query) | flags.AA
   return { rcode: answer.rcode, flags: word, body: answer.body, plugin: 'cache', ...(ttl === undefined ? {} : { ttl }) }
 }
 
-/** AD is for who asked for it (RFC 6840, 5.7). */
+/** Keeps the AD bit only if the query set DO or AD (RFC 6840, 5.7). */
 function flagsFor(answer: Answer, query: Query): number {
   const isWanted = query.dnssec || (query.flags & flags.AD) !== 0
   return isWanted ? answer.flags : answer.flags & ~flags.AD
 }
 
-/** undefined: it is not to be kept. */
+/** Returns undefined if the answer is not cacheable. */
 function kindOf({ rcode, body, flags: word }: Answer, query: Query): Kind | undefined {
   if (word & flags.TC) return undefined
   const hasSoa = body.authority.some(({ type }) => type === types.SOA)
@@ -177,7 +177,7 @@ function kindOf({ rcode, body, flags: word }: Answer, query: Query): Kind | unde
   if (rcode !== rcodes.NOERROR) return undefined
   if (body.answers.length === 0) return hasSoa ? 'denial' : body.authority.length + body.additional.length > 0 ? 'success' : undefined
   const isAnswer = query.type === types.ANY || body.answers.some(({ type }) => type === query.type)
-  // An alias that leads to nothing, without the SOA that says for how long, is no answer to keep.
+  // A dangling CNAME is cacheable only with an SOA record, which provides the negative TTL.
   return isAnswer || hasSoa ? 'success' : undefined
 }
 

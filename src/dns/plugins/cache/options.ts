@@ -1,4 +1,4 @@
-/** The cache plugin's lines, checked. */
+/** Parses and validates the cache plugin's options. */
 import type { Directive } from '../../corefile/corefile.js'
 import { duration, integer, zones, zonesOrServer } from '../../corefile/values.js'
 import { argsOf, argumentError, fault, notImplemented, onlyOne, unknownProperty } from '../../plugin.js'
@@ -7,7 +7,7 @@ export interface Share {
   readonly capacity: number
   readonly ttlMax: number
   readonly ttlMin: number
-  /** Zones whose answers of this kind are not kept. */
+  /** The zones in which this kind of answer is not cached. */
   readonly except: readonly string[]
 }
 
@@ -16,11 +16,11 @@ export interface CacheOptions {
   readonly success: Share
   readonly denial: Share
   readonly servfailMs: number
-  /** 0: none is fetched before its end. */
+  /** 0 disables prefetching. */
   readonly prefetchAmount: number
   readonly prefetchWithinMs: number
   readonly prefetchPercentage: number
-  /** 0: nothing past its end is served. */
+  /** 0 disables serving expired entries. */
   readonly staleMs: number
   readonly verifyStale: boolean
   readonly keepTtl: boolean
@@ -40,7 +40,7 @@ export function cacheOptions(directives: readonly Directive[], serverZones: read
   const options: Mutable<CacheOptions> = {
     zones: zonesOrServer(directive, args, serverZones),
     success: { ...defaultShare, ...(ttl === undefined ? {} : { ttlMax: ttl }) },
-    // Absence is not to be believed for so long.
+    // Negative answers have a shorter default TTL.
     denial: { ...defaultShare, ttlMax: ttl ?? 1800 },
     servfailMs: 5_000,
     prefetchAmount: 0,

@@ -1,4 +1,4 @@
-/** Logs what went wrong while a query was answered: "[ERROR] plugin/errors: 2 example.org. A: …". */
+/** Logs query errors, such as "[ERROR] plugin/errors: 2 example.org. A: …". */
 import { afterwards } from '../../answer.js'
 import { argsOf, type Link, notImplemented, onlyOne, type Plugin, unknownProperty } from '../../plugin.js'
 import { rcodes, typeName } from '../../wire/constants.js'
@@ -10,7 +10,7 @@ export const errors: Plugin = {
     // errors [stdout]
     argsOf(directive, 0, 1)
     for (const property of directive.block ?? []) {
-      // A fault of the server itself has its stack in the log anyway.
+      // Internal errors are always logged with their stack.
       if (property.name === 'stacktrace') continue
       if (property.name === 'consolidate') throw notImplemented(property)
       throw unknownProperty(property)

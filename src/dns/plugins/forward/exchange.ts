@@ -1,6 +1,6 @@
 /**
- * Queries to one server under way: over UDP many on a socket, told apart by random ids, the sockets (and with them the source
- * ports) changed often, so that an answer is hard to forge; over TCP and TLS one on a connection, which is kept for the next.
+ * Sends queries to one upstream server. UDP queries share a socket and have random IDs. The socket and its source port change often, so
+ * that responses are hard to forge. A TCP or TLS connection carries one query at a time and is reused.
  */
 import type { Cancel, Clock } from '../../../base/clock.js'
 import type { Random } from '../../../base/random.js'
@@ -36,20 +36,20 @@ interface UdpSocket {
   readonly pending: Map<number, Pending>
   readonly openedAtMs: number
   used: number
-  /** Another one has taken its place; it is closed after its last answer. */
+  /** True once another socket has replaced this one. It is closed after its last response. */
   retired: boolean
 }
 
 interface Stream {
   readonly connection: Connection
-  /** One at most. */
+  /** Holds at most one query. */
   readonly pending: Map<number, Pending>
 }
 
 const queriesPerSocketMax = 256
 const idsPerSocketMax = 4096
 
-/** A connection that was open already closed before the answer: it says nothing of the server. */
+/** A reused connection closed before the response arrived. This does not mean that the server is unhealthy. */
 class StaleConnection extends Error {}
 
 export class Exchange {
@@ -64,7 +64,7 @@ export class Exchange {
     this.#options = options
   }
 
-  /** Rejects when there is no answer in time, or none that is one. */
+  /** Rejects if no valid response arrives in time. */
   async ask(query: Asked, tcp: boolean): Promise<Message> {
     if (!tcp && !this.#options.address.tls) return this.#overUdp(query)
     try {
@@ -211,7 +211,7 @@ export class Exchange {
   }
 }
 
-/** An answer that is not to the question asked is somebody else's: the right one may still come. */
+/** Ignores a response that does not match the question, because the right one may still arrive. */
 function receive(bytes: Buffer, pending: ReadonlyMap<number, Pending>): void {
   if (bytes.length < 12) return
   const entry = pending.get(bytes.readUInt16BE(0))
@@ -220,7 +220,7 @@ function receive(bytes: Buffer, pending: ReadonlyMap<number, Pending>): void {
     const message = readMessage(bytes)
     const { question } = message
     const { query } = entry
-    // A refusal may come without the question.
+    // An error response may omit the question.
     if (
       question
         ? keyOfName(question.name) !== query.key || question.type !== query.type || question.class !== query.class

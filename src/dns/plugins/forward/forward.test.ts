@@ -41,7 +41,7 @@ async function start(text: string, options: TestDnsOptions = {}): Promise<TestDn
 const queriesFor = (name: string) => seen.filter((each) => each.endsWith(` ${name}`))
 
 describe('the answer of an upstream', () => {
-  it('is given back as it came, with RA and without AA', async () => {
+  it('is returned unchanged, with RA and without AA', async () => {
     const server = await start('forward . 10.0.0.53')
     const reply = await server.ask('www.example.com', 'A', { udpSize: 1232 })
     expect(reply.answers).toEqual(['www.example.com. 60 A 10.0.0.53'])
@@ -49,7 +49,7 @@ describe('the answer of an upstream', () => {
     expect(seen).toEqual(['10.0.0.53:53 udp www.example.com'])
   })
 
-  it('to another question or with another id is not taken', async () => {
+  it('is ignored if it does not match the query', async () => {
     let n = 0
     serve(() => (n++ === 0 ? { question: 'evil.example' } : {}))
     const server = await start('forward . 10.0.0.53')
@@ -59,13 +59,13 @@ describe('the answer of an upstream', () => {
     expect(queriesFor('www.example.com')).toHaveLength(2)
   })
 
-  it('with a code is the answer', async () => {
+  it('is passed on with its response code', async () => {
     serve(() => ({ rcode: 3 }))
     const server = await start('forward . 10.0.0.53')
     expect((await server.ask('no.example.com')).rcode).toBe('NXDOMAIN')
   })
 
-  it('that never comes is SERVFAIL, and says why in the log', async () => {
+  it('becomes a logged SERVFAIL if it never arrives', async () => {
     serve(() => undefined)
     const server = await start('forward . 10.0.0.53')
     const reply = server.ask('www.example.com')
@@ -75,8 +75,8 @@ describe('the answer of an upstream', () => {
   })
 })
 
-describe('which names', () => {
-  it('are forwarded: those of the zone but for the exceptions; the others go on', async () => {
+describe('query names', () => {
+  it('are forwarded if they are in the zone and not excepted', async () => {
     const server = await start('forward example.com 10.0.0.1 {\n except internal.example.com\n}\nforward . 10.0.0.2')
     await server.ask('a.example.com')
     await server.ask('x.internal.example.com')
@@ -86,14 +86,14 @@ describe('which names', () => {
 })
 
 describe('transports', () => {
-  it("are the client's own", async () => {
+  it("default to the client's transport", async () => {
     const server = await start('forward . 10.0.0.1')
     await server.ask('a.test', 'A', { transport: 'tcp' })
     await server.ask('b.test')
     expect(seen).toEqual(['10.0.0.1:53 tcp a.test', '10.0.0.1:53 udp b.test'])
   })
 
-  it('force_tcp; prefer_udp, with TCP for what was cut; TLS', async () => {
+  it('follow force_tcp, tls:// and prefer_udp, which retries a truncated answer over TCP', async () => {
     let server = await start('forward . 10.0.0.1 {\n force_tcp\n}')
     await server.ask('a.test')
     await server.stop()
@@ -106,7 +106,7 @@ describe('transports', () => {
     expect(seen).toEqual(['10.0.0.1:53 tcp a.test', '10.0.0.1:53 udp b.test', '10.0.0.1:53 tcp b.test', '10.0.0.1:853 tls c.test'])
   })
 
-  it('a connection that was closed meanwhile is opened again', async () => {
+  it('reopen a connection that was closed while idle', async () => {
     const server = await start('forward . 10.0.0.1 {\n force_tcp\n}')
     await server.ask('a.test')
     let n = 0
@@ -132,7 +132,7 @@ describe('several upstreams', () => {
     }
   })
 
-  it('that fails is passed over at once, checked until it is well, and asked again', async () => {
+  it('a failing upstream is skipped, checked until it is healthy, and then used again', async () => {
     let isDown = true
     serve((to) => (to.startsWith('10.0.0.1') && isDown ? new Error('connect: connection refused') : {}))
     const server = await start(`forward . ${servers} {\n policy sequential\n max_fails 2\n health_check 1s\n}`)
@@ -151,7 +151,7 @@ describe('several upstreams', () => {
     expect(server.metrics.text()).toMatch(/coredns_proxy_healthcheck_failures_total\{proxy_name="forward",to="10.0.0.1:53"\} [34]/)
   })
 
-  it('all down: the checks are taken for broken and one is asked anyway, or none with failfast', async () => {
+  it('if all are down, one is queried anyway unless failfast is set', async () => {
     serve(() => new Error('refused'))
     let server = await start(`forward . ${servers} {\n max_fails 1\n}`)
     await server.ask('a.test')
@@ -168,7 +168,7 @@ describe('several upstreams', () => {
     expect(queriesFor('d.test')).toEqual([])
   })
 
-  it('failover: some codes are not taken for an answer while there is another server', async () => {
+  it('failover tries the next server after the listed response codes', async () => {
     serve((to) => (to.startsWith('10.0.0.1') ? { rcode: 5 } : {}))
     const server = await start(`forward . ${servers} {\n policy sequential\n failover REFUSED SERVFAIL\n}`)
     expect((await server.ask('a.test')).answers).toEqual(['a.test. 60 A 10.0.0.2'])
@@ -176,7 +176,7 @@ describe('several upstreams', () => {
 })
 
 describe('limits', () => {
-  it('max_concurrent: more is refused', async () => {
+  it('max_concurrent rejects additional queries', async () => {
     serve(() => undefined)
     const server = await start('forward . 10.0.0.1 {\n max_concurrent 2\n}')
     const waiting = [server.ask('a.test'), server.ask('b.test')]
@@ -189,7 +189,7 @@ describe('limits', () => {
   })
 })
 
-describe('where to', () => {
+describe('the destination', () => {
   it('may be a resolv.conf, whose servers are used', async () => {
     const files = { '/etc/resolv.conf': '# x\nsearch a b\nnameserver 10.0.0.7\nnameserver fd00::7\nnameserver nonsense\n' }
     const server = await start('forward . /etc/resolv.conf {\n policy round_robin\n}', { files })
@@ -213,7 +213,7 @@ describe('where to', () => {
     ['forward . 10.0.0.1 {\n next NXDOMAIN\n}', "Quorate does not implement the CoreDNS property 'next'"],
     ['forward . 10.0.0.1\nforward . 10.0.0.2', 'the zone . is already forwarded'],
     ['forward . /etc/resolv.conf', 'no nameservers found in /etc/resolv.conf'],
-  ])('%j is refused', async (text, message) => {
+  ])('%j is rejected', async (text, message) => {
     await expect(start(text, { files: { '/etc/resolv.conf': 'search a\n' } })).rejects.toThrow(`plugin/forward: Corefile:`)
     await expect(start(text, { files: { '/etc/resolv.conf': 'search a\n' } })).rejects.toThrow(message)
   })

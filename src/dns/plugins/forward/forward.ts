@@ -1,6 +1,6 @@
 /**
- * Asks other servers: the next one of the policy that is not taken for down, another one when that fails, until an answer or the
- * end of the time that a client waits. When all are down, the checks are taken for broken and one is asked at random.
+ * Forwards a query to the healthy upstream servers in the order of the policy, until one responds or the client would have timed out. If
+ * all upstreams are down, it assumes that the health checks are broken and picks one at random.
  */
 import { messageOf } from '../../../base/errors.js'
 import { type Answer, Body, failure, type Handler } from '../../answer.js'
@@ -105,7 +105,7 @@ class Forwarder {
     return isCut && preferUdp && !tcp ? upstream.ask(query, true) : message
   }
 
-  /** undefined: none is to be asked. */
+  /** Returns undefined if all upstreams are down and failfast is set. */
   #next(order: readonly Upstream[], attempt: number): Upstream | undefined {
     const from = attempt % order.length
     for (let step = 0; step < order.length; step++) {

@@ -1,4 +1,4 @@
-/** The forward plugin's lines, checked. */
+/** Parses and validates the forward plugin's options. */
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { parseIp } from '../../../api/ip.js'
 import type { Directive } from '../../corefile/corefile.js'
@@ -11,7 +11,7 @@ import type { Peer } from '../../sockets/network.js'
 export interface UpstreamAddress {
   readonly peer: Peer
   readonly tls: boolean
-  /** As it is named in metrics and errors: "10.0.0.1:53". */
+  /** The address in metrics and errors, such as "10.0.0.1:53". */
   readonly text: string
 }
 
@@ -22,7 +22,7 @@ export interface ForwardOptions {
   readonly upstreams: readonly UpstreamAddress[]
   readonly except: readonly string[]
   readonly policy: Policy
-  /** 0: an upstream is never taken for down. */
+  /** With 0, an upstream is never marked as down. */
   readonly maxFails: number
   readonly healthCheckMs: number
   readonly healthRecursion: boolean
@@ -30,7 +30,7 @@ export interface ForwardOptions {
   readonly expireMs: number
   readonly forceTcp: boolean
   readonly preferUdp: boolean
-  /** 0: no limit. */
+  /** 0 means no limit. */
   readonly maxConcurrent: number
   readonly failover: readonly number[]
   readonly failfast: boolean
@@ -40,7 +40,7 @@ export interface ForwardOptions {
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 
-/** As many as CoreDNS takes. */
+/** The same limit as in CoreDNS. */
 const upstreamsMax = 15
 const tlsPort = 853
 const others = new Set(['next', 'next_on_nodata', 'max_connect_attempts', 'max_age', 'doh_method', 'resolver', 'source_address'])
@@ -176,7 +176,7 @@ function tlsFiles(property: Directive, { readFile }: Setup): NonNullable<Peer['t
   return { cert: text(cert), key: text(key), ...(ca === undefined ? {} : { ca: text(ca) }) }
 }
 
-/** An address with or without scheme and port, or a file of `nameserver` lines. */
+/** Parses an address with an optional scheme and port, or reads a file of `nameserver` lines. */
 function upstreamsOf(
   directive: Directive,
   text: string,
@@ -205,7 +205,7 @@ function upstreamsOf(
   return servers.flatMap((server) => upstreamsOf(directive, server.includes(':') ? `[${server}]:53` : server, { setup, tls }))
 }
 
-/** tls://9.9.9.9%dns.quad9.net */
+/** Splits off the TLS server name, as in tls://9.9.9.9%dns.quad9.net. */
 function splitServerName(text: string): [host: string, serverName: string | undefined] {
   const match = /^(.*?)%([a-z0-9.-]+\.[a-z0-9.-]+)(:\d+)?$/i.exec(text)
   return match ? [`${match[1]}${match[3] ?? ''}`, match[2]] : [text, undefined]

@@ -1,4 +1,4 @@
-/** One server that queries are forwarded to, and whether it is taken for alive. */
+/** One upstream server and its health. */
 import { flags, rcodeName, types } from '../../wire/constants.js'
 import { ownQuery, type Message, type Query } from '../../wire/reader.js'
 import type { MessageWriter } from '../../wire/writer.js'
@@ -36,7 +36,7 @@ export class Upstream {
     return message
   }
 
-  /** A query failed: ask it for something simple until it answers. Any answer is good. */
+  /** Starts health checks after a failed query. They continue until the server sends any response. */
   check(): void {
     if (this.#checking || this.#options.maxFails === 0 || this.#options.healthCheckMs === 0) return
     this.#checking = true

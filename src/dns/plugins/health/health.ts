@@ -1,4 +1,4 @@
-/** /health: 200 while the process lives. `lameduck`: it goes on answering for a while after it is told to end. */
+/** Serves /health, which returns 200 while the process runs. With `lameduck`, the server keeps answering for a while during shutdown. */
 import { argsOf, type Link, onlyOne, type Plugin, unknownProperty } from '../../plugin.js'
 import { duration, hostPort } from '../../corefile/values.js'
 
@@ -18,7 +18,7 @@ export const health: Plugin = {
     }
     const ending = new AbortController()
     let served: { readonly port: number; close(): Promise<void> } | undefined
-    /** A process whose own probe takes long is overloaded. */
+    /** Probes the server's own endpoint. A slow probe shows that the process is overloaded. */
     const watch = async (bound: number) => {
       while (!ending.signal.aborted) {
         await clock.sleep(checkEveryMs, ending.signal).catch(() => undefined)

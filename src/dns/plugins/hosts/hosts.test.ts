@@ -26,7 +26,7 @@ describe('a hosts file', () => {
     ])
   })
 
-  it('has no data of other types, and what it has not is SERVFAIL or goes on', async () => {
+  it('returns NODATA for other types, and SERVFAIL for unknown names unless it falls through', async () => {
     let server = await start('hosts')
     expect(await server.ask('alias.test', 'AAAA')).toMatchObject({ rcode: 'NOERROR', answers: [] })
     expect((await server.ask('two.test')).rcode).toBe('SERVFAIL')
@@ -36,7 +36,7 @@ describe('a hosts file', () => {
     expect((await server.ask('two.test')).answers).toEqual(['later.test. 1 CNAME x.test.'])
   })
 
-  it('is joined by entries of the Corefile, with a time to live', async () => {
+  it('is merged with inline entries, and uses the configured TTL', async () => {
     const server = await start('hosts /etc/hosts test {\n 10.0.0.9 inline.test\n ttl 60\n no_reverse\n}')
     expect((await server.ask('inline.test')).answers).toEqual(['inline.test. 60 A 10.0.0.9'])
     expect((await server.ask('inline.other')).answers).toEqual(['later.test. 1 CNAME x.test.'])
@@ -53,7 +53,7 @@ describe('a hosts file', () => {
     expect(server.metrics.text()).toContain('coredns_hosts_entries 1')
   })
 
-  it('a line that is none is refused', async () => {
+  it('rejects an invalid inline entry', async () => {
     await expect(start('hosts {\n 10.0.0.300 x\n}')).rejects.toThrow(
       "unknown property '10.0.0.300'; entries are written as ADDRESS NAME...",
     )

@@ -1,4 +1,4 @@
-/** Addresses from a hosts file and from the Corefile itself, with the names of those addresses; the file is read again when it changes. */
+/** Serves A, AAAA and PTR records from a hosts file and from inline Corefile entries. The file is reloaded when it changes. */
 import { QuorateError } from '../../../base/errors.js'
 import { authoritative, Body, failure, type Handler } from '../../answer.js'
 import { addressOfReverse } from '../../corefile/address.js'
@@ -19,7 +19,7 @@ interface HostsOptions {
   fallthrough: Fallthrough
 }
 
-/** Names to addresses and back. */
+/** Maps names to addresses, and addresses to names. */
 class HostTable {
   readonly byName = new Map<string, { readonly type: number; readonly bytes: Uint8Array }[]>()
   readonly byAddress = new Map<string, string[]>()
@@ -67,14 +67,14 @@ class HostsLink implements Link {
     const { zones, fallthrough: through } = this.#options
     return (query) => {
       const { name, key, type } = query
-      // Reverse zones need not be named.
+      // PTR queries are answered even if their reverse zone is not listed.
       if (type !== types.PTR && zoneOf(zones, key) === undefined) return next(query)
       const records = this.#records(name, key, type)
       if (records.length > 0) return authoritative('hosts', new Body(records))
       if (type === types.PTR) return next(query)
-      // The name is there without a record of this type: no data, and others are not asked.
+      // The name exists without a record of this type, so return NODATA instead of falling through.
       if (this.#inline.byName.has(key) || this.#file.byName.has(key)) return authoritative('hosts', new Body([]))
-      // NXDOMAIN needs an SOA record, which a hosts file has not (CoreDNS's rule).
+      // Return SERVFAIL as CoreDNS does, because NXDOMAIN needs an SOA record and a hosts file has none.
       return through(key) ? next(query) : failure(rcodes.SERVFAIL)
     }
   }
@@ -108,7 +108,7 @@ class HostsLink implements Link {
     }
   }
 
-  /** A file that is not there is an empty one. */
+  /** A missing file counts as empty. */
   #read(): void {
     const { clock, metrics, readFile, log } = this.#setup
     let text = ''

@@ -1,4 +1,4 @@
-/** From what a name stands for to records of the type asked for. */
+/** Converts the targets of a name to records of the queried type. */
 import { Body, type Answer } from '../../answer.js'
 import { types } from '../../wire/constants.js'
 import { absolute, isName, isWithin, keyOfName } from '../../wire/name.js'
@@ -7,24 +7,24 @@ import { address, cname, ns, ptr, type Rr, soa, srv, txt } from '../../wire/reco
 import { domainOf, find, type Found, type NameOptions, namesOfReverse, type Target } from './names.js'
 import { type IpAddress, ipAddress } from './objects.js'
 
-/** "dns-version": of the specification that is implemented. */
+/** The version of the Kubernetes DNS specification, served in the dns-version record. */
 const schemaVersion = '1.1.0'
 const schemaVersionTtl = 28_800
 const soaTtlMax = 300
-/** Aliases that are followed one after the other. */
+/** The maximum length of a CNAME chain. */
 const aliasesMax = 8
 
 export interface AnswerOptions extends NameOptions {
   readonly ttl: number
-  /** Where this server is reached: the addresses of its own pod. */
+  /** Returns the IPs of this server's pod. */
   localAddresses(): readonly string[]
-  /** Asks the server itself, from the beginning. */
+  /** Sends a query through this server's whole chain. */
   resolve(query: Query): Promise<Answer>
 }
 
 export type Records = 'NXDOMAIN' | 'NODATA' | Body
 
-/** A promise only where an alias leads out of the zone. */
+/** Returns a promise only if it has to follow a CNAME. */
 export function recordsOf(options: AnswerOptions, query: Query, zone: string): Records | Promise<Records> {
   const { key, name, type } = query
   if (key === zone && (type === types.SOA || type === types.NS)) {
@@ -47,7 +47,7 @@ export function recordsOf(options: AnswerOptions, query: Query, zone: string): R
   return records
 }
 
-/** ns.dns.ZONE and dns-version.ZONE. */
+/** Answers queries for ns.dns.ZONE and dns-version.ZONE. */
 function ownNames(options: AnswerOptions, { key, name, type }: Query, zone: string): Records | undefined {
   if (!key.startsWith('dns') && !key.startsWith('ns.')) return undefined
   if (key === `dns-version.${zone}`) return type === types.TXT ? new Body([txt(name, schemaVersionTtl, [schemaVersion])]) : 'NODATA'
@@ -81,7 +81,7 @@ function addresses({ ttl }: AnswerOptions, name: string, type: number, targets: 
   return records
 }
 
-/** All have one priority and share 100 of weight, as CoreDNS gives it. */
+/** Returns SRV records. As in CoreDNS, they have the same priority and share a total weight of 100. */
 function services({ ttl }: AnswerOptions, name: string, targets: readonly Target[]): Records {
   const located = targets.filter(({ ip }) => ip !== undefined)
   const weight = Math.max(1, Math.floor(100 / Math.max(1, located.length)))
@@ -95,7 +95,7 @@ function services({ ttl }: AnswerOptions, name: string, targets: readonly Target
   return answers.size === 0 ? 'NODATA' : new Body([...answers.values()], [], [...additional.values()])
 }
 
-/** CNAME, and what it leads to: within the zone by the index, elsewhere by the server itself (and so by forward). */
+/** Follows a CNAME chain. Targets in the zone come from the index. Other targets go through the plugin chain, and so can be forwarded. */
 async function followAlias(options: AnswerOptions, query: Query, zone: string, first: string): Promise<Records> {
   const { ttl } = options
   const records: Rr[] = []
@@ -116,7 +116,7 @@ async function followAlias(options: AnswerOptions, query: Query, zone: string, f
     const next = found.targets.find((target) => target.alias !== undefined)?.alias
     if (next === undefined) {
       const last = addresses(options, alias, query.type, found.targets)
-      // An alias of nothing is no answer: as CoreDNS, the name exists and has no address.
+      // As in CoreDNS, a CNAME whose target has no address results in NODATA.
       return last.length === 0 ? 'NODATA' : new Body([...records, ...last])
     }
     owner = alias
@@ -125,7 +125,7 @@ async function followAlias(options: AnswerOptions, query: Query, zone: string, f
   return 'NODATA'
 }
 
-/** Of negative answers: how long the absence may be remembered. */
+/** Returns the zone's SOA record, which sets the TTL of negative answers. */
 export function soaOf({ ttl, index }: AnswerOptions, zone: string): Rr {
   const below = zone === '.' ? '' : zone
   return soa(zone, Math.min(ttl, soaTtlMax), {
@@ -149,7 +149,7 @@ function nameServers(options: AnswerOptions, name: string, zone: string): Record
   )
 }
 
-/** The services that this pod is an endpoint of; without any, the pod itself. */
+/** Returns the addresses of the Services that this pod is an endpoint of, or the pod's own addresses if there are none. */
 function serverAddresses(options: AnswerOptions, zone: string): { readonly domain: string; readonly ip: IpAddress }[] {
   const { index } = options
   const found: { domain: string; ip: IpAddress }[] = []

@@ -52,7 +52,7 @@ const slice = (
 const http = { name: 'http', port: 80, protocol: 'TCP' }
 const dnsPort = { name: 'dns', port: 53, protocol: 'UDP' }
 
-/** Objects come by watch. */
+/** Waits until the informers have delivered the objects. */
 async function until(check: () => Promise<boolean>): Promise<void> {
   await vi.waitFor(async () => expect(await check()).toBe(true), { timeout: 10_000, interval: 2 })
 }
@@ -129,7 +129,7 @@ describe('a Service with a ClusterIP', () => {
     expect(all.additional).toEqual(['web.test.svc.cluster.local. 30 A 10.96.0.50'])
   })
 
-  it('has names of its endpoints by their addresses', async () => {
+  it('names its endpoints by their addresses', async () => {
     expect((await dns.ask('10-244-1-1.web.test.svc.cluster.local')).answers).toEqual([
       '10-244-1-1.web.test.svc.cluster.local. 30 A 10.244.1.1',
     ])
@@ -142,7 +142,7 @@ describe('a Service with a ClusterIP', () => {
     ])
   })
 
-  it('has no data of another type, and what is not there is NXDOMAIN for every type', async () => {
+  it('returns NODATA for other types, and NXDOMAIN for unknown names', async () => {
     for (const type of ['AAAA', 'TXT', 'MX', 'CNAME', 'NS', 'CAA']) await nothing('web.test.svc.cluster.local', type, 'NOERROR')
     for (const type of ['A', 'AAAA', 'TXT', 'SRV', 'MX']) await nothing('none.test.svc.cluster.local', type, 'NXDOMAIN')
     await nothing('_gone._tcp.web.test.svc.cluster.local', 'SRV', 'NXDOMAIN')
@@ -225,7 +225,7 @@ describe('an ExternalName', () => {
     ])
   })
 
-  it('that leads back to itself by way of a rewrite ends', async () => {
+  it('terminates if a rewrite leads back to it', async () => {
     const text = `.:53 {\n rewrite name www.example.com outside.test.svc.cluster.local\n kubernetes cluster.local\n}`
     const other = await testDns(text, { client: api.client, network: new FakeNetwork() })
     const reply = await other.ask('outside.test.svc.cluster.local')
@@ -233,12 +233,12 @@ describe('an ExternalName', () => {
     await other.stop()
   })
 
-  it('that leads nowhere or round has no data', async () => {
+  it('returns NODATA if it is dangling or circular', async () => {
     await nothing('nowhere.test.svc.cluster.local', 'A', 'NOERROR')
     await nothing('round.test.svc.cluster.local', 'A', 'NOERROR')
   })
 
-  it('has nothing below it', async () => {
+  it('has no subdomains', async () => {
     await nothing('x.outside.test.svc.cluster.local', 'A', 'NXDOMAIN')
     await nothing('outside.test.svc.cluster.local', 'SRV', 'NOERROR')
   })
@@ -254,7 +254,7 @@ describe('the zone itself', () => {
     expect((await dns.ask('ns.dns.cluster.local')).answers).toEqual(['ns.dns.cluster.local. 30 A 10.96.0.10'])
   })
 
-  it('has names that are only there for others below them: no data', async () => {
+  it('returns NODATA for empty non-terminal names', async () => {
     for (const name of ['cluster.local', 'svc.cluster.local', 'pod.cluster.local', 'test.svc.cluster.local', 'test.pod.cluster.local'])
       await nothing(name, 'A', 'NOERROR')
     await nothing('_tcp.web.test.svc.cluster.local', 'SRV', 'NOERROR')
@@ -266,7 +266,7 @@ describe('the zone itself', () => {
       await nothing(name, 'A', 'NXDOMAIN')
   })
 
-  it('is not given away, and ANY gets the least', async () => {
+  it('rejects zone transfers, and returns no records for ANY', async () => {
     expect((await dns.ask('cluster.local', 'AXFR')).rcode).toBe('REFUSED')
     expect((await dns.ask('web.test.svc.cluster.local', 'ANY')).answers).toEqual([])
   })
@@ -277,7 +277,7 @@ describe('the zone itself', () => {
 })
 
 describe('pods', () => {
-  it('insecure: any address of a namespace that is there', async () => {
+  it('insecure resolves any address in an existing namespace', async () => {
     expect((await dns.ask('1-2-3-4.test.pod.cluster.local')).answers).toEqual(['1-2-3-4.test.pod.cluster.local. 30 A 1.2.3.4'])
     expect((await dns.ask('fd00--5.test.pod.cluster.local', 'AAAA')).answers).toEqual(['fd00--5.test.pod.cluster.local. 30 AAAA fd00::5'])
     await nothing('1-2-3-4.test.pod.cluster.local', 'AAAA', 'NOERROR')
@@ -286,7 +286,7 @@ describe('pods', () => {
     await nothing('x.1-2-3-4.test.pod.cluster.local', 'A', 'NXDOMAIN')
   })
 
-  it('disabled: none; verified: those that are there', async () => {
+  it('disabled resolves no pods, and verified resolves only existing pods', async () => {
     const off = await testDns(corefile('pods disabled'), { client: api.client, network: new FakeNetwork() })
     await nothing('1-2-3-4.test.pod.cluster.local', 'A', 'NXDOMAIN', off)
     await off.stop()
@@ -311,7 +311,7 @@ describe('pods', () => {
 })
 
 describe('changes', () => {
-  it('of services, endpoints and namespaces are seen by the next query', async () => {
+  it('to Services, endpoints and namespaces are visible to the next query', async () => {
     await service('late', { clusterIP: 'None', ports: [http] })
     const slices = api.client.resource<UnknownObject>(resources.endpointSlices)
     await slice('late', [{ addresses: ['10.244.9.1'] }], { ports: [http] })
@@ -355,7 +355,7 @@ describe('options', () => {
     await strict.stop()
   })
 
-  it('before the first state is there, what is not found is SERVFAIL: absence must not be remembered', async () => {
+  it('returns SERVFAIL instead of a cacheable NXDOMAIN until the informers have synced', async () => {
     const never = {
       ...api.client,
       resource: () => ({
@@ -375,7 +375,7 @@ describe('options', () => {
     ['ttl 4000', 'ttl must be in range [0, 3600]: 4000'],
     ['upstream', "unknown property 'upstream'"],
     ['zonal', "Quorate does not implement the CoreDNS property 'zonal'"],
-  ])('%s is refused by name', async (property, message) => {
+  ])('%s is rejected with a specific error', async (property, message) => {
     await expect(testDns(corefile(property), { client: api.client })).rejects.toThrow(
       `plugin/kubernetes: Corefile:4 - Error during parsing: ${message}`,
     )

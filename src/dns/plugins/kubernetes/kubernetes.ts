@@ -1,6 +1,6 @@
 /**
- * Names of Services and pods from the cluster's own objects. The server waits a moment for the first state; until it is there,
- * a name that is not found is SERVFAIL and not NXDOMAIN, which would be remembered.
+ * Serves the records of Services and pods. At startup, the server waits briefly for the informers to sync. Until they have, an unknown name
+ * gets SERVFAIL, because clients would cache NXDOMAIN.
  */
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
 import type { Client } from '../../../client/client.js'
@@ -140,7 +140,7 @@ class KubernetesLink implements Link {
     return factories
   }
 
-  /** How long a change took until queries see it: upstream tells it of headless services, whose records the endpoints are. */
+  /** Records the DNS programming latency. As upstream, it covers only headless Services, whose records depend on their endpoints. */
   #measure({ metadata, service, triggeredAtMs }: KnownSlice): void {
     const { clock, metrics } = this.#setup
     if (triggeredAtMs === undefined || !Number.isFinite(triggeredAtMs)) return

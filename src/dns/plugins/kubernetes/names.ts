@@ -1,6 +1,6 @@
 /**
- * The names of the Kubernetes DNS-Based Service Discovery specification (1.1.0): what a name stands for, given the index. Each
- * gives the things that it names, or says whether the name exists without them (NODATA) or not at all (NXDOMAIN).
+ * Resolves the names of the Kubernetes DNS-Based Service Discovery specification (1.1.0) against the index. A lookup returns the name's
+ * targets, NODATA if the name exists without any, or NXDOMAIN.
  */
 import { canonicalIp } from '../../wire/record.js'
 import { addressOfReverse, isReverseZone } from '../../corefile/address.js'
@@ -8,31 +8,31 @@ import { type EndpointRecord, type IpAddress, ipAddress, labelOf, type ServicePo
 import type { NameEntry, ServiceIndex } from './service-index.js'
 
 export interface Target {
-  /** Where it is, or the alias that it is. */
+  /** A target has either an IP address or a CNAME alias. */
   readonly ip?: IpAddress
   readonly alias?: string
   readonly port: number | undefined
-  /** The name of its own: a service's, or an endpoint's below it. */
+  /** The DNS name of the Service, endpoint or pod. */
   readonly domain: string
 }
 
-/** `entry`: whose answers may be kept with it. */
+/** `entry` is the index entry under which the answer can be cached. */
 export type Found = 'NXDOMAIN' | 'NODATA' | { readonly targets: readonly Target[]; readonly entry?: NameEntry }
 
 export type PodMode = 'disabled' | 'insecure' | 'verified'
 
 export interface NameOptions {
   readonly index: ServiceIndex
-  /** The zone of names that are pointed to: the first that is not a reverse one. */
+  /** The first zone that is not a reverse zone. PTR records point into it. */
   readonly primaryZone: string
   readonly pods: PodMode
-  /** undefined: every namespace. */
+  /** Undefined exposes every namespace. */
   readonly namespaces: ReadonlySet<string> | undefined
   /** `ignore empty_service` */
   readonly ignoreEmptyService: boolean
 }
 
-/** `key`: a name in `zone`, both as keys. */
+/** Looks up a name in `zone`. Both must be normalized with keyOfName. */
 export function find(options: NameOptions, key: string, zone: string): Found {
   if (key === zone) return 'NODATA'
   if (isReverseZone(zone)) return 'NXDOMAIN'
@@ -44,7 +44,7 @@ export function find(options: NameOptions, key: string, zone: string): Found {
   if (!isExposed(options, namespace)) return 'NXDOMAIN'
   const name = labels.pop()
   if (kind === 'pod') return findPod(options, namespace, name, labels, zone)
-  // The namespace is a name with others below it.
+  // A namespace's name has subdomains but no records.
   if (name === undefined) return 'NODATA'
   return findService(options, namespace, name, labels, zone)
 }
@@ -73,7 +73,7 @@ function findService(options: NameOptions, namespace: string, name: string, belo
   if (below.length > 2) return 'NXDOMAIN'
   if (service.kind === 'ExternalName') {
     if (below.length > 0 || service.externalName === '') return 'NXDOMAIN'
-    // An address is no name to be an alias of.
+    // A CNAME cannot point to an IP address.
     if (ipAddress(service.externalName)) return 'NXDOMAIN'
     return { targets: [{ alias: service.externalName, port: undefined, domain }], entry }
   }
@@ -104,7 +104,7 @@ function findService(options: NameOptions, namespace: string, name: string, belo
   return foundOrNot({ targets, entry, ports: targets.length, second, isPortQuery })
 }
 
-/** `_tcp.NAME` alone is not a thing but what the names of ports end with: it exists, without records (RFC 8020). */
+/** `_tcp.NAME` is only the parent of port names, so it exists but has no records (RFC 8020). */
 function foundOrNot({
   targets,
   entry,
@@ -135,7 +135,7 @@ function hasEndpoints({ slices }: NameEntry): boolean {
   return false
 }
 
-/** The names that an address has: the service whose it is, else the endpoints with a hostname. */
+/** Returns the PTR targets of an address: its Service, or otherwise its endpoints that have a hostname. */
 export function namesOfReverse(options: NameOptions, key: string): readonly string[] | undefined {
   const address = addressOfReverse(key)
   if (address === undefined) return undefined

@@ -1,6 +1,6 @@
 /**
- * What a zone says of names that it does not have: its SOA record alone. Pods ask for many of them, since their search path makes
- * them up, so the bodies are kept until the zone changes: one for each length of question, whose wire form then fits all of those.
+ * Caches the bodies of negative answers, which hold only the SOA record, until the zone changes. The search paths of pods cause many such
+ * queries. There is one body per question length, so that its wire format can be reused.
  */
 import { Body } from '../../answer.js'
 import type { Query } from '../../wire/reader.js'

@@ -1,6 +1,6 @@
 /**
- * What is kept of the cluster's objects: there are tens of thousands, so the informers' caches hold these records alone, and the
- * index the same ones.
+ * Compact records of the cluster's objects. There can be tens of thousands, so the informer caches hold only these records and share them
+ * with the index.
  */
 import { parseIp } from '../../../api/ip.js'
 import type { KubeObject } from '../../../api/object.js'
@@ -18,7 +18,7 @@ export interface ServicePort {
   /** Lower case; '' when it has none. */
   readonly name: string
   readonly protocol: string
-  /** undefined: the object names no ports, so there is nothing for SRV. */
+  /** Undefined if the object has no ports, and so no SRV records. */
   readonly port: number | undefined
 }
 
@@ -31,16 +31,16 @@ export interface ServiceRecord {
   readonly externalName: string
 }
 
-/** There are tens of thousands: an address is kept as the text that it came as. */
+/** The address stays a string, because there can be tens of thousands of endpoints. */
 export interface EndpointRecord {
   readonly ip: string
-  /** The hostname or pod that names it; absent: its address does. */
+  /** The endpoint's hostname or pod name. Without one, its label is derived from its address. */
   readonly name: string | undefined
-  /** Whether it has a hostname: those have a PTR record. */
+  /** Whether the endpoint has a hostname, which gives it a PTR record. */
   readonly named: boolean
 }
 
-/** The label of its own, below the service's name. */
+/** Returns the endpoint's label under the name of its Service. */
 export function labelOf({ name, ip }: EndpointRecord): string {
   return name ?? labelOfIp(ip)
 }
@@ -50,11 +50,11 @@ export interface KnownService extends KubeObject {
 }
 
 export interface KnownSlice extends KubeObject {
-  /** The name of the Service that it belongs to; '' for one that is of no use here. */
+  /** The name of the slice's Service, or '' if the slice is ignored. */
   service: string
   endpoints: readonly EndpointRecord[]
   ports: readonly ServicePort[]
-  /** When what led to it happened, where the endpoints say so. */
+  /** The time in the last-change-trigger-time annotation, if there is one. */
   triggeredAtMs: number | undefined
 }
 
@@ -62,10 +62,10 @@ export interface KnownPod extends KubeObject {
   ips: readonly string[]
 }
 
-/** Leaves of an object what tells it from others, and adds what is known of it. */
+/** Strips an object down to its identifying metadata, and adds the fields of `known`. */
 function replace(object: KubeObject, known: object): void {
   const { name, namespace, uid, resourceVersion } = object.metadata
-  // Not deleted: an object that has lost a member takes more memory than one that has it empty.
+  // Assign undefined, because deleting a property makes the object use more memory.
   for (const key of Object.keys(object)) if (key !== 'metadata') object[key as 'kind'] = undefined
   object.metadata = { name, ...(namespace ? { namespace } : {}), uid, resourceVersion }
   Object.assign(object, known)
@@ -83,7 +83,7 @@ export function slimPod(object: KubeObject): void {
   replace(object, { ips: podIps(object as Pod) })
 }
 
-/** `endpointPodNames`: pods name endpoints that have no hostname. */
+/** With `endpointPodNames`, an endpoint without a hostname is named after its pod. */
 export function slimSlice(endpointPodNames: boolean): (object: KubeObject) => void {
   return (object) => {
     const slice = object as EndpointSlice
@@ -104,7 +104,7 @@ export function ipAddress(text: string): IpAddress | undefined {
   return data && { text: canonicalIp(text), ...data }
 }
 
-/** 10-0-0-1; a label must not end with a dash. */
+/** Returns a label such as 10-0-0-1. A label must not end with a dash. */
 function labelOfIp(ip: string): string {
   const label = ip.replace(/[.:]/g, '-')
   return label.endsWith('-') ? `${label}0` : label
@@ -118,7 +118,7 @@ function serviceRecord({ metadata, spec }: Service): ServiceRecord {
   return { name, namespace, kind, ips, ports: portsOf(spec?.ports ?? []), externalName: spec?.externalName ?? '' }
 }
 
-/** One without ports has its addresses nevertheless. */
+/** An object without ports gets a placeholder, so that it still has address records. */
 function portsOf(ports: readonly { name?: string; protocol?: string; port?: number }[]): ServicePort[] {
   if (ports.length === 0) return [{ name: '', protocol: '', port: undefined }]
   return ports.map(({ name = '', protocol = 'TCP', port }) => ({ name: name.toLowerCase(), protocol: protocol.toLowerCase(), port }))
@@ -132,7 +132,7 @@ function podIps({ status }: Pod): string[] {
 function endpointsOf({ endpoints }: EndpointSlice, endpointPodNames: boolean): EndpointRecord[] {
   const records: EndpointRecord[] = []
   for (const { addresses, conditions, hostname, targetRef } of endpoints ?? []) {
-    // An unknown condition is to be taken for ready (the API's own words); publishNotReadyAddresses makes it true.
+    // The API treats an unset condition as ready. publishNotReadyAddresses sets the condition to true.
     if (conditions?.ready === false) continue
     const podName = endpointPodNames ? targetRef?.name : undefined
     for (const text of addresses)

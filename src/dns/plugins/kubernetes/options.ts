@@ -1,4 +1,4 @@
-/** The kubernetes plugin's lines, checked. */
+/** Parses and validates the kubernetes plugin's options. */
 import { parseLabelSelector } from '../../../api/selectors/label.js'
 import { messageOf } from '../../../base/errors.js'
 import { isReverseZone } from '../../corefile/address.js'

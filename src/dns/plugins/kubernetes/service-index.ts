@@ -1,6 +1,6 @@
 /**
- * What the cluster's objects say about names, by name: updated by each event in time of the object that changed, so that a query
- * reads one entry and never scans. Names have no upper case in Kubernetes, so keys are as they are.
+ * Indexes the cluster's objects by name, so that a query reads one entry and never scans. An update takes time proportional to the changed
+ * object. Kubernetes names are lowercase, so keys need no normalization.
  */
 import type { KubeObject } from '../../../api/object.js'
 import type { Body } from '../../answer.js'
@@ -20,13 +20,13 @@ interface SliceRecord {
   readonly ports: readonly ServicePort[]
 }
 
-/** A service's name: the Service (if it is there yet) and its slices. */
+/** The Service with a given name, if it exists yet, and its EndpointSlices. */
 export class NameEntry {
   readonly name: string
   readonly namespace: string
   service: ServiceRecord | undefined
   readonly slices = new Set<SliceRecord>()
-  /** The names with answers made from this entry. */
+  /** The DNS names whose cached answers were built from this entry. */
   asked: string[] = []
   #byLabel: Map<string, { readonly endpoint: EndpointRecord; readonly ports: readonly ServicePort[] }[]> | undefined
 
@@ -35,7 +35,7 @@ export class NameEntry {
     this.name = name
   }
 
-  /** The endpoints of a label, which is a key. Worked out when one is first asked for. */
+  /** Returns the endpoints with a lowercase label. The lookup table is built on first use. */
   labelled(label: string): readonly { readonly endpoint: EndpointRecord; readonly ports: readonly ServicePort[] }[] {
     if (!this.#byLabel) {
       this.#byLabel = new Map()
@@ -65,7 +65,7 @@ export class ServiceIndex {
   readonly #byEndpointIp = new Map<string, Several<SliceRecord>>()
   readonly #pods = new Map<string, readonly string[]>()
   readonly #podsByIp = new Map<string, Several<string>>()
-  /** By name and type; dropped when the entry that they were made from changes. */
+  /** The cached answers by name and type. They are dropped when their entry changes. */
   readonly #answers = new Map<string, Map<number, Body>>()
   #modifiedMs: number
 
@@ -74,7 +74,7 @@ export class ServiceIndex {
     this.#modifiedMs = nowMs()
   }
 
-  /** Of the zone: the time of the last change. */
+  /** The zone's serial number, which is the time of the last change. */
   get serial(): number {
     return Math.floor(this.#modifiedMs / 1000)
   }
@@ -87,7 +87,7 @@ export class ServiceIndex {
     return this.#entries.get(`${namespace}/${name}`)
   }
 
-  /** One that was made before and still holds. */
+  /** Returns a cached answer, if there is one. */
   answer(key: string, type: number): Body | undefined {
     return this.#answers.get(key)?.get(type)
   }
@@ -123,7 +123,7 @@ export class ServiceIndex {
 
   deleteNamespace({ metadata }: KubeObject): void {
     this.#namespaces.delete(metadata.name ?? '')
-    // Its names are gone, whatever is left of its objects.
+    // The namespace's names must stop resolving even if some of its objects remain.
     this.#answers.clear()
     this.#touch()
   }
@@ -204,7 +204,7 @@ export class ServiceIndex {
   }
 }
 
-/** Nearly every address has one owner: a set for each would be most of the index. */
+/** Nearly every address has one owner, and a Set for each would take most of the index's memory. */
 type Several<T> = T | Set<T>
 
 function allOf<T>(map: ReadonlyMap<string, Several<T>>, key: string): Iterable<T> {

@@ -1,4 +1,4 @@
-/** Gives the addresses of an answer in another order each time, so that clients that take the first one spread. */
+/** Shuffles the addresses in each answer, to spread the load of clients that use the first one. */
 import { afterwards } from '../../answer.js'
 import { argsOf, fault, type Link, onlyOne, type Plugin, unknownProperty } from '../../plugin.js'
 

@@ -1,4 +1,4 @@
-/** A line for each query, in CoreDNS's common log format or one of the Corefile's own. */
+/** Logs each query in CoreDNS's common log format or in a custom format. */
 import { type Answered, argumentError, fault, type Link, type Plugin, unknownProperty } from '../../plugin.js'
 import type { Directive } from '../../corefile/corefile.js'
 import { zones } from '../../corefile/values.js'

@@ -1,6 +1,6 @@
 /**
- * Finds out whether what this server forwards comes back to it: it asks itself for a name that nobody else knows, and when the
- * question comes in again and again there is a loop. Going on would eat the machine, so the process ends and says why.
+ * Detects forwarding loops. The server queries itself for a random name, and reports a loop if that query keeps coming back. The process
+ * then exits, because a loop would exhaust the host's resources.
  */
 import { QuorateError } from '../../../base/errors.js'
 import { failure, type Handler } from '../../answer.js'
@@ -14,7 +14,7 @@ const seenMax = 2
 const answerTimeoutMs = 2_000
 const tryAgainAfterMs = 1_000
 const tryForMs = 30_000
-/** An answer may come before the loop has gone round. */
+/** Keep watching after the response, which may arrive before the query has looped. */
 const watchForMs = 2_000
 
 export const loop: Plugin = {
@@ -91,7 +91,7 @@ class LoopLink implements Link {
     this.#watching = this.#isFound
   }
 
-  /** Whether this server answered. */
+  /** Sends the probe, and returns whether this server responded. */
   #ask(): Promise<boolean> {
     const { clock, hosts, network, random, boundPort } = this.#setup
     const query = new MessageWriter(random).query(Math.floor(random.next() * 65_536), ownQuery(this.#name, types.HINFO))

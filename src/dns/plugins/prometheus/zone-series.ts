@@ -1,6 +1,6 @@
 /**
- * The series of one server and zone. A series is found by numbers once it is there: putting its labels together for each answer
- * would cost more than the answer.
+ * The metric series of one server and zone. They are cached by numeric keys, because building the labels would cost more than answering the
+ * query.
  */
 import type { DnsMetrics } from '../../metrics.js'
 import type { Answered } from '../../plugin.js'
@@ -13,7 +13,7 @@ type Observe = (value: number) => void
 interface TransportSeries {
   readonly requestSize: Observe
   readonly responseSize: Observe
-  /** By address family and type. */
+  /** The request counters, keyed by IP family and query type. */
   readonly requests: Map<number, () => void>
 }
 
@@ -23,7 +23,7 @@ export class ZoneSeries {
   readonly #duration: Observe
   readonly #dnssec: () => void
   readonly #transports: Readonly<Record<Client['transport'], TransportSeries>>
-  /** By plugin, then code. */
+  /** The response counters, keyed by plugin and then by response code. */
   readonly #responses = new Map<string, Map<number, () => void>>()
 
   constructor(metrics: DnsMetrics, server: string, zone: string) {
@@ -41,7 +41,7 @@ export class ZoneSeries {
 
   observe({ query, answer, sizeBytes, elapsedMs }: Answered): void {
     const { requests, requestSize, responseSize } = this.#transports[query.client.transport]
-    // A client must not make a series for each number there is.
+    // Unknown types share one series, so that clients cannot inflate the cardinality.
     const type = isKnownType(query.type) ? query.type : -1
     const family = isIpv4(query.client) ? 1 : 2
     const request = type * 4 + family

@@ -1,4 +1,4 @@
-/** /ready: 200 once every plugin of every server block that can tell says that it is; else 503 with the names of the others. */
+/** Serves /ready, which returns 200 once all plugins are ready. Until then, it returns 503 with the names of the pending plugins. */
 import { argsOf, fault, type Link, onlyOne, type Plugin, unknownProperty } from '../../plugin.js'
 import { hostPort } from '../../corefile/values.js'
 

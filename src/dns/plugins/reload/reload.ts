@@ -1,4 +1,4 @@
-/** Looks at the Corefile from time to time and takes a changed one over; one that cannot be used leaves the running one. */
+/** Checks the Corefile periodically and applies changes. An invalid Corefile leaves the running configuration in place. */
 import { argsOf, fault, type Link, onlyOne, type Plugin } from '../../plugin.js'
 import { duration } from '../../corefile/values.js'
 
@@ -18,7 +18,7 @@ export const reload: Plugin = {
     const jitterMs = Math.min(wantedMs, intervalMs / 2)
     const ending = new AbortController()
     const watch = async () => {
-      // Replicas of one Deployment must not all look away at once.
+      // The jitter keeps the replicas from reloading at the same time.
       await clock.sleep(random.next() * jitterMs, ending.signal).catch(() => undefined)
       while (!ending.signal.aborted) {
         await clock.sleep(intervalMs, ending.signal).catch(() => undefined)

@@ -1,14 +1,14 @@
-/** How a name is matched and what it becomes. */
+/** Matches and rewrites names. */
 import type { Place } from '../../corefile/error.js'
 import { expand, pattern } from '../../pattern.js'
 import { absolute } from '../../wire/name.js'
 
-/** The new name; undefined: no match. */
+/** Returns the new name, or undefined if the name does not match. */
 export type Renaming = (key: string) => string | undefined
 
 export const matchKinds: readonly string[] = ['exact', 'prefix', 'suffix', 'substring', 'regex']
 
-/** A rule's own FROM and TO. Names of a whole match are absolute; parts are as they are written. */
+/** Builds a renaming from a rule's FROM and TO. Exact names and suffixes are made absolute. */
 export function renaming(place: Place, kind: string, from: string, to: string): Renaming {
   const lower = from.toLowerCase()
   switch (kind) {
@@ -29,7 +29,7 @@ export function renaming(place: Place, kind: string, from: string, to: string): 
   }
 }
 
-/** The whole name by a regular expression. */
+/** Replaces the whole name if a regular expression matches. */
 export function byPattern(place: Place, from: string, to: string): Renaming {
   const compiled = pattern(place, from)
   return (key) => {
@@ -38,7 +38,7 @@ export function byPattern(place: Place, from: string, to: string): Renaming {
   }
 }
 
-/** Whether a name is matched, for rules that change something else than the name. */
+/** Returns a name matcher for rules that change something other than the name. */
 export function matching(place: Place, kind: string, from: string): (key: string) => boolean {
   const renamed = renaming(place, kind, from, '')
   return (key) => renamed(key) !== undefined

@@ -39,12 +39,12 @@ describe('names', () => {
     expect(seen).toEqual([`${asks} A`])
   })
 
-  it('of a whole match are turned back in the answer, in the case of the client', async () => {
+  it("are restored in the answer after an exact match, in the client's letter case", async () => {
     answer = () => ({ answers: ['b.test 60 CNAME c.test', 'c.test 60 A 10.0.0.1'] })
     expect((await ask('rewrite name a.test b.test', 'A.test')).answers).toEqual(['A.test. 60 CNAME c.test.', 'c.test. 60 A 10.0.0.1'])
   })
 
-  it('of a suffix are turned back only when the rule says so', async () => {
+  it('are restored after a suffix match only with answer auto', async () => {
     expect((await ask('rewrite name suffix .old.test .new.test', 'x.old.test')).answers).toEqual(['x.new.test. 60 A 10.0.0.1'])
     await dns?.stop()
     answer = (name) => ({ answers: [`${name} 60 CNAME y.new.test`, 'y.new.test 60 A 10.0.0.1'] })
@@ -54,7 +54,7 @@ describe('names', () => {
     ])
   })
 
-  it('of an answer by rules of their own, in braces', async () => {
+  it('are rewritten in the answer by answer name rules', async () => {
     const rule = `rewrite stop {
       name regex (.*)-(us-west-1)\\.coredns\\.rocks {1}.service.{2}.consul
       answer name (.*)\\.service\\.(us-west-1)\\.consul {1}-{2}.coredns.rocks
@@ -62,26 +62,26 @@ describe('names', () => {
     expect((await ask(rule, 'ftp-us-west-1.coredns.rocks')).answers).toEqual(['ftp-us-west-1.coredns.rocks. 60 A 10.0.0.1'])
   })
 
-  it('that records point at, by value', async () => {
+  it('are rewritten in record data by answer value rules', async () => {
     answer = (name) => ({ answers: [`${name} 60 PTR ftp.service.consul`] })
     const rule = 'rewrite stop {\nname suffix .arpa .arpa\nanswer name auto\nanswer value (.*)\\.service\\.consul\\. {1}.coredns.rocks.\n}'
     expect((await ask(rule, '1.0.0.10.in-addr.arpa', 'PTR')).answers).toEqual(['1.0.0.10.in-addr.arpa. 60 PTR ftp.coredns.rocks.'])
   })
 
-  it('a result that is no name is FORMERR', async () => {
+  it('cause FORMERR if the result is not a valid name', async () => {
     expect((await ask(`rewrite name a.test ${'x'.repeat(64)}.test`, 'a.test')).rcode).toBe('FORMERR')
   })
 })
 
 describe('rules', () => {
-  it('end with the first that matches, unless it says continue', async () => {
+  it('stop at the first match unless it specifies continue', async () => {
     await ask('rewrite name suffix .a .b\nrewrite name suffix .b .c', 'x.a')
     await dns?.stop()
     await ask('rewrite continue name suffix .a .b\nrewrite name suffix .b .c', 'x.a')
     expect(seen).toEqual(['x.b A', 'x.c A'])
   })
 
-  it('change types, times to live, codes and aliases', async () => {
+  it('change types, TTLs, response codes and CNAMEs', async () => {
     await ask('rewrite type ANY HINFO', 'a.test', 'ANY')
     expect(seen).toEqual(['a.test HINFO'])
     await dns?.stop()
@@ -103,7 +103,7 @@ describe('rules', () => {
     ['rewrite name suffix a b reply auto', "unexpected 'reply'"],
     ['rewrite type ANY NONSENSE', "invalid type 'NONSENSE'"],
     ['rewrite edns0 local set 0xffee abc', "Quorate does not implement the CoreDNS field 'edns0'"],
-  ])('%j is refused', async (rule, message) => {
+  ])('%j is rejected', async (rule, message) => {
     await expect(testDns(`. {\n${rule}\n}`)).rejects.toThrow(message)
   })
 })

@@ -1,4 +1,4 @@
-/** Lets the plugins behind it see another query than the client's, and the client another answer than theirs. */
+/** Rewrites queries before later plugins see them, and rewrites their answers. */
 import { type Answer, Body, failure, afterwards } from '../../answer.js'
 import type { Link, Plugin } from '../../plugin.js'
 import { rcodes } from '../../wire/constants.js'

@@ -1,4 +1,4 @@
-/** The lines of `rewrite`, as functions on queries and their answers. */
+/** Compiles `rewrite` directives to functions on queries and answers. */
 import type { Directive } from '../../corefile/corefile.js'
 import { argumentError, fault } from '../../plugin.js'
 import { classOf, rcodeOf, types, typeOf } from '../../wire/constants.js'
@@ -10,14 +10,14 @@ import { byPattern, matching, matchKinds, type Renaming, renaming } from './name
 
 export interface Change {
   readonly query?: { readonly name?: string; readonly type?: number; readonly class?: number }
-  /** What is to become of the records of the answer. */
+  /** Rewrites each record of the answer. */
   readonly record?: (record: Rr) => Rr
   readonly rcode?: (rcode: number) => number
 }
 
 export interface Rule {
   readonly stop: boolean
-  /** undefined: the rule does not match. */
+  /** Returns undefined if the rule does not match. */
   apply(query: Query): Change | undefined
 }
 
@@ -66,7 +66,7 @@ function nameRule(at: Directive, words: string[]): Rule['apply'] {
     if (name === undefined) return undefined
     if (!isName(name)) return { rcode: () => 1, query: {} }
     const key = keyOfName(name)
-    // The client asked for its own name and takes an answer for no other.
+    // The client accepts only an answer for the name that it queried.
     const back: Renaming = (owner) => (owner === key ? query.name : undefined)
     const auto = kind === 'exact' ? [back] : answers.auto && [back, ...answers.auto]
     const owners = [...(auto ?? []), ...answers.owners]
@@ -81,7 +81,7 @@ interface AnswerRules {
   readonly auto: readonly Renaming[] | undefined
 }
 
-/** `answer auto`, `answer name FROM TO`, `answer value FROM TO`; `answer` once is enough. */
+/** Parses `answer auto`, `answer name FROM TO` and `answer value FROM TO`. The word `answer` is required only once. */
 function answerRules(at: Directive, words: readonly string[], reverse: Renaming | undefined): AnswerRules {
   const owners: Renaming[] = []
   const values: Renaming[] = []

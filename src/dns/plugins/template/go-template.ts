@@ -1,6 +1,6 @@
 /**
- * The part of Go's text/template that answers are written with: fields, `index`, `parseInt` and `printf` of plain values. What else
- * there is (if, range, variables, pipelines) is refused by its text when the Corefile is read.
+ * Implements a subset of Go's text/template: fields, `index` and `parseInt`. Other actions, such as if, range, variables and pipelines, are
+ * rejected when the Corefile is loaded.
  */
 
 /** Throws a plain Error. */
@@ -100,7 +100,7 @@ function operand(reader: Words, action: string): Expression {
   const field = Object.hasOwn(fields, word) ? fields[word] : undefined
   if (field) return field
   const group = /^\.Group\.(\w+)$/.exec(word)?.[1]
-  // Go prints an absent key of a map of strings as nothing.
+  // A missing group renders as an empty string.
   if (group) return (data) => data.Group.get(group) ?? ''
   throw refused(action)
 }

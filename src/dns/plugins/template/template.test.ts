@@ -23,7 +23,7 @@ describe('templates', () => {
     expect(reply.authority).toEqual(['example.com. 3600 NS ns.example.com.'])
   })
 
-  it('of every kind of record', async () => {
+  it('produce every kind of record', async () => {
     for (const [type, data, shown = data] of [
       ['AAAA', 'fd00::1'],
       ['CNAME', 'x.test.'],
@@ -37,16 +37,16 @@ describe('templates', () => {
     }
   })
 
-  it('compute: index, parseInt', async () => {
+  it('support index and parseInt', async () => {
     const rule = 'template ANY A {\n match ^x([0-9a-f]+)\\.\n answer "{{ .Name }} 5 A 10.0.0.{{ parseInt (index .Match 1) 16 32 }}"\n}'
     expect((await ask(rule, 'xfe.test')).answers).toEqual(['xfe.test. 5 A 10.0.0.254'])
   })
 
-  it('say no: a code without records', async () => {
+  it('can return a response code without records', async () => {
     expect(await ask('template ANY ANY {\n rcode NXDOMAIN\n}', 'a.test')).toMatchObject({ rcode: 'NXDOMAIN', answers: [] })
   })
 
-  it('that do not match are SERVFAIL, or go on with fallthrough', async () => {
+  it('return SERVFAIL without a match, unless they fall through', async () => {
     const rule = (more: string) =>
       `template IN A a.test {\n match ^yes\n answer "{{ .Name }} A 10.0.0.1"\n ${more}\n}\ntemplate IN A {\n answer "{{ .Name }} 1 A 10.0.0.2"\n}`
     expect((await ask(rule(''), 'no.a.test')).rcode).toBe('SERVFAIL')
@@ -55,7 +55,7 @@ describe('templates', () => {
     expect((await ask(rule(''), 'other.test')).answers).toHaveLength(1)
   })
 
-  it('that give no record are SERVFAIL and say so', async () => {
+  it('return SERVFAIL and log an error for an invalid record', async () => {
     const reply = await ask('template IN A {\n answer "{{ .Name }} 60 IN A nonsense"\n}', 'a.test')
     expect(reply.rcode).toBe('SERVFAIL')
     expect(reply.log.join()).toContain('bad A record')
@@ -67,7 +67,7 @@ describe('templates', () => {
     ['template XX A', 'invalid query class XX'],
     ['template IN A {\n rcode NOPE\n}', 'unknown rcode NOPE'],
     ['template IN A {\n replies x\n}', "unknown property 'replies'"],
-  ])('%j is refused', async (text, message) => {
+  ])('%j is rejected', async (text, message) => {
     await expect(testDns(`. {\n${text}\n}`)).rejects.toThrow(message)
   })
 })

@@ -1,4 +1,4 @@
-/** Answers made from the question by templates: records for names of a pattern. */
+/** Builds answers from templates for names that match a pattern. */
 import { messageOf } from '../../../base/errors.js'
 import { type Answer, authoritative, Body, failure } from '../../answer.js'
 import type { Directive } from '../../corefile/corefile.js'
@@ -43,7 +43,7 @@ export const template: Plugin = {
   },
 }
 
-/** The rule's zone that the query is in, when it is one of the rule's class and type. */
+/** Returns the rule's zone that contains the query name, if the class and type also match. */
 function scopeOf(rule: Rule, query: Query): string | undefined {
   if (rule.class !== classes.ANY && query.class !== classes.ANY && rule.class !== query.class) return undefined
   if (rule.type !== types.ANY && query.type !== types.ANY && rule.type !== query.type) return undefined
