@@ -5,7 +5,7 @@ import { QuorateError } from '../base/errors.js'
 import type { DetectLocal, RuleConfig } from './node-view.js'
 
 export interface ConntrackConfig {
-  /** 0: left as it is. */
+  /** 0 leaves the kernel's setting unchanged. */
   readonly maxPerCore: number
   readonly min: number
   readonly tcpEstablishedMs: number
@@ -18,7 +18,7 @@ export interface ConntrackConfig {
 export interface KubeProxyConfig {
   readonly kubeconfig: string
   readonly hostnameOverride: string
-  /** HOST:PORT; '' for none. */
+  /** An address in the form HOST:PORT. */
   readonly healthzBindAddress: string
   readonly metricsBindAddress: string
   readonly bindAddressHardFail: boolean
@@ -52,7 +52,7 @@ export function configOf(document: Document, hostnameOverride: string): KubeProx
     const value = at(...path)
     return typeof value === 'string' && value !== '' ? value : otherwise
   }
-  /** undefined and null mean the default; for counts zero means none. */
+  /** undefined and null select the default. An explicit zero is kept. */
   const int = (path: string[], otherwise: number) => {
     const value = at(...path) ?? otherwise
     if (!Number.isInteger(value)) throw invalid(path.join('.'), value, 'must be an integer')
@@ -124,13 +124,13 @@ function detectLocal(mode: string, text: (path: string[]) => string, { clusterCI
   }
 }
 
-/** Linux' limit, and nothing that could end the quotes that it is written in. */
+/** Enforces Linux's length limit, and rejects characters that could break out of the quotes in a rule. */
 function interfaceName(path: string, name: string): string {
   if (!/^[^\s"/*]{1,15}$/.test(name)) throw invalid(path, name, 'must be a valid interface name')
   return name
 }
 
-/** KEP-3866: in the mode nftables node ports answer on the node's primary addresses unless the configuration says otherwise. */
+/** In nftables mode, NodePorts default to the node's primary addresses (KEP-3866). */
 function nodePortAddresses(value: unknown): RuleConfig['nodePortAddresses'] {
   const ranges = (value ?? []) as readonly unknown[]
   if (!Array.isArray(ranges)) throw invalid('nodePortAddresses', value, 'must be a list')
@@ -152,7 +152,7 @@ function bindAddress(path: string, text: string): string {
   return text
 }
 
-/** "[::]:10256" and "0.0.0.0:10256". */
+/** Splits an address such as "[::]:10256" or "0.0.0.0:10256". */
 export function hostPort(text: string): [host: string, port: number] {
   const colon = text.lastIndexOf(':')
   return [text.slice(0, colon).replace(/^\[|\]$/g, ''), /^\d+$/.test(text.slice(colon + 1)) ? Number(text.slice(colon + 1)) : Number.NaN]

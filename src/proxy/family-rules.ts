@@ -1,4 +1,4 @@
-/** One address family of a proxier: its table, and what goes with the table's changes (stale connections, counts for metrics). */
+/** The ruleset of one IP family. It also tracks the destinations that need conntrack cleanup, and the counts for metrics. */
 import type { IpFamily } from '../api/ip.js'
 import type { Service } from '../api/types/core-v1.js'
 import type { EndpointSlice } from '../api/types/discovery-v1.js'
@@ -36,14 +36,14 @@ export class FamilyRules {
     return this.#ruleset.replacement(remembered)
   }
 
-  /** What conntrack is to be asked about now that the rules are written. */
+  /** Returns and clears the destinations to check for stale conntrack entries after a sync. */
   takeLive(): ReadonlyMap<string, ReadonlySet<string>> {
     const live = this.#live
     this.#live = new Map()
     return live
   }
 
-  /** Services with a Local traffic policy that have endpoints, but none here. */
+  /** Counts the Services with a Local traffic policy whose endpoints are all on other nodes. */
   lacking(policy: 'internal' | 'external'): number {
     return this.#lacking[policy].size
   }

@@ -48,7 +48,7 @@ export interface SyncSource {
   idle(): Promise<void>
 }
 
-/** How long the work on Services continues before other work gets a turn. */
+/** How long to process Services before yielding to the event loop. */
 const turnMs = 10
 
 export class FamilySync {

@@ -29,7 +29,7 @@ export async function prepareKernel({ conntrack }: KubeProxyConfig, { logger }: 
 export async function removeTables({ logger }: HostedDeps): Promise<void> {
   for (const family of addressFamilies()) {
     const { ip } = dialectOf(family)
-    // Added first, because deleting a table that is not there is an error.
+    // Add the table first, because deleting a missing table is an error.
     await run('nft', ['-f', '-'], [`add table ${ip} ${tableName}\ndelete table ${ip} ${tableName}\n`])
     logger.info('Deleted the nftables table', { family })
   }

@@ -19,13 +19,13 @@ describe("kube-proxy's objects", () => {
     const recorded = JSON.parse(readFileSync(file, 'utf8')) as Recorded[]
     for (const made of kubeProxyManifests(options)) {
       const real = recorded.find(({ kind, metadata }) => kind === made.kind && metadata.name === made.metadata.name)
-      // The record has no rules, subjects and states of rollout.
+      // The recording lacks the rules, subjects and status.
       const { rules: _rules, subjects: _subjects, status: _status, ...bare } = { ...real } as Record<string, unknown>
       expect(made).toMatchObject(bare)
     }
   })
 
-  it('take fields of the configuration from whoever makes them', () => {
+  it("include the caller's configuration fields", () => {
     const map = kubeProxyManifests({ ...options, config: { metricsBindAddress: '0.0.0.0:10249' } }).find(
       ({ kind }) => kind === 'ConfigMap',
     ) as ConfigMap

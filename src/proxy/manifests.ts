@@ -1,4 +1,4 @@
-/** The objects of kube-proxy in a cluster, kubeadm's field for field: who it is, its configuration, where it runs. */
+/** The RBAC objects, ConfigMap and DaemonSet of kube-proxy. They match kubeadm's field for field. */
 import { createHash } from 'node:crypto'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { accountKubeconfig } from '../pki/kubeconfig.js'
@@ -8,11 +8,11 @@ import type { ClusterRoleBinding, Role, RoleBinding } from '../api/types/rbac-v1
 
 export interface KubeProxyManifestOptions {
   readonly image: string
-  /** The API server as nodes reach it without Services: "https://api.example.internal:6443". */
+  /** An API server URL that works without Services, such as "https://api.example.internal:6443". */
   readonly server: string
-  /** Of pods; both families separated by a comma; '' when it is not known. */
+  /** The comma-separated pod CIDRs, or '' if they are unknown. */
   readonly clusterCidr: string
-  /** Fields of a KubeProxyConfiguration that take the place of kubeadm's. */
+  /** KubeProxyConfiguration fields that override kubeadm's defaults. */
   readonly config?: Readonly<Record<string, unknown>>
 }
 
@@ -21,7 +21,7 @@ const namespace = 'kube-system'
 const rbac = 'rbac.authorization.k8s.io'
 const labels = { 'k8s-app': name }
 const configDir = '/var/lib/kube-proxy'
-/** Nodes that join may read the configuration before they are nodes. */
+/** Joining nodes can read the configuration with their bootstrap token. */
 const bootstrappers = 'system:bootstrappers:kubeadm:default-node-token'
 
 export type KubeProxyManifests = readonly [ServiceAccount, ClusterRoleBinding, Role, RoleBinding, ConfigMap, DaemonSet]
@@ -70,7 +70,7 @@ function configMap({ server, clusterCidr, config }: KubeProxyManifestOptions): C
       name,
       namespace,
       labels: { app: name },
-      // By which kubeadm tells a configuration that it made from one that somebody wrote: over the values in the order of their keys.
+      // kubeadm uses this hash to detect a configuration that a user has edited. It covers the values in key order.
       annotations: { 'kubeadm.kubernetes.io/component-config.hash': `sha256:${sha256(Object.values(data).join(''))}` },
     },
     data,
@@ -81,7 +81,7 @@ function sha256(text: string): string {
   return createHash('sha256').update(text).digest('hex')
 }
 
-/** Everything that is left to kube-proxy's own defaults is there, as kubeadm writes it: empty, zero or null. */
+/** Returns the configuration as kubeadm writes it. Fields that use kube-proxy's defaults are empty, zero or null. */
 export function kubeProxyConfiguration(clusterCIDR: string): Readonly<Record<string, unknown>> {
   return {
     apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
@@ -172,7 +172,7 @@ function daemonSet(image: string): DaemonSet {
   }
 }
 
-/** As kubeadm's: lists not indented, no line's end at the end. */
+/** Formats YAML as kubeadm does, with unindented lists and no trailing newline. */
 function yaml(value: unknown): string {
   return writeYaml(value).trimEnd()
 }

@@ -22,8 +22,8 @@ const node: Node = {
   },
 }
 
-describe('what the rules need of a Node', () => {
-  it('are its internal addresses by family, external ones only without any', () => {
+describe('the options derived from a Node', () => {
+  it('use its InternalIPs, and fall back to its ExternalIPs', () => {
     expect(rulesetOptions('IPv4', config, node).nodeIps).toEqual(['192.0.2.1'])
     expect(rulesetOptions('IPv6', config, node).nodeIps).toEqual(['2001:db8::1'])
     const outer = { ...node, status: { addresses: [{ type: 'ExternalIP', address: '203.0.113.1' }] } }
@@ -33,7 +33,7 @@ describe('what the rules need of a Node', () => {
     expect(rulesetOptions('IPv6', { ...config, bindAddress: '192.0.2.9' }, node).nodeIps).toEqual(['2001:db8::1'])
   })
 
-  it('are the ranges of pods, of the cluster or of the node', () => {
+  it('use the pod CIDRs of the cluster or of the node', () => {
     expect(rulesetOptions('IPv6', config, node).localTraffic).toEqual({ ranges: ['fd00::/48'] })
     const ofNode: RuleConfig = { ...config, detectLocal: { mode: 'NodeCIDR' } }
     expect(rulesetOptions('IPv4', ofNode, node).localTraffic).toEqual({ ranges: ['10.244.1.0/24'] })
@@ -41,20 +41,20 @@ describe('what the rules need of a Node', () => {
     expect(rulesetOptions('IPv4', ofNode, undefined).localTraffic).toEqual({ ranges: [] })
   })
 
-  it('are the addresses of node ports: ranges, everything for a range of everything, nothing for those of the other family', () => {
+  it('limit NodePort addresses to the ranges of their IP family', () => {
     const of = (...ranges: string[]) => rulesetOptions('IPv4', { ...config, nodePortAddresses: ranges }, node).nodePortAddresses
     expect(of('192.0.2.7/24')).toEqual(['192.0.2.0/24'])
     expect(of('0.0.0.0/0', '::/0')).toEqual([])
     expect(of('fd00::/8')).toEqual(['0.0.0.0/32'])
   })
 
-  it('is where health checks of Services listen', () => {
+  it('include the listen addresses of Service health checks', () => {
     expect(healthCheckAddresses(config, ['IPv4', 'IPv6'], node)).toEqual(['192.0.2.1', '2001:db8::1'])
     expect(healthCheckAddresses({ ...config, nodePortAddresses: [] }, ['IPv4', 'IPv6'], node)).toEqual(['::'])
     expect(healthCheckAddresses(config, ['IPv4'], undefined)).toEqual(['0.0.0.0'])
   })
 
-  it('is its zone', () => {
+  it('include its zone', () => {
     expect([topologyOf('n', node).zone, topologyOf('n', undefined).zone]).toEqual(['a', ''])
   })
 })

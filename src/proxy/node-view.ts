@@ -1,4 +1,4 @@
-/** What the rules need of the Node that they are for, and of the proxy's configuration, in one address family. Pure. */
+/** Derives the ruleset options of one IP family from the Node and the proxy's configuration. */
 import type { IpFamily } from '../api/ip.js'
 import type { Node } from '../api/types/core-v1.js'
 import { addressOf, cidrOf } from './model/address.js'
@@ -6,7 +6,7 @@ import type { NodeTopology } from './model/categorize.js'
 import type { LocalTraffic } from './nftables/base.js'
 import type { RulesetOptions } from './nftables/ruleset.js'
 
-/** How traffic of this node's pods is told from other traffic (KEP-1880 and --detect-local-mode). */
+/** How to detect traffic from local pods (--detect-local-mode). */
 export type DetectLocal =
   | { readonly mode: 'ClusterCIDR'; readonly ranges: readonly string[] }
   | { readonly mode: 'NodeCIDR' }
@@ -17,9 +17,9 @@ export interface RuleConfig {
   readonly masqueradeBit: number
   readonly masqueradeAll: boolean
   readonly detectLocal: DetectLocal
-  /** Ranges of both families. */
+  /** The list can contain CIDRs of both IP families. */
   readonly nodePortAddresses: 'primary' | readonly string[]
-  /** --bind-address: the node's primary address of its family, whatever the Node says. '' or an unspecified address: the Node's. */
+  /** The value of --bind-address. It overrides the Node's primary IP of its family, unless it is empty or unspecified. */
   readonly bindAddress: string
 }
 
@@ -46,7 +46,7 @@ function primaryIps({ bindAddress }: RuleConfig, node: Node | undefined, family:
   return bound && bound !== '0.0.0.0' && bound !== '::' ? [bound] : nodeIps(node, family)
 }
 
-/** Internal addresses of a node; external ones where it has no other. */
+/** Returns the node's InternalIPs, or its ExternalIPs if it has none. */
 function nodeIps(node: Node | undefined, family: IpFamily): string[] {
   const all = node?.status?.addresses ?? []
   const of = (type: string) => all.flatMap((each) => (each.type === type ? (addressOf(family, each.address) ?? []) : []))
@@ -69,14 +69,14 @@ function localTraffic(family: IpFamily, detect: DetectLocal, node: Node | undefi
   }
 }
 
-/** Every address when a range says so; ranges of the other family alone leave this one without node ports. */
+/** Returns an empty list, which allows every address, if a range is /0. A family without any range gets no NodePorts. */
 function portRanges(family: IpFamily, ranges: readonly string[]): readonly string[] {
   const own = ranges.flatMap((range) => cidrOf(family, range) ?? [])
   if (own.some((range) => range.endsWith('/0'))) return []
   return own.length > 0 ? own : [family === 'IPv4' ? '0.0.0.0/32' : '::/128']
 }
 
-/** Where health checks of Services are served: where node ports are, or at every address ('::', or '0.0.0.0' without IPv6). */
+/** Returns the listen addresses for Service health checks: the primary IPs if NodePorts use those, and otherwise the wildcard address. */
 export function healthCheckAddresses(config: RuleConfig, families: readonly IpFamily[], node: Node | undefined): readonly string[] {
   if (config.nodePortAddresses === 'primary') {
     const primary = families.flatMap((family) => primaryIps(config, node, family))

@@ -6,8 +6,8 @@ import { proxyMetrics } from './proxy-metrics.js'
 import { healthPages, metricPages } from './pages.js'
 import { configOf } from './config.js'
 
-describe('the pages of kube-proxy', () => {
-  it('answers for its health: late work is unhealthy, a node that goes is left by load balancers only (KEP-3836)', async () => {
+describe('the HTTP server of kube-proxy', () => {
+  it('fails both health checks for a late sync, and only /healthz for a node being deleted (KEP-3836)', async () => {
     const clock = new VirtualClock()
     const health = new ProxyHealth(clock, 60_000)
     const metrics = new Metrics()
@@ -28,7 +28,7 @@ describe('the pages of kube-proxy', () => {
     expect(metrics.text()).toContain('kubeproxy_proxy_healthz_total{code="503"} 3')
   })
 
-  it('says its mode, its configuration and its metrics to its own machine', () => {
+  it('serves its mode, configuration and metrics', () => {
     const pages = metricPages(new Metrics(), configOf({ clusterCIDR: '10.1.0.0/16' }, ''))
     expect(pages('/proxyMode')).toMatchObject({ status: 200, text: 'nftables' })
     expect(JSON.parse(pages('/configz')?.text ?? '')).toMatchObject({ 'kubeproxy.config.k8s.io': { clusterCIDR: '10.1.0.0/16' } })

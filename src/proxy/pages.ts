@@ -42,7 +42,7 @@ export function metricPages(metrics: Metrics, { document }: KubeProxyConfig): Pa
 export interface ServePlainOptions {
   readonly address: string
   readonly handle: Pages
-  /** Whether a port that cannot be had ends the component; else it is tried again and again. */
+  /** Whether a bind failure stops the component. Otherwise, binding is retried indefinitely. */
   readonly hardFail: boolean
   readonly deps: HostedDeps
   /** Aborting it ends the server. */

@@ -1,8 +1,8 @@
-/** Services that have changed since the last sync, and since when: what a sync takes, and what it gives back when it fails. */
+/** Tracks the Services that have changed since the last sync, and the trigger times. A failed sync puts its changes back. */
 import { keyOf, type KubeObject } from '../api/object.js'
 import type { EndpointSlice } from '../api/types/discovery-v1.js'
 
-/** Set by the EndpointSlice controller: when the change happened that the slice shows (network programming SLI). */
+/** The EndpointSlice controller sets this to the time of the change that caused an update, for the network programming SLI. */
 const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time'
 export const serviceNameLabel = 'kubernetes.io/service-name'
 
@@ -25,7 +25,7 @@ export class PendingChanges {
     this.services++
   }
 
-  /** `old`: what the slice was; undefined for one that is new or gone. `sinceMs`: older times are not this process's doing. */
+  /** `old` is undefined for an added or deleted slice. Trigger times before `sinceMs` predate this process and are not measured. */
   addSlice(slice: EndpointSlice, old: EndpointSlice | undefined, sinceMs: number): void {
     const key = serviceKeyOf(slice)
     if (key) this.#keys.add(key)
@@ -57,7 +57,7 @@ export class PendingChanges {
   }
 }
 
-/** "namespace/name" of the Service that a slice is of; undefined when it does not say. */
+/** Returns the "namespace/name" of a slice's Service, or undefined if the slice lacks the label. */
 export function serviceKeyOf({ metadata }: EndpointSlice): string | undefined {
   const name = metadata.labels?.[serviceNameLabel]
   return name ? `${metadata.namespace}/${name}` : undefined

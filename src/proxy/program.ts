@@ -1,14 +1,14 @@
-/** The programs that a proxy drives: started without a shell, fed through standard input, never waited for without an end. */
+/** Runs the proxy's external programs without a shell, with input on stdin and a timeout. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { QuorateError } from '../base/errors.js'
 import { nextTurn } from '../base/next-turn.js'
 
-/** Runs a program of this machine (or, in tests, of a network namespace) and gives its output. */
+/** Runs a program and returns its standard output. */
 export type RunProgram = (program: string, args: readonly string[], input?: Iterable<string>) => Promise<string>
 
 export interface ProgramOptions {
-  /** Words before the program: ['ip', 'netns', 'exec', NAME] runs it in a network namespace. */
+  /** A command prefix. For example, ['ip', 'netns', 'exec', NAME] runs the program in a network namespace. */
   readonly prefix?: readonly string[]
   readonly timeoutMs?: number
 }
@@ -30,9 +30,9 @@ export class ProgramError extends QuorateError {
 
 /** A program that waits for its input. */
 export interface StartedProgram {
-  /** Whether it may still be given something. */
+  /** Whether the program can still receive input. */
   readonly isRunning: boolean
-  /** Rejects with ProgramError when the program does not end with 0, with QuorateError when it could not be started. */
+  /** Rejects with ProgramError for a nonzero exit code, or with QuorateError if the program could not be started. */
   finish(input?: Iterable<string>): Promise<string>
 }
 
@@ -69,7 +69,7 @@ export function startProgram({ prefix = [], timeoutMs = timeoutMsDefault }: Prog
     })
     // A program that does not read its input closes it early; its exit code says why.
     child.stdin.on('error', () => undefined)
-    // Rejected before anybody waits for it, it must not end the process.
+    // Prevents an unhandled rejection before `finish` is called.
     ended.catch(() => undefined)
     return {
       get isRunning() {

@@ -1,4 +1,4 @@
-/** A proxier between a real API server and a node's namespace: what changes through the API is judged by packets. */
+/** Runs a proxier against a real API server and a node's network namespace, and verifies API changes with packets. */
 import { afterAll, beforeAll, beforeEach, afterEach, describe, expect, it, vi } from 'vitest'
 import type { Node, Service } from '../api/types/core-v1.js'
 import type { EndpointSlice } from '../api/types/discovery-v1.js'
@@ -102,7 +102,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     const old = await slices().get('default', `${name}-1`)
     await slices().update({ ...old, endpoints: slice(name, endpoints, { protocol }).endpoints ?? [] })
   }
-  // Packets for a Service that the rules do not know yet are answered by nobody: the next try is not to wait long for it.
+  // Packets for a Service that has no rules yet get no response, so a short timeout speeds up retries.
   const from = (agent: string) => ({
     tcp: (host: string, port: number) => network.agent(agent).tcp(host, port, { timeoutMs: 300 }),
     udp: (host: string, port: number, more: { sourcePort: number }) => network.agent(agent).udp(host, port, more),
@@ -120,7 +120,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     await vi.waitFor(async () => expect(await network.onNode('nft', ['list', 'table', 'ip', 'kube-proxy'])).not.toContain(ip), soon)
   })
 
-  it('leaves alone what has a proxy of its own and what is headless', async () => {
+  it('ignores headless Services and those of another proxy', async () => {
     const labels = { 'service.kubernetes.io/service-proxy-name': 'other' }
     const spec = { ports: [{ port: 80 }], selector: { app: 'own' } }
     const own = await services().create({ metadata: { name: 'own', namespace: 'default', labels }, spec })
@@ -132,7 +132,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     expect(table).not.toContain(own.spec?.clusterIP)
   })
 
-  it('brings a node port in by the address that the Node says, also when that changes', async () => {
+  it("serves a NodePort on the Node's address, also after it changes", async () => {
     const made = await services().create({
       metadata: { name: 's', namespace: 'default' },
       spec: { type: 'NodePort', selector: { app: 's' }, ports: [{ port: 80 }] },
@@ -147,7 +147,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     expect(await from('outside').tcp('192.0.2.1', port)).toBe('ECONNREFUSED')
   })
 
-  it('sends UDP clients that keep their port to endpoints that are there (stale conntrack)', async () => {
+  it('moves UDP clients with a fixed source port off a removed endpoint (stale conntrack)', async () => {
     const udp = { ports: [{ port: 53, protocol: 'UDP' as const }] }
     const ip = await create('dns', udp, [b])
     const ask = () => from('a').udp(ip, 53, { sourcePort: 5_555 })
@@ -173,10 +173,10 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     await vi.waitFor(async () => expect(await ask()).toMatch(first.startsWith('b') ? /^c / : /^b /), soon)
   })
 
-  it('sends UDP clients that came before the first endpoint to it', async () => {
+  it('redirects UDP clients that started before the first endpoint existed', async () => {
     const udp = { type: 'NodePort' as const, ports: [{ port: 53, protocol: 'UDP' as const, nodePort: 30_053 }] }
     const ip = await create('dns', udp)
-    // Before the Service is known at all its packets go out of the node, and are remembered as such.
+    // Before the Service has rules, its packets leave the node untranslated, and conntrack records that.
     const ask = () => from('a').udp(ip, 53, { sourcePort: 5_556 })
     const outer = () => from('outside').udp('192.0.2.1', 30_053, { sourcePort: 5_557 })
     await Promise.all([ask(), outer()])
@@ -184,7 +184,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     await vi.waitFor(async () => expect(await Promise.all([ask(), outer()])).toEqual(['c 10.244.0.2', 'c 10.244.2.1']), soon)
   })
 
-  it('writes all anew when somebody flushed the machine, and takes over from a proxy before it', async () => {
+  it('rewrites the table after a flush, and takes over the table of an earlier proxy', async () => {
     const ip = await create('s', {}, [b])
     await vi.waitFor(async () => expect(await from('a').tcp(ip, 80)).toMatch(/^b /), soon)
     await network.onNode('nft', ['flush', 'ruleset'])
@@ -198,7 +198,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     expect(await network.onNode('nft', ['list', 'table', 'ip', 'kube-proxy'])).not.toContain(ip)
   })
 
-  it('remembers the clients of session affinity over a restart', async () => {
+  it('preserves session affinity across a restart', async () => {
     const ip = await create('s', { sessionAffinity: 'ClientIP', ports: [{ port: 80 }] }, [b, c])
     await vi.waitFor(async () => expect(await from('a').tcp(ip, 80)).toMatch(/^[bc] /), soon)
     const chosen = await from('a').tcp(ip, 80)
@@ -207,10 +207,10 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     for (let i = 0; i < 10; i++) expect(await from('a').tcp(ip, 80)).toBe(chosen)
   })
 
-  it('writes all anew after a difference that nft refuses', async () => {
+  it('rewrites the table after nft rejects a transaction', async () => {
     const ip = await create('s', {}, [b])
     await vi.waitFor(async () => expect(await from('a').tcp(ip, 80)).toMatch(/^b /), soon)
-    // What the proxier believes to be there is not.
+    // Delete elements that the proxier expects to exist.
     await network.onNode('nft', ['flush', 'map', 'ip', 'kube-proxy', 'endpoints-tcp'])
     await setEndpoints('s', [c])
     await vi.waitFor(async () => expect(await from('a').tcp(ip, 80)).toMatch(/^c /), soon)
@@ -238,7 +238,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     expect(metrics.text()).not.toMatch(/sync_failures_total{ip_family="IPv4"} [1-9]/)
   })
 
-  it('tells load balancers whether a node has endpoints (healthCheckNodePort)', async () => {
+  it('reports to load balancers whether the node has endpoints (healthCheckNodePort)', async () => {
     const spec = { type: 'LoadBalancer' as const, externalTrafficPolicy: 'Local' as const, ports: [{ port: 80 }] }
     await create('lb', spec, [{ ...b, nodeName: 'here' }, c])
     const made = await services().get('default', 'lb')
@@ -256,7 +256,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     expect(failures).toEqual([])
   })
 
-  it('measures from the change of an endpoint until packets follow (network programming SLI)', async () => {
+  it('measures the time from an endpoint change to the rule update (network programming SLI)', async () => {
     await services().create({ metadata: { name: 's', namespace: 'default' }, spec: { selector: { app: 's' }, ports: [{ port: 80 }] } })
     const made = slice('s', [b])
     made.metadata.annotations = { 'endpoints.kubernetes.io/last-change-trigger-time': new Date(clock.now()).toISOString() }

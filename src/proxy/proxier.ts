@@ -25,7 +25,7 @@ export interface ProxierOptions extends SyncSettings {
   readonly serviceHealth: ServiceHealth
 }
 
-/** Services with a proxy of their own and headless ones (KEP-2447 and well-known labels) are not even watched. */
+/** Excludes headless Services and Services of another proxy (KEP-2447) from the watches. */
 const labelSelector = '!service.kubernetes.io/headless,!service.kubernetes.io/service-proxy-name'
 
 export class Proxier {
@@ -105,7 +105,7 @@ export class Proxier {
     this.#nodes.addHandler({
       onAdd: (node) => this.#nodeChanged(node, undefined),
       onUpdate: (node, old) => this.#nodeChanged(node, old),
-      // As it was last, with the knowledge that it is going.
+      // Only the health check reacts to the deletion.
       onDelete: () => this.#options.health.syncNode(undefined),
     })
   }
@@ -154,7 +154,7 @@ export class Proxier {
   }
 }
 
-/** Who wrote which field is a good part of an object, and nothing to a proxy. */
+/** Drops managedFields, which are large and of no use to a proxy. */
 function slim({ metadata }: KubeObject): void {
   delete metadata.managedFields
 }

@@ -1,10 +1,10 @@
-/** kube-proxy's metrics by upstream's names. */
+/** kube-proxy's metrics, with upstream's names. */
 import type { IpFamily } from '../api/ip.js'
 import type { Metrics } from '../base/metrics.js'
 
 const exponential = Array.from({ length: 15 }, (_, at) => 0.001 * 2 ** at)
 const linear = (start: number, width: number, count: number) => Array.from({ length: count }, (_, at) => start + width * at)
-/** Seconds between a change of an endpoint and packets that follow it. */
+/** The buckets of the network programming latency, in seconds. */
 const programming = [0, ...linear(0.25, 0.25, 2), ...linear(1, 1, 59), ...linear(60, 5, 12), ...linear(120, 30, 7)]
 
 export type ProxyMetrics = ReturnType<typeof proxyMetrics>

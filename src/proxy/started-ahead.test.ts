@@ -24,7 +24,7 @@ const start: StartProgram = () => {
   }
 }
 
-it('has the next run wait while there is nothing for it, starts one anew that was killed meanwhile, and ends the last', async () => {
+it('starts the next process ahead of time, replaces a killed one, and stops the last on close', async () => {
   const nft = startedAhead(start, 'nft', ['-f', '-'])
   await nft.run(['a', 'b'])
   expect(runs).toEqual([{ isRunning: false, input: 'ab' }, { isRunning: true }])

@@ -1,12 +1,12 @@
 /**
- * Runs of a program that is started before there is anything for it: it has loaded when its input comes, and what a change costs is the
- * change alone. Right for programs that look at nothing before they have read all of their input, as `nft -f -` does.
+ * Starts a program before its input is available, so that a sync does not wait for it to load. This suits programs that inspect no state
+ * until they have read all input, such as `nft -f -`.
  */
 import type { StartedProgram, StartProgram } from './program.js'
 
 export interface StartedAhead {
   run(input: Iterable<string>): Promise<string>
-  /** Ends the one that waits; what is under way goes on. */
+  /** Stops the waiting process. A run in progress continues. */
   close(): Promise<void>
 }
 

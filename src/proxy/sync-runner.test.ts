@@ -23,14 +23,14 @@ describe('the sync runner', () => {
     return { clock, ran, runner }
   }
 
-  it('syncs at once after rest, and once for everything that was asked meanwhile', async () => {
+  it('syncs immediately after being idle, and coalesces requests', async () => {
     const { clock, ran, runner } = start()
     for (let i = 0; i < 5; i++) runner.request()
     await clock.advance(0)
     expect(ran).toEqual(['sync 0'])
   })
 
-  it('syncs no oftener than once a period in the long run', async () => {
+  it('syncs at most once per period on average', async () => {
     const { clock, ran, runner } = start()
     for (let ms = 0; ms < 60_000; ms += 100) {
       runner.request()
@@ -40,7 +40,7 @@ describe('the sync runner', () => {
     expect(ran.length).toBeLessThanOrEqual(71)
   })
 
-  it('never runs two at once: what comes during a sync is for the next', async () => {
+  it('defers a request until the running sync has finished', async () => {
     let finish: () => void = () => undefined
     const { clock, ran, runner } = start({ sync: () => new Promise((resolve) => (finish = resolve)) })
     runner.request()
@@ -55,7 +55,7 @@ describe('the sync runner', () => {
     await runner.stop()
   })
 
-  it('tries again after a failure, later and later', async () => {
+  it('retries a failed sync with backoff', async () => {
     const { clock, ran, runner } = start({ minPeriodMs: 0, sync: () => Promise.reject(new Error('refused')) })
     runner.request()
     await clock.advance(4_000)
@@ -65,7 +65,7 @@ describe('the sync runner', () => {
     expect(ran).toHaveLength(4)
   })
 
-  it('looks after the rules when nothing happens', async () => {
+  it('checks the rules when it is idle', async () => {
     const { clock, ran, runner } = start()
     await clock.advance(20_000)
     runner.request()

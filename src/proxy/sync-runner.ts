@@ -1,6 +1,6 @@
 /**
- * Runs a sync when something has changed: never two at once, at once when there was rest before, else no oftener than once a minimum
- * period in the long run. A sync that failed is tried again by itself, later and later.
+ * Runs one sync at a time on request, like upstream's BoundedFrequencyRunner. After an idle time, a sync starts immediately. On average,
+ * there is at most one per minimum period. A failed sync is retried with exponential backoff.
  */
 import { messageOf } from '../base/errors.js'
 import type { Cancel, Clock } from '../base/clock.js'
@@ -14,11 +14,11 @@ export interface SyncRunnerOptions {
   /** How long without a sync until `idle` is run. */
   readonly maxPeriodMs: number
   sync(): Promise<void>
-  /** Looks whether all is still as it was written; it may ask for a sync. */
+  /** Checks that the written state is intact. It may request a sync. */
   idle(): Promise<void>
 }
 
-/** A Service and its first EndpointSlices come close together: each of them must not wait for a period. */
+/** A Service and its first EndpointSlices arrive close together, and should not each wait for a period. */
 const burst = 10
 const retryMsMin = 500
 const retryMsMax = 30_000
@@ -45,7 +45,7 @@ export class SyncRunner {
     if (!this.#running) this.#scheduleSync()
   }
 
-  /** Resolves when what was under way has ended. */
+  /** Resolves when any running sync has finished. */
   async stop(): Promise<void> {
     this.#stopped = true
     this.#cancel?.()

@@ -12,13 +12,13 @@ describe('settings of connection tracking', () => {
   })
   afterAll(() => rmSync(dir, { recursive: true, force: true }))
 
-  it('are so many connections a processor, but not below the minimum; none asked for is none', () => {
+  it('scale with the CPU count above a minimum, unless maxPerCore is 0', () => {
     expect(conntrackMax({ maxPerCore: 32_768, min: 131_072, cores: 2 })).toBe(131_072)
     expect(conntrackMax({ maxPerCore: 32_768, min: 131_072, cores: 8 })).toBe(262_144)
     expect(conntrackMax({ maxPerCore: 0, min: 131_072, cores: 8 })).toBe(0)
   })
 
-  it('are written where they differ, and what cannot be written is told and left', async () => {
+  it('are written if they differ, and failures are logged', async () => {
     const file = (name: string) => join(dir, `nf_conntrack_${name}`)
     writeFileSync(file('tcp_timeout_established'), '432000\n')
     writeFileSync(file('udp_timeout'), '30\n')
@@ -31,7 +31,7 @@ describe('settings of connection tracking', () => {
     await setConntrack(settings, logger, dir)
     expect(readFileSync(file('tcp_timeout_established'), 'utf8')).toBe('86400')
     expect(readFileSync(file('udp_timeout'), 'utf8')).toBe('30\n')
-    // As in a namespace of its own, where the maximum is the machine's.
+    // This also happens in a network namespace, where the maximum belongs to the host.
     expect(told).toEqual(['nf_conntrack_max'])
   })
 })

@@ -1,10 +1,10 @@
-/** Kernel settings of connection tracking. What cannot be set (a namespace, a read-only /proc) is logged and left. */
+/** Sets the conntrack sysctls. A failure, for example in a namespace or with a read-only /proc, is only logged. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
 
 export interface ConntrackSettings {
-  /** 0: left as it is, here and below. */
+  /** In every field, 0 leaves the kernel's setting unchanged. */
   readonly max: number
   readonly tcpEstablishedMs: number
   readonly tcpCloseWaitMs: number
@@ -15,7 +15,7 @@ export interface ConntrackSettings {
 
 const directory = '/proc/sys/net/netfilter'
 
-/** `root`: another place of /proc/sys/net/netfilter, for tests. */
+/** Tests pass `root` to replace /proc/sys/net/netfilter. */
 export async function setConntrack(settings: ConntrackSettings, logger: Logger, root = directory): Promise<void> {
   const seconds = (ms: number) => Math.floor(ms / 1000)
   const wanted: readonly (readonly [name: string, value: number])[] = [
@@ -38,7 +38,7 @@ export async function setConntrack(settings: ConntrackSettings, logger: Logger, 
   }
 }
 
-/** How many connections are tracked at most: per processor, but not below a minimum. */
+/** Returns the conntrack table size, which scales with the CPU count and has a minimum. */
 export function conntrackMax({ maxPerCore, min, cores }: { maxPerCore: number; min: number; cores: number }): number {
   return maxPerCore === 0 ? 0 : Math.max(maxPerCore * cores, min)
 }

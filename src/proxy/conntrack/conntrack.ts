@@ -1,12 +1,14 @@
-/** Deletes stale UDP connections through the program conntrack. Where that is missing, clients with long-lived ports wait them out. */
+/**
+ * Deletes stale UDP entries with the conntrack tool. Without the tool, a client that keeps its source port must wait for them to expire.
+ */
 import type { IpFamily } from '../../api/ip.js'
 import { ProgramError, type RunProgram } from '../program.js'
 import { type Flow, flowsOf, type LiveEndpoints, staleFlows } from './flows.js'
 
-/** So few destinations are asked for one by one: a node may track very many other connections. */
+/** Up to this many destinations are queried separately, because the whole conntrack table can be very large. */
 const singleMax = 8
 
-/** Returns how many were deleted. */
+/** Returns the number of deleted entries. */
 export async function deleteStaleFlows(
   run: RunProgram,
   family: IpFamily,
@@ -25,7 +27,7 @@ export async function deleteStaleFlows(
   return deleted
 }
 
-/** "IP . PORT" or "PORT" as arguments. */
+/** Converts "IP . PORT" or "PORT" to conntrack arguments. */
 function filterOf(destination: string): string[] {
   const [first = '', port] = destination.split(' . ')
   return port === undefined ? ['--orig-port-dst', first] : ['--orig-dst', first, '--orig-port-dst', port]
@@ -47,7 +49,7 @@ async function deleteFlow(run: RunProgram, family: IpFamily, { source, destinati
       ...ports,
     ])
   } catch (error) {
-    // 1: it has ended by itself meanwhile.
+    // Exit code 1 means that the entry has already expired.
     if (!(error instanceof ProgramError) || error.exitCode !== 1) throw error
   }
 }

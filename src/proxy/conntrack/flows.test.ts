@@ -10,7 +10,7 @@ const stale = (text: string, live: Record<string, string[]>) =>
 describe('stale UDP flows', () => {
   const toDns = line('10.96.0.10', 53, '10.244.1.2', 5353)
 
-  it('are read from what conntrack prints', () => {
+  it('are parsed from the output of conntrack', () => {
     expect(flowsOf(`${toDns}\nconntrack v1.4.7: 1 flow entries have been shown.\n`)).toEqual([
       {
         source: '10.244.0.2',
@@ -23,26 +23,26 @@ describe('stale UDP flows', () => {
     ])
   })
 
-  it('go to an endpoint that is gone, also of a Service that is gone', () => {
+  it('include flows to a deleted endpoint or Service', () => {
     expect(stale(toDns, { '10.96.0.10 . 53': ['10.244.1.2 . 5353'] })).toBe(0)
     expect(stale(toDns, { '10.96.0.10 . 53': ['10.244.1.3 . 5353'] })).toBe(1)
     expect(stale(toDns, { '10.96.0.10 . 53': [] })).toBe(1)
   })
 
-  it('began before their Service had an endpoint', () => {
+  it('include flows that began before their Service had an endpoint', () => {
     const blackhole = line('10.96.0.10', 53, '10.96.0.10', 53)
     expect(stale(blackhole, { '10.96.0.10 . 53': [] })).toBe(0)
     expect(stale(blackhole, { '10.96.0.10 . 53': ['10.244.1.2 . 5353'] })).toBe(1)
   })
 
-  it('are of a node port only on an address of the node, or where something was translated', () => {
+  it('match a NodePort only on a node IP or after DNAT', () => {
     const live = { '30053': ['10.244.1.2 . 5353'] }
     expect(stale(line('192.0.2.1', 30053, '192.0.2.1', 30053), live)).toBe(1)
     expect(stale(line('8.8.8.8', 30053, '8.8.8.8', 30053), live)).toBe(0)
     expect(stale(line('172.18.0.2', 30053, '10.244.9.9', 5353), live)).toBe(1)
   })
 
-  it('are none of destinations that nobody asked about', () => {
+  it('exclude unrelated destinations', () => {
     expect(stale(toDns, { '10.96.0.11 . 53': [] })).toBe(0)
   })
 })

@@ -1,16 +1,16 @@
-/** Connections as `conntrack -L` prints them, and which of them go where nothing is any more. Pure. */
+/** Parses the output of `conntrack -L` and finds the stale flows. */
 
 export interface Flow {
   readonly source: string
   readonly destination: string
   readonly sourcePort: string
   readonly port: string
-  /** Who answers: the endpoint, or the destination itself when nothing was translated. */
+  /** The source of replies. It is the endpoint after DNAT, and otherwise the original destination. */
   readonly answerer: string
   readonly answererPort: string
 }
 
-/** Lines of UDP flows; what is no flow is skipped. */
+/** Parses UDP flows, and skips all other lines. */
 export function flowsOf(output: string): Flow[] {
   return output.split('\n').flatMap((line) => {
     const [source, answerer] = valuesOf(line, 'src')
@@ -28,12 +28,12 @@ function valuesOf(line: string, key: string): string[] {
   return values
 }
 
-/** Endpoints ("IP . PORT") by destination: "IP . PORT" of an address, "PORT" of a node port. */
+/** Maps each destination ("IP . PORT", or "PORT" for a NodePort) to its endpoints ("IP . PORT"). */
 export type LiveEndpoints = ReadonlyMap<string, ReadonlySet<string>>
 
 /**
- * UDP has no end of connection: as long as a client sends from one port, its packets follow the old translation. Stale is a flow to
- * an endpoint that is gone, and one that began before its Service had an endpoint.
+ * Returns the flows that go to a removed endpoint, or that began before their Service had an endpoint. UDP has no connection teardown, so a
+ * client that keeps its source port would keep using the old translation.
  */
 export function staleFlows(flows: readonly Flow[], live: LiveEndpoints, nodeIps: ReadonlySet<string>): Flow[] {
   return flows.filter((flow) => {

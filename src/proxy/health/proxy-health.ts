@@ -1,6 +1,6 @@
 /**
- * Whether the proxy does its work: it does while no change has waited longer than a while for being written. /healthz also tells load
- * balancers to leave a node that is about to go (KEP-3836); /livez does not, or the kubelet would restart a proxy in vain.
+ * The proxy is healthy unless a change has been pending for too long. /healthz also fails while the node is being deleted, so that load
+ * balancers drain it (KEP-3836). /livez ignores the node, because a restart would not help.
  */
 import type { IpFamily } from '../../api/ip.js'
 import type { Node } from '../../api/types/core-v1.js'
@@ -34,7 +34,7 @@ export class ProxyHealth {
     this.#lastUpdatedMs = this.#clock.now()
   }
 
-  /** A node that is not known, or not any more, is not eligible only once it was seen to go. */
+  /** Pass undefined for a deleted node. Before the first call, the node counts as eligible. */
   syncNode(node: Node | undefined): void {
     this.#nodeEligible =
       node !== undefined && !node.metadata.deletionTimestamp && !node.spec?.taints?.some(({ key }) => key === toBeDeletedTaint)
@@ -54,7 +54,7 @@ export class ProxyHealth {
 
   #answer(healthy: boolean, more: string): HealthAnswer {
     const nowMs = this.#clock.now()
-    // Upstream's meaning: a healthy proxy is up to date now.
+    // As upstream, a healthy proxy reports the current time as its last update.
     const [updated, current] = [healthy ? nowMs : this.#lastUpdatedMs, nowMs].map((ms) => JSON.stringify(goTime(ms)))
     return { status: healthy ? 200 : 503, text: `{"lastUpdated": ${updated},"currentTime": ${current}${more}}` }
   }

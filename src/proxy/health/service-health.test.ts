@@ -23,7 +23,7 @@ describe('health checks of Services', () => {
   }
   const ask = async (port: number) => (await fetch(`http://127.0.0.1:${port}/healthz`)).status
 
-  it("answer in upstream's form, and no while the proxy itself is not well", async () => {
+  it("respond in upstream's format, and fail while the proxy is unhealthy", async () => {
     const { port, free } = await taken()
     await free()
     await health.sync('default/web', port, 2)
@@ -41,7 +41,7 @@ describe('health checks of Services', () => {
     await expect(ask(port)).rejects.toThrow('fetch failed')
   })
 
-  it('say so when their port is taken, and have it once it is free', async () => {
+  it('report a port that is in use, and listen once it is free', async () => {
     const { port, free } = await taken()
     await health.sync('default/web', port, 1)
     expect(failures).toEqual([expect.stringMatching(`default/web: node here failed to start healthcheck "default/web" on port ${port}: `)])

@@ -1,16 +1,16 @@
 /**
- * The health checks that load balancers make of Services with externalTrafficPolicy Local: a port of the node for each, which tells
- * whether an endpoint is on it.
+ * Serves the healthCheckNodePort of each Service with externalTrafficPolicy Local. Load balancers use it to find the nodes that have
+ * endpoints.
  */
 import { createServer, type Server } from 'node:http'
 import type { Logger } from '../../base/logger.js'
 import { splitKey } from '../../api/object.js'
 
 export interface ServiceHealthOptions {
-  /** Where it listens; several when node ports are not for every address. */
+  /** Returns the addresses to listen on. */
   addresses(): readonly string[]
   isProxyHealthy(): boolean
-  /** A port that cannot be had: an event for the Service. */
+  /** Called when a port cannot be bound, to record an event for the Service. */
   failed(key: string, message: string): void
   readonly nodeName: string
   readonly logger: Logger
@@ -25,14 +25,14 @@ interface Check {
 export class ServiceHealth {
   readonly #options: ServiceHealthOptions
   readonly #checks = new Map<string, Check>()
-  /** Those whose port somebody else had. */
+  /** The health checks whose port could not be bound. */
   readonly #failed = new Map<string, { readonly port: number; readonly endpoints: number }>()
 
   constructor(options: ServiceHealthOptions) {
     this.#options = options
   }
 
-  /** `port` 0: the Service has no health check (any more). */
+  /** A `port` of 0 removes the Service's health check. */
   async sync(key: string, port: number, endpoints: number): Promise<void> {
     const check = this.#checks.get(key)
     if (check && check.port === port) {
@@ -44,7 +44,7 @@ export class ServiceHealth {
     if (port > 0) await this.#open(key, port, endpoints)
   }
 
-  /** Tries the ports again that could not be had. */
+  /** Retries the ports that could not be bound. */
   async retry(): Promise<void> {
     for (const [key, { port, endpoints }] of [...this.#failed]) await this.sync(key, port, endpoints)
   }
@@ -73,7 +73,7 @@ export class ServiceHealth {
       response.writeHead(status, {
         'content-type': 'application/json',
         'x-content-type-options': 'nosniff',
-        // For load balancers that share traffic by how many endpoints a node has (KEP-3836).
+        // Lets load balancers weight each node by its number of endpoints (KEP-3836).
         'x-load-balancing-endpoint-weight': String(this.#checks.get(key)?.endpoints ?? 0),
       })
       response.end(text)

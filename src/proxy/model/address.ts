@@ -3,8 +3,8 @@ import { formatIp, type IpFamily, parseCidr, parseIp } from '../../api/ip.js'
 const dotted = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
 
 /**
- * The canonical text of an address of the family; undefined for anything else. Everything that goes into the rules passes here, so
- * that no text of an object can become a command.
+ * Returns the canonical form of an address of the given family, or undefined for any other input. Every address in the rules passes through
+ * here, so that an object cannot inject nft commands.
  */
 export function addressOf(family: IpFamily, text: string | undefined): string | undefined {
   if (text === undefined) return undefined

@@ -1,6 +1,6 @@
 /**
- * Which endpoints of a service port take traffic: those that are ready, near ones first where every endpoint has a hint (KEP-2433,
- * KEP-4444), and while none is ready those that still serve as they terminate (KEP-1669).
+ * Selects the endpoints of a Service port that receive traffic. It uses the ready endpoints, filtered by topology hints (KEP-2433,
+ * KEP-4444). If none is ready, it falls back to those that are serving and terminating (KEP-1669).
  */
 import type { Endpoint } from './endpoint.js'
 import type { ServicePort } from './service-port.js'
@@ -12,11 +12,11 @@ export interface NodeTopology {
 }
 
 export interface EndpointSets {
-  /** For the traffic policy Cluster; also where a pod's traffic to an external address of a Local Service is cut short to. */
+  /** The endpoints for the Cluster traffic policy. Pods also use them to reach the external addresses of a Local Service. */
   readonly cluster: readonly Endpoint[]
-  /** For the traffic policy Local. */
+  /** The endpoints for the Local traffic policy. */
   readonly local: readonly Endpoint[]
-  /** Whether any node of the cluster could answer. */
+  /** Whether any node has a usable endpoint. */
   readonly hasAny: boolean
 }
 
@@ -29,12 +29,14 @@ export function categorizeEndpoints(endpoints: readonly Endpoint[], port: Servic
   const usesLocal = port.internalLocal || port.externalLocal
   const readyHere = usesLocal ? ready.filter(({ isLocal }) => isLocal) : []
   const local = readyHere.length > 0 || !usesLocal ? readyHere : endpoints.filter((endpoint) => endpoint.isLocal && lastChoice(endpoint))
-  // Terminating endpoints are taken wherever they are: they are the last resort.
+  // Topology hints do not apply to terminating endpoints, which are the last resort.
   const cluster = !usesCluster ? [] : ready.length > 0 ? nearest(ready, node) : usable
   return { cluster, local, hasAny: usable.length > 0 }
 }
 
-/** Hints count only when every endpoint has one and some are for here; else a part of the cluster would get nothing. */
+/**
+ * Uses hints only if every endpoint has one and at least one matches this node or zone. Otherwise, some clients would have no endpoints.
+ */
 function nearest(ready: readonly Endpoint[], { name, zone }: NodeTopology): readonly Endpoint[] {
   for (const [hintsOf, place] of [[(e: Endpoint) => e.nodeHints, name] as const, [(e: Endpoint) => e.zoneHints, zone] as const]) {
     if (!ready.every((endpoint) => hintsOf(endpoint).length > 0)) continue

@@ -6,10 +6,10 @@ import { addressOf } from './address.js'
 export interface Endpoint {
   readonly ip: string
   readonly port: number
-  /** "IP . PORT", as nftables writes it, and its identity. */
+  /** The endpoint's identity in nftables syntax: "IP . PORT". */
   readonly address: string
   readonly isLocal: boolean
-  /** Whether its node is known at all: hand-written slices may not say it. */
+  /** Whether nodeName is set. Manually managed slices may omit it. */
   readonly hasNode: boolean
   readonly ready: boolean
   readonly serving: boolean
@@ -20,7 +20,7 @@ export interface Endpoint {
 
 const none: readonly string[] = []
 
-/** By `portKey`, each sorted by address, so that equal slices give equal lists in whatever order they come. */
+/** Keyed by `portKey`. Each list is sorted by address, so that the order of the slices does not matter. */
 export type EndpointsByPort = ReadonlyMap<string, readonly Endpoint[]>
 
 export function portKey(portName: string, protocol: string): string {
@@ -32,14 +32,14 @@ export function endpointsByPort(slices: readonly EndpointSlice[], family: IpFami
   for (const slice of slices) {
     if (slice.addressType !== family || slice.metadata.deletionTimestamp) continue
     for (const { name, protocol = 'TCP', port } of slice.ports ?? []) {
-      // No port: a slice that stands for all ports, which no proxy can translate to.
+      // A missing port means all ports, which a proxy cannot use as a DNAT target.
       if (!port) continue
       const key = portKey(name ?? '', protocol)
       let found = ports.get(key)
       if (!found) ports.set(key, (found = new Map()))
       for (const each of slice.endpoints ?? []) {
         const endpoint = endpointOf(each, port, family, nodeName)
-        // While an endpoint moves from slice to slice it may be in both; one that is ready counts.
+        // An endpoint can be in two slices while it moves between them. The ready copy wins.
         if (endpoint && !found.get(endpoint.address)?.ready) found.set(endpoint.address, endpoint)
       }
     }
@@ -58,7 +58,7 @@ function endpointOf(of: SliceEndpoint, port: number, family: IpFamily, here: str
     address: `${ip} . ${port}`,
     isLocal: nodeName === here,
     hasNode: nodeName !== undefined,
-    // What is not said counts as ready and serving (discovery/v1).
+    // Unset conditions count as ready and serving (discovery/v1).
     ready: conditions?.ready ?? true,
     serving: conditions?.serving ?? conditions?.ready ?? true,
     terminating: conditions?.terminating ?? false,

@@ -19,7 +19,7 @@ describe('the frontends of a Service', () => {
     for (const frontend of Object.values(all)) expect(frontend.endpoints.map(({ address }) => address)).toEqual(['10.1.0.1 . 8080'])
   })
 
-  it('are none for headless Services, ExternalName and the other address family', () => {
+  it('are empty for headless and ExternalName Services, and for the other IP family', () => {
     expect(frontends(service('s', { clusterIP: 'None' }), [])).toEqual({})
     expect(frontends(service('s', { type: 'ExternalName', clusterIP: '' }), [])).toEqual({})
     expect(frontends(service('s', { clusterIP: 'fd00::10', clusterIPs: ['fd00::10'] }), [])).toEqual({})
@@ -33,7 +33,7 @@ describe('the frontends of a Service', () => {
     expect(Object.keys(frontends(service('s', { type: 'LoadBalancer' }, status), []))).toEqual([cluster])
   })
 
-  it('take no text from an object that is not an address', () => {
+  it('ignore strings that are not valid addresses', () => {
     const spec = { externalIPs: ['1.2.3.4 }; flush ruleset', '256.0.0.1', '01.2.3.4'] }
     expect(Object.keys(frontends(service('s', spec), [slice('s', ['x', '10.0.0.300', '10.1.0.1'])]))).toEqual([cluster])
     expect(ips(only(service('s'), [slice('s', ['x', '10.0.0.300', '10.1.0.1'])]).endpoints)).toEqual(['10.1.0.1'])
@@ -55,12 +55,12 @@ describe('the frontends of a Service', () => {
 })
 
 describe('the endpoints of a frontend', () => {
-  it('are those that are ready; nothing said is ready (discovery/v1)', () => {
+  it('are the ready ones, including those without conditions (discovery/v1)', () => {
     const slices = [slice('s', ['10.1.0.1', { address: '10.1.0.2', conditions: { ready: false } }])]
     expect(ips(only(service('s'), slices).endpoints)).toEqual(['10.1.0.1'])
   })
 
-  it('are, while none is ready, those that serve while they terminate (KEP-1669)', () => {
+  it('fall back to serving and terminating ones if none is ready (KEP-1669)', () => {
     const slices = [
       slice('s', [
         { address: '10.1.0.1', conditions: terminating },
@@ -72,7 +72,7 @@ describe('the endpoints of a frontend', () => {
     expect(only(service('s'), ended)).toMatchObject({ endpoints: [], refuse: 'reject' })
   })
 
-  it('are those of the zone when every ready one has a hint and one is for here (KEP-2433)', () => {
+  it('are limited to the zone if all have hints and one matches (KEP-2433)', () => {
     const hinted = [
       { address: '10.1.0.1', zones: ['a'] },
       { address: '10.1.0.2', zones: ['b'] },
@@ -83,7 +83,7 @@ describe('the endpoints of a frontend', () => {
     expect(ips(only(service('s'), [slice('s', elsewhere)]).endpoints)).toEqual(['10.1.0.2'])
   })
 
-  it('are those of the node before those of the zone (KEP-3015, PreferSameNode)', () => {
+  it('prefer node hints to zone hints (KEP-3015, PreferSameNode)', () => {
     const hinted = [
       { address: '10.1.0.1', zones: ['a'], nodes: ['here'] },
       { address: '10.1.0.2', zones: ['a'], nodes: ['other'] },
@@ -100,7 +100,7 @@ describe('the endpoints of a frontend', () => {
     expect(only(local, [slice('s', [])])).toMatchObject({ endpoints: [], refuse: 'reject' })
   })
 
-  it('split under externalTrafficPolicy Local: the outside sees this node, pods see all', () => {
+  it('are local only for external clients under externalTrafficPolicy Local', () => {
     const spec = { type: 'NodePort' as const, externalTrafficPolicy: 'Local' as const, port: { nodePort: 30_080 } }
     const both = frontends(service('s', spec), [slice('s', ['10.1.0.1', { address: '10.1.0.2', ...here }])])
     expect(ips(both[cluster]?.endpoints)).toEqual(['10.1.0.1', '10.1.0.2'])
@@ -115,26 +115,26 @@ describe('the endpoints of a frontend', () => {
     expect(none['tcp . 30080']).toMatchObject({ outside: [], refuse: 'drop' })
   })
 
-  it('fall back on this node alone to a terminating one (KEP-1669)', () => {
+  it('fall back to a terminating local endpoint only for the Local policy (KEP-1669)', () => {
     const spec = { type: 'NodePort' as const, externalTrafficPolicy: 'Local' as const, port: { nodePort: 30_080 } }
     const slices = [slice('s', ['10.1.0.1', { address: '10.1.0.2', ...here, conditions: terminating }])]
     const both = frontends(service('s', spec), slices)
     expect(ips(both['tcp . 30080']?.outside)).toEqual(['10.1.0.2'])
     expect(ips(both[cluster]?.endpoints)).toEqual(['10.1.0.1'])
-    // A load balancer must move away all the same.
+    // The health check must still make load balancers drain this node.
     expect(proxiedService(service('s', spec), slices, 'IPv4', node).localEndpoints).toBe(0)
   })
 })
 
-describe('what goes with the frontends', () => {
-  it('are the local addresses for hairpins, also those whose node nobody names', () => {
+describe('a proxied Service', () => {
+  it('has hairpin addresses for local endpoints and those without a nodeName', () => {
     const unknown = { ...endpoint({ address: '10.1.0.3' }), nodeName: undefined }
     const slices = [{ ...slice('s', ['10.1.0.1', { address: '10.1.0.2', ...here }]), metadata: { name: 's-1' } }]
     slices[0]?.endpoints?.push(unknown)
     expect(proxiedService(service('s'), slices, 'IPv4', node)).toMatchObject({ localIps: ['10.1.0.2', '10.1.0.3'], localEndpoints: 1 })
   })
 
-  it('are source ranges on load balancer addresses only', () => {
+  it('applies source ranges only to load balancer addresses', () => {
     const spec = {
       type: 'LoadBalancer' as const,
       externalIPs: ['192.0.2.7'],

@@ -1,6 +1,6 @@
 /**
- * Frontends: every destination that a node answers for, with where its traffic goes. One service port has a frontend for its
- * cluster IP, each external and load balancer address, and its node port.
+ * A frontend is a destination that the node proxies, together with its endpoints. A Service port has one for its cluster IP, for each
+ * external IP and load balancer IP, and for its NodePort.
  */
 import type { IpFamily } from '../../api/ip.js'
 import type { Service } from '../../api/types/core-v1.js'
@@ -13,21 +13,21 @@ export type FrontendKind = 'address' | 'nodeport'
 
 export interface Frontend {
   readonly kind: FrontendKind
-  /** "ADDRESS . PROTOCOL . PORT", or "PROTOCOL . PORT" of a node port: the key of its elements in nftables maps. */
+  /** The key in nftables maps: "ADDRESS . PROTOCOL . PORT", or "PROTOCOL . PORT" for a NodePort. */
   readonly key: string
   /** The same without the protocol: "ADDRESS . PORT" or "PORT". */
   readonly destination: string
   readonly port: ServicePort
   readonly isClusterIp: boolean
-  /** The source is replaced by the node's, so that answers come back through it. */
+  /** Whether to replace the source with the node's address, so that replies return through this node. */
   readonly masquerade: boolean
   readonly endpoints: readonly Endpoint[]
   /**
-   * Endpoints for traffic from outside, where the external policy is Local: the source stays as it is. Then `endpoints` is for pods
-   * and for the node itself.
+   * Set if externalTrafficPolicy is Local. External traffic goes to these endpoints and keeps its source address. Pods and the node itself
+   * use `endpoints`.
    */
   readonly outside?: readonly Endpoint[]
-  /** What becomes of traffic that no endpoint takes. */
+  /** The verdict for traffic that has no endpoint. */
   readonly refuse?: 'reject' | 'drop'
   readonly sourceRanges?: readonly string[]
 }
@@ -40,9 +40,9 @@ export interface PortEndpoints {
 export interface ProxiedService {
   readonly ports: readonly PortEndpoints[]
   readonly frontends: readonly Frontend[]
-  /** For hairpin connections: endpoints that may run on this node. */
+  /** The IPs of endpoints that may run on this node, for hairpin connections. */
   readonly localIps: readonly string[]
-  /** What the health check of a load balancer is told. */
+  /** The number of ready local endpoints, which the healthCheckNodePort reports. */
   readonly localEndpoints: number
 }
 
@@ -77,7 +77,7 @@ function addFrontends(into: Frontend[], port: ServicePort, sets: EndpointSets): 
   const inside = port.internalLocal ? local : cluster
   const refusal = (takers: readonly Endpoint[]) => {
     if (takers.length > 0) return {}
-    // Somebody else may answer: the sender is to try again, not to give up.
+    // If another node has an endpoint, drop the packet so that the client retries.
     return { refuse: hasAny ? ('drop' as const) : ('reject' as const) }
   }
   const at = (ip: string) => ({

@@ -1,7 +1,4 @@
-/**
- * What a proxy needs to know of one port of a Service in one address family. Headless Services and ExternalName have none: nothing
- * of them is load-balanced.
- */
+/** Describes one port of a Service in one IP family. Headless and ExternalName Services are not proxied, so they have none. */
 import type { IpFamily } from '../../api/ip.js'
 import type { Service, ServiceSpec } from '../../api/types/core-v1.js'
 import { addressOf, cidrOf } from './address.js'
@@ -17,17 +14,17 @@ export interface ServicePort {
   readonly port: number
   readonly clusterIp: string
   readonly externalIps: readonly string[]
-  /** Ingress addresses of a load balancer that delivers packets with them as destination (KEP-1860: ipMode VIP). */
+  /** The ingress IPs with ipMode VIP, for which the load balancer preserves the destination address (KEP-1860). */
   readonly loadBalancerIps: readonly string[]
-  /** Who may use the load balancer's addresses; empty: everybody. */
+  /** The CIDRs that may connect to the load balancer IPs. An empty list allows all sources. */
   readonly sourceRanges: readonly string[]
-  /** 0: none. */
+  /** 0 if the port has no NodePort. */
   readonly nodePort: number
   readonly internalLocal: boolean
   readonly externalLocal: boolean
-  /** Whether anything of it can be reached from outside the cluster. */
+  /** Whether the port is reachable from outside the cluster. */
   readonly external: boolean
-  /** How long a client keeps its endpoint; undefined: no affinity. */
+  /** The session affinity timeout, or undefined if affinity is off. */
   readonly affinitySeconds: number | undefined
 }
 
@@ -80,7 +77,7 @@ function clusterIpOf(spec: ServiceSpec, family: IpFamily): string | undefined {
   return undefined
 }
 
-/** Ranges of the other family alone leave nobody of this one: a range that nothing of this family is in says so. */
+/** If all ranges belong to the other IP family, returns a range that matches no client. */
 function rangesOf(ranges: readonly string[], family: IpFamily): string[] {
   const own = unique(ranges.flatMap((range) => cidrOf(family, range) ?? []))
   return own.length > 0 || ranges.length === 0 ? own : [family === 'IPv4' ? '0.0.0.0/32' : '::/128']

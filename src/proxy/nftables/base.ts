@@ -1,15 +1,15 @@
 /**
- * The table of one address family without any Service: maps, sets and the chains at the hooks. Services are elements of its maps, so
- * a change of one is a change of a few elements, however many there are.
+ * The maps, sets and base chains of one IP family's table. Services are elements of the maps, so changing one touches only a few elements,
+ * regardless of their total number.
  *
- * The way of a packet: `services` finds the frontend of its destination in a verdict map and goes to a chain that knows only *how
- * many* endpoints there are; that chain throws the dice and finds the endpoint in a map by (frontend, dice). Frontends that nobody
- * answers are refused at the filter hooks. Table and map names are upstream's where upstream has the same thing (KEP-3866).
+ * The `services` chain looks up a packet's destination in a verdict map. That leads to a chain that all frontends with the same number of
+ * endpoints share. It picks a random slot, and looks up the endpoint by frontend and slot. The filter hooks reject or drop traffic for
+ * frontends without endpoints. Names match upstream's where it has an equivalent (KEP-3866).
  */
 import type { IpFamily } from '../../api/ip.js'
 
 export type LocalTraffic =
-  /** Pods have addresses in these ranges (DetectLocalMode ClusterCIDR and NodeCIDR). None: it cannot be told what is a pod. */
+  /** `ranges` holds the pod CIDRs for the ClusterCIDR and NodeCIDR modes. If it is empty, pod traffic cannot be detected. */
   { readonly ranges: readonly string[] } | { readonly interfacePrefix: string } | { readonly bridge: string }
 
 export interface TableOptions {
@@ -17,7 +17,7 @@ export interface TableOptions {
   readonly masqueradeBit: number
   readonly masqueradeAll: boolean
   readonly localTraffic: LocalTraffic
-  /** Ranges of the addresses that node ports answer on; 'primary': those of the set nodeport-ips. */
+  /** The CIDRs in which NodePorts accept traffic. 'primary' selects the addresses in the nodeport-ips set. */
   readonly nodePortAddresses: 'primary' | readonly string[]
 }
 
@@ -25,9 +25,9 @@ const protocols = ['tcp', 'udp', 'sctp']
 
 export const tableName = 'kube-proxy'
 
-/** The family's words in nftables. */
+/** The nftables keywords of an IP family. */
 export interface Dialect {
-  /** Of tables and of header fields. */
+  /** The table family, which is also the prefix of header fields. */
   readonly ip: 'ip' | 'ip6'
   readonly type: 'ipv4_addr' | 'ipv6_addr'
   readonly loopback: string
@@ -51,7 +51,7 @@ export function baseTable(options: TableOptions): string {
   const dialect = dialectOf(options.family)
   const { ip } = dialect
   return [
-    // Added first, because deleting a table that is not there is an error.
+    // Add the table first, because deleting a missing table is an error.
     `add table ${ip} ${tableName}`,
     `delete table ${ip} ${tableName}`,
     `table ${ip} ${tableName} {`,
@@ -69,8 +69,8 @@ function containers({ ip, type }: Dialect): string[] {
   const address = `${type} . inet_proto . inet_service : verdict`
   const port = 'inet_proto . inet_service : verdict'
   const map = (name: string, of: string) => `map ${name} { type ${of}; }`
-  // A map for each protocol: a rule that is added later gets the protocol of the map's declaration for a condition (nft 1.0.6 knows
-  // no other way; one declared with "th dport" could not be used again at all).
+  // Each protocol needs its own map. nft 1.0.6 adds the protocol of a map's declaration as a condition to later rules, and cannot reuse a
+  // map that was declared with "th dport".
   const endpoints = (name: string, address: string) =>
     protocols.map((protocol) => {
       const port = `${protocol} dport`
@@ -79,7 +79,7 @@ function containers({ ip, type }: Dialect): string[] {
   return [
     `set cluster-ips { type ${type}; }`,
     `set nodeport-ips { type ${type}; }`,
-    // Clients of session affinity, and which endpoint they were sent to (service-chains.ts). There may be many.
+    // Records the endpoint of each client with session affinity (service-chains.ts). The set can be large.
     `set affinity { typeof ${ip} saddr . numgen random mod 65536 . numgen random mod 65536; size 1048576; flags dynamic,timeout; }`,
     `set hairpin-connections { type ${type} . ${type}; }`,
     ...['service-ips', 'internal-ips', 'local-ips', 'no-endpoint-services', 'firewall-ips'].map((name) => map(name, address)),
@@ -95,14 +95,14 @@ function targets({ masqueradeBit }: TableOptions, { ip }: Dialect): string[] {
     chain('mark-for-masquerade', `meta mark set meta mark | ${mark}`),
     chain(
       'masquerading',
-      // A pod that reached itself through a Service would answer itself directly.
+      // Without masquerading, a pod that reaches itself through a Service would reply directly and bypass the NAT.
       `ct status dnat ${ip} saddr . ${ip} daddr @hairpin-connections masquerade fully-random`,
       `meta mark & ${mark} == 0 return`,
-      // Off again, so that a packet that comes round is not masqueraded once more.
+      // Clear the mark, so that a packet that passes through again is not masqueraded twice.
       `meta mark set meta mark ^ ${mark}`,
       'masquerade fully-random',
     ),
-    // A reset is heeded at once; ICMP errors are limited in number, and the first one of IPv6 may come too early to be heeded.
+    // A TCP reset takes effect immediately. ICMP errors are rate-limited, and with IPv6 the first one can arrive too early to be noticed.
     chain('reject-chain', 'meta l4proto tcp reject with tcp reset', 'reject'),
     chain('drop-chain', 'drop'),
   ]
@@ -133,7 +133,7 @@ function services(options: TableOptions, dialect: Dialect): string[] {
   ]
 }
 
-/** Where a Service keeps traffic from outside to the endpoints of this node, pods and the node itself still reach all. */
+/** Implements externalTrafficPolicy Local. External traffic goes to local endpoints, while pods and the node itself reach all endpoints. */
 function split(name: string, key: string, suffix: string, { localTraffic }: TableOptions, ip: string): string[] {
   const pod = fromPod(localTraffic, ip)
   return [
@@ -150,11 +150,11 @@ function split(name: string, key: string, suffix: string, { localTraffic }: Tabl
 function filters(dialect: Dialect): string[] {
   const { ip } = dialect
   const destination = destinationOf(dialect)
-  // The checks behind DNAT see the old destination only on packets that no endpoint took.
+  // The checks that run after DNAT see the original destination only if no endpoint was selected.
   return [
     chain('firewall-check', `${destination} vmap @firewall-ips`),
     chain('service-endpoints-check', `${destination} vmap @no-endpoint-services`),
-    // A port that the Service does not have.
+    // Rejects traffic to a cluster IP on a port that the Service does not have.
     chain('cluster-ips-check', `${ip} daddr @cluster-ips goto reject-chain`),
     chain('filter-prerouting', 'type filter hook prerouting priority -110', 'ct state new jump firewall-check'),
     chain(
@@ -185,13 +185,13 @@ function fromPod(local: LocalTraffic, ip: string): string | undefined {
   return local.ranges.length > 0 ? `${ip} saddr { ${local.ranges.join(', ')} }` : undefined
 }
 
-/** undefined: nothing can be said of who is a pod, so nothing is masqueraded for it. */
+/** Returns undefined if pod traffic cannot be detected. Traffic is then not masqueraded because of its source. */
 function notFromPod(local: LocalTraffic, ip: string): string | undefined {
   const match = fromPod(local, ip)
   return match?.replace(/^(iifname|ip6? saddr) /, '$1 != ').concat(' ')
 }
 
 function chain(name: string, ...rules: readonly string[]): string {
-  // One statement a line: nft wants a line's end, not a semicolon, before a closing brace.
+  // nft requires a newline before a closing brace, so each statement gets its own line.
   return [`chain ${name} {`, ...rules, '}'].join('\n')
 }

@@ -1,17 +1,17 @@
-/** What a frontend is in the table: elements of its maps, and which shared chains they go to. */
+/** Converts a frontend to map elements and the shared chains that they refer to. */
 import type { Frontend, FrontendKind } from '../model/frontend.js'
 import { affinityChain, firewallChain } from './service-chains.js'
 
-/** The places of a frontend's endpoints: `inside` of `endpoints`, `outside` of `outside`. */
+/** The slot order of a frontend's endpoints. `inside` is for `Frontend.endpoints`, and `outside` is for `Frontend.outside`. */
 export interface Slots {
   readonly inside: readonly string[]
   readonly outside: readonly string[]
 }
 
 export interface FrontendElements {
-  /** "MAP KEY" → value. */
+  /** The values, keyed by "MAP KEY". */
   readonly elements: ReadonlyMap<string, string>
-  /** Names of chains that throw the dice, as `diceChain` knows them. */
+  /** The names of the chains that pick a random endpoint. `pickerRules` returns their rules. */
   readonly diceChains: readonly string[]
 }
 
@@ -77,7 +77,7 @@ export function elementsOf(frontend: Frontend, { inside, outside }: Slots): Fron
   return { elements, diceChains }
 }
 
-/** The rules of a chain named by `elementsOf`: MAP-PROTOCOL-COUNT, and whether it masquerades. */
+/** Returns the rules of a chain that picks a random endpoint. Its name is MAP-PROTOCOL-COUNT, followed by -masq if it masquerades. */
 export function diceRules(chain: string, ip: 'ip' | 'ip6'): string[] {
   const [, map = '', protocol = '', count = '', masquerades] = /^(.*-(tcp|udp|sctp))-(\d+)(-masq)?$/.exec(chain) ?? []
   const destination = map.includes('nodeport') ? `${protocol} dport` : `${ip} daddr . ${protocol} dport`

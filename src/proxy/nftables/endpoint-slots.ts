@@ -1,6 +1,6 @@
 /**
- * The places that a frontend's endpoints have in the map that the dice is looked up in. An endpoint that stays keeps its place where
- * it can: taking one of a thousand away changes two places, not all behind it.
+ * Assigns a frontend's endpoints to the slots of the endpoint map. An endpoint keeps its slot if possible, so removing one of a thousand
+ * changes only two slots.
  */
 export function slotsOf(shown: readonly string[], wanted: readonly string[]): readonly string[] {
   if (shown.length === wanted.length && wanted.every((address, slot) => shown[slot] === address)) return shown

@@ -1,4 +1,4 @@
-/** Random histories of Services: every difference is one that nftables takes, and leads where a table made anew would be. */
+/** Applies random sequences of Service changes. nftables must accept every transaction, and the result must equal a newly built table. */
 import { describe, expect, it } from 'vitest'
 import { type Random, seededRandom } from '../../base/random.js'
 import type { Service } from '../../api/types/core-v1.js'
@@ -54,7 +54,7 @@ function step(random: Random): Step {
   return { key, of: service(key, spec, loadBalancer(...ingress)), slices: [slice(key, endpoints, { protocol })] }
 }
 
-/** The same places, since a history may put endpoints elsewhere than a fresh start. */
+/** Removes the slot numbers, which depend on the order of the changes. */
 function unplaced(state: unknown): string[] {
   return JSON.stringify(state)
     .replace(/(endpoints-(?:tcp|udp)",\[.*?\]\])(?=,\[")/g, (elements) => elements.replace(/ \. \d+"/g, '"'))
@@ -63,9 +63,9 @@ function unplaced(state: unknown): string[] {
     .sort()
 }
 
-describe('histories of a table', () => {
+describe('random sequences of changes', () => {
   for (const seed of Array.from({ length: 12 }, (_, at) => at + 1))
-    it(`end as a table made anew, and leave nothing when all is gone (seed ${seed})`, () => {
+    it(`match a newly built table, and leave nothing after all Services are deleted (seed ${seed})`, () => {
       const random = seededRandom(seed)
       const ruleset = new Ruleset(options)
       const kernel = new TableModel()

@@ -1,4 +1,4 @@
-/** The rules, judged by what becomes of packets: every case loads the difference into a node's namespace and sends. */
+/** Tests the rules with real packets. Each test applies a transaction in a node's network namespace and sends traffic. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { Service } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
@@ -44,7 +44,7 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     return counts
   }
 
-  it('spread over all endpoints of a cluster IP, and follow the difference when one goes or comes', async () => {
+  it('are spread over all endpoints of a cluster IP as endpoints are added and removed', async () => {
     await put(service('s'), slice('s', [a, b, c]))
     expect([...(await many(() => network.agent('a').tcp('10.96.0.10', 80))).keys()].sort()).toEqual(['a', 'b', 'c'])
     await put(service('s'), slice('s', [b, c]))
@@ -53,7 +53,7 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     expect([...(await many(() => network.agent('node').tcp('10.96.0.10', 80))).keys()].sort()).toEqual(['a', 'b', 'c'])
   })
 
-  it('keep the source of a pod, and get the node for their source from elsewhere (ClusterCIDR)', async () => {
+  it("keep a pod's source address, and are masqueraded otherwise (ClusterCIDR)", async () => {
     await put(service('s'), slice('s', [b]))
     expect(await network.agent('a').tcp('10.96.0.10', 80)).toBe('b 10.244.0.2')
     expect(await outside().tcp('10.96.0.10', 80)).toBe('b 10.244.1.1')
@@ -64,13 +64,13 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     expect(await network.agent('a').tcp('10.96.0.10', 80)).toBe('a 10.244.0.1')
   })
 
-  it('are UDP as well', async () => {
+  it('are proxied over UDP', async () => {
     const of = service('s', { port: { protocol: 'UDP', port: 53 } })
     await put(of, slice('s', [b], { protocol: 'UDP' }))
     expect(await network.agent('a').udp('10.96.0.10', 53)).toBe('b 10.244.0.2')
   })
 
-  it('are IPv6 as well: cluster IP, node port, reject', async () => {
+  it('are proxied and rejected over IPv6', async () => {
     const spec = { type: 'NodePort' as const, clusterIPs: ['10.96.0.10', 'fd96::10'], port: { nodePort: 30_080 } }
     await put(service('s', spec), slice('s', ['fd00:1::2'], { addressType: 'IPv6' }))
     expect(await network.agent('a').tcp('fd96::10', 80)).toBe('b fd00::2')
@@ -80,7 +80,7 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     expect(await network.agent('a').tcp('fd96::10', 80)).toBe('ECONNREFUSED')
   })
 
-  it('come to a node port, on the primary address only (KEP-3866)', async () => {
+  it('reach a NodePort only on the primary address (KEP-3866)', async () => {
     const spec = { type: 'NodePort' as const, port: { nodePort: 30_080 } }
     await put(service('s', spec), slice('s', [b]))
     expect(await outside().tcp('192.0.2.1', 30_080)).toBe('b 10.244.1.1')
@@ -88,7 +88,7 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     expect(await outside().tcp('10.244.0.1', 30_080)).toBe('ECONNREFUSED')
   })
 
-  it('keep their source under externalTrafficPolicy Local, and are dropped where no endpoint is', async () => {
+  it('keep their source under externalTrafficPolicy Local, and are dropped without a local endpoint', async () => {
     const spec = { type: 'LoadBalancer' as const, externalTrafficPolicy: 'Local' as const, port: { nodePort: 30_080 } }
     const of = service('s', spec, loadBalancer('203.0.113.5'))
     await put(of, slice('s', [a, b]))
@@ -99,7 +99,7 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     await put(of, slice('s', [b]))
     expect(await outside().tcp('192.0.2.1', 30_080, { timeoutMs: 300 })).toBe('timeout')
     expect(await outside().tcp('203.0.113.5', 80, { timeoutMs: 300 })).toBe('timeout')
-    // Pods and the node itself are no outside: their way is cut short to every endpoint.
+    // Traffic from pods and the node itself is not external, so it can reach every endpoint.
     expect(await network.agent('c').tcp('203.0.113.5', 80)).toBe('b 10.244.2.2')
     expect(await network.agent('node').tcp('203.0.113.5', 80)).toBe('b 10.244.1.1')
     expect(await network.agent('node').tcp('192.0.2.1', 30_080)).toBe('b 10.244.1.1')
@@ -123,7 +123,7 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     expect(await network.agent('c').tcp('10.96.0.10', 80)).toBe('a 10.244.2.2')
   })
 
-  it('are rejected at once without endpoints and on ports that the Service does not have', async () => {
+  it('are rejected without endpoints and on ports that the Service does not have', async () => {
     await put(service('s'))
     for (const from of ['a', 'node', 'outside']) expect(await network.agent(from).tcp('10.96.0.10', 80)).toBe('ECONNREFUSED')
     await put(service('s'), slice('s', [b]))
@@ -137,7 +137,7 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     const first = await many(() => outside().tcp('192.0.2.1', 30_080))
     expect(first.size).toBe(1)
     const [chosen = ''] = first.keys()
-    // One memory for all addresses of the port, as upstream has it.
+    // As upstream, all addresses of a port share the affinity.
     expect([...(await many(() => outside().tcp('10.96.0.10', 80))).keys()]).toEqual([chosen])
     const others = [a, b, c].filter((_, at) => ['a', 'b', 'c'][at] !== chosen)
     await put(service('s', spec), slice('s', [others[0] as typeof a, [a, b, c][['a', 'b', 'c'].indexOf(chosen)] as typeof a]))
@@ -152,7 +152,7 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     expect((await many(() => network.agent('node').tcp('10.96.0.10', 80))).size).toBe(2)
   })
 
-  it('come to external addresses, and to a load balancer only from its source ranges', async () => {
+  it('reach external IPs from anywhere, and a load balancer IP only from its source ranges', async () => {
     const spec = { type: 'LoadBalancer' as const, externalIPs: ['198.51.100.7'], loadBalancerSourceRanges: ['192.0.2.2/32'] }
     const of = service('s', spec, loadBalancer('203.0.113.5'))
     await put(of, slice('s', [b]))
@@ -163,7 +163,7 @@ describe.skipIf(why !== '')(`packets through the rules${why && ` (skipped: ${why
     expect(await network.agent('c').tcp('203.0.113.5', 80)).toBe('b 10.244.1.1')
   })
 
-  it('go to one of two Services that claim an address, and to the other when that is gone', async () => {
+  it('go to one of two Services that share an address, and to the other after it is deleted', async () => {
     const spec = { externalIPs: ['198.51.100.7'] }
     await put(service('t', { ...spec, clusterIP: '10.96.0.11' }), slice('t', [c]))
     expect(await outside().tcp('198.51.100.7', 80)).toMatch(/^c /)

@@ -1,4 +1,4 @@
-/** Which clients a table remembers for session affinity: a table that is replaced must not forget them. */
+/** Reads the session affinity entries of a table, so that they survive its replacement. */
 import type { IpFamily } from '../../api/ip.js'
 import type { RunProgram } from '../program.js'
 import { dialectOf, tableName } from './base.js'
@@ -10,7 +10,7 @@ interface SetOutput {
   readonly nftables: readonly { readonly set?: { readonly elem?: readonly unknown[] } }[]
 }
 
-/** Empty when there is no table yet, or none that can be read. */
+/** Returns an empty list if the table is missing or unreadable. */
 export async function rememberedClients(run: RunProgram, family: IpFamily): Promise<RememberedClients> {
   const output = await run('nft', ['-j', 'list', 'set', dialectOf(family).ip, tableName, 'affinity']).catch(() => '')
   if (output === '') return []
@@ -25,7 +25,7 @@ interface Remembered {
   }
 }
 
-/** One without an end would never be forgotten. */
+/** Skips an element without a timeout, which would never expire. */
 function elementOf(element: unknown): string[] {
   const { val, timeout, expires } = (element as Remembered).elem ?? {}
   if (!val?.concat || typeof timeout !== 'number' || typeof expires !== 'number' || expires <= 0) return []

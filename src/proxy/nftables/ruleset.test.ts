@@ -18,8 +18,8 @@ const make = () => {
 }
 const ips = (count: number) => Array.from({ length: count }, (_, at) => `10.244.${at >> 8}.${at & 255}`)
 
-describe('places of endpoints', () => {
-  it('are kept by those that stay: who comes takes a place that is free', () => {
+describe('endpoint slots', () => {
+  it('stay with existing endpoints, while new endpoints fill free slots', () => {
     expect(slotsOf([], ['a', 'b'])).toEqual(['a', 'b'])
     expect(slotsOf(['a', 'b', 'c'], ['b', 'c'])).toEqual(['c', 'b'])
     expect(slotsOf(['a', 'b'], ['b', 'c', 'd'])).toEqual(['c', 'b', 'd'])
@@ -28,8 +28,8 @@ describe('places of endpoints', () => {
   })
 })
 
-describe('the difference of a table', () => {
-  it('of a new Service is its elements and one chain for its number of endpoints', () => {
+describe('a transaction', () => {
+  it('for a new Service adds its elements and one chain for its number of endpoints', () => {
     const { put } = make()
     expect(put(service('s'), slice('s', ['10.244.1.2', '10.244.2.2']))).toEqual([
       'add chain ip kube-proxy endpoints-tcp-2',
@@ -38,17 +38,17 @@ describe('the difference of a table', () => {
       'add element ip kube-proxy service-ips { 10.96.0.10 . tcp . 80 : goto endpoints-tcp-2 }',
       'add element ip kube-proxy cluster-ips { 10.96.0.10 }',
     ])
-    // The chain is there already.
+    // The chain already exists.
     expect(put(service('t', { clusterIP: '10.96.0.11' }), slice('t', ['10.244.1.2', '10.244.2.2'])).join()).not.toContain('chain')
   })
 
-  it('is nothing when nothing changed, and when only what rules do not show changed', () => {
+  it('is empty if no change affects the rules', () => {
     const { put } = make()
     put(service('s'), slice('s', ['10.244.1.2']))
     expect(put(service('s'), slice('s', ['10.244.1.2', { address: '10.244.1.3', conditions: { ready: false } }]))).toEqual([''])
   })
 
-  it('of one endpoint among a thousand is a few elements', () => {
+  it('for one of a thousand endpoints changes only a few elements', () => {
     const { put } = make()
     const thousand = ips(1_000)
     put(service('s'), slice('s', thousand))
@@ -63,7 +63,7 @@ describe('the difference of a table', () => {
     ])
   })
 
-  it('of a Service that is gone leaves nothing of it, with whatever it had', () => {
+  it('for a deleted Service removes all of its elements and chains', () => {
     const { put } = make()
     const spec = {
       type: 'LoadBalancer' as const,
@@ -85,7 +85,7 @@ describe('the difference of a table', () => {
     expect(keys(deleted, 'delete')).toEqual(keys(added, 'add'))
   })
 
-  it('of a whole table is one transaction that first takes the old one away', () => {
+  it('for a whole table deletes the old table first', () => {
     const { script, ruleset, put } = make()
     expect(script.startsWith('add table ip kube-proxy\ndelete table ip kube-proxy\ntable ip kube-proxy {')).toBe(true)
     put(service('s'), slice('s', ['10.244.1.2']))
@@ -100,7 +100,7 @@ describe('the difference of a table', () => {
     expect(ruleset.transaction()).toBe('')
   })
 
-  it('of a whole table has what Services need for themselves, written before or not', () => {
+  it('for a whole table includes all per-Service chains, whether or not they were written before', () => {
     const spec = { sessionAffinity: 'ClientIP' as const }
     const { ruleset, put } = make()
     put(service('s', spec), slice('s', ['10.244.1.2']))
@@ -109,12 +109,12 @@ describe('the difference of a table', () => {
     const script = [...ruleset.replacement()].join('')
     const made = (kind: string) => script.split('\n').filter((line) => line.startsWith(`add ${kind} `) && !line.includes('endpoints-tcp'))
     expect(made('chain')).toHaveLength(4)
-    // The kernel takes the longer to find a set the more there are: the clients of all Services are in one.
+    // All Services share one affinity set, because the kernel's lookup by name slows down with each set.
     expect(made('set')).toEqual([])
     expect(script.indexOf('add chain ip kube-proxy service-')).toBeLessThan(script.indexOf('goto service-'))
   })
 
-  it('keeps an endpoint that two Services have for hairpins until both are gone', () => {
+  it('keeps a shared hairpin element until both of its Services are deleted', () => {
     const { put } = make()
     const here = { address: '10.244.1.2', nodeName: 'here' }
     expect(put(service('s'), slice('s', [here])).join()).toContain('hairpin-connections { 10.244.1.2 . 10.244.1.2 }')
@@ -123,7 +123,7 @@ describe('the difference of a table', () => {
     expect(put(service('t', { clusterIP: 'None' })).join()).toContain('delete element ip kube-proxy hairpin-connections')
   })
 
-  it('lets nobody take the cluster IP of another Service by naming it as an external address', () => {
+  it('does not let an external IP take over the cluster IP of another Service', () => {
     const { put } = make()
     put(service('thief', { externalIPs: ['10.96.0.11'] }), slice('thief', ['10.244.1.2']))
     const lines = put(service('victim', { clusterIP: '10.96.0.11' }), slice('victim', ['10.244.1.3']))
@@ -131,7 +131,7 @@ describe('the difference of a table', () => {
     expect(put(service('thief', { externalIPs: ['10.96.0.11'] }), slice('thief', ['10.244.1.4'])).join()).not.toContain('10.96.0.11')
   })
 
-  it('needs no chain with a name that nftables would not take, however long a Service is named', () => {
+  it('keeps chain names within the nftables limit for long Service names', () => {
     const { put } = make()
     const name = 'n'.repeat(63)
     const of = { ...service(name, { sessionAffinity: 'ClientIP', ports: [{ name: 'p'.repeat(63), port: 80 }] }) }
@@ -144,11 +144,11 @@ describe('the difference of a table', () => {
   })
 })
 
-describe('the detection of pods', () => {
+describe('local traffic detection', () => {
   const rules = (localTraffic: ConstructorParameters<typeof Ruleset>[0]['localTraffic'], masqueradeAll = false) =>
     [...new Ruleset({ ...options, masqueradeAll, family: 'IPv4', localTraffic }).replacement()].join('')
 
-  it('is by range, bridge or interface prefix; without any nothing is masqueraded for being no pod', () => {
+  it('uses CIDRs, a bridge or an interface prefix, and masquerades nothing without them', () => {
     expect(rules({ ranges: ['10.244.0.0/16'] })).toContain('@cluster-ips ip saddr != { 10.244.0.0/16 } jump mark-for-masquerade')
     expect(rules({ bridge: 'cni0' })).toContain('@cluster-ips iifname != "cni0" jump mark-for-masquerade')
     expect(rules({ interfacePrefix: 'veth' })).toContain('@cluster-ips iifname != "veth*" jump mark-for-masquerade')

@@ -1,10 +1,8 @@
 /**
- * The table of one family as this process has last written it, and the commands that bring it to the state that is wanted: only the
- * difference, as one transaction. Pure. What has been put is taken for written once `transaction` was called; when writing it
- * failed, the whole table must be written anew (`replacement`).
+ * Tracks the last written table of one IP family, and generates the transaction that brings it to the desired state. It does no I/O.
+ * Changes count as written once `transaction` has been called, so after a failed write the caller must use `replacement`.
  *
- * Two Services may claim one address and port (external addresses are not checked by the API). Which one has it is the same on every
- * node: see `winner`.
+ * Two Services can claim the same address and port, because the API does not check external IPs. `winner` picks the same one on every node.
  */
 import { contains, parseCidr, parseIp } from '../../api/ip.js'
 import { type Frontend, nothing, type ProxiedService } from '../model/frontend.js'
@@ -20,7 +18,7 @@ interface Shown {
 }
 
 interface Place {
-  /** By Service. */
+  /** The frontends that claim this destination, keyed by Service. */
   readonly claims: Map<string, Frontend>
   shown: Shown | undefined
 }
@@ -29,9 +27,9 @@ export interface RulesetOptions extends TableOptions {
   readonly nodeIps: readonly string[]
 }
 
-/** Enough that the words around the elements do not count, few enough to be written without a long pause. */
+/** Large enough to amortize the command's overhead, and small enough to avoid a long pause. */
 const elementsPerCommand = 500
-/** A piece is some milliseconds of work. */
+/** Generating one piece takes a few milliseconds. */
 const membersPerPiece = 2_000
 const frontendsPerPiece = 250
 const noSlots: Slots = { inside: [], outside: [] }
@@ -40,14 +38,14 @@ export class Ruleset {
   readonly #options: RulesetOptions
   readonly #dialect: Dialect
   readonly #services = new Map<string, ProxiedService>()
-  /** By kind and key of the frontend. */
+  /** Keyed by the frontend's kind and key. */
   readonly #places = new Map<string, Place>()
   readonly #dirty = new Set<string>()
   readonly #diceChains = new Set<string>()
   readonly #chains = new Map<string, readonly string[]>()
-  /** undefined: it is no longer needed. */
+  /** An undefined value marks a chain for deletion. */
   readonly #changedChains = new Map<string, readonly string[] | undefined>()
-  /** Elements of sets, by how many Services want them. */
+  /** The reference count of each set element. */
   readonly #members = new Map<string, number>()
   readonly #shownMembers = new Set<string>()
   readonly #dirtyMembers = new Set<string>()
@@ -62,7 +60,7 @@ export class Ruleset {
     return this.#dirty.size + this.#changedChains.size + this.#dirtyMembers.size > 0
   }
 
-  /** What a Service is from now on. Returns what it was. */
+  /** Sets the desired state of a Service, and returns its previous state. */
   put(key: string, service: ProxiedService): ProxiedService {
     const old = this.#services.get(key) ?? nothing
     if (service.ports.length > 0) this.#services.set(key, service)
@@ -75,7 +73,7 @@ export class Ruleset {
     return old
   }
 
-  /** Commands for what has changed since the last call; '' when nothing has. */
+  /** Returns the commands for the changes since the last call, or '' if there are none. */
   transaction(): string {
     const tx = new Transaction(`${this.#dialect.ip} ${tableName}`)
     this.#writeChains(tx)
@@ -85,14 +83,14 @@ export class Ruleset {
     return tx.text()
   }
 
-  /** Commands that replace the whole table, in pieces: there may be many. `remembered`: clients of the table that goes. */
+  /** Yields the commands that replace the whole table, in pieces. `remembered` holds the affinity entries of the old table. */
   *replacement(remembered: RememberedClients = []): Iterable<string> {
     yield baseTable(this.#options)
     this.#diceChains.clear()
     this.#shownMembers.clear()
     this.#dirty.clear()
     const tx = new Transaction(`${this.#dialect.ip} ${tableName}`)
-    // All chains are new: those that are there and those that have not been written yet.
+    // The new table needs every chain, including those that were written before.
     for (const [name, rules] of this.#chains) if (!this.#changedChains.has(name)) this.#changedChains.set(name, rules)
     this.#chains.clear()
     this.#writeChains(tx)
@@ -139,7 +137,7 @@ export class Ruleset {
     for (const name of gone) this.#changedChains.set(name, undefined)
   }
 
-  /** Chains are made before what goes to them, and emptied and deleted after it. */
+  /** A chain is added before any reference to it, and is flushed and deleted after the last one is removed. */
   #writeChains(tx: Transaction): void {
     for (const [name, rules] of this.#changedChains) {
       const old = this.#chains.get(name)
@@ -174,7 +172,7 @@ export class Ruleset {
     for (const [element, value] of after?.elements ?? []) if (before?.elements.get(element) !== value) tx.addElement(element, value)
   }
 
-  /** Made when first needed and kept: there are no more of them than different counts of endpoints. */
+  /** Creates a picker chain on first use. These chains are never deleted, because there are only a few for each distinct endpoint count. */
   #needDice(tx: Transaction, chain: string): void {
     if (this.#diceChains.has(chain)) return
     this.#diceChains.add(chain)
@@ -197,7 +195,7 @@ export class Ruleset {
   }
 }
 
-/** A Service's own cluster IP before addresses that a Service only says it has; then by name. */
+/** A cluster IP wins over an external or load balancer IP. Otherwise, the first Service by name wins. */
 function winner(claims: ReadonlyMap<string, Frontend>): Frontend | undefined {
   let first: readonly [key: string, frontend: Frontend] | undefined
   for (const claim of claims) if (!first || goesBefore(claim, first)) first = claim
@@ -226,7 +224,7 @@ function isAnyIn(ips: readonly string[], ranges: readonly string[]): boolean {
   })
 }
 
-/** Commands in an order in which the kernel takes them, elements of one container gathered. */
+/** Orders commands so that the kernel accepts them, and groups the elements of each set or map. */
 class Transaction {
   readonly #table: string
   readonly #declare: string[] = []
@@ -250,7 +248,7 @@ class Transaction {
     this.#removed.push(`delete chain ${this.#table} ${name}`)
   }
 
-  /** "CONTAINER KEY", and the value of a map. */
+  /** `element` has the form "CONTAINER KEY". `value` is set for a map. */
   addElement(element: string, value?: string): void {
     push(this.#added, element, value === undefined ? '' : ` : ${value}`)
   }
@@ -263,7 +261,7 @@ class Transaction {
     return this.take()
   }
 
-  /** The commands so far; those that come later are of the next piece of the same transaction. */
+  /** Returns and clears the commands so far. Later commands form the next piece of the same transaction. */
   take(): string {
     const lines = [
       ...this.#declare.splice(0),

@@ -1,7 +1,7 @@
 /**
- * Chains that a service port needs for itself. Most need none; there are two reasons: session affinity, and source ranges of a load
- * balancer. Who was sent where is remembered for all of them in one set, since the kernel looks through all sets to find one by its name:
- * with a set for each endpoint, as upstream has it, a thousand Services took seconds to load, and twice as many four times as long.
+ * Builds the chains of a single Service port, which are needed only for session affinity and loadBalancerSourceRanges. All Services share
+ * one affinity set, because the kernel finds a set by a linear search. With a set per endpoint, as upstream, a thousand Services took
+ * seconds to load, and the time grew quadratically.
  */
 import { fingerprint } from '../../base/fingerprint.js'
 import type { Endpoint } from '../model/endpoint.js'
@@ -14,10 +14,10 @@ export type ServiceChains = ReadonlyMap<string, readonly string[]>
 
 export type AffinityScope = 'service' | 'external' | 'local'
 
-/** Longest that nftables takes, less one for the end of the text. */
+/** The nftables limit, minus one byte for the terminator. */
 const nameLengthMax = 127
 
-/** Names carry the hash first: a long name may be cut behind it. */
+/** The hash comes first, so that a truncated name is still unique. */
 function named(kind: string, port: ServicePort, ...more: readonly string[]): string {
   const name = `${servicePortName(port)}/${port.protocol}`
   const hash = fingerprint([name, port.affinitySeconds, ...more].join(' ')).slice(0, 12)
@@ -35,7 +35,7 @@ export function firewallChain(port: ServicePort): string {
   return named('firewall', port)
 }
 
-/** `isNodeIn`: whether an address of this node lies in one of the ranges. */
+/** `isNodeIn` returns whether an address of this node is in one of the ranges. */
 export function serviceChains(
   { port, sets: { cluster, local } }: PortEndpoints,
   dialect: Dialect,
@@ -43,7 +43,8 @@ export function serviceChains(
 ): ServiceChains {
   const chains = new Map<string, readonly string[]>()
   if (port.sourceRanges.length > 0 && port.loadBalancerIps.length > 0) {
-    // A node that is allowed may use the address although the load balancer put it on the node itself as the packet's source.
+    // If the node is allowed, also allow the load balancer IPs. They can be assigned to the node, and then become the source of its
+    // packets.
     const allowed = [...port.sourceRanges, ...(isNodeIn(port.sourceRanges) ? port.loadBalancerIps : [])]
     chains.set(firewallChain(port), [`${dialect.ip} saddr != { ${allowed.join(', ')} } drop`])
   }
@@ -57,10 +58,10 @@ export function serviceChains(
   return chains
 }
 
-/** A client and an endpoint as an element of the set `affinity`: 64 bits tell the endpoints of all Services apart. */
+/** Returns the key in the `affinity` set: the client's address and a 64-bit hash that identifies the Service port and endpoint. */
 function memory(port: ServicePort, { address }: Endpoint, { ip }: Dialect): string {
   const id = fingerprint(`${servicePortName(port)}/${port.protocol} ${address}`)
-  // A part of a key has to come out of the packet or the kernel: a counter that has one value is a constant.
+  // A key cannot contain a literal, so a counter with a single value serves as a constant.
   const constant = (hex: string) => `numgen inc mod 1 offset ${Number.parseInt(hex, 16)}`
   return `${ip} saddr . ${constant(id.slice(0, 8))} . ${constant(id.slice(8, 16))}`
 }
@@ -74,7 +75,7 @@ function endpointRules(port: ServicePort, endpoint: Endpoint, dialect: Dialect):
   ]
 }
 
-/** The endpoint that remembers the client, else any: one of all, then one of the rest, so that each has the same chance. */
+/** Returns rules that select the client's previous endpoint, or otherwise a random one with equal probability. */
 function choice(port: ServicePort, endpoints: readonly Endpoint[], dialect: Dialect): string[] {
   const go = (endpoint: Endpoint) => `goto ${named('endpoint', port, endpoint.address)}`
   const known = endpoints.map((endpoint) => `${memory(port, endpoint, dialect)} @affinity ${go(endpoint)}`)

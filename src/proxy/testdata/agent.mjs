@@ -1,5 +1,5 @@
-// Runs inside a network namespace: serves and calls, as lines of JSON on standard input tell it. Every answer is a line of JSON.
-// What it serves says who it is and whom it sees: "NAME ADDRESS".
+// A test server and client that runs inside a network namespace. It reads commands and writes results as JSON lines. Its server responds
+// with its own name and the client's address: "NAME ADDRESS".
 import { createSocket } from 'node:dgram'
 import { connect, createServer } from 'node:net'
 import { createInterface } from 'node:readline'
@@ -34,7 +34,7 @@ const commands = {
       socket.on('end', () => end(text))
       socket.on('error', (error) => end(error.code))
     }),
-  // `sourcePort`: the same again is the same connection to conntrack.
+  // Reusing a `sourcePort` reuses the conntrack entry.
   udp: ({ host, port, sourcePort = 0, timeoutMs = 500 }) =>
     new Promise((resolve) => {
       const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4')

@@ -1,8 +1,8 @@
 /**
- * A node's network in namespaces of its own: a node with a veth to each pod and to a host outside, an agent process in each that
- * serves and calls. It needs root and leaves nothing behind after `remove`.
+ * Builds a test network from namespaces. The node has a veth pair to each pod and to an outside host, and an agent process runs in each
+ * namespace. It needs root, and `remove` deletes all of it. Each interface also has an IPv6 address.
  *
- *   outside 192.0.2.2 ── 192.0.2.1 node 10.244.0.1 ── local 10.244.0.2, other pods 10.244.N.2 (all with an fd00: address alike)
+ *   outside 192.0.2.2 ── 192.0.2.1 node 10.244.0.1 ── local 10.244.0.2, other pods 10.244.N.2
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import { accessSync, constants } from 'node:fs'
@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { type RunProgram, runProgram, startProgram, type StartProgram } from '../program.js'
 
-/** Why packets cannot be tested here; '' when they can. */
+/** Returns the reason that packet tests cannot run on this host, or '' if they can. */
 export function missingForPackets(): string {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root on Linux'
   const missing = ['ip', 'nft', 'conntrack', 'sysctl'].filter((program) => !isOnPath(program))
@@ -51,7 +51,7 @@ export class Agent {
   }
 
   serve = (port: number) => this.#ask('serve', { port })
-  /** What the server said, 'timeout', or the error's code. */
+  /** Resolves with the server's response, 'timeout' or an error code. */
   tcp = (host: string, port: number, more: { from?: string; timeoutMs?: number } = {}) => this.#ask('tcp', { host, port, ...more })
   udp = (host: string, port: number, more: { sourcePort?: number; timeoutMs?: number } = {}) => this.#ask('udp', { host, port, ...more })
 
@@ -71,7 +71,7 @@ export class Agent {
 }
 
 const run = runProgram()
-/** Redirects and the rate limit of ICMP errors would make a refusal late by chance. */
+/** ICMP redirects and rate limits would delay rejections at random. */
 const quietIcmp = ['net.ipv4.icmp_ratelimit=0', 'net.ipv6.icmp.ratelimit=0', 'net.ipv4.conf.all.send_redirects=0', 'net.ipv4.conf.default.send_redirects=0']
 const prefix = `kp${process.pid}x${Math.trunc(performance.now())}`
 
@@ -84,7 +84,7 @@ export class TestNetwork {
     this.#name = `${prefix}${name}`
   }
 
-  /** `pods` have the addresses 10.244.N.2 and fd00:N::2 by their place in the list; they serve on 8080. */
+  /** The pod at index N has the addresses 10.244.N.2 and fd00:N::2, and serves on port 8080. */
   static async create(name: string, pods: readonly string[]): Promise<TestNetwork> {
     const network = new TestNetwork(name)
     try {
@@ -128,7 +128,7 @@ export class TestNetwork {
     await this.#link('outside', { near: ['192.0.2.1/24', '2001:db8::1/64'], far: ['192.0.2.2/24', '2001:db8::2/64'] }, ['192.0.2.1', '2001:db8::1'])
     for (const [at, pod] of pods.entries())
       await this.#link(pod, { near: [`10.244.${at}.1/24`, `fd00:${at}::1/64`], far: [`10.244.${at}.2/24`, `fd00:${at}::2/64`] }, [`10.244.${at}.1`, `fd00:${at}::1`])
-    // Service addresses need any route at all to be looked at; the node has its default route outside.
+    // Packets to Service IPs need a route to reach the rules, so add a default route.
     await run('ip', ['-n', this.namespace('node'), 'route', 'add', 'default', 'via', '192.0.2.2'])
     await run('ip', ['-n', this.namespace('node'), '-6', 'route', 'add', 'default', 'via', '2001:db8::2'])
     for (const each of ['node', 'outside', ...pods]) this.#agents.set(each, new Agent(this.namespace(each), each))
@@ -139,7 +139,7 @@ export class TestNetwork {
     const namespace = this.namespace(name)
     await run('ip', ['netns', 'add', namespace])
     this.#namespaces.push(namespace)
-    // An address that is still being checked for duplicates answers nobody for its first second.
+    // Duplicate address detection would make each address unusable for its first second.
     const quick = ['net.ipv6.conf.all.accept_dad=0', 'net.ipv6.conf.default.accept_dad=0']
     await run('ip', ['netns', 'exec', namespace, 'sysctl', '-qw', ...quick])
     await run('ip', ['-n', namespace, 'link', 'set', 'lo', 'up'])

@@ -1,4 +1,4 @@
-/** Services and EndpointSlices as short calls, for tests. */
+/** Builds Services and EndpointSlices for tests. */
 import type { Service, ServicePort, ServiceSpec, ServiceStatus } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointSlice } from '../../api/types/discovery-v1.js'
 

@@ -1,12 +1,12 @@
 /**
- * A table as the kernel keeps it, for tests of histories: it takes the commands of a ruleset and refuses what nftables refuses, namely
- * an element twice or one that is not there, a rule or verdict to a chain that is not there, the end of a chain that is still used.
+ * A model of an nftables table for randomized tests. Like nftables, it rejects adding an element twice, deleting a missing element,
+ * referring to a missing chain, and deleting a chain that is in use.
  */
 export class TableModel {
   readonly chains = new Map<string, string[]>()
   readonly containers = new Map<string, Map<string, string>>()
 
-  /** The commands of one transaction, in order. */
+  /** Applies the commands of one transaction in order. */
   run(script: string): void {
     let base = ''
     let inBase = false
@@ -22,12 +22,12 @@ export class TableModel {
     this.#checkVerdicts()
   }
 
-  /** What packets see: every container, and the rules of chains, in an order of their own. */
+  /** The sets, maps and chains, sorted for comparison. */
   get state(): unknown {
     const sorted = <T>(entries: Iterable<[string, T]>) => [...entries].sort(([a], [b]) => (a < b ? -1 : 1))
     return {
       containers: sorted([...this.containers].map(([name, elements]) => [name, sorted(elements)] as [string, unknown])),
-      // Dice are kept for later.
+      // Ignore the picker chains, which are never deleted.
       chains: sorted(this.chains).filter(([name]) => !/^(local-)?(nodeport-)?endpoints-/.test(name)),
     }
   }
