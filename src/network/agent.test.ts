@@ -1,4 +1,4 @@
-/** The agent of a node with a real API server and a machine that only takes notes; packets are test/system/pod-network.test.ts. */
+/** Tests the agent with a real API server and a fake host. test/system/pod-network.test.ts tests real packets. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -71,7 +71,7 @@ const conflist = () => join(dir, 'net.d/10-quorate.conflist')
 const condition = async () => (await nodes().get('', 'one')).status?.conditions?.find(({ type }) => type === 'NetworkUnavailable')
 
 describe('the agent', () => {
-  it('writes policies, then routes, then the configuration, and then says that the network is available', async () => {
+  it('writes policies, routes and the CNI configuration in that order, and then reports the network as available', async () => {
     await addNode('one', '192.0.2.1', '10.244.0.0/24')
     await addNode('two', '192.0.2.2', '10.244.1.0/24')
     await addNode('far', '198.51.100.3', '10.244.2.0/24')
@@ -88,7 +88,7 @@ describe('the agent', () => {
     await vi.waitFor(() => agent.check())
   })
 
-  it('tells a node that was made anew, too', async () => {
+  it('sets the condition again on a recreated Node', async () => {
     await addNode('one', '192.0.2.1', '10.244.0.0/24')
     start()
     await agent.up
@@ -107,7 +107,7 @@ describe('the agent', () => {
     expect(existsSync(conflist())).toBe(true)
   })
 
-  it('writes of a policy only what it changes', async () => {
+  it('writes only the changes of a policy', async () => {
     await addNode('one', '192.0.2.1', '10.244.0.0/24')
     start()
     await agent.up
@@ -130,7 +130,7 @@ describe('the agent', () => {
     )
   })
 
-  it('says what is wrong, begins no pod on half a network, and mends it', async () => {
+  it('reports a failure, withholds the CNI configuration, and recovers', async () => {
     await addNode('one', '192.0.2.1', '10.244.0.0/24')
     host.failing.set('nft', 'Error: Could not process rule: Operation not permitted')
     start()
@@ -143,7 +143,7 @@ describe('the agent', () => {
     await vi.waitFor(() => agent.check())
   })
 
-  it('leaves all to another network whose configuration comes first', async () => {
+  it('yields to another network whose configuration sorts first', async () => {
     mkdirSync(join(dir, 'net.d'))
     writeFileSync(join(dir, 'net.d/10-flannel.conflist'), '{}')
     await addNode('one', '192.0.2.1', '10.244.0.0/24')

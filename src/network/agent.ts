@@ -49,17 +49,17 @@ export interface NetworkAgentOptions extends ComponentDeps {
 }
 
 export interface NetworkAgent {
-  /** Throws with the cause when the network is not what it should be. */
+  /** Throws with the cause if the network is unhealthy. */
   check(): void
-  /** Resolves once the network is up for the first time, or left to another one. */
+  /** Resolves once the network is up for the first time, or another network has taken over. */
   readonly up: Promise<void>
-  /** Nothing that was told waits to be written. */
+  /** True if no changes are waiting to be written. */
   readonly isIdle: boolean
-  /** Resolves when nothing is under way any more, after the signal was aborted. The network stays as it is. */
+  /** Resolves when running syncs have finished after the signal was aborted. The network stays configured. */
   stopped(): Promise<void>
 }
 
-/** Changes come in crowds; a policy is in force within this and the kernel's own time. */
+/** Batches bursts of changes. A policy takes effect after this delay plus the time of the nft transaction. */
 const rulesetDelayMs = 5
 const routesDelayMs = 100
 /** No event announces that the plugins of another network have been installed. */
@@ -121,7 +121,7 @@ class Agent implements NetworkAgent {
       this.#nodesSynced = true
       this.#routeLoop.trigger()
     })
-    // Links that come and go take their routes with them. Our own changes are seen too: the run that follows finds nothing to do.
+    // Removing a link also removes its routes. The agent's own changes trigger a sync too, which then finds nothing to do.
     const ofPods = podDevices(network.bridge)
     const onLine = (line: string) => {
       if (!ofPods.test(line)) this.#routeLoop.trigger()
@@ -155,7 +155,7 @@ class Agent implements NetworkAgent {
     const node = networkNodeOf(object)
     if (node.name === this.#options.network.nodeName) this.#nodeUid = object.metadata.uid ?? ''
     const old = this.#nodes.get(node.name)
-    // Nodes say every few seconds that they are well: nothing of that is for the network.
+    // Ignore frequent status updates that do not affect the network.
     if (old && isSameNode(old, node)) return
     this.#nodes.set(node.name, node)
     this.#ruleset?.setNode(node)
@@ -164,7 +164,7 @@ class Agent implements NetworkAgent {
 
   #deleteNode({ metadata: { name = '' } }: Node): void {
     this.#nodes.delete(name)
-    // The next node of this name knows nothing of the network yet.
+    // A recreated Node needs the NetworkUnavailable condition again.
     if (name === this.#options.network.nodeName) this.#routes.unsaid()
     this.#ruleset?.deleteNode(name)
     this.#nodesChanged()
@@ -177,7 +177,7 @@ class Agent implements NetworkAgent {
 
   async #syncRoutes(): Promise<void> {
     const { clock, logger, network } = this.#options
-    // Routes of nodes that are merely not known yet must stay.
+    // Before the informer has synced, a sync would delete the routes of nodes that it has not seen yet.
     if (!this.#nodesSynced) return
     const { preceding, hidden } = otherNetworks(await this.#confDir.others())
     if (preceding) {
@@ -216,7 +216,7 @@ class Agent implements NetworkAgent {
     this.#isUp()
   }
 
-  /** Policies before routes and before the first pod: nothing passes that should not. */
+  /** Writes the policies before the routes and the CNI configuration, so that no traffic bypasses them. */
   async #startRuleset(families: readonly IpFamily[]): Promise<void> {
     if (this.#ruleset?.isFor(families)) return
     const { network, host } = this.#options
@@ -238,7 +238,7 @@ class Agent implements NetworkAgent {
       this.#ruleset = undefined
       throw error
     }
-    // From now on it is looked at without a cause too.
+    // This also starts the periodic checks.
     this.#rulesetLoop.trigger()
   }
 
@@ -288,12 +288,12 @@ class Agent implements NetworkAgent {
   }
 }
 
-/** The devices of pods, which the bridge plugin names: they come and go all day, and no route of ours lies over them. */
+/** Matches the bridge and the veth devices of pods. They change often and carry none of the agent's routes. */
 function podDevices(bridge: string): RegExp {
   return new RegExp(`(^|\\s)(veth[0-9a-f]{8}|${bridge.replaceAll('.', '\\.')})([@:\\s]|$)`)
 }
 
-/** Takes away what `runNetwork` has left on the machine; the bridge too, unless pods still hang on it. */
+/** Removes everything that `runNetwork` created on the host. The bridge stays if pods are still attached to it. */
 export async function removeNetwork({ host, network, logger }: Pick<NetworkAgentOptions, 'host' | 'network' | 'logger'>): Promise<void> {
   const confDir = new ConfDir(network.cniConfDir)
   await removeRoutes({ host, network, confDir })

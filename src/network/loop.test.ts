@@ -24,7 +24,7 @@ function loopOf(run: () => Promise<void> = async () => undefined) {
 }
 
 describe('a loop', () => {
-  it('works once for many causes, and again without one after its period', async () => {
+  it('coalesces triggers, and runs again after its period', async () => {
     const { clock, loop, runs } = loopOf()
     for (let i = 0; i < 5; i++) loop.trigger()
     await clock.advance(30_010)
@@ -34,7 +34,7 @@ describe('a loop', () => {
     ])
   })
 
-  it('works again for a cause that came meanwhile, never twice at once', async () => {
+  it('runs again after a trigger during a run, but never concurrently', async () => {
     let finish: () => void = () => undefined
     const { clock, loop, runs } = loopOf(() => new Promise((resolve) => (finish = resolve)))
     loop.trigger()
@@ -51,7 +51,7 @@ describe('a loop', () => {
     ])
   })
 
-  it('tries again with growing delays, sooner when there is a cause, and says the error until it is well', async () => {
+  it('retries with backoff, retries sooner on a trigger, and reports the error until it succeeds', async () => {
     let isBroken = true
     const { clock, loop, runs } = loopOf(async () => {
       if (isBroken) throw new Error('broken')

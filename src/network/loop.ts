@@ -1,6 +1,6 @@
 /**
- * Work that follows a state: done again whenever something may have changed, never twice at once, again with growing delays when it
- * fails, and now and then without a cause, because the kernel's state is everybody's.
+ * A reconcile loop that runs one sync at a time. It runs after a trigger, retries with backoff after a failure, and also runs periodically,
+ * because other programs can change the kernel's state.
  */
 import type { Cancel, Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
@@ -11,9 +11,9 @@ export interface LoopOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly signal: AbortSignal
-  /** Without a cause. */
+  /** The interval of periodic runs. */
   readonly everyMs: number
-  /** Between a cause and the work: causes come in crowds. */
+  /** The delay after a trigger, which batches bursts of triggers. */
   readonly delayMs: number
   run(why: 'cause' | 'period'): Promise<void>
 }
@@ -36,12 +36,12 @@ export class Loop {
     options.signal.addEventListener('abort', () => this.#cancel?.(), { once: true })
   }
 
-  /** Of the last run; undefined when it went well. */
+  /** The error of the last run, or undefined if it succeeded. */
   get error(): string | undefined {
     return this.#lastError
   }
 
-  /** Nothing is wanted or under way. */
+  /** True if no run is requested or in progress. */
   get isIdle(): boolean {
     return !this.#isRunning && !this.#isWanted
   }
@@ -49,7 +49,7 @@ export class Loop {
   trigger(): void {
     if (this.#isRunning) this.#isWanted = true
     else if (this.#failures > 0) {
-      // What it failed for may be over; but no faster than the first retry, however many causes there are.
+      // The trigger may have fixed the cause, so retry early. Use the minimum retry delay, however many triggers arrive.
       if (!this.#isHastened) this.#schedule(Math.min(retryMsMin, this.#retryMs()), 'cause')
       this.#isHastened = true
     } else if (!this.#isWanted) {
@@ -58,7 +58,7 @@ export class Loop {
     }
   }
 
-  /** Resolves when the run under way, if any, has ended. */
+  /** Resolves when the current run, if any, has finished. */
   idle(): Promise<void> {
     return this.#isRunning ? new Promise((resolve) => this.#waiting.push(resolve)) : Promise.resolve()
   }

@@ -7,7 +7,7 @@ import { networkManifests } from './manifests.js'
 const options = { image: 'quorate/network:v1.36.0', server: 'https://api.example.internal:6443' }
 
 describe("the pod network's objects", () => {
-  it('are taken by an API server as they are', async () => {
+  it('are accepted by an API server', async () => {
     const { client, stop } = await testApiServer()
     const [account, role, binding, config, daemonSet] = networkManifests(options)
     await client.resource(resources.serviceAccounts).create(account, { fieldValidation: 'Strict' })

@@ -1,4 +1,4 @@
-/** The objects of the pod network in a cluster: who it is, what it may do, how it reaches the API server, where it runs. */
+/** The ServiceAccount, RBAC rules, kubeconfig and DaemonSet of the built-in pod network. */
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { accountKubeconfig } from '../pki/kubeconfig.js'
 import type { ConfigMap, ServiceAccount } from '../api/types/core-v1.js'
@@ -8,11 +8,11 @@ import type { Backend } from './routes/plan.js'
 
 export interface NetworkManifestOptions {
   readonly image: string
-  /** The API server as nodes reach it without Services: "https://api.example.internal:6443". */
+  /** An API server URL that works without Services, such as "https://api.example.internal:6443". */
   readonly server: string
   readonly backend?: Backend
   readonly mtu?: number
-  /** What the file system of a host is to the container; a native image sees it as it is. */
+  /** The host's CNI configuration directory. It is mounted at the same path in the container. */
   readonly cniConfDir?: string
   /** Lets the agent reach the node's container runtime, so that it can move pods to another pod network. */
   readonly hostPid?: boolean
@@ -80,7 +80,7 @@ function daemonSet({ image, backend = agentBackend, mtu = 0, cniConfDir = '/etc/
       template: {
         metadata: { labels },
         spec: {
-          // It makes the network that other pods wait for, also where nothing else may run yet.
+          // The agent creates the pod network, so it cannot depend on it.
           hostNetwork: true,
           ...(hostPid ? { hostPID: true } : {}),
           priorityClassName: 'system-node-critical',

@@ -15,7 +15,7 @@ export interface NetworkState {
   ruleset(): Size | undefined
 }
 
-/** Figures of the network, read when they are asked for. */
+/** Registers the agent's gauges, which are read at scrape time. */
 export function networkMetrics(metrics: Metrics, state: NetworkState): void {
   const gauge = (name: string, help: string, read: () => number | undefined) =>
     metrics.gaugeOf(name, help, [], () => {

@@ -1,12 +1,12 @@
-/** What the network needs to know of a node. */
+/** The fields of a Node that the pod network uses. */
 import { formatIp, type Ip, type IpFamily, parseCidr, parseIp } from '../api/ip.js'
 import type { Node } from '../api/types/core-v1.js'
 
 export interface PodCidr {
   readonly family: IpFamily
-  /** As the kernel writes it: "10.244.1.0/24". */
+  /** The canonical form, such as "10.244.1.0/24". */
   readonly text: string
-  /** The network's address, which no pod gets: the node's own on the overlay. */
+  /** The network address. No pod gets it, so the node uses it on the overlay. */
   readonly first: Ip
   readonly prefix: number
 }
@@ -14,7 +14,7 @@ export interface PodCidr {
 export interface NetworkNode {
   readonly name: string
   readonly podCidrs: readonly PodCidr[]
-  /** InternalIPs, at most one of a family, the node's main one first. */
+  /** At most one InternalIP per family, with the primary one first. */
   readonly addresses: readonly { readonly family: IpFamily; readonly text: string }[]
 }
 
@@ -36,7 +36,6 @@ export function podCidrOf(text: string): PodCidr | undefined {
   return { family: cidr.family, text: `${formatIp(first)}/${prefix}`, first, prefix }
 }
 
-/** Equal nodes need nothing done. */
 export function isSameNode(a: NetworkNode, b: NetworkNode): boolean {
   return a.name === b.name && isSameTexts(a.podCidrs, b.podCidrs) && isSameTexts(a.addresses, b.addresses)
 }
@@ -45,7 +44,7 @@ function isSameTexts(a: readonly { readonly text: string }[], b: readonly { read
   return a.length === b.length && a.every(({ text }, i) => text === b[i]?.text)
 }
 
-/** Keeps of a node what the network needs: a cache of all nodes is on every node. */
+/** Strips a Node to the fields that the network uses, because every node caches all Nodes. */
 export function slimNode(node: Node): void {
   const { name, uid, resourceVersion } = node.metadata
   node.metadata = { name, uid, resourceVersion } as Node['metadata']

@@ -1,15 +1,15 @@
-/** The node's word that its network is up: the condition that the scheduler and people look at. */
+/** Sets the Node's NetworkUnavailable condition to False once its network is up. */
 import type { Node } from '../api/types/core-v1.js'
 import { timestamp, type Clock } from '../base/clock.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 
 const type = 'NetworkUnavailable'
-/** The reason of upstream's route controller, which does the same where a cloud has the routes. */
+/** Upstream's route controller uses the same reason for cloud routes. */
 const reason = 'RouteCreated'
 const message = 'The Quorate pod network created the routes for this node'
 
-/** Written only when it does not say so already. */
+/** Patches the Node only if the condition is not already set. */
 export async function setNetworkAvailable(client: Client, clock: Clock, name: string): Promise<void> {
   const nodes = client.resource<Node>(resources.nodes)
   const { status } = await nodes.get('', name)

@@ -1,4 +1,4 @@
-/** Kernel settings without which packets of pods go nowhere, or past the policies. */
+/** The sysctls that are needed to forward pod traffic and to apply policies to it. */
 import type { IpFamily } from '../api/ip.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
@@ -15,17 +15,17 @@ function settingsOf(families: readonly IpFamily[]): Setting[] {
   return [
     ...(families.includes('IPv4') ? [{ path: 'net/ipv4/ip_forward', why: forwarding }] : []),
     ...(families.includes('IPv6') ? [{ path: 'net/ipv6/conf/all/forwarding', why: forwarding }] : []),
-    // Both whatever the families: pods of one bridge have IPv6 addresses of the link.
+    // Both are needed for any IP family, because pods always have IPv6 link-local addresses.
     { path: 'net/bridge/bridge-nf-call-iptables', why: bridge },
     { path: 'net/bridge/bridge-nf-call-ip6tables', why: bridge },
   ]
 }
 
-/** What could not be set is told with what it means, and is no reason to leave out the rest. */
+/** Sets the sysctls. A failure is logged with its consequence, and does not stop the others. */
 export async function applySettings(host: NetworkHost, logger: Logger, families: readonly IpFamily[]): Promise<void> {
   const settings = settingsOf(families)
   const values = await Promise.all(settings.map(({ path }) => host.readSetting(path)))
-  // The settings of bridges appear with the kernel's module for them.
+  // The bridge sysctls exist only after br_netfilter has been loaded.
   if (settings.some(({ path }, i) => path.startsWith('net/bridge/') && values[i] === undefined))
     await host.run('modprobe', ['br_netfilter']).catch(() => undefined)
   for (const [i, { path, why }] of settings.entries()) {

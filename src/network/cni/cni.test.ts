@@ -47,21 +47,21 @@ describe('another network', () => {
   })
 })
 
-describe('the folder', () => {
+describe('the configuration directory', () => {
   let dir = ''
   beforeEach(() => {
     dir = mkdtempSync(join(tmpdir(), 'quorate-cni-'))
   })
   afterEach(() => rmSync(dir, { recursive: true }))
 
-  it('is made, gets the file whole, and again only when it differs', async () => {
+  it('is created, and the file is written only if it differs', async () => {
     const folder = new ConfDir(join(dir, 'etc/cni/net.d'))
     expect(await folder.files()).toEqual([])
     expect([await folder.write(text), await folder.write(text), await folder.write(`${text} `)]).toEqual([true, false, true])
     expect(await folder.files()).toEqual(['10-quorate.conflist'])
   })
 
-  it('loses our file alone', async () => {
+  it('keeps other files when the configuration is removed', async () => {
     const folder = new ConfDir(dir)
     writeFileSync(join(dir, '99-other.conf'), '{}')
     await folder.write(text)

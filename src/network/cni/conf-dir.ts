@@ -1,4 +1,4 @@
-/** The folder of CNI configurations (/etc/cni/net.d). A runtime that watches it never sees half a file. */
+/** The CNI configuration directory (/etc/cni/net.d). Writes are atomic, so a runtime never sees a partial file. */
 import { mkdirSync, watch } from 'node:fs'
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -31,12 +31,12 @@ export class ConfDir {
     }).on('error', onChange)
   }
 
-  /** Whether the file had to be written. */
+  /** Writes the file if its contents differ, and returns whether it did. */
   async write(text: string, name: string = conflistName): Promise<boolean> {
     const file = join(this.#path, name)
     if ((await orMissing(readFile(file, 'utf8'), undefined)) === text) return false
     await mkdir(this.#path, { recursive: true })
-    // Runtimes look at .conf, .conflist and .json.
+    // Runtimes load only .conf, .conflist and .json files, so they ignore this one.
     const draft = join(this.#path, `.${name}.tmp`)
     await writeFile(draft, text)
     await rename(draft, file)

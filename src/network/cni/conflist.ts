@@ -1,4 +1,4 @@
-/** The CNI configuration of this node's end of the network: the standard plugins, from the node's pod ranges. Pure. */
+/** Generates the node's CNI configuration from its pod CIDRs, using the standard plugins. */
 import type { PodCidr } from '../network-node.js'
 
 export const conflistName = '10-quorate.conflist'
@@ -16,11 +16,11 @@ export interface ConflistOptions {
   readonly bridge: string
   readonly podCidrs: readonly PodCidr[]
   readonly mtu: number
-  /** Where addresses in use are kept: on a file system that a reboot empties, as it empties the network. */
+  /** The directory of assigned addresses. A reboot must empty it, because a reboot also removes all pods from the network. */
   readonly leases: string
 }
 
-/** The text of the file; equal options have equal texts. */
+/** Returns the file's contents, which are deterministic. */
 export function conflist({ bridge, podCidrs, mtu, leases }: ConflistOptions): string {
   const list = {
     cniVersion,
@@ -31,11 +31,11 @@ export function conflist({ bridge, podCidrs, mtu, leases }: ConflistOptions): st
         bridge,
         isGateway: true,
         isDefaultGateway: true,
-        // The bridge may be there from a range that the node had before.
+        // The bridge may still have an address from the node's previous pod CIDR.
         forceAddress: true,
-        // A pod that reaches itself by its Service comes back through its own port.
+        // Traffic from a pod to itself through a Service returns on the same bridge port.
         hairpinMode: true,
-        // What leaves the cluster is masqueraded by the node's own table.
+        // The agent's nftables table masquerades traffic that leaves the cluster.
         ipMasq: false,
         mtu,
         ipam: {

@@ -1,15 +1,15 @@
-/** What the network needs of the machine that it runs on; a test gives one of its own, in a network namespace. */
+/** The host operations that the network agent needs. Tests provide their own implementation. */
 export interface NetworkHost {
-  /** Standard output of a program that is started without a shell. Throws CommandError when it does not end well. */
+  /** Runs a program without a shell and returns its standard output. Throws CommandError if it fails. */
   run(program: string, argv: readonly string[], input?: string): Promise<string>
-  /** Calls back for every line that the program prints; starts it again when it ends; ends with the signal. */
+  /** Calls `onLine` for each line of a program's output. Restarts the program when it exits, until the signal aborts. */
   follow(program: string, argv: readonly string[], onLine: (line: string) => void, signal: AbortSignal): void
-  /** By its path below /proc/sys ("net/ipv4/ip_forward"); undefined where the kernel has no such setting. */
+  /** Reads a sysctl by its path under /proc/sys, such as "net/ipv4/ip_forward". Returns undefined if it does not exist. */
   readSetting(path: string): Promise<string | undefined>
   writeSetting(path: string, value: string): Promise<void>
 }
 
-/** A program that failed, with what it said. */
+/** A program failed. The message includes its error output. */
 export class CommandError extends Error {
   override readonly name = 'CommandError'
   readonly stdout: string

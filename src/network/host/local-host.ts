@@ -1,4 +1,4 @@
-/** The machine itself: its programs, its /proc/sys. */
+/** Implements NetworkHost with the host's programs and /proc/sys. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -9,15 +9,15 @@ import { CommandError, type NetworkHost } from './host.js'
 
 export interface LocalHostOptions {
   readonly clock: Clock
-  /** Written before every command: "ip netns exec NAME". */
+  /** A prefix for every command, such as "ip netns exec NAME". */
   readonly enter?: readonly string[]
   /** The file system's root, as the process sees it. */
   readonly root?: string
 }
 
-/** A program that follows the kernel and ends is started again after this. */
+/** The delay before a monitor process that has exited is restarted. */
 const followAgainMs = 1_000
-/** No answer of `ip` or `nft` takes longer; one that hangs must not hold up the network for ever. */
+/** The timeout for `ip` and `nft`, so that a hung command cannot block the agent forever. */
 const commandMsMax = 60_000
 const outputBytesMax = 256 * 2 ** 20
 

@@ -1,6 +1,6 @@
 /**
- * Pods by the choices that policies make among them, kept current pod by pod. A choice that several policies make is kept once; its
- * addresses, and the ports of its pods by name, are sets of the ruleset while somebody asks for them.
+ * Tracks the pods that each selection matches, and updates them incrementally. Policies with the same selection share it. While a rule
+ * needs them, the selected addresses and named ports are maintained as nftables sets.
  */
 import type { IpFamily } from '../../api/ip.js'
 import type { Labels } from '../../api/selectors/label.js'
@@ -14,9 +14,9 @@ type Names = Partial<Record<IpFamily, string>>
 
 export interface ChoicesOptions {
   readonly ruleset: Ruleset
-  /** Of this node's pods. */
+  /** The IP families of this node's pods. */
   readonly families: readonly IpFamily[]
-  /** A pod is chosen now, or no longer, or it has changed. */
+  /** Called when a pod enters or leaves a selection, or when a selected pod changes. */
   changed(choice: Choice, key: string): void
 }
 
@@ -31,7 +31,7 @@ interface Kept extends Choice {
   users: number
 }
 
-/** A pair of sets: of addresses, or of addresses with the port of a name. */
+/** One set per IP family. It holds addresses, or addresses with a resolved named port. */
 interface Output {
   readonly port: NamedPort | undefined
   readonly names: Names
@@ -48,7 +48,7 @@ export class Choices {
   readonly #namespaces = new Map<string, Labels>()
   readonly #kept = new Map<string, Kept>()
   readonly #keptByNamespace = new Map<string, Set<Kept>>()
-  /** Those that are not of one namespace. */
+  /** The selections that span namespaces. */
   readonly #wide = new Set<Kept>()
   #made = 0
   readonly #labelsOf = (namespace: string) => this.#namespaces.get(namespace)
@@ -85,7 +85,7 @@ export class Choices {
     for (const kept of this.#wide) this.#move(kept, key, undefined)
   }
 
-  /** undefined: there is no such namespace any more. */
+  /** Pass undefined for a deleted namespace. */
   setNamespace(name: string, labels: Labels | undefined): void {
     if (labels) this.#namespaces.set(name, labels)
     else this.#namespaces.delete(name)
@@ -97,7 +97,7 @@ export class Choices {
     }
   }
 
-  /** Kept until `release`. */
+  /** Tracks a selection until `release` is called. */
   acquire(selection: Selection): Choice {
     let kept = this.#kept.get(selection.key)
     if (!kept) {
@@ -122,7 +122,7 @@ export class Choices {
     if (selection.namespace !== undefined && place.size === 0) this.#keptByNamespace.delete(selection.namespace)
   }
 
-  /** The sets with the addresses of a choice (or with its endpoints by a port's name), until `releaseSets`; acquires the choice too. */
+  /** Acquires a selection, and returns the sets of its addresses or of its endpoints for a named port. Undo it with `releaseSets`. */
   acquireSets(selection: Selection, port?: NamedPort): Names {
     const kept = this.acquire(selection) as Kept
     const key = outputKey(port)
@@ -162,7 +162,7 @@ export class Choices {
   #move(kept: Kept, key: string, now: PolicyPod | undefined): void {
     const was = kept.members.get(key)
     if (was === now) return
-    // Added first: an address that stays is never seen to go.
+    // Add before removing, so that the count of an unchanged address never drops to zero.
     for (const output of kept.outputs.values()) {
       if (now) this.#write('add', output, now)
       if (was) this.#write('remove', output, was)

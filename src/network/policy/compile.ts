@@ -1,7 +1,6 @@
 /**
- * A NetworkPolicy with its selectors, blocks and ports compiled once. The rules are those of the API's documentation
- * (networking.k8s.io/v1 NetworkPolicy): a rule without peers is for everybody, one without ports for every port; selectors of one
- * peer hold together, peers and ports of one list by themselves.
+ * Compiles the selectors, IP blocks and ports of a NetworkPolicy (networking.k8s.io/v1). A rule without peers matches all peers, and one
+ * without ports matches all ports. The selectors of one peer are ANDed. The items of a peer or port list are ORed.
  */
 import { keyOf } from '../../api/object.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
@@ -16,20 +15,20 @@ export interface CompiledPolicy {
   readonly key: string
   /** The pods of this node that it isolates. */
   readonly subject: Selection
-  /** undefined: the policy does not isolate in this direction. */
+  /** Undefined if the policy does not isolate pods in this direction. */
   readonly ingress?: readonly CompiledRule[]
   readonly egress?: readonly CompiledRule[]
 }
 
 export interface CompiledRule {
-  /** undefined: everybody. */
+  /** Undefined matches all peers. */
   readonly peers?: { readonly pods: readonly Selection[]; readonly blocks: RangesByFamily }
-  /** undefined: every port of every protocol. */
+  /** Undefined matches every port of every protocol. */
   readonly ports?: CompiledPorts
 }
 
 export interface CompiledPorts {
-  /** No ranges: every port of the protocol. */
+  /** An empty list of ranges matches every port of the protocol. */
   readonly numbers: readonly { readonly protocol: Protocol; readonly ranges: readonly (readonly [number, number])[] }[]
   readonly named: readonly NamedPort[]
 }
@@ -42,7 +41,7 @@ export interface NamedPort {
 export function compilePolicy(policy: NetworkPolicy): CompiledPolicy {
   const { ingress = [], egress = [], podSelector = {}, policyTypes } = policy.spec ?? {}
   const { namespace = '' } = policy.metadata
-  // Without types a policy is for ingress, and for egress when it has rules for it.
+  // policyTypes defaults to Ingress, plus Egress if the policy has egress rules.
   const isFor = (type: 'Ingress' | 'Egress') => policyTypes?.includes(type) ?? (type === 'Ingress' || egress.length > 0)
   return {
     key: keyOf(policy),

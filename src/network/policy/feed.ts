@@ -1,4 +1,4 @@
-/** What policies are made of, as the cluster has it: pods, namespaces and NetworkPolicies by watch, kept small. */
+/** Watches pods, namespaces and NetworkPolicies, and passes them to `Policies`. */
 import { keyOf, type KubeObject } from '../../api/object.js'
 import type { Namespace, Pod } from '../../api/types/core-v1.js'
 import type { NetworkPolicy } from '../../api/types/networking-v1.js'
@@ -9,9 +9,9 @@ import type { Policies } from './policies.js'
 
 export interface PolicyFeedOptions {
   readonly nodeName: string
-  /** An informer that has been started; `transform` makes smaller what it keeps. */
+  /** Returns a started informer. `transform` strips the objects that it caches. */
   informer<T extends KubeObject>(of: (typeof resources)[keyof typeof resources], transform: (object: T) => void): Informer<T>
-  /** Something of the target has changed. */
+  /** Called after a change has been passed to the target. */
   changed(): void
 }
 
@@ -44,13 +44,13 @@ export class PolicyFeed {
     )
   }
 
-  /** Resolves once all that is there has been seen. */
+  /** Resolves once all informers have synced. */
   async synced(): Promise<void> {
     for (const informer of [this.#pods, this.#namespaces, this.#policies])
       await new Promise<void>((resolve) => informer.whenSynced(resolve))
   }
 
-  /** Tells `target`, which is empty, of everything, and of every change from now on. undefined: nobody is told. */
+  /** Passes all current objects and later changes to `target`, which must be empty. Undefined detaches the target. */
   feed(target: Policies | undefined): void {
     this.#target = target
     if (!target) return

@@ -18,7 +18,7 @@ function podOf(
 }
 
 describe('a pod for policies', () => {
-  it('has its addresses in the kernel’s words, and its named ports', () => {
+  it('has canonical addresses and its named ports', () => {
     expect(policyPodOf(podOf(), 'here')).toEqual({
       key: 'a/web',
       namespace: 'a',
@@ -32,7 +32,7 @@ describe('a pod for policies', () => {
     })
   })
 
-  it('is none in its host’s network, when it has ended, or without an address on another node', () => {
+  it('is undefined for hostNetwork pods, finished pods, and remote pods without an address', () => {
     expect(policyPodOf(podOf({ hostNetwork: true }), 'here')).toBeUndefined()
     for (const phase of ['Succeeded', 'Failed'] as const)
       expect(policyPodOf(podOf({}, { phase, podIP: '10.0.0.1' }), 'here')).toBeUndefined()
@@ -40,7 +40,7 @@ describe('a pod for policies', () => {
     expect(policyPodOf(podOf({}, { phase: 'Pending' }), 'here')).toMatchObject({ addresses: [], local: true })
   })
 
-  it('has the ports of sidecars, not those of init containers that end', () => {
+  it('has the ports of sidecars, but not of other init containers', () => {
     const init = (name: string, restartPolicy?: 'Always') => ({
       name,
       image: 'i',
@@ -52,7 +52,7 @@ describe('a pod for policies', () => {
     ).toEqual(['http', 'sidecar'])
   })
 
-  it('is the same when only what policies need is kept', () => {
+  it('is unchanged after the pod is stripped', () => {
     for (const pod of [
       podOf(),
       podOf({ hostNetwork: true }),

@@ -1,4 +1,4 @@
-/** What NetworkPolicy needs to know of a pod. */
+/** The fields of a pod that NetworkPolicy enforcement uses. */
 import { formatIp, type IpFamily, parseIp } from '../../api/ip.js'
 import { keyOf } from '../../api/object.js'
 import type { Labels } from '../../api/selectors/label.js'
@@ -9,17 +9,16 @@ export interface PolicyPod {
   readonly key: string
   readonly namespace: string
   readonly labels: Labels
-  /** None while its network is being made. */
+  /** Empty until the pod's network has been set up. */
   readonly addresses: readonly { readonly family: IpFamily; readonly text: string }[]
   readonly ports: readonly { readonly name: string; readonly protocol: Protocol; readonly port: number }[]
-  /** Runs on this node: policies that select it are enforced here. */
+  /** Whether the pod runs on this node, which then enforces its policies. */
   readonly local: boolean
 }
 
 /**
- * undefined for what policies neither select nor name: a pod in its host's network (it has its node's address), one that has ended
- * (its address may be another's by now), one of another node without an address. A pod of this node counts from its binding on: it
- * is isolated before its first container starts.
+ * Returns undefined for a pod that policies ignore: a hostNetwork pod, a finished pod whose IP may have been reused, or a pod without an IP
+ * on another node. A local pod counts as soon as it is bound, so that it is isolated before its first container starts.
  */
 export function policyPodOf(pod: Pod, nodeName: string): PolicyPod | undefined {
   const { spec, status, metadata } = pod
@@ -41,7 +40,7 @@ export function policyPodOf(pod: Pod, nodeName: string): PolicyPod | undefined {
   }
 }
 
-/** Of containers and sidecars; init containers that end serve nothing later. */
+/** Returns the named ports of containers and sidecars. Other init containers exit before the pod serves traffic. */
 function portsOf({ spec }: Pod): PolicyPod['ports'] {
   const sidecars = spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === 'Always') ?? []
   const containers: readonly Container[] = [...(spec?.containers ?? []), ...sidecars]
@@ -52,7 +51,7 @@ function portsOf({ spec }: Pod): PolicyPod['ports'] {
   )
 }
 
-/** Keeps of a pod what policies need: a cache of all pods of a cluster is on every node. */
+/** Strips a pod to the fields that policies use, because every node caches all pods. */
 export function slimPod(pod: Pod): void {
   const { metadata, spec, status } = pod
   const { name, namespace, uid, resourceVersion, labels } = metadata

@@ -1,4 +1,4 @@
-/** NetworkPolicy (networking.k8s.io/v1) as its documentation words it, by the packets that the compiled ruleset lets through. */
+/** Tests the documented NetworkPolicy semantics by evaluating packets against the compiled ruleset. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { holdChain } from './policies.js'
@@ -29,7 +29,7 @@ function node(): Node {
 const toWeb = { podSelector: { matchLabels: { app: 'web' } } }
 
 describe('isolation', () => {
-  it('is for selected pods alone, and only in the types of the policy', () => {
+  it("applies only to selected pods and to the policy's types", () => {
     const one = node()
       .policy(policyOf('a/deny', { ...toWeb, policyTypes: ['Ingress'] }))
       .commit()
@@ -39,7 +39,7 @@ describe('isolation', () => {
     expect(one.passes(client, other)).toBe(true)
   })
 
-  it('of an empty selector is for every pod of the namespace', () => {
+  it('with an empty selector applies to every pod in the namespace', () => {
     const one = node()
       .policy(policyOf('a/deny', { podSelector: {}, policyTypes: ['Egress'] }))
       .commit()
@@ -61,7 +61,7 @@ describe('isolation', () => {
     expect([two.passes(outside, web), two.passes(web, outside)]).toEqual([true, true])
   })
 
-  it('ends what a pod says to nobody but itself', () => {
+  it('never blocks traffic from a pod to itself', () => {
     const one = node()
       .policy(policyOf('a/deny', { ...toWeb, policyTypes: ['Ingress', 'Egress'] }))
       .commit()
@@ -88,7 +88,7 @@ describe('isolation', () => {
     expect(one.passes(outside, other)).toBe(true)
   })
 
-  it('holds from the first packet: addresses that are not known yet are held while an isolated pod is on its way', () => {
+  it('applies from the first packet, by blocking unknown addresses while an isolated pod is starting', () => {
     const held = (one: Node, direction: 'ingress' | 'egress') => one.kernel.chains.get(holdChain(direction))?.length === 1
     const one = node()
       .pod(podOf('a/new', [], { labels: { app: 'new' } }))
@@ -104,7 +104,7 @@ describe('isolation', () => {
 })
 
 describe('rules', () => {
-  it('of several policies add up', () => {
+  it('from several policies are additive', () => {
     const one = node()
       .policy(policyOf('a/one', { ...toWeb, ingress: [{ ports: [{ port: 80 }] }] }))
       .policy(policyOf('a/two', { ...toWeb, ingress: [{ from: [{ podSelector: { matchLabels: { app: 'client' } } }] }] }))
@@ -116,7 +116,7 @@ describe('rules', () => {
     expect(one.passes(other, web, 81)).toBe(false)
   })
 
-  it('take both selectors of one peer together, and peers one by one', () => {
+  it('combine the selectors of a peer with AND, and peers with OR', () => {
     const both = { namespaceSelector: { matchLabels: { team: 'blue' } }, podSelector: { matchLabels: { app: 'client' } } }
     const one = node()
       .policy(policyOf('a/both', { ...toWeb, ingress: [{ from: [both] }] }))
@@ -139,7 +139,7 @@ describe('rules', () => {
     expect(one.passes(outside, web)).toBe(true)
   })
 
-  it('with an ipBlock leave out what it excepts', () => {
+  it('with an ipBlock exclude its exceptions', () => {
     const ipBlock = { cidr: '192.0.2.0/24', except: ['192.0.2.8/29', '192.0.2.128/25'] }
     const one = node()
       .policy(policyOf('a/block', { ...toWeb, ingress: [{ from: [{ ipBlock }] }] }))
@@ -149,7 +149,7 @@ describe('rules', () => {
     expect(one.passes('fd00::1', 'fd00:1::2')).toBe(false)
   })
 
-  it('that except an address let it in by another peer', () => {
+  it('allow an excepted address if another peer matches it', () => {
     const from = [{ ipBlock: { cidr: '0.0.0.0/0', except: ['10.0.0.0/8'] } }, { ipBlock: { cidr: `${client}/32` } }]
     const one = node()
       .policy(policyOf('a/block', { ...toWeb, ingress: [{ from }] }))
@@ -192,7 +192,7 @@ describe('rules', () => {
     expect([three.passes(web, other, 9090), three.passes(web, '10.0.2.5', 9090)]).toEqual([true, false])
   })
 
-  it('with a peer that says nothing are for nobody, with no peers for everybody', () => {
+  it('match nothing with an empty peer, and everything with no peers', () => {
     expect(
       node()
         .policy(policyOf('a/x', { ...toWeb, ingress: [{ from: [{}] }] }))
@@ -207,7 +207,7 @@ describe('rules', () => {
     ).toBe(true)
   })
 
-  it('hold in IPv6 as in IPv4', () => {
+  it('apply to IPv6 as to IPv4', () => {
     const from = [{ podSelector: { matchLabels: { app: 'client' } } }, { ipBlock: { cidr: '2001:db8::/64', except: ['2001:db8::8/125'] } }]
     const one = node()
       .policy(policyOf('a/six', { ...toWeb, ingress: [{ from, ports: [{ port: 'http' }] }] }))
@@ -224,7 +224,7 @@ describe('rules', () => {
 })
 
 describe('an address', () => {
-  it('that two pods have one after the other is the newer one’s', () => {
+  it('belongs to the newer pod when it is reused', () => {
     const one = node()
       .policy(policyOf('a/deny', { ...toWeb }))
       .commit()
@@ -252,7 +252,7 @@ function* packets(): Iterable<Packet> {
 }
 
 describe('after any changes', () => {
-  it('the ruleset lets through what the documentation says, is one that the kernel takes, and is the one of a fresh start', () => {
+  it('the ruleset follows the documented semantics, is valid for the kernel, and equals a newly built one', () => {
     fc.assert(
       fc.property(fc.array(change, { minLength: 5, maxLength: 60 }), (changes) => {
         const one = new Node()

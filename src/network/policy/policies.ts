@@ -1,10 +1,9 @@
 /**
- * NetworkPolicies of a cluster as the ruleset of one node, kept current change by change.
+ * Incrementally translates the cluster's NetworkPolicies into the ruleset of one node.
  *
- * A pod of this node that a policy selects is isolated in the policy's direction: its address is in that direction's verdict map,
- * which leads to the chain of exactly the policies that select it. The chain lets through what one of them allows and drops the
- * rest. A pod that none selects is in no map. Policies that select no pod of this node cost neither sets nor chains. A pod of this
- * node is isolated before its address is known: see `holdChain`.
+ * When a policy selects a local pod, the pod's address is added to the verdict map of that direction. It jumps to a chain for exactly the
+ * policies that select the pod, which drops all traffic that none of them allows. Pods that no policy selects are in no map, and policies
+ * that select no local pod need no sets or chains. See `holdChain` for pods whose address is not known yet.
  */
 import type { IpFamily } from '../../api/ip.js'
 import type { Labels } from '../../api/selectors/label.js'
@@ -18,12 +17,12 @@ import { type PolicyRules, policyRules } from './policy-rules.js'
 
 interface Policy {
   readonly compiled: CompiledPolicy
-  /** While a chain needs them. */
+  /** Set only while a chain uses the rules. */
   rules: PolicyRules | undefined
   readonly groups: Set<Group>
 }
 
-/** The pods of this node that exactly these policies isolate in one direction: they share a chain. */
+/** The local pods that the same policies isolate in one direction. They share a chain. */
 interface Group {
   readonly id: string
   readonly direction: Direction
@@ -32,7 +31,7 @@ interface Group {
   pods: number
 }
 
-/** A pod of this node as the ruleset has it. */
+/** The state of a local pod in the ruleset. */
 interface LocalPod {
   readonly addresses: PolicyPod['addresses']
   readonly ingress: Group | undefined
@@ -42,25 +41,25 @@ interface LocalPod {
 const directions: readonly Direction[] = ['ingress', 'egress']
 const addressType = { IPv4: 'ipv4_addr', IPv6: 'ipv6_addr' } as const
 
-/** Address → the chain of its pod. */
+/** Returns the name of the map from a pod's address to its chain. */
 export function isolationMap(direction: Direction, family: IpFamily): string {
   return `${direction}-${family === 'IPv4' ? '4' : '6'}`
 }
 
-/** Pairs of one address: what a pod says to itself, which no policy can block. */
+/** Returns the name of the set that matches traffic from a pod to itself, which no policy can block. */
 export function selfSet(family: IpFamily): string {
   return `self-${family === 'IPv4' ? '4' : '6'}`
 }
 
-/** Addresses of this node's pods that are known: whose isolation is settled. */
+/** Returns the name of the set of local pod addresses whose isolation has been determined. */
 export function knownSet(family: IpFamily): string {
   return `known-${family === 'IPv4' ? '4' : '6'}`
 }
 
 /**
- * Where packets of this node's addresses go that are not known (yet). It drops while a pod is on its way that policies isolate:
- * "All newly created pods affected by a given NetworkPolicy will be isolated before they are started" (Network Policies, pod
- * lifecycle). At other times it lets them go on: a pod that no policy selects need not wait for its status.
+ * Returns the name of the chain for local addresses that belong to no known pod yet. It drops packets while an isolated pod is waiting for
+ * its IP, because Kubernetes requires such a pod to be isolated before it starts. At other times it passes them, so that pods without
+ * policies need not wait for their status.
  */
 export function holdChain(direction: Direction): string {
   return `${direction}-unknown`
@@ -75,17 +74,17 @@ export class Policies {
   readonly #options: PoliciesOptions
   readonly #choices: Choices
   readonly #policies = new Map<string, Policy>()
-  /** Subject's key → the policies that have it. */
+  /** The keys of the policies, by the key of the selection that they isolate. */
   readonly #bySubject = new Map<string, Set<string>>()
   readonly #policiesOfPod = new Map<string, Set<string>>()
   readonly #groups = new Map<string, Group>()
   readonly #local = new Map<string, LocalPod>()
-  /** Address → the pod that it was last seen with. */
+  /** The last pod that had each address. */
   readonly #owners = new Map<string, string>()
   readonly #unsettledPods = new Set<string>()
   readonly #unsettledGroups = new Set<Group>()
   #chainsMade = 0
-  /** Pods on their way that are isolated, by direction; with what the kernel does about it. */
+  /** The isolated pods that have no IP yet, and whether the hold chain drops packets, for each direction. */
   readonly #expected = { ingress: new Set<string>(), egress: new Set<string>() }
   readonly #isHolding = { ingress: false, egress: false }
 
@@ -123,7 +122,7 @@ export class Policies {
     const compiled = compilePolicy(object)
     const { key, subject } = compiled
     const old = this.#policies.get(key)
-    // The new one's sets are asked for before the old one's are given back: those that both use stay.
+    // Acquire the new sets before releasing the old ones, so that shared sets are kept.
     const policy: Policy = { compiled, rules: old?.rules && this.#rulesOf(compiled), groups: old?.groups ?? new Set() }
     const choice = this.#choices.acquire(subject)
     if (old) this.#forget(old)
@@ -139,13 +138,13 @@ export class Policies {
     const policy = this.#policies.get(key)
     if (!policy) return
     this.#policies.delete(key)
-    // Its pods leave its groups while its sets are still there: they go when the chains that name them have.
+    // Remove the chains first, because they refer to the policy's sets.
     this.#forget({ ...policy, rules: undefined })
     this.#settlePods()
     policy.rules?.release()
   }
 
-  /** Brings the ruleset in line with all that was told. Cheap when nothing was. */
+  /** Applies all pending changes to the ruleset. It is cheap if there are none. */
   settle(): void {
     this.#settlePods()
     for (const group of this.#unsettledGroups)
@@ -174,7 +173,7 @@ export class Policies {
     return policyRules(compiled, this.#choices, this.#options.families)
   }
 
-  /** Takes a policy from its pods and gives back what it holds. */
+  /** Detaches a policy from its pods, and releases its selection and sets. */
   #forget({ compiled: { key, subject }, rules }: Policy): void {
     const same = this.#bySubject.get(subject.key)
     same?.delete(key)
@@ -237,7 +236,7 @@ export class Policies {
     for (const { family, text } of addresses) {
       this.#options.ruleset.remove(knownSet(family), text)
       this.#options.ruleset.remove(selfSet(family), `${text} . ${text}`)
-      // An address that another pod has by now is isolated as that pod is.
+      // If another pod has taken over the address, keep that pod's verdict.
       if (this.#owners.get(text) !== key || kept.some((address) => address.text === text)) continue
       this.#owners.delete(text)
       for (const direction of directions) this.#options.ruleset.setVerdict(isolationMap(direction, family), text, undefined)

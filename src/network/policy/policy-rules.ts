@@ -1,4 +1,4 @@
-/** The rules of one policy, with the sets that they ask for. */
+/** Builds the rules of one policy, and acquires the sets that they use. */
 import type { IpFamily } from '../../api/ip.js'
 import type { Rule } from '../ruleset/rule.js'
 import type { Choices } from './choices.js'
@@ -13,7 +13,7 @@ export interface PolicyRules {
 
 type PeerPart = Pick<Rule, 'family' | 'peer'> & { readonly choice?: Selection }
 
-/** What lets a packet through: each rule returns from the chain whose end drops. */
+/** Returns the allow rules. Each returns from the pod's chain, which ends with a drop. */
 export function policyRules(policy: CompiledPolicy, choices: Choices, families: readonly IpFamily[]): PolicyRules {
   const acquired: (readonly [Selection, NamedPort?])[] = []
   const setsOf = (selection: Selection, port?: NamedPort) => {
@@ -33,11 +33,11 @@ export function policyRules(policy: CompiledPolicy, choices: Choices, families: 
     return parts
   }
 
-  /** A name is that of a port of whoever receives: of the isolated pods themselves, or of the pods that they talk to. */
+  /** A named port is resolved at the destination: the isolated pod for ingress, and the peer for egress. */
   const named = (direction: Direction, port: NamedPort, { choice, ...peer }: PeerPart): Omit<Rule, 'verdict'>[] => {
     const names = setsOf(direction === 'ingress' ? policy.subject : (choice ?? allPods), port)
     const over = peer.family ? [peer.family] : families
-    // The endpoints of the peers are peers: their addresses need not be looked up too.
+    // For egress, the endpoint set holds only the peers, so their addresses need no separate match.
     const rest = direction === 'egress' && choice ? {} : peer
     return over.map((family) => ({ ...rest, family, endpoint: names[family] as string }))
   }

@@ -9,7 +9,7 @@ export interface IpBlock {
 
 export type RangesByFamily = Readonly<Record<IpFamily, readonly AddressRange[]>>
 
-/** Sorted, without overlaps. A block that cannot be read allows nothing; an exception that cannot be read excepts the whole block. */
+/** Returns sorted, disjoint ranges. A block with an invalid CIDR or exception allows nothing. */
 export function rangesOf(blocks: readonly IpBlock[]): RangesByFamily {
   const found: Record<IpFamily, AddressRange[]> = { IPv4: [], IPv6: [] }
   for (const { cidr, except = [] } of blocks) {
@@ -48,7 +48,7 @@ function merged(ranges: readonly AddressRange[]): AddressRange[] {
   return out
 }
 
-/** The same for ports, which nft wants without overlaps too. */
+/** Merges port ranges, because nft rejects overlapping ones. */
 export function mergedPorts(ranges: readonly (readonly [number, number])[]): [number, number][] {
   const sorted = [...ranges].sort((a, b) => a[0] - b[0])
   const out: [number, number][] = []

@@ -1,15 +1,15 @@
-/** A choice of pods: by labels, in one namespace or in those that a selector picks. Equal choices have equal keys. */
+/** Selects pods by label, in one namespace or in the namespaces that match a selector. Equal selections have equal keys. */
 import type { Labels, Selector } from '../../api/selectors/label.js'
 import { everything } from '../../api/selectors/label.js'
 import type { PolicyPod } from './pod.js'
 
 export interface Selection {
   readonly key: string
-  /** Of one namespace; undefined: of the namespaces that the selector picks. */
+  /** Limits the selection to one namespace. Without it, `namespaces` applies. */
   readonly namespace?: string
   readonly namespaces: Selector
   readonly pods: Selector
-  /** Of this node alone: those that are isolated rather than talked with. */
+  /** Limits the selection to this node. It is set for the pods that a policy isolates, but not for peers. */
   readonly local: boolean
 }
 
@@ -21,7 +21,7 @@ export interface SelectionOptions {
 }
 
 export function selection({ namespace, namespaces = everything, pods = everything, local = false }: SelectionOptions): Selection {
-  // A selector's text holds neither "|" nor quotes; names of namespaces neither.
+  // The key is unambiguous, because selectors and namespace names cannot contain "|".
   const where = namespace === undefined ? `namespaces(${namespaces.text})` : `namespace ${namespace}`
   const key = `${local ? 'local' : 'all'}|${where}|${pods.text}`
   return { key, namespaces, pods, local, ...(namespace === undefined ? {} : { namespace }) }
@@ -29,7 +29,7 @@ export function selection({ namespace, namespaces = everything, pods = everythin
 
 export const allPods = selection({})
 
-/** `labelsOf`: of a namespace; undefined when it does not exist (yet). */
+/** `labelsOf` returns the labels of a namespace, or undefined if it does not exist yet. */
 export function selects(choice: Selection, pod: PolicyPod, labelsOf: (namespace: string) => Labels | undefined): boolean {
   if (choice.local && !pod.local) return false
   if (choice.namespace !== undefined) return choice.namespace === pod.namespace && choice.pods.matches(pod.labels)

@@ -1,4 +1,4 @@
-/** Keeps routes and CNI configuration of a node as its cluster's nodes ask. */
+/** Keeps a node's routes and CNI configuration in sync with the cluster's Nodes. */
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
 import type { Client } from '../../client/client.js'
@@ -12,7 +12,7 @@ import { applyRoutes, linkOf, reachOf } from './kernel.js'
 import { planRoutes, podMtu, type RoutePlan, type RoutePlanOptions, vxlanMtu, vxlanName } from './plan.js'
 
 export interface RouteOptions extends RoutePlanOptions {
-  /** Of pods; 0: found out from the uplink. */
+  /** The MTU of pod interfaces. 0 derives it from the uplink. */
   readonly mtu: number
   readonly leases: string
 }
@@ -30,7 +30,7 @@ export class RouteKeeper {
   readonly #options: RouteKeeperOptions
   #faults = ''
   #isSaid = false
-  /** How many nodes there have been by this name: one that goes while it is told was not told. */
+  /** Counts resets, so that a Node that is recreated during the status patch is patched again. */
   #nodesGone = 0
   #areSettingsMade = false
   tunnels = 0
@@ -71,7 +71,7 @@ export class RouteKeeper {
     this.#isSaid = gone === this.#nodesGone
   }
 
-  /** The node has to be told (again) that its network is available. */
+  /** Makes the next sync set the NetworkUnavailable condition again. */
   unsaid(): void {
     this.#isSaid = false
     this.#nodesGone++
@@ -91,7 +91,7 @@ export class RouteKeeper {
   }
 }
 
-/** Configuration first: no pod is begun on a network that is going away. */
+/** Removes the CNI configuration first, so that no pod starts on a network that is being removed. */
 export async function removeRoutes({
   host,
   confDir,

@@ -1,7 +1,4 @@
-/**
- * Makes the kernel's routes those of a plan: reads what is there, changes what differs, removes what is ours and no longer wanted.
- * Ours are the routes of one protocol number, and everything on the overlay's device.
- */
+/** Reconciles the kernel's routes with a plan. The agent owns the routes with its protocol number, and everything on the VXLAN device. */
 import type { IpFamily } from '../../api/ip.js'
 import { CommandError, type NetworkHost } from '../host/host.js'
 import type { Reach, Route, RoutePlan, VxlanDevice } from './plan.js'
@@ -48,12 +45,12 @@ async function listed<T>(host: NetworkHost, program: string, argv: readonly stri
   return text.trim() === '' ? [] : (JSON.parse(text) as T[])
 }
 
-/** How each address is reached now; those that are not are left out. */
+/** Returns the current route to each address. Unreachable addresses are omitted. */
 export async function reachOf(host: NetworkHost, addresses: Iterable<string>): Promise<Map<string, Reach>> {
   const commands = [...addresses].map((address) => `route get ${address}\n`).join('')
   const found = new Map<string, Reach>()
   if (commands === '') return found
-  // Of several commands, one that fails (no route) is left out, and the program ends with an error.
+  // If an address has no route, `ip` exits with an error but still prints the other results.
   const text = await host.run('ip', ['-j', '-force', '-batch', '-'], commands).catch((error: unknown) => {
     if (error instanceof CommandError) return error.stdout
     throw error
@@ -66,7 +63,7 @@ export async function reachOf(host: NetworkHost, addresses: Iterable<string>): P
   return found
 }
 
-/** The device that has an address. */
+/** Returns the interface that has the address. */
 export async function linkOf(host: NetworkHost, address: string): Promise<Link | undefined> {
   const links = await listed<LinkEntry>(host, 'ip', ['address', 'show'])
   const link = links.find(({ addr_info: own }) => own?.some(({ local }) => local === address))
@@ -75,11 +72,11 @@ export async function linkOf(host: NetworkHost, address: string): Promise<Link |
 
 export interface ApplyOptions {
   readonly vxlanName: string
-  /** Of the overlay's device. */
+  /** The MTU of the VXLAN device. */
   readonly mtu: number
 }
 
-/** Whether anything had to be changed. */
+/** Returns whether anything was changed. */
 export async function applyRoutes(host: NetworkHost, plan: RoutePlan, { vxlanName, mtu }: ApplyOptions): Promise<boolean> {
   const hasChangedDevice = await applyDevice(host, vxlanName, plan.vxlan, mtu)
   const commands: string[] = []
@@ -89,14 +86,14 @@ export async function applyRoutes(host: NetworkHost, plan: RoutePlan, { vxlanNam
     forwarding.push(...(await tunnelCommands(host, plan, plan.vxlan.name)))
   }
   for (const family of families) commands.push(...(await routeCommands(host, plan, family)))
-  // Whom a packet is sent to is known before there is a route that sends it.
+  // Write the forwarding entries before the routes that need them.
   const failures: unknown[] = []
   for (const [program, lines] of [
     ['bridge', forwarding],
     ['ip', commands],
   ] as const) {
     if (lines.length === 0) continue
-    // Forced: one entry that is refused does not hold up the others; what failed is said, and tried again.
+    // With -force, a rejected entry does not block the others. The error is thrown below, so the sync is retried.
     await host.run(program, ['-force', '-batch', '-'], `${lines.join('\n')}\n`).catch((error: unknown) => failures.push(error))
   }
   if (failures.length > 0) throw failures[0]
@@ -107,7 +104,7 @@ async function routeCommands(host: NetworkHost, { routes }: RoutePlan, family: I
   const wanted = new Map(routes.filter((route) => route.family === family).map((route) => [route.to, route]))
   const existing = await listed<RouteEntry>(host, 'ip', [flagOf[family], 'route', 'show', 'proto', String(routeProtocol)]).catch(
     (error: unknown) => {
-      // A kernel without a family has no routes of it.
+      // The command fails if the kernel does not support the family, which then has no routes.
       if (wanted.size === 0 && error instanceof CommandError) return []
       throw error
     },
@@ -117,7 +114,7 @@ async function routeCommands(host: NetworkHost, { routes }: RoutePlan, family: I
   for (const entry of existing) {
     const route = wanted.get(entry.dst)
     if (route && !right.has(entry.dst) && isRoute(entry, route)) right.add(entry.dst)
-    // IPv6 keeps several routes to one place beside each other: the wrong one is taken away by itself.
+    // IPv6 allows several routes to one destination, so the wrong one must be deleted explicitly.
     else if (!route || family === 'IPv6') commands.push(deletion(entry))
   }
   for (const route of wanted.values()) if (!right.has(route.to)) commands.push(replacement(route))
@@ -182,7 +179,7 @@ async function applyDevice(host: NetworkHost, name: string, wanted: VxlanDevice 
     if (link) await host.run('ip', ['link', 'del', name])
     const own = ['id', String(wanted.id), 'local', wanted.local, 'dstport', String(wanted.port), 'nolearning']
     await host.run('ip', ['link', 'add', name, 'mtu', String(mtu), 'address', wanted.mac, 'type', 'vxlan', ...own])
-    // Nothing is found on the overlay by addresses of the link. A kernel without IPv6 has none, and refuses this.
+    // The overlay needs no link-local addresses. The command fails on a kernel without IPv6, which has none anyway.
     await host.run('ip', ['link', 'set', name, 'addrgenmode', 'none']).catch(() => undefined)
   }
   const commands: string[] = []
@@ -200,7 +197,7 @@ function isDevice({ address, linkinfo }: LinkEntry, { id, port, local, mac }: Vx
   return data?.id === id && data.port === port && (data.local ?? data.local6) === local && data.learning === false && address === mac
 }
 
-/** Whether the bridge is gone (or was not there): one that pods hang on is left. */
+/** Deletes the bridge unless pods are attached to it. Returns whether the bridge is now absent. */
 export async function removeIdleBridge(host: NetworkHost, bridge: string): Promise<boolean> {
   const bridges = await listed<LinkEntry>(host, 'ip', ['link', 'show', 'type', 'bridge'])
   if (!bridges.some(({ ifname }) => ifname === bridge)) return true

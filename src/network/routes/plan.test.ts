@@ -1,4 +1,4 @@
-/** Which way packets go to each node: directly on one link, through the overlay elsewhere. */
+/** Tests the route to each node: direct on the same link, and through the overlay otherwise. */
 import { describe, expect, it } from 'vitest'
 import { type NetworkNode, networkNodeOf } from '../network-node.js'
 import { type Backend, macOf, planRoutes, podMtu, type Reach, vxlanMtu } from './plan.js'
@@ -35,7 +35,7 @@ describe('auto', () => {
     expect(faults).toEqual([])
   })
 
-  it('takes part in the overlay even when it reaches all directly: the other way there may be a router', () => {
+  it('joins the overlay even if it reaches all nodes directly, because the return path may be routed', () => {
     expect(plan('auto', [near]).vxlan).toEqual({
       name: 'quorate.1',
       id: 1,
@@ -51,7 +51,7 @@ describe('auto', () => {
     expect(plan('auto', [near], looped).routes.every(({ device, onlink }) => device === 'quorate.1' && onlink)).toBe(true)
   })
 
-  it('names what it cannot reach, and why', () => {
+  it('reports each unreachable pod CIDR and the reason', () => {
     expect(plan('auto', [far], new Map()).faults).toEqual([
       'pod CIDR 10.244.2.0/24 of node c is unreachable: there is no route to 198.51.100.3',
       'pod CIDR fd00:a:0:2::/64 of node c is unreachable: there is no route to 198.51.100.3',
@@ -61,18 +61,18 @@ describe('auto', () => {
     ])
   })
 
-  it('carries one family over the other when a node has addresses of one alone', () => {
+  it('tunnels one IP family over the other for a single-stack node', () => {
     const half = nodeOf('e', ['fd00:a:0:4::/64'], ['192.0.2.2'])
     expect(plan('auto', [half]).routes).toMatchObject([{ to: 'fd00:a:0:4::/64', device: 'quorate.1', onlink: true }])
   })
 })
 
-describe('a backend that is told', () => {
+describe('an explicit backend', () => {
   it('vxlan goes through the overlay even on one link', () => {
     expect(plan('vxlan', [near]).tunnels).toEqual([{ mac: macOf(near), to: '192.0.2.2' }])
   })
 
-  it('host-gw has no overlay, and says what is not on the link', () => {
+  it('host-gw has no overlay, and reports nodes that are not on the link', () => {
     const { vxlan, routes, faults } = plan('host-gw')
     expect(vxlan).toBeUndefined()
     expect(routes.map(({ to }) => to)).toEqual(['10.244.1.0/24', 'fd00:a:0:1::/64'])
@@ -83,7 +83,7 @@ describe('a backend that is told', () => {
 })
 
 describe('MTU', () => {
-  it("is the uplink's, less the overlay's headers where packets go through it", () => {
+  it("is the uplink's MTU, minus the overhead if the overlay is used", () => {
     expect(podMtu(1500, plan('auto', [near]), optionsOf('auto'), 'IPv4')).toBe(1500)
     expect(podMtu(1500, plan('auto'), optionsOf('auto'), 'IPv4')).toBe(1450)
     expect(podMtu(9000, plan('vxlan', []), optionsOf('vxlan'), 'IPv6')).toBe(8930)
@@ -96,11 +96,11 @@ describe('a node', () => {
     expect(plan('auto', [nodeOf('new', [], ['192.0.2.9'])])).toMatchObject({ routes: [], tunnels: [], faults: [] })
   })
 
-  it('has a MAC of its own, also where ranges are IPv6', () => {
+  it('has a unique MAC address, also with IPv6 pod CIDRs', () => {
     const ranges = [['10.244.0.0/24'], ['10.244.1.0/24'], ['fd00:a::/64'], ['fd00:a:0:1::/64'], ['fd00:a:0:100::/64']]
     const macs = ranges.map((podCIDRs) => macOf(nodeOf('x', podCIDRs, [])))
     expect(new Set(macs).size).toBe(macs.length)
-    // Locally administered, for one receiver.
+    // The address is locally administered and unicast.
     for (const mac of macs) expect(Number.parseInt(mac.slice(0, 2), 16) & 3).toBe(2)
   })
 })

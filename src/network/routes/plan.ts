@@ -1,7 +1,7 @@
 /**
- * Which routes a node needs to reach the pods of the others, as a value. A node on the same link is routed to directly (as flannel's
- * host-gw does); everything else goes through a VXLAN device whose neighbours are all known beforehand: nothing is learned, nothing
- * is flooded. The address and the MAC of a node on the overlay follow from its pod range, so that nodes need not tell each other.
+ * Computes the routes that a node needs to reach the pods of other nodes. A node on the same link gets a direct route, as with flannel's
+ * host-gw. Other nodes are reached through a VXLAN device with static neighbor entries, without learning or flooding. A node's overlay IP
+ * and MAC address are derived from its pod CIDR, so nodes need not exchange them.
  */
 import { formatIp, type IpFamily } from '../../api/ip.js'
 import type { NetworkNode, PodCidr } from '../network-node.js'
@@ -19,10 +19,10 @@ export interface RoutePlanOptions {
   readonly bridge: string
 }
 
-/** How the kernel reaches an address now. */
+/** The kernel's current route to an address. */
 export interface Reach {
   readonly device: string
-  /** Undefined: the address is on the device's own link. */
+  /** Undefined if the address is on the device's own link. */
   readonly gateway?: string
 }
 
@@ -31,7 +31,7 @@ export interface Route {
   readonly to: string
   readonly via: string
   readonly device: string
-  /** The gateway is reached through the device although no route says so. */
+  /** Treats the gateway as directly attached to the device, even without a matching route. */
   readonly onlink: boolean
 }
 
@@ -39,20 +39,20 @@ export interface VxlanDevice {
   readonly name: string
   readonly id: number
   readonly port: number
-  /** Where packets to the node's part of the overlay are sent: its main InternalIP. */
+  /** The local tunnel endpoint, which is the node's primary InternalIP. */
   readonly local: string
   readonly mac: string
-  /** With prefix. */
+  /** The device's addresses in CIDR notation. */
   readonly addresses: readonly string[]
 }
 
 export interface RoutePlan {
   readonly routes: readonly Route[]
-  /** undefined: the node takes no part in an overlay. */
+  /** Undefined if the node does not use the overlay. */
   readonly vxlan?: VxlanDevice
   readonly neighbors: readonly { readonly address: string; readonly mac: string }[]
   readonly tunnels: readonly { readonly mac: string; readonly to: string }[]
-  /** What cannot be reached, in words. */
+  /** A message for each unreachable pod CIDR. */
   readonly faults: readonly string[]
 }
 
@@ -89,7 +89,7 @@ class Plan {
   add(node: NetworkNode): void {
     let isTunnelled = false
     for (const cidr of node.podCidrs) {
-      // A family that this node's pods do not have is of no use to them.
+      // Skip an IP family that this node's pods do not have.
       if (!this.#local.podCidrs.some(({ family }) => family === cidr.family)) continue
       if (this.#direct(node, cidr)) continue
       const to = this.#tunnelEnd(node)
@@ -109,7 +109,7 @@ class Plan {
     const { backend, vxlan } = this.#options
     const [main] = this.#local.addresses
     const base = { routes: this.#routes, neighbors: this.#neighbors, tunnels: this.#tunnels, faults: this.#faults }
-    // Also a node that reaches all others directly has the device: the other way there may be a router in between.
+    // A node that reaches all others directly still needs the device, because the return path may cross a router.
     if (backend === 'host-gw' || !main || this.#local.podCidrs.length === 0) return base
     const addresses = this.#local.podCidrs.map(({ family, first }) => `${formatIp(first)}/${family === 'IPv4' ? 32 : 128}`)
     return { ...base, vxlan: { name: vxlanName(vxlan.id), ...vxlan, local: main.text, mac: macOf(this.#local), addresses } }
@@ -142,7 +142,7 @@ class Plan {
   }
 }
 
-/** Locally administered; unique as pod ranges are: the 32 lowest bits of the range's number (of the network, not of its hosts). */
+/** Returns a locally administered MAC address. It contains the lowest 32 bits of the pod CIDR's network number, which make it unique. */
 export function macOf({ podCidrs }: NetworkNode): string {
   const [cidr] = podCidrs
   const hostBits = cidr?.family === 'IPv6' ? BigInt(128 - cidr.prefix) : 0n
@@ -153,7 +153,7 @@ export function macOf({ podCidrs }: NetworkNode): string {
 
 const overheadBytes = { IPv4: 50, IPv6: 70 } as const
 
-/** What a pod may send at once: the uplink's, minus the headers of the overlay when packets go through it. */
+/** Returns the uplink's MTU, minus the VXLAN overhead if the overlay is used. */
 export function podMtu(uplinkMtu: number, { tunnels }: RoutePlan, { backend }: RoutePlanOptions, underlay: IpFamily): number {
   return backend === 'vxlan' || tunnels.length > 0 ? uplinkMtu - overheadBytes[underlay] : uplinkMtu
 }

@@ -1,4 +1,4 @@
-/** The chains that hang on the kernel's hooks, and the sets that they ask beside those of policies. */
+/** The base chains, which are attached to netfilter hooks, and the pod CIDR sets that they use. */
 import type { IpFamily } from '../../api/ip.js'
 import { holdChain, isolationMap, knownSet, selfSet } from '../policy/policies.js'
 import type { Ruleset } from './ruleset.js'
@@ -15,9 +15,9 @@ const words = {
   IPv6: { field: 'ip6', type: 'ipv6_addr', multicast: 'ff00::/8', suffix: '6' },
 } as const
 
-/** Ranges of this node's pods. */
+/** Returns the name of the set of this node's pod CIDRs. */
 export const localRanges = (family: IpFamily) => `local-ranges-${words[family].suffix}`
-/** Ranges of the pods of every node. */
+/** Returns the name of the set of all nodes' pod CIDRs. */
 export const podRanges = (family: IpFamily) => `pod-ranges-${words[family].suffix}`
 
 export function defineBaseSets(ruleset: Ruleset, families: readonly IpFamily[]): void {
@@ -42,17 +42,17 @@ export function baseChains(options: BaseOptions): string {
 }
 
 /**
- * Packets that are forwarded, by the bridge too (bridge-nf-call-iptables). What the node itself sends to its pods, and they to it,
- * is not: traffic between a pod and its own node is always allowed, probes foremost. Answers are allowed by the connection; the
- * other direction is judged packet by packet, so that a policy holds for connections that were there before it.
+ * Filters forwarded packets, including bridged ones (bridge-nf-call-iptables). Traffic between a pod and its own node, such as probes, is
+ * not forwarded and so is always allowed. Replies are allowed through conntrack. The original direction is checked for every packet, so
+ * that a new policy also applies to existing connections.
  */
 function forward({ families, bridge }: BaseOptions): string[] {
   const lines = [
     'ct state established ct direction reply accept',
     'ct state related accept',
-    // Pods of one bridge find each other by these (RFC 4861); without them nothing else could be said.
+    // Pods on one bridge need neighbor discovery (RFC 4861) for any IPv6 traffic.
     'icmpv6 type { nd-router-solicit, nd-router-advert, nd-neighbor-solicit, nd-neighbor-advert } accept',
-    // Policies know addresses of pods alone: by those of the link, pods of one bridge would pass by them.
+    // Policies match only pod IPs, so pods on one bridge could bypass them with link-local addresses.
     `iifname "${bridge}" ip6 saddr fe80::/10 counter drop`,
   ]
   for (const family of families) {

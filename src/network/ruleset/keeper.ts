@@ -1,4 +1,4 @@
-/** The node's nftables table: policies, and the masquerading of what leaves the cluster. */
+/** Maintains the node's nftables table, which enforces NetworkPolicies and masquerades traffic that leaves the cluster. */
 import type { IpFamily } from '../../api/ip.js'
 import type { NetworkHost } from '../host/host.js'
 import type { NetworkNode } from '../network-node.js'
@@ -47,7 +47,7 @@ export class RulesetKeeper {
     this.#nodes.delete(name)
   }
 
-  /** One transaction at a time, each with all that is known when it begins. */
+  /** Runs one transaction at a time. Each includes all changes up to its start. */
   write(): Promise<'nothing' | 'change' | 'whole'> {
     const written = this.#last.then(() => {
       this.policies.settle()

@@ -1,4 +1,4 @@
-/** What is written is what nft reads and what the kernel then has: random histories, in a network namespace of their own. */
+/** Applies random sequences of changes with nft in a separate network namespace, and checks the kernel's resulting table. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
@@ -18,7 +18,7 @@ describe('a transaction', () => {
   const node = () => new Node().pod(podOf('a/web', ['10.0.0.1'], { labels: { app: 'web' } })).commit()
   const table = 'inet quorate-network'
 
-  it('writes conditions in nft’s words', () => {
+  it('writes conditions in nft syntax', () => {
     const one = node().policy(
       policyOf('a/p', {
         podSelector: {},
@@ -44,7 +44,7 @@ describe('a transaction', () => {
     ])
   })
 
-  it('of a pod that changes chains takes its old element away and gives it the new one', () => {
+  it('replaces the map element of a pod that moves to another chain', () => {
     const one = node()
       .policy(policyOf('a/p', { podSelector: {} }))
       .commit()
@@ -71,7 +71,7 @@ describe.skipIf(missing !== undefined)(`the kernel${missing ? ` (skipped: ${miss
   const nft = (argv: readonly string[], input = '') =>
     execFileSync('nsenter', ['-t', String(holder.pid), '-n', 'nft', ...argv], { input, encoding: 'utf8', stdio: ['pipe', 'pipe', 'pipe'] })
 
-  /** Names of sets with how many elements they have, and of chains with how many rules. */
+  /** Returns the number of elements in each set and the number of rules in each chain. */
   const listed = () => {
     const counts = new Map<string, number>()
     const { nftables } = JSON.parse(nft(['-j', 'list', 'table', 'inet', 'quorate-network'])) as {
@@ -87,7 +87,7 @@ describe.skipIf(missing !== undefined)(`the kernel${missing ? ` (skipped: ${miss
     return counts
   }
 
-  it('takes every change, and has in the end what is wanted', () => {
+  it('accepts every change and ends in the desired state', () => {
     fc.assert(
       fc.property(fc.array(change, { minLength: 20, maxLength: 60 }), (changes) => {
         const one = new Node()

@@ -1,6 +1,5 @@
 /**
- * A change of the ruleset as the text of one nft transaction. Order matters in it: what is pointed at comes before what points,
- * and goes after it.
+ * Renders a ruleset change as one nft transaction. A chain or set must be added before any reference to it, and deleted after the last one.
  */
 import { formatIp, type IpFamily } from '../../api/ip.js'
 import type { AddressRange, Rule } from './rule.js'
@@ -11,20 +10,20 @@ const table = `inet ${tableName}`
 
 /** nft reads a comment of up to 128 bytes. */
 const commentMax = 120
-/** Elements on one line: nft's reader slows down on very long ones. */
+/** nft's parser slows down on very long lines. */
 const elementsPerLine = 500
 
-/** `base`: the chains that hang on the kernel's hooks (text within the table), written when the table is written whole. */
+/** `base` is the text of the base chains. It is written only when the whole table is replaced. */
 export function renderChange(change: RulesetChange, base: string): string {
   const lines: string[] = []
-  // "add" makes the table where it is missing, so that the deletion never fails.
+  // Add the table first, because deleting a missing table is an error.
   if (change.whole) lines.push(`add table ${table}`, `delete table ${table}`, `add table ${table}`)
   for (const set of change.sets) lines.push(setLine(set))
   for (const { name, isNew } of change.chains) lines.push(`${isNew ? 'add' : 'flush'} chain ${table} ${name}`)
   for (const { name, rules } of change.chains) for (const rule of rules) lines.push(`add rule ${table} ${name} ${ruleText(rule)}`)
   for (const removed of change.removed) lines.push(...elementLines('delete', removed))
   for (const added of change.added) lines.push(...elementLines('add', added))
-  // Chains that go together may point at nothing any more, but not at each other's sets either: first emptied, then removed.
+  // Flush all obsolete chains before deleting any, so that no rule still refers to a deleted chain or set.
   for (const name of change.goneChains) lines.push(`flush chain ${table} ${name}`)
   for (const name of change.goneChains) lines.push(`delete chain ${table} ${name}`)
   for (const name of change.goneSets) lines.push(`delete set ${table} ${name}`)
@@ -61,7 +60,7 @@ function ruleText({ family = 'IPv4', peer, ports, endpoint, verdict, comment }: 
   return parts.join(' ')
 }
 
-/** All addresses of a family are no range for nft: the family alone says it. */
+/** nft does not accept a range of all addresses, so that case matches on the IP family. */
 function rangesText(family: IpFamily, field: string, ranges: readonly AddressRange[]): string {
   const highest = family === 'IPv4' ? 2n ** 32n - 1n : 2n ** 128n - 1n
   const [only] = ranges

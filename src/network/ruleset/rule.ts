@@ -1,4 +1,4 @@
-/** Rules of a chain as values: what tests can evaluate and render.ts writes. */
+/** Represents rules as data, which tests can evaluate and render.ts renders. */
 import type { IpFamily } from '../../api/ip.js'
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP'
@@ -8,16 +8,16 @@ export interface AddressRange {
   readonly last: bigint
 }
 
-/** Which packets, and what becomes of them. Every condition that is there must hold. */
+/** A packet gets the verdict if it matches every condition that is set. */
 export interface Rule {
   readonly verdict: 'return' | 'drop'
-  /** Of the addresses below. */
+  /** The IP family of `peer` and `endpoint`. */
   readonly family?: IpFamily
   /** The peer's address is in a set, or in one of these ranges. The peer is the sender for ingress, the receiver for egress. */
   readonly peer?: { readonly side: 'saddr' | 'daddr'; readonly set: string } | PeerRanges
-  /** A protocol, with port ranges of the receiver; no ranges: all of it. */
+  /** Matches a protocol and its destination port ranges. An empty list matches all ports. */
   readonly ports?: { readonly protocol: Protocol; readonly ranges: readonly (readonly [number, number])[] }
-  /** Receiver, protocol and port are together in a set. */
+  /** The name of a set that must contain the destination address, protocol and port. */
   readonly endpoint?: string
   readonly comment?: string
 }

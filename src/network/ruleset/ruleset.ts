@@ -1,7 +1,7 @@
 /**
- * What the node's nftables table should hold (sets, verdict maps, chains with their rules) and what of it has changed since it was
- * last taken. Elements are counted: two pods that have one address after each other, or two nodes that give the same range, may
- * come and go in any order. Nothing here knows the kernel: a change is a value, written as text by render.ts.
+ * Holds the desired sets, verdict maps and chains of the node's nftables table, and tracks their changes. Elements are reference-counted,
+ * so two pods or nodes with the same address or range can be added and removed in any order. This module does no I/O: render.ts turns a
+ * change into nft commands.
  */
 import { assert } from '../../base/errors.js'
 import type { Rule } from './rule.js'
@@ -12,7 +12,7 @@ export interface SetDefinition {
   readonly type: string
   /** Elements are ranges or prefixes. */
   readonly interval?: boolean
-  /** A verdict map instead: elements have a chain that they jump to. */
+  /** Makes this a verdict map, in which each element jumps to a chain. */
   readonly verdicts?: boolean
 }
 
@@ -22,7 +22,7 @@ export interface ElementChange {
   readonly elements: readonly string[]
 }
 
-/** One transaction. `whole`: the table is to hold this and nothing else. */
+/** One transaction. If `whole` is true, it replaces the table. */
 export interface RulesetChange {
   readonly whole: boolean
   readonly sets: readonly SetDefinition[]
@@ -35,13 +35,13 @@ export interface RulesetChange {
 
 interface SetState {
   readonly definition: SetDefinition
-  /** Element → how many want it. */
+  /** The reference count of each element. */
   readonly counts: Map<string, number>
-  /** Verdict map: key → chain. */
+  /** The chain of each key in a verdict map. */
   readonly verdicts: Map<string, string>
   /** Whether the kernel has the set. */
   applied: boolean
-  /** Element or key → what the kernel has of it (undefined: nothing). Present only for what has changed. */
+  /** The kernel's value for each changed element, or undefined if the kernel does not have the element. */
   readonly before: Map<string, string | undefined>
 }
 
@@ -61,7 +61,7 @@ export class Ruleset {
   readonly #goneChains = new Set<string>()
   #chainsChanged = false
 
-  /** Names are never used twice: a set that was dropped is another one than the next. */
+  /** Defines a set. The name of a dropped set must not be reused. */
   define(definition: SetDefinition): void {
     assert(!this.#sets.has(definition.name) && !this.#goneSets.has(definition.name), `the set ${definition.name} must be new`)
     const state = { definition, counts: new Map(), verdicts: new Map(), applied: false, before: new Map() }
@@ -95,7 +95,7 @@ export class Ruleset {
     this.#changed(state, element, present)
   }
 
-  /** undefined: packets with this key go on. */
+  /** An undefined chain removes the key from the map. */
   setVerdict(name: string, key: string, chain: string | undefined): void {
     const state = this.#set(name)
     const old = state.verdicts.get(key)
@@ -121,7 +121,7 @@ export class Ruleset {
     if (state.applied) this.#goneChains.add(name)
   }
 
-  /** What has changed since the last call; undefined: nothing. Taken is done: one that fails is mended by `takeWhole`. */
+  /** Returns the changes since the last call, if any, and marks them as applied. If applying them fails, recover with `takeWhole`. */
   take(): RulesetChange | undefined {
     const { added, removed, sets } = this.#elementChanges()
     const chains = this.#chainsChanged ? [...this.#chains].filter(([, { dirty }]) => dirty) : []
@@ -156,7 +156,6 @@ export class Ruleset {
     return change
   }
 
-  /** How many sets, elements and chains there are. */
   size(): { readonly sets: number; readonly elements: number; readonly chains: number } {
     let elements = 0
     for (const { counts, verdicts } of this.#sets.values()) elements += counts.size + verdicts.size

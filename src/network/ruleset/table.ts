@@ -1,4 +1,4 @@
-/** Writes the ruleset's changes into the kernel: what has changed where that is possible, everything where it is not known. */
+/** Writes the ruleset to the kernel. It writes only the changes, unless the kernel's state is unknown. */
 import { CommandError, type NetworkHost } from '../host/host.js'
 import { renderChange, renderRemoval, tableName } from './render.js'
 import type { Ruleset } from './ruleset.js'
@@ -15,7 +15,7 @@ export class Table {
     this.#base = base
   }
 
-  /** What was written: nothing, a change, or the whole table. After a failure the next one is whole. */
+  /** Returns the kind of write that it made. After a failure, the next write replaces the whole table. */
   async write(): Promise<'nothing' | 'change' | 'whole'> {
     const change = this.#isKnown ? this.#ruleset.take() : this.#ruleset.takeWhole()
     if (!change) return 'nothing'
@@ -25,7 +25,7 @@ export class Table {
     return change.whole ? 'whole' : 'change'
   }
 
-  /** Looks whether the table is still there: somebody may have flushed the machine's rules. */
+  /** Checks that the table still exists, because an administrator may have flushed the host's ruleset. */
   async check(): Promise<void> {
     try {
       const listed = JSON.parse(await this.#host.run('nft', ['-j', 'list', 'tables', 'inet'])) as {

@@ -1,4 +1,4 @@
-/** A machine that notes what it is told and has one uplink; nodes of its link are reached directly, others by its router. */
+/** A fake host that records commands. It has one uplink, and reaches nodes outside that link through a router. */
 import { CommandError, type NetworkHost } from '../host/host.js'
 
 export class FakeHost implements NetworkHost {
@@ -9,7 +9,7 @@ export class FakeHost implements NetworkHost {
     ['net/bridge/bridge-nf-call-iptables', '1'],
     ['net/bridge/bridge-nf-call-ip6tables', '1'],
   ])
-  /** Programs that fail, with what they say. */
+  /** The programs that fail, with their error output. */
   readonly failing = new Map<string, string>()
   hasTable = false
   readonly #address: string

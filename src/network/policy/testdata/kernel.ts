@@ -1,4 +1,4 @@
-/** A table as the kernel would hold it: takes changes, refuses what the kernel refuses, and judges packets by what it holds. */
+/** A model of the kernel's table. It applies changes, rejects invalid ones as the kernel does, and evaluates packets. */
 import { type IpFamily, parseIp } from '../../../api/ip.js'
 import type { Rule } from '../../ruleset/rule.js'
 import type { RulesetChange } from '../../ruleset/ruleset.js'

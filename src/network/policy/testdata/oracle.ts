@@ -1,4 +1,4 @@
-/** NetworkPolicy read straight from the API's documentation, slowly: what the compiled ruleset is compared with. */
+/** A slow reference implementation of the documented NetworkPolicy semantics, to compare the compiled ruleset with. */
 import { contains, parseCidr, parseIp } from '../../../api/ip.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../../api/types/networking-v1.js'
@@ -18,7 +18,7 @@ export interface World {
   readonly policies: ReadonlyMap<string, NetworkPolicy>
 }
 
-/** Of the first packet of a connection that this node forwards. */
+/** Evaluates the first packet of a connection that this node forwards. */
 export function isAllowed(world: World, packet: Packet): boolean {
   if (packet.from === packet.to) return true
   const [from, to] = [podAt(world, packet.from), podAt(world, packet.to)]

@@ -1,4 +1,4 @@
-/** Random histories of a cluster, for a node with the ruleset under test beside the same world for the oracle. */
+/** Generates random cluster changes, and applies them to both the ruleset under test and the oracle. */
 import fc from 'fast-check'
 import { parseIp } from '../../../api/ip.js'
 import type { NetworkPolicy, NetworkPolicySpec } from '../../../api/types/networking-v1.js'
@@ -25,12 +25,12 @@ export function policyOf(key: string, spec: NetworkPolicySpec): NetworkPolicy {
   return { metadata: { namespace, name }, spec }
 }
 
-/** A node with its kernel, beside the same world for the oracle. */
+/** A node's ruleset and kernel model, with the same objects for the oracle. */
 export class Node {
   readonly ruleset = new Ruleset()
   readonly policies = new Policies({ ruleset: this.ruleset, families: ['IPv4', 'IPv6'] })
   readonly kernel = new Kernel()
-  /** What was written, in order. */
+  /** The applied changes, in order. */
   readonly changes: RulesetChange[] = []
   readonly world = { pods: new Map<string, PolicyPod>(), namespaces: new Map(), policies: new Map<string, NetworkPolicy>() } satisfies World
 
@@ -132,7 +132,7 @@ export const change = fc.oneof(
 )
 export type Change = typeof change extends fc.Arbitrary<infer T> ? T : never
 
-/** A pod's address is its own: the pod at 3 is 10.0.0.3 and fd00::3, whatever its namespace is at the moment. */
+/** Applies a change. A pod's addresses depend only on its index: pod 3 has 10.0.0.3 and fd00::3 in any namespace. */
 export function perform(one: Node, what: Change): void {
   const { pods, namespaces, policies } = one.world
   const remove = (at: number) => {
