@@ -35,7 +35,7 @@ function kill({ server, sockets }: { server: Server; sockets: Set<Socket> }): vo
 interface Troubles {
   readonly sick?: Set<string>
   readonly leaving?: Set<string>
-  /** Their machines have no power. */
+  /** The backends whose hosts are powered off. */
   readonly dark?: Set<string>
 }
 
@@ -75,7 +75,7 @@ describe('the load balancer', () => {
     expect(answers.toSorted()).toEqual(['a:x', 'b:x'])
   })
 
-  it('passes over a backend that is dead, within the same connection attempt', async () => {
+  it('skips a dead backend within the same connection attempt', async () => {
     const [a, b] = [await backend('a'), await backend('b')]
     const balancer = await balance([a, b])
     kill(a)
@@ -83,7 +83,7 @@ describe('the load balancer', () => {
     expect(answers.map(({ answer }) => answer)).toEqual(['b:x', 'b:x', 'b:x'])
   })
 
-  it('takes the connections of a backend that hangs, and gives it new ones once it is well', async () => {
+  it('closes the connections of a hung backend, and uses it again once it is healthy', async () => {
     const [a, b] = [await backend('a'), await backend('b')]
     const sick = new Set<string>()
     const balancer = await balance([a, b], { sick })
@@ -98,7 +98,7 @@ describe('the load balancer', () => {
     await vi.waitFor(() => expect(balancer.health()[name]).toBe(true), { interval: 2 })
   })
 
-  it('takes the connections of a backend whose machine is gone at the first check that it does not answer', async () => {
+  it('closes the connections of an unreachable host after its first failed check', async () => {
     const [a, b] = [await backend('a'), await backend('b')]
     const dark = new Set<string>()
     const balancer = await balance([a, b], { dark })
@@ -109,7 +109,7 @@ describe('the load balancer', () => {
     expect(balancer.health()[answer.slice(0, 1)]).toBe(false)
   })
 
-  it('leaves its connections to a backend that shuts down, and gives it no new ones', async () => {
+  it('keeps the connections of a backend that is shutting down, and sends it no new ones', async () => {
     const [a, b] = [await backend('a'), await backend('b')]
     const leaving = new Set<string>()
     const balancer = await balance([a, b], { leaving })
@@ -124,7 +124,7 @@ describe('the load balancer', () => {
     expect(chunk.toString()).toBe(`${name}:z`)
   })
 
-  it('repeats to the next backend what one that closes without a word was told', async () => {
+  it("replays the client's data to the next backend if one closes without responding", async () => {
     const mute = createServer((socket) => void socket.once('data', () => socket.resetAndDestroy()))
     mute.listen(0, '127.0.0.1')
     await once(mute, 'listening')
@@ -167,7 +167,7 @@ describe('the load balancer', () => {
     expect((await answered).answer).toBe('a:x')
   })
 
-  it('ends a connection that no backend takes', async () => {
+  it('closes a connection that no backend accepts', async () => {
     const a = await backend('a')
     kill(a)
     const balancer = await balance([a], { sick: new Set(['a']) })
@@ -177,7 +177,7 @@ describe('the load balancer', () => {
     await vi.waitFor(() => expect(balancer.health()).toEqual({ a: false }), { interval: 2 })
   })
 
-  it('takes new backends, and lets one that is none any more go with its last client', async () => {
+  it('adds new backends, and drains removed ones', async () => {
     const [a, b] = [await backend('a'), await backend('b')]
     const balancer = await balance([a])
     const { socket } = await ask(balancer, 'x')

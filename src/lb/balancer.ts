@@ -14,23 +14,23 @@ import type { Logger } from '../base/logger.js'
 import { firstAnswer } from './first-answer.js'
 
 export interface Backend {
-  /** As logs and metrics name it. */
+  /** The name in logs and metrics. */
   readonly name: string
   readonly host: string
   readonly port: number
 }
 
-/** leaving: it finishes what it has and takes nothing new. */
+/** A 'leaving' backend finishes its requests but accepts no new connections. */
 export type BackendHealth = 'ready' | 'leaving' | 'failing'
 
 export interface BalancerOptions {
   readonly host: string
-  /** 0: any free port. */
+  /** 0 picks a free port. */
   readonly port: number
   readonly backends: readonly Backend[]
-  /** How a backend says it is; a rejection means failing. */
+  /** Checks a backend's health. A timeout counts as 'failing', and any other rejection as 'leaving'. */
   readonly healthOf: (backend: Backend, signal: AbortSignal) => Promise<BackendHealth>
-  /** Whether its machine can be reached at all. Default: that it answers TCP. */
+  /** Returns whether the backend's host is reachable. Defaults to a TCP probe. */
   readonly isThere?: (backend: Backend) => Promise<boolean>
   readonly clock: Clock
   readonly logger: Logger
@@ -41,22 +41,25 @@ export interface BalancerLimits {
   readonly connectionsMax: number
   readonly connectTimeoutMs: number
   readonly checkEveryMs: number
-  /** A backend that has fallen is checked sooner at first: after this time, doubling up to the usual one. */
+  /** The first check interval for an unhealthy backend. It doubles up to `checkEveryMs`. */
   readonly recheckMs: number
-  /** How long a client waits for a backend that takes its connection. A cluster that starts is ready in less. */
+  /** How long a client waits for a backend to accept its connection. It covers the startup of a cluster. */
   readonly patienceMs: number
   readonly checkTimeoutMs: number
-  /** A check that takes longer makes one ask whether the machine is there. */
+  /** A health check that takes longer triggers a probe of the host. */
   readonly doubtMs: number
-  /** So many failed checks in a row make a backend unhealthy, its word that it shuts down at once; one that succeeds makes it healthy. */
+  /**
+   * This many consecutive failed checks make a backend unhealthy. A reported shutdown does so immediately. One successful check makes it
+   * healthy again.
+   */
   readonly checksToFall: number
 }
 
 export interface Balancer {
   readonly port: number
-  /** The backends from now on. One that is none any more takes no new clients and goes with its last one. */
+  /** Replaces the backends. A removed backend gets no new connections, but keeps its existing ones. */
   setBackends(backends: readonly Backend[]): void
-  /** Name → whether new connections go there. */
+  /** Returns whether each backend receives new connections, by name. */
   health(): Readonly<Record<string, boolean>>
   close(): Promise<void>
 }
@@ -83,9 +86,9 @@ class Target {
   readonly backend: Backend
   readonly connections = new Set<Socket>()
   healthy = true
-  /** No longer a backend: it stays for the connections that it has. */
+  /** True for a former backend that is tracked until its connections have closed. */
   removed = false
-  /** In a row: those that were not passed, and those among them that say that something is wrong. */
+  /** `badChecks` counts consecutive checks with any result other than 'ready'. `failedChecks` counts only 'failing' results. */
   badChecks = 0
   failedChecks = 0
   /** When the first of the failed checks ended, and when a check succeeded last. */
@@ -98,7 +101,7 @@ class Target {
 }
 
 const retryMs = 50
-/** One lost packet is not a lost machine: it is sent again after a second. */
+/** The host probe allows for one TCP retransmission, which takes a second. */
 const silenceMs = 1_200
 
 export async function startBalancer(options: BalancerOptions): Promise<Balancer> {
@@ -151,7 +154,7 @@ interface Serving {
   readonly options: BalancerOptions
 }
 
-/** Joins a client to the first backend that takes the connection. */
+/** Connects a client to the first backend that accepts the connection. */
 async function serve(client: Socket, { targets, limits, options }: Serving): Promise<void> {
   const { clock, logger } = options
   const deadline = clock.monotonic() + limits.patienceMs
@@ -176,7 +179,7 @@ async function serve(client: Socket, { targets, limits, options }: Serving): Pro
   client.destroy()
 }
 
-/** Healthy ones first, the least busy of them foremost. */
+/** Sorts healthy backends first, and then by the fewest connections. */
 function inOrder(targets: readonly Target[]): Target[] {
   const open = targets.filter(({ removed }) => !removed)
   return open.toSorted((a, b) => Number(b.healthy) - Number(a.healthy) || a.connections.size - b.connections.size)
@@ -192,7 +195,7 @@ function open({ host, port }: Backend, timeoutMs: number, clock: Clock): Promise
       resolve(opened)
     }
     socket.once('connect', () => finish(socket))
-    // Stays for the socket's whole life: an error without a listener would end the process.
+    // The listener stays for the life of the socket, because an unhandled error would crash the process.
     socket.on('error', () => finish(undefined))
   })
 }
@@ -202,7 +205,7 @@ function join(client: Socket, upstream: Socket): void {
     upstream.destroy()
     return
   }
-  // What the backend said last is still to reach the client.
+  // Flush the backend's last bytes to the client before closing.
   upstream.once('close', () => client.destroySoon())
   client.once('close', () => upstream.destroy())
   client.pipe(upstream)
@@ -249,11 +252,11 @@ function failed(target: Target, { targets, limits, options }: Serving): void {
   if (++target.failedChecks === 1) target.failingSinceMs = options.clock.monotonic()
   if (target.failedChecks < limits.checksToFall) return
   if (target.healthy) fall(target, 'it failed its health checks', options.logger)
-  // When all fail together the fault lies behind them (the store's quorum is lost): their clients are to get its answer.
+  // If all backends fail together, they share a cause such as a lost etcd quorum. Keep the connections, so that clients get the error.
   if (targets.some((other) => other.wellAtMs > target.failingSinceMs)) for (const connection of target.connections) connection.destroy()
 }
 
-/** Nothing behind the servers, that they would have in common, makes a machine silent: one that was well meanwhile is proof enough. */
+/** An unreachable host is not caused by a shared dependency, so its connections are closed if any backend passed a check meanwhile. */
 function gone(target: Target, targets: readonly Target[], { startedAtMs, logger }: { startedAtMs: number; logger: Logger }): void {
   if (target.healthy) fall(target, 'its host is unreachable', logger)
   if (targets.some((other) => other.wellAtMs > startedAtMs)) for (const connection of target.connections) connection.destroy()
@@ -281,7 +284,7 @@ async function checked(
   try {
     return await healthOf(backend, ending.signal)
   } catch {
-    // Nobody takes connections there: those it has are of a server that finishes them, else they are closed already.
+    // A connection error means that the server is draining or has exited. In both cases, its existing connections need no action.
     return ending.signal.aborted ? verdict : 'leaving'
   } finally {
     cancelTimeout()

@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net'
 
-/** More than a client says before its server has said anything (a TLS hello with large extensions): then there is no second try. */
+/** The replay limit, which is more than a large TLS ClientHello needs. Beyond it, the connection is not retried on another backend. */
 const heldBytesMax = 65_536
 
 /**
- * Hands what the client says to a backend until that answers. False: the backend closed the connection without a word, so nothing
- * has been done and another one may be asked the same. `said` keeps the client's words from one backend to the next.
+ * Forwards the client's data to a backend until it responds. Resolves with false if the backend closes without sending anything, so that
+ * another one can be tried. `sent` keeps the client's data for that replay.
  */
 export function firstAnswer(client: Socket, upstream: Socket, said: Buffer[]): Promise<boolean> {
   return new Promise((resolve) => {

@@ -7,7 +7,7 @@ import { createAuthority, createLeaf, type KeyPair } from '../pki/certificates.j
 import { isAnyReady, readyzCheck } from './readyz.js'
 
 const signal = () => AbortSignal.timeout(5_000)
-/** Nobody takes this port, as another test may take one that was just given back. */
+/** No test binds this port, whereas a port that was just freed could be reused. */
 const refusing = { name: 'b', host: '127.0.0.1', port: 1 }
 
 describe('the health check of an API server', () => {
@@ -39,7 +39,7 @@ describe('the health check of an API server', () => {
   })
   const backend = () => ({ name: 'a', host: '127.0.0.1', port: (server.address() as AddressInfo).port })
 
-  it('is passed with 200 and failed with anything else, over one connection', async () => {
+  it('passes only with 200, and reuses one connection', async () => {
     const check = readyzCheck(ca.cert, { keepUntil: ending.signal })
     expect(await check(backend(), signal())).toBe('ready')
     answer = { status: 500, body: '[-]etcd failed: reason withheld\n'.repeat(50) }
@@ -51,7 +51,7 @@ describe('the health check of an API server', () => {
     expect(connections).toBe(1)
   })
 
-  it('reads an answer of unknown length too, over a new connection each time', async () => {
+  it('uses a new connection after each response of unknown length', async () => {
     const check = readyzCheck(ca.cert, { keepUntil: ending.signal })
     answer = { status: 200, body: 'ok', chunked: true }
     expect(await check(backend(), signal())).toBe('ready')
@@ -59,7 +59,7 @@ describe('the health check of an API server', () => {
     expect(connections).toBe(2)
   })
 
-  it('connects anew after the server has closed the connection', async () => {
+  it('reconnects after the server has closed the connection', async () => {
     const check = readyzCheck(ca.cert, { keepUntil: ending.signal })
     expect(await check(backend(), signal())).toBe('ready')
     server.closeAllConnections()
@@ -67,7 +67,7 @@ describe('the health check of an API server', () => {
     expect(await check(backend(), signal())).toBe('ready')
   })
 
-  it('leaves no connection behind when whoever checks ends: it would keep his process alive', async () => {
+  it('closes its connections on abort, so that the process can exit', async () => {
     const check = readyzCheck(ca.cert, { keepUntil: ending.signal })
     expect(await check(backend(), signal())).toBe('ready')
     answer = 'nothing'
@@ -84,7 +84,7 @@ describe('the health check of an API server', () => {
     expect(await isAnyReady([refusing, backend()], check, 5_000)).toBe(false)
   })
 
-  it('rejects for a server of another authority, one that refuses, and one that hangs', async () => {
+  it('rejects for an untrusted certificate, a refused connection and a hung server', async () => {
     const stranger = await createAuthority('kubernetes', { nowMs: Date.now() })
     await expect(readyzCheck(stranger.cert)(backend(), signal())).rejects.toThrow()
     answer = 'nothing'

@@ -1,6 +1,6 @@
 /**
- * The health check of an API server: HTTPS GET /readyz over a connection that is kept, as seen with the cluster's CA alone. It runs every
- * second for as long as the cluster does, so it is written to cost little: one request text, and of a good answer only the status is read.
+ * Checks an API server with an anonymous GET /readyz over a persistent TLS connection. It runs every second for the life of the cluster, so
+ * it writes a fixed request and parses as little of the response as possible.
  */
 import { connect, type TLSSocket } from 'node:tls'
 import { trustingEach } from '../base/node/trust.js'
@@ -9,9 +9,8 @@ import type { Backend, BackendHealth } from './balancer.js'
 export type ReadyzCheck = (backend: Backend, signal: AbortSignal) => Promise<BackendHealth>
 
 /**
- * Throws nothing by itself; the promise rejects when the server cannot be reached within the signal. `keepUntil`: connections are kept for
- * the next check until it is aborted, which closes them, so that nothing of the checks outlives whoever asked for them. Without it each
- * check has a connection of its own.
+ * Returns a check that rejects if the server does not respond before the signal aborts. With `keepUntil`, connections are reused until that
+ * signal aborts and closes them. Otherwise, each check opens its own connection.
  */
 export function readyzCheck(ca: string | Buffer, { keepUntil }: { keepUntil?: AbortSignal } = {}): ReadyzCheck {
   const open = new Set<TLSSocket>()
@@ -53,7 +52,7 @@ function opened(socket: TLSSocket, signal: AbortSignal): Promise<TLSSocket> {
   })
 }
 
-/** Whether one of them at least says that it serves. */
+/** Returns whether at least one server is ready. */
 export async function isAnyReady(servers: readonly Backend[], check: ReadyzCheck, timeoutMs: number): Promise<boolean> {
   const answers = await Promise.allSettled(servers.map((server) => check(server, AbortSignal.timeout(timeoutMs))))
   return answers.some((answer) => answer.status === 'fulfilled' && answer.value === 'ready')
@@ -69,16 +68,16 @@ async function ask(socket: TLSSocket, address: string, signal: AbortSignal): Pro
     const headEnd = text.indexOf('\r\n\r\n')
     if (headEnd < 0) return undefined
     const length = lengthPattern.exec(text.slice(0, headEnd + 2))?.[1]
-    // Without a length the end of the answer is not known: the connection is not used again.
+    // Without a Content-Length, the end of the response is unknown, so the connection cannot be reused.
     if (length === undefined) socket.destroy()
     else if (text.length < headEnd + 4 + Number(length)) return undefined
     if (text.startsWith('HTTP/1.1 200 ')) return 'ready'
-    // The check by this name is the API server's word for it.
+    // The API server's "shutdown" check fails during a graceful shutdown.
     return text.includes('[-]shutdown failed') ? 'leaving' : 'failing'
   })
 }
 
-/** Resolves with what `take` makes of an event, once that is something; rejects with the end of the socket or of the signal. */
+/** Resolves with the first defined result of `take`. Rejects if the socket closes or the signal aborts. */
 function untilEvent<A extends unknown[], T>(
   socket: TLSSocket,
   signal: AbortSignal,

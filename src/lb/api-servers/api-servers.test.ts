@@ -35,7 +35,7 @@ describe('the API servers of a cluster', () => {
     )
   })
 
-  it('are told when they change, and never that there are none', async () => {
+  it('are reported when they change, but never as an empty list', async () => {
     const slices = api.client.resource<EndpointSlice>(resources.endpointSlices)
     await slices.create(slice('own', ['10.0.0.1', '10.0.0.2']))
     const told: string[] = []
@@ -50,7 +50,7 @@ describe('the API servers of a cluster', () => {
     expect(told).not.toContain('')
   })
 
-  it('are remembered in a file; one that cannot be read counts as none', () => {
+  it('are saved in a file, which counts as empty if it is unreadable', () => {
     const dir = mkdtempSync(join(tmpdir(), 'quorate-lb-'))
     const file = join(dir, 'servers.json')
     expect(readServers(file, silentLogger)).toEqual([])

@@ -1,11 +1,11 @@
-/** The API servers that were known last, in a file: a node that starts while the address it joined by is gone still finds the cluster. */
+/** Saves the last known API servers, so that a restarted node finds the cluster even if the server that it joined through is down. */
 import { messageOf } from '../../base/errors.js'
 import { readIfPresent, writeFileWhole } from '../../base/node/files.js'
 import type { Logger } from '../../base/logger.js'
 import { isRecord } from '../../base/record.js'
 import type { Backend } from '../balancer.js'
 
-/** [] when there is none, or none that can be read: the file is only a memory. */
+/** Returns an empty list if the file is missing or unreadable, because the file is only a cache. */
 export function readServers(file: string, logger: Logger): Backend[] {
   try {
     const value = JSON.parse(readIfPresent(file) ?? '[]') as unknown

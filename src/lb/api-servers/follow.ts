@@ -1,6 +1,6 @@
 /**
- * Which API servers a cluster has: each keeps its own address in the EndpointSlices of the `kubernetes` Service. Whoever follows them is
- * told of every change, and never of an empty list: a cluster without API servers could not say so.
+ * Watches the cluster's API servers, which publish their addresses in the EndpointSlices of the `kubernetes` Service. An empty list is
+ * never reported, because it cannot be true while an API server is serving it.
  */
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import type { Clock } from '../../base/clock.js'
@@ -17,7 +17,7 @@ export interface FollowOptions {
   readonly logger: Logger
   readonly signal: AbortSignal
   onServers(servers: readonly Backend[]): void
-  /** The cluster did not answer; it is asked again. */
+  /** Called when the list or watch fails, before it is retried. */
   onFailure?(): void
 }
 
@@ -65,7 +65,7 @@ async function watchOnce({ connect, signal, onServers }: FollowOptions): Promise
   }
 }
 
-/** In the order of their addresses. */
+/** Returns the ready API servers, sorted by address. */
 export function serversOf(slices: Iterable<EndpointSlice>): Backend[] {
   const servers = [...slices].flatMap(({ endpoints, ports }) => {
     const port = ports?.find(({ name }) => name === 'https')?.port

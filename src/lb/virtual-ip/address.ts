@@ -1,19 +1,19 @@
 /**
- * An address of a link that runs out by itself: whoever holds it renews it, and when he dies the kernel takes it away (ip-address(8):
- * valid_lft), so that two machines never answer for it for long.
+ * Assigns an IP with a limited lifetime (valid_lft in ip-address(8)). If the holder stops renewing it, the kernel removes it, so two hosts
+ * never share it for long.
  */
 import { createSocket } from 'node:dgram'
 import { type Cidr, contains, formatIp, parseCidr, parseIp } from '../../api/ip.js'
 import { QuorateError } from '../../base/errors.js'
 
-/** Standard output of a program of the machine; rejects when it fails. */
+/** Runs a program and returns its standard output. Rejects if the program fails. */
 export type RunProgram = (program: string, argv: readonly string[]) => Promise<string>
 
 export interface LinkAddress {
-  /** Puts it on the link, or renews it there. */
+  /** Adds the address to the interface, or renews its lifetime. */
   hold(lifetimeSeconds: number): Promise<void>
   drop(): Promise<void>
-  /** Tells the neighbours whose it is now. */
+  /** Updates the ARP caches of neighboring hosts. */
   announce(): Promise<void>
 }
 
@@ -27,11 +27,11 @@ export interface Link {
   readonly subnet: Cidr
 }
 
-/** How many neighbours are asked for in an announcement: those that are known already cause no question. */
+/** An announcement contacts several neighbors, because one that is already cached causes no ARP request. */
 const questions = 3
 const discardPort = 9
 
-/** The link in whose network the address is. Throws QuorateError LinkUnknown when there is none. */
+/** Returns the interface whose subnet contains the address. Throws QuorateError LinkUnknown if there is none. */
 export async function linkFor(address: string, run: RunProgram): Promise<Link> {
   const ip = parseIp(address)
   const links = JSON.parse((await run('ip', ['-j', '-4', 'address', 'show'])) || '[]') as LinkEntry[]
@@ -61,8 +61,8 @@ export function linkAddress(address: string, { device, subnet }: Link, run: RunP
 }
 
 /**
- * Every ARP question says who asks, and whoever hears it corrects what he knows of the asker (RFC 826, packet reception). So a packet from
- * the address to neighbours that the kernel does not know yet announces it, without a right to raw frames or a program for them.
+ * Announces the address by sending packets from it to random neighbors. The resulting ARP requests make every receiver update its entry for
+ * the sender (RFC 826). This needs neither raw sockets nor an additional tool.
  */
 async function askNeighbours(address: string, subnet: Cidr): Promise<void> {
   const socket = createSocket('udp4')
@@ -78,7 +78,7 @@ async function askNeighbours(address: string, subnet: Cidr): Promise<void> {
   }
 }
 
-/** Without the network's own and its broadcast address. */
+/** Returns a random address in the subnet, excluding the network and broadcast addresses. */
 function anyOf({ first, last }: Cidr): string {
   const [draw = 0] = globalThis.crypto.getRandomValues(new Uint32Array(1))
   const hosts = last - first - 1n

@@ -8,10 +8,10 @@ import { FaultyTransport } from '../../client/testdata/faulty-transport.js'
 import { linkAddress, linkFor } from './address.js'
 import { holdVirtualIp, type VirtualIp } from './virtual-ip.js'
 
-describe('a virtual address', () => {
+describe('a virtual IP', () => {
   let clock: VirtualClock
   let api: TestApiServer
-  /** Whose link has it, and until when: the kernel's part. */
+  /** Simulates the kernel: the time at which the address expires on each host. */
   let links: Map<string, number>
   let machines: VirtualIp[]
   let anyReady: boolean
@@ -57,7 +57,7 @@ describe('a virtual address', () => {
     return clock.monotonic() - fromMs
   }
 
-  it('is on one machine, and on another within four seconds when that one dies', async () => {
+  it('is on one host, and moves within four seconds when that host dies', async () => {
     const first = machine('a')
     await until('a')
     machine('b')
@@ -67,14 +67,14 @@ describe('a virtual address', () => {
     expect(await until('b')).toBeLessThanOrEqual(4_100)
   })
 
-  it('is announced for as long as it is held: a neighbour may have been cut off when it came', async () => {
+  it('is announced for as long as it is held, in case a neighbor was partitioned', async () => {
     machine('a')
     await until('a')
     await clock.advance(60_000)
     expect(clock.monotonic() - announcedAtMs).toBeLessThanOrEqual(5_000)
   })
 
-  it('goes over within a second after an orderly stop', async () => {
+  it('moves within a second after a graceful stop', async () => {
     const first = machine('a')
     await until('a')
     machine('b')
@@ -84,7 +84,7 @@ describe('a virtual address', () => {
     await stopped
   })
 
-  it('leaves a machine whose own API server has failed while another serves', async () => {
+  it('leaves a host whose API server has failed while another is ready', async () => {
     const first = machine('a')
     await until('a')
     machine('b')
@@ -94,7 +94,7 @@ describe('a virtual address', () => {
     expect(first.held.isHeld).toBe(false)
   })
 
-  it('stays where it is while no API server can write: clients are to hear so', async () => {
+  it('stays in place while no API server is ready, so that clients get an error', async () => {
     const first = machine('a')
     await until('a')
     const second = machine('b')
@@ -109,18 +109,18 @@ describe('a virtual address', () => {
   })
 })
 
-describe('its link', () => {
+describe('its network interface', () => {
   const links = JSON.stringify([
     { ifname: 'lo', addr_info: [{ local: '127.0.0.1', prefixlen: 8 }] },
     { ifname: 'eth1', addr_info: [{ local: '10.0.0.11', prefixlen: 24 }] },
   ])
 
-  it('is the one in whose network it is; without one that is said', async () => {
+  it('is found by subnet, and a missing one is an error', async () => {
     expect(await linkFor('10.0.0.5', async () => links)).toMatchObject({ device: 'eth1', subnet: { prefix: 24 } })
     await expect(linkFor('10.0.1.5', async () => links)).rejects.toMatchObject({ code: 'LinkUnknown' })
   })
 
-  it('has it for as long as it is renewed, and not longer', async () => {
+  it('gets the address with a limited lifetime, until it is dropped', async () => {
     const commands: string[] = []
     const link = await linkFor('10.0.0.5', async () => links)
     const address = linkAddress('10.0.0.5', link, async (program, argv) => {

@@ -19,13 +19,13 @@ export interface VirtualIpOptions extends ComponentDeps {
   readonly leaseDurationMs: number
   readonly renewDeadlineMs: number
   readonly retryPeriodMs: number
-  /** Whether any API server of the cluster serves now. */
+  /** Returns whether any API server of the cluster is ready. */
   isAnyReady(): Promise<boolean>
 }
 
 export interface VirtualIp {
   readonly isHeld: boolean
-  /** Orderly: the address goes at once, and another control plane may take it. `crash`: both run out. */
+  /** Removes the address and releases the Lease. With `crash`, both are left to expire. */
   stop(how?: { crash?: boolean }): Promise<void>
 }
 
@@ -34,8 +34,8 @@ export const virtualIpLease = { namespace: 'kube-system', name: 'quorate-virtual
 /** How often the address is renewed. */
 const refreshMs = 1_000
 /**
- * It is announced at each of the first renewals, and then at every fifth: machines that a cut network had kept from hearing so would go on
- * to send to the holder of before.
+ * The address is announced at each of the first renewals, and then at every fifth. Otherwise, hosts that missed the announcement during a
+ * partition would keep sending to the previous holder.
  */
 const firstAnnouncements = 5
 const announceEvery = 5
@@ -69,7 +69,7 @@ class Holder implements VirtualIp {
     if (crash) return void this.#election.stop({ release: false })
     await this.#refreshing
     await this.#drop()
-    // Only now may another one have it.
+    // Release the Lease only after the address has been removed.
     await this.#election.stop({ release: true })
   }
 
@@ -99,7 +99,7 @@ class Holder implements VirtualIp {
   async #refresh(): Promise<void> {
     const { clock, logger } = this.#options
     const { signal } = this.#stopping
-    // What an earlier process has left is not ours yet.
+    // Remove an address that an earlier process left, because this one does not hold the Lease yet.
     await this.#drop()
     while (!signal.aborted) {
       this.#wake = new AbortController()
@@ -123,7 +123,7 @@ class Holder implements VirtualIp {
   async #hold(): Promise<void> {
     const { address, leaseDurationMs, logger } = this.#options
     if (this.#stopping.signal.aborted) return
-    // A second more: the kernel counts whole ones.
+    // Add a second, because the kernel counts whole seconds.
     await address.hold(Math.ceil(leaseDurationMs / 1000) + 1)
     if (this.#heldFor++ === 0) logger.info('Acquired the virtual IP')
     if (this.#heldFor <= firstAnnouncements || this.#heldFor % announceEvery === 0) await address.announce()
