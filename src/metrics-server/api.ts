@@ -1,4 +1,4 @@
-/** The metrics.k8s.io API, as `kubectl top` and autoscalers ask it: nodes and pods, alone or in lists, by labels. */
+/** Implements get and list for the metrics.k8s.io API, with label selectors. */
 import type { KubeObject } from '../api/object.js'
 import { notFound } from '../api/status.js'
 import type { Client } from '../client/client.js'
@@ -22,7 +22,7 @@ export interface MetricsRequest {
   readonly name: string
 }
 
-/** Undefined: the path is none of this group's resources. */
+/** Returns undefined if the path is not a resource of this API group. */
 export function metricsRequestOf(path: string): MetricsRequest | undefined {
   const [, version = '', namespace = '', resource, name = ''] =
     /^\/apis\/metrics\.k8s\.io\/(v1|v1beta1)(?:\/namespaces\/([^/]+))?\/(nodes|pods)(?:\/([^/]+))?$/.exec(path) ?? []
@@ -30,7 +30,7 @@ export function metricsRequestOf(path: string): MetricsRequest | undefined {
   return { version, resource: resource as MetricsRequest['resource'], namespace, name }
 }
 
-/** Throws StatusError. Labels are those of the nodes and pods themselves. */
+/** The selector applies to the labels of the Nodes and Pods. Throws StatusError. */
 export async function answerMetrics(
   store: UsageStore,
   client: Client,

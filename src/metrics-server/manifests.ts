@@ -1,7 +1,7 @@
 import type { KubeObject } from '../api/object.js'
 import { group, versions } from './api.js'
 
-/** What makes a metrics server part of a cluster: its account and rights, its Deployment and Service, and the group that it serves. */
+/** The objects that install metrics-server: its ServiceAccount, RBAC rules, Deployment, Service and APIServices. */
 const name = 'metrics-server'
 const namespace = 'kube-system'
 const labels = { 'k8s-app': name }
@@ -52,7 +52,7 @@ export function metricsReaderRole(roleName: string): KubeObject & Readonly<Recor
   }
 }
 
-/** Returns the manifests for a server that runs beside the API servers, on their machine: it has no pod. */
+/** Returns the manifests for a server that runs without a pod, on the same host as the API servers. */
 export function outsideManifests(securePort: number): KubeObject[] {
   const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { type: 'ExternalName', externalName: 'localhost' } }
   return [service, ...servedBy(securePort)]
@@ -68,7 +68,7 @@ function servedBy(servicePort: number): KubeObject[] {
       version,
       groupPriorityMinimum: 100,
       versionPriority: 100,
-      // Its certificate is made when it starts, as upstream's own manifest has it.
+      // The certificate is generated at startup, so verification is skipped, as in upstream's manifest.
       service: { name, namespace, port: servicePort },
       insecureSkipTLSVerify: true,
     },

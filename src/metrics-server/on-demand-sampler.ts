@@ -23,7 +23,7 @@ interface Sampling {
 
 /** A request uses the samples that are being taken, or that were finished within this time. */
 const reuseMs = 5_000
-/** An autoscaler asks every 15 seconds, so its previous sample is still there to start the next window. */
+/** An autoscaler queries every 15 seconds, so its previous sample is still available to start the next window. */
 const keepMs = 60_000
 /** The window of a node or a container that has no previous sample. */
 const firstWindowMs = 1_000

@@ -1,4 +1,4 @@
-/** Asks every kubelet what its node uses, at each turn of the resolution. */
+/** Scrapes the resource usage of every kubelet once per --metric-resolution. */
 import type { Node } from '../api/types/core-v1.js'
 import { endpointOfNode } from '../apiserver/kubelet-connector/kubelet-endpoint.js'
 import type { Cancel, Clock } from '../base/clock.js'
@@ -17,7 +17,7 @@ export interface ScraperOptions {
   readonly periodMs: number
   /** --kubelet-preferred-address-types */
   readonly addressTypes: readonly string[]
-  /** Undefined: through the API server, where the addresses of nodes lead nowhere. */
+  /** Without it, kubelets are reached through the API server's proxy, for clusters whose node addresses are simulated. */
   connect?(host: string, port: number): Transport
 }
 
@@ -33,7 +33,7 @@ export function pageText({ status, body }: TransportResponse): string {
 
 export class Scraper {
   readonly #options: ScraperOptions
-  /** "HOST:PORT" → the way there. */
+  /** The transport to each kubelet, keyed by "HOST:PORT". */
   readonly #kubelets = new Map<string, Transport>()
   #cancel: Cancel = () => undefined
   #stopped = false

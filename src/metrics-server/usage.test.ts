@@ -11,7 +11,7 @@ container_start_time_seconds{container="main",namespace="shop",pod="web"} ${star
 pod_cpu_usage_seconds_total{namespace="shop",pod="web"} 1 ${atMs}
 `
 
-test('CPU is the rate between two looks, memory what was seen last', () => {
+test('CPU is the rate between two samples, and memory is the latest value', () => {
   const store = new UsageStore()
   store.record('n1', readPage(page(1_000, 1), 0))
   expect(store.node('n1')).toBeUndefined()
@@ -28,7 +28,7 @@ test('CPU is the rate between two looks, memory what was seen last', () => {
   ])
 })
 
-test('a container that has started anew is measured from there; a node that has gone is forgotten', () => {
+test('a restarted container needs a new window, and a deleted node is dropped', () => {
   const store = new UsageStore()
   store.record('n1', readPage(page(1_000, 100), 0))
   store.record('n1', readPage(page(11_000, 101, 9), 0))
@@ -38,7 +38,7 @@ test('a container that has started anew is measured from there; a node that has 
   expect(store.nodes()).toEqual([])
 })
 
-test('paths of the group: nodes have no namespace, a single pod has one', () => {
+test('a path has no namespace for nodes, and needs one for a single pod', () => {
   const base = '/apis/metrics.k8s.io/v1beta1'
   expect(metricsRequestOf(`${base}/nodes/n1`)).toEqual({ version: 'v1beta1', resource: 'nodes', namespace: '', name: 'n1' })
   expect(metricsRequestOf('/apis/metrics.k8s.io/v1/namespaces/shop/pods')).toEqual({

@@ -1,6 +1,6 @@
 /**
- * What nodes and pods use, out of the pages that kubelets have at /metrics/resource (KEP-727): memory as last seen, CPU as the rate
- * between the last two looks. Pure.
+ * Computes node and pod usage from the kubelets' /metrics/resource pages (KEP-727). Memory is the latest value, and CPU is the rate between
+ * the last two samples.
  */
 import { timestamp } from '../base/clock.js'
 import { goDuration } from '../base/duration.js'
@@ -12,7 +12,7 @@ interface Sample {
   startedSeconds?: number
 }
 
-/** "" is the node itself; containers are "NAMESPACE/POD/CONTAINER". */
+/** The samples of one scrape, keyed by "NAMESPACE/POD/CONTAINER", or by "" for the node. */
 export type Page = ReadonlyMap<string, Readonly<Sample>>
 
 const line =
@@ -23,7 +23,7 @@ const fields = {
   start_time_seconds: 'startedSeconds',
 } as const
 
-/** `nowMs`: for samples that do not say when they were taken. */
+/** `nowMs` is the time of samples that have no timestamp. */
 export function readPage(text: string, nowMs: number): Page {
   const page = new Map<string, Sample>()
   for (const each of text.split('\n')) {
@@ -52,7 +52,7 @@ export interface PodUsage {
   readonly containers: readonly { readonly name: string; readonly usage: Usage['usage'] }[]
 }
 
-/** Undefined: it takes two looks at the same thing, and it has not started anew between them. */
+/** Returns undefined unless there are two samples without a restart between them. */
 function usageOf(before: Sample | undefined, now: Sample | undefined): Usage | undefined {
   if (!before || !now || before.startedSeconds !== now.startedSeconds || now.atMs <= before.atMs) return undefined
   const { cpuSeconds = 0, memoryBytes = 0, atMs } = now
@@ -73,14 +73,14 @@ export function coversAll(before: Page | undefined, now: Page): boolean {
 export class UsageStore {
   readonly #nodes = new Map<string, { readonly before: Page | undefined; readonly now: Page }>()
 
-  /** A page that says nothing new (it is made every few seconds) is left out. */
+  /** Ignores a page with the same timestamp as the previous one, because the kubelet refreshes it only every few seconds. */
   record(node: string, page: Page): void {
     const known = this.#nodes.get(node)
     if (known?.now.get('')?.atMs === page.get('')?.atMs && known) return
     this.#nodes.set(node, { before: known?.now, now: page })
   }
 
-  /** Forgets nodes that are none of these. */
+  /** Drops all nodes except these. */
   keep(nodes: ReadonlySet<string>): void {
     for (const name of this.#nodes.keys()) if (!nodes.has(name)) this.#nodes.delete(name)
   }
