@@ -1,4 +1,4 @@
-/** --print-manifests: what makes a component part of a cluster, for `kubectl apply -f -`. */
+/** Implements --print-manifests, which prints the objects that install a component, for `kubectl apply -f -`. */
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import type { KubeObject } from '../api/object.js'
 import type { RunningComponent } from '../base/component.js'

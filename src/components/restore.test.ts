@@ -174,7 +174,7 @@ describe.each(['lower', 'reused', 'bumped'] as const)('after a restore with a %s
     expect(await jobs()).toHaveLength(1)
   })
 
-  it('the scheduler frees the room of a pod whose binding was lost', async () => {
+  it('the scheduler frees the resources of a pod whose binding was lost', async () => {
     const allocatable = { pods: '1', cpu: '1', memory: '1Gi' }
     await nodes().create({ metadata: { name: 'small' }, status: { allocatable, capacity: allocatable } })
     await pods().create({ metadata: metadata('web'), spec })

@@ -38,7 +38,7 @@ export type FlagServing = Pick<
   'host' | 'port' | 'cert' | 'key' | 'certDir' | 'clientCa' | 'frontProxyCa' | 'maxStreams' | 'tls' | 'auth' | 'lookupAuthorities'
 >
 
-/** `client`: asked for reviews when no kubeconfig of its own is given for that, as upstream's in-cluster fallback. */
+/** Returns the serving options. `close` closes the clients for delegated authentication and authorization. */
 export function servingOf(flags: Flags, deps: HostedDeps, component: string): FlagServing & { close(): Promise<void> } {
   const read = (name: string) => readFlagFile(flags, name, deps.resolvePath)
   const clients: Client[] = []

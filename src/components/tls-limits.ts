@@ -6,7 +6,7 @@ export const tlsFlags: readonly string[] = ['tls-min-version', 'tls-cipher-suite
 
 const versions: Readonly<Record<string, 'TLSv1.2' | 'TLSv1.3'>> = { VersionTLS12: 'TLSv1.2', VersionTLS13: 'TLSv1.3' }
 
-/** Of TLS 1.2. Those of 1.3 are always offered, as Go has it. */
+/** The TLS 1.2 cipher suites. As in Go, the TLS 1.3 suites are always offered. */
 const suites: Readonly<Record<string, string>> = {
   TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256: 'ECDHE-ECDSA-AES128-GCM-SHA256',
   TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384: 'ECDHE-ECDSA-AES256-GCM-SHA384',

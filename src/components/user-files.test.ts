@@ -107,7 +107,7 @@ it('the fleet registers the nodes of a file in every encoding, and logs unknown 
   }
 })
 
-describe('no part of a file is dropped in silence', () => {
+describe('no part of a file is dropped silently', () => {
   it('unknown fields of kube-proxy and the scheduler are logged', async () => {
     kubeProxyConfig(configFlag(proxyFlags, `${proxyHead}nftables: { masqueradAll: true }\n`), deps)
     await schedulerError(`${schedulerHead}percentageOfNodesToScore: 101\nprofiles: [{ plugin: {} }]\n`)

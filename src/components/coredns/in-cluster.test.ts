@@ -1,4 +1,4 @@
-/** The server as its Deployment runs it: by its service account's token, with the rights of system:coredns and nothing else. */
+/** Runs the server as its Deployment does, with a ServiceAccount token and only the permissions of system:coredns. */
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -109,7 +109,7 @@ async function deploy(): Promise<void> {
 }
 
 describe('the deployed server', () => {
-  it('serves the cluster with the rights and the Corefile of its objects', async () => {
+  it('serves the cluster with the permissions and the Corefile from its manifests', async () => {
     await deploy()
     const [port, health, ready, metrics] = await Promise.all([freePort(), freePort(), freePort(), freePort()])
     mkdirSync(join(dir, 'etc/coredns'), { recursive: true })

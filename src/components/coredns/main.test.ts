@@ -1,4 +1,4 @@
-/** The DNS server as a process runs it: flags, sockets, another resolver's view (dig), a real API server, a real loop. */
+/** Tests the DNS component with real flags and sockets, dig as an independent client, and a real forwarding loop. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -91,7 +91,7 @@ describe('a Corefile and its hosts file', () => {
 })
 
 describe('flags', () => {
-  it('have one dash or two; unknown ones are refused', async () => {
+  it('accept one dash or two, and reject unknown names', async () => {
     expect(() => coredns.start(['-nonsense'], deps)).toThrow('unknown flag: --nonsense')
     const port = await freePort()
     writeFileSync(join(dir, 'Two'), `. {\n bind 127.0.0.1\n${answer('{$WHO}')}\n}`)
@@ -103,14 +103,14 @@ describe('flags', () => {
     expect(existsSync(join(dir, 'pid'))).toBe(false)
   })
 
-  it('-version and -plugins say so and end', async () => {
+  it('-version and -plugins print their output and exit', async () => {
     await coredns.start(['-version'], deps).done
     expect(lines[0]).toMatch(/^CoreDNS-\d/)
     await coredns.start(['-plugins'], deps).done
     expect(lines).toContain('dns.kubernetes')
   })
 
-  it('that lead nowhere are faults that name the file', async () => {
+  it('report a missing or invalid Corefile by name', async () => {
     await expect(coredns.start(['-conf', 'gone'], deps).ready).rejects.toThrow('loading Corefile: open gone: no such file or directory')
     await expect(start('. {\n bind 127.0.0.1\n nope\n}')).rejects.toThrow(/Corefile-\d+:3 - Error during parsing: Unknown directive 'nope'/)
     await expect(start('. {\n bind 127.0.0.1\n kubernetes cluster.local\n}')).rejects.toThrow(
@@ -118,14 +118,14 @@ describe('flags', () => {
     )
   })
 
-  it('a port that is taken is named', async () => {
+  it('report a port that is in use', async () => {
     const { port } = await start(`. {\n bind 127.0.0.1\n${answer('10.0.0.1')}\n}`)
     await expect(start('. {\n bind 127.0.0.1\n}', { port })).rejects.toThrow(`listen udp 127.0.0.1:${port}: bind: address already in use`)
   })
 })
 
 describe.skipIf(!hasDig)('dig', () => {
-  it('asks over UDP and TCP, on every address of the machine', async () => {
+  it('gets answers over UDP and TCP from a server without bind', async () => {
     const { port } = await start(`. {\n log\n${answer('10.0.0.1')}\n}`)
     expect(await dig(port, 'a.test', '+short')).toBe('10.0.0.1\n')
     expect(await dig(port, 'a.test', '+short', '+tcp')).toBe('10.0.0.1\n')
@@ -133,7 +133,7 @@ describe.skipIf(!hasDig)('dig', () => {
     expect(lines.find((line) => line.includes('tcp'))).toMatch(/^\[INFO\] 127\.0\.0\.1:\d+ - \d+ "A IN a\.test\. tcp/)
   })
 
-  it('gets what UDP does not hold by TCP', async () => {
+  it('gets the full answer over TCP after UDP truncates it', async () => {
     const names = Array.from({ length: 120 }, (_, at) => `10.1.0.${at} many.test`).join('\n')
     const { port } = await start(`. {\n bind 127.0.0.1\n loadbalance\n hosts none {\n${names}\n}\n}`)
     const cut = await dig(port, 'many.test', '+ignore', '+noall', '+comments')
@@ -142,7 +142,7 @@ describe.skipIf(!hasDig)('dig', () => {
     expect(new Set(whole).size).toBe(120)
   })
 
-  it('is refused a zone transfer', async () => {
+  it('cannot transfer a zone', async () => {
     const { port } = await start(`. {\n bind 127.0.0.1\n${answer('10.0.0.1')}\n}`)
     expect(await dig(port, 'test', 'AXFR')).toContain('Transfer failed')
   })
@@ -171,7 +171,7 @@ describe('TCP', () => {
 })
 
 describe('forward', () => {
-  it('asks other servers over UDP, TCP and TLS', async () => {
+  it('queries upstream servers over UDP, TCP and TLS', async () => {
     const other = await start(`. {\n bind 127.0.0.1\n${answer('10.0.0.9')}\n}`)
     const authority = await createAuthority('test-ca', { nowMs: deps.clock.now() })
     const leaf = await createLeaf(authority, {
@@ -209,14 +209,14 @@ describe('forward', () => {
     tls.close()
   })
 
-  it('to a port where nobody listens is SERVFAIL at once', async () => {
+  it('returns SERVFAIL immediately if the upstream port is closed', async () => {
     const port = await freePort()
     const server = await start(`. {\n bind 127.0.0.1\n errors\n forward . 127.0.0.1:${port}\n}`)
     expect((await queryOver(server.port, 'a.test', 'udp')).rcode).toBe('SERVFAIL')
     expect(lines.join('\n')).toContain(`read udp 127.0.0.1:${port}:`)
   })
 
-  it('to itself is a loop: it is named and ends the component', async () => {
+  it('reports a loop and exits if the server forwards to itself', async () => {
     const port = await freePort()
     const { component } = await start(`. {\n bind 127.0.0.1\n loop\n forward . 127.0.0.1:${port}\n}`, { port })
     await expect(component.done).rejects.toThrow(
@@ -227,7 +227,7 @@ describe('forward', () => {
 })
 
 describe('probes', () => {
-  it('answer over HTTP', async () => {
+  it('respond over HTTP', async () => {
     const [health, ready, metrics] = [await freePort(), await freePort(), await freePort()]
     await start(`. {\n bind 127.0.0.1\n health 127.0.0.1:${health}\n ready 127.0.0.1:${ready}\n prometheus 127.0.0.1:${metrics}\n}`)
     expect(await page(health, '/health')).toEqual([200, 'OK'])

@@ -1,4 +1,4 @@
-/** `quorate coredns`: the cluster's DNS server, with CoreDNS's flags (written with one dash or two) around its Corefile. */
+/** `quorate coredns` runs the cluster DNS server. It reads a Corefile and accepts CoreDNS's flags. */
 import { rmSync, writeFileSync } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { Metrics } from '../../base/metrics.js'
@@ -19,7 +19,7 @@ import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js
 
 const name = 'coredns'
 
-/** The CoreDNS whose behaviour this is. */
+/** The CoreDNS version that this server is compatible with. */
 const corednsVersion = '1.14.2'
 
 const definitions: readonly FlagDefinition[] = [
@@ -83,7 +83,7 @@ async function startServer(flags: Flags, { deps, line, fail }: Started) {
     network: machineNetwork(),
     readFile: (path) => readTextFile(resolvePath(path)),
     cluster: (access) => clusterClient(access, deps),
-    // It has said why; nothing may keep it from ending.
+    // The plugin has already logged the error. Skip the graceful shutdown, so that nothing delays the exit.
     fail: (error) => void instance.stop({ crash: true }).then(() => fail(error)),
     readCorefile: () => corefile(flags, deps),
     banner: [`CoreDNS-${corednsVersion}`, banner],

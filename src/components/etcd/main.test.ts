@@ -42,7 +42,7 @@ describe('quorate etcd and --etcd-servers', () => {
     }
   }
 
-  it('serves the same store on a socket of this user alone, as etcd over TLS, and as framed over TLS', async () => {
+  it('serves one store over a private socket, gRPC with TLS, and the framed protocol with TLS', async () => {
     const nowMs = clock.now()
     const authority = await createAuthority('etcd-ca', { nowMs })
     const server = await createLeaf(authority, { commonName: 'etcd', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
@@ -82,7 +82,7 @@ describe('quorate etcd and --etcd-servers', () => {
     expect(await roundTrip({ servers }, '/registry/ours')).toEqual(['/registry/ours'])
   })
 
-  it('refuses addresses that cannot be meant', async () => {
+  it('rejects invalid addresses', async () => {
     const refused: [Partial<StoreAddress>, RegExp][] = [
       [{ servers: ['127.0.0.1:2379'] }, /expected http:\/\/ or https:\/\/ URLs/],
       [{ servers: ['http://127.0.0.1:2379', 'unix:///a'] }, /expected http:\/\/ or https:\/\/ URLs/],

@@ -1,6 +1,6 @@
 /**
- * `quorate etcd`: the embedded store as a process of its own, with etcd's own flag names. http(s):// URLs serve the etcd v3 gRPC API;
- * unix:///path and quorate+https://host:port the leaner transport between Quorate's own processes.
+ * `quorate etcd` runs the embedded store as a separate process, with etcd's flag names. http:// and https:// URLs serve the etcd v3 gRPC
+ * API. unix:// and quorate+https:// URLs serve the lighter framed protocol that Quorate's own processes use.
  */
 import { QuorateError } from '../../base/errors.js'
 import { socketPath } from '../../base/local-socket.js'
@@ -112,7 +112,7 @@ function serve(url: string, { engine, flags, tls, deps }: Serving): Promise<Clos
 interface Tls {
   readonly cert: string
   readonly key: string
-  /** Set when clients must show a certificate. */
+  /** Set if clients must present a certificate. */
   readonly ca?: string
 }
 

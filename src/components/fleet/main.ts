@@ -1,4 +1,4 @@
-/** `quorate fleet`: simulated kubelets, thousands in one process. Runs the nodes of a file, which it follows, and those of --nodes. */
+/** `quorate fleet` simulates thousands of kubelets in one process. The nodes come from --nodes and from a file that it reloads. */
 import { watchFile, unwatchFile } from 'node:fs'
 import { messageOf } from '../../base/errors.js'
 import { untilAborted } from '../../base/until-aborted.js'
@@ -57,7 +57,7 @@ const table: DocumentedFlags = {
   definitions,
   implemented: new Set(definitions.map(({ name }) => name)),
 }
-/** Who may ask: as kubeadm configures a kubelet. */
+/** The authentication and authorization settings that kubeadm gives a kubelet. */
 const access = {
   anonymous: false,
   webhookAuthentication: true,
@@ -66,7 +66,7 @@ const access = {
   allowedTtlMs: 300_000,
   deniedTtlMs: 30_000,
 }
-/** How often the file is looked at. A watch on it would not outlive an editor that replaces it. */
+/** The file is polled, because a file watch stops working when an editor replaces the file. */
 const followMs = 500
 
 export const fleet: ComponentMain = {

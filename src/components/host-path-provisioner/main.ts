@@ -1,4 +1,4 @@
-/** `quorate host-path-provisioner`: volumes out of directories of the nodes, for claims of the class that names it. Runs only where asked for. */
+/** `quorate host-path-provisioner` is an optional component that provisions PersistentVolumes from directories on the nodes. */
 import { hostname } from 'node:os'
 import { QuorateError } from '../../base/errors.js'
 import { hostPathProvisioner } from '../../controllers/host-path-provisioner/host-path-provisioner.js'

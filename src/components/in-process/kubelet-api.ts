@@ -17,7 +17,7 @@ export interface KubeletApi {
   close(): Promise<void>
 }
 
-/** The port at which an API server looks for a node that names none. */
+/** The port that the API server uses for a node that reports none. */
 const kubeletPort = 10_250
 const host = '127.0.0.1'
 

@@ -19,7 +19,7 @@ export const admissionFlags = [
   'default-unreachable-toleration-seconds',
 ]
 
-/** Feature gates that are a plugin's. */
+/** The feature gates that control an admission plugin. */
 export const pluginGates = { MutatingAdmissionPolicy: 'MutatingAdmissionPolicy', PodTopologyLabelsAdmission: 'PodTopologyLabels' } as const
 
 type OnStop = (stop: () => void) => void

@@ -1,4 +1,4 @@
-/** Auditing (audit.k8s.io/v1) of a whole API server, asked over HTTPS. */
+/** Tests auditing (audit.k8s.io/v1) on a complete API server over HTTPS. */
 import { existsSync, statSync, symlinkSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { AuditEvent } from '../../apiserver/audit/event.js'
@@ -38,7 +38,7 @@ describe('the audit log', () => {
       .map((line) => JSON.parse(line) as AuditEvent)
       .filter(({ requestURI }) => requestURI.includes(of))
 
-  it('tells who did what, with as much of the objects as the policy wants', async () => {
+  it('records users and requests at the level that the policy specifies', async () => {
     host.write('policy.yaml', policy)
     const server = await host.apiserver('--audit-policy-file=/policy.yaml', '--audit-log-path=/log/audit.log', '--authorization-mode=RBAC')
     const { admin: client } = host
@@ -107,7 +107,7 @@ describe('the audit log', () => {
     expect(answer.status).toBe(status)
   })
 
-  it('can be posted to a webhook, many events at once', async () => {
+  it('can be sent to a webhook in batches', async () => {
     const posted: AuditEvent[] = []
     const webhook = await httpsServer((_, body, { headers }) => {
       const { kind, items } = JSON.parse(body) as { kind: string; items: AuditEvent[] }
@@ -124,7 +124,7 @@ describe('the audit log', () => {
     await webhook.close()
   })
 
-  it('is refused with the path of the fault in its policy', async () => {
+  it('rejects an invalid policy with the field path', async () => {
     host.write('policy.yaml', policy.replace('level: Metadata', 'level: Meta'))
     await expect(host.apiserver('--audit-policy-file=/policy.yaml', '--audit-log-path=-')).rejects.toThrow(
       /--audit-policy-file \/policy.yaml: rules\[0\]\.level: Unsupported value: "Meta"/,

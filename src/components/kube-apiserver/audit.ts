@@ -1,4 +1,4 @@
-/** --audit-*: the policy, and the two places that its events go to. */
+/** Parses the --audit-* flags, which configure the policy and the log and webhook backends. */
 import { stringifyJson } from '../../api/codec/exact-json.js'
 import type { AuditOptions } from '../../apiserver/audit/auditor.js'
 import { openLogFile } from '../../apiserver/audit/backends/log-file.js'
@@ -58,7 +58,7 @@ export function checkAuditFlags(flags: Flags): void {
     throw new FlagError(`invalid audit log format ${format}, allowed formats are "legacy,json"`)
 }
 
-/** undefined without a policy or without a place for events: then requests are not looked at. */
+/** Returns undefined, which disables auditing, if there is no policy or no backend. */
 export function auditOptions(flags: Flags, deps: HostedDeps, metrics: Metrics): AuditOptions | undefined {
   const policy = readFlagFile(flags, 'audit-policy-file', deps.resolvePath)
   const errors = metrics.counter('apiserver_audit_error_total', 'Number of audit events that could not be recorded.', ['plugin'])

@@ -1,10 +1,10 @@
-/** Users whom others know: token issuers (OpenID Connect, AuthenticationConfiguration) and token webhooks, over HTTPS. */
+/** Tests external authentication over HTTPS: OIDC flags, AuthenticationConfiguration and token webhooks. */
 import { exportJWK, generateKeyPair, type JWK, SignJWT } from 'jose'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { ApiserverHost, type StartedApiserver } from '../testdata/apiserver-host.js'
 import { type HttpsServer, httpsServer } from '../testdata/https-server.js'
 
-describe('tokens of others', () => {
+describe('external tokens', () => {
   const host = new ApiserverHost()
   let issuer: HttpsServer
   let privateKey: Awaited<ReturnType<typeof generateKeyPair>>['privateKey']
@@ -38,7 +38,7 @@ describe('tokens of others', () => {
   const configure = (members: object) =>
     host.write('authn.yaml', JSON.stringify({ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', ...members }))
 
-  it('are believed as the configuration maps them, which is read again when it changes', async () => {
+  it('are mapped to users by the configuration file, which is reloaded when it changes', async () => {
     const jwt = (prefix: string) => [
       {
         issuer: { url: issuer.url, certificateAuthority: issuer.authority, audiences: ['me'] },
@@ -52,7 +52,7 @@ describe('tokens of others', () => {
     expect(await whoIs(server, token)).toEqual({ username: 'a:jane', groups: ['dev', 'system:authenticated'] })
     expect(await whoIs(server, await tokenOf({ sub: 'jane' }, 'somebody else'))).toBe(401)
     expect(await whoIs(server, `${token.slice(0, -6)}AAAAAA`)).toBe(401)
-    // Nobody needs a name for /livez, and only for it.
+    // Anonymous access is allowed only for /livez.
     expect([(await server.ask('/livez')).status, (await server.ask('/version')).status]).toEqual([200, 401])
 
     configure({ jwt: jwt('b:'), anonymous: { enabled: true, conditions: [{ path: '/livez' }] } })
@@ -63,7 +63,7 @@ describe('tokens of others', () => {
     await server.stop()
   })
 
-  it('are believed by the flags of OpenID Connect', async () => {
+  it('are authenticated with the OIDC flags', async () => {
     host.write('issuer.crt', issuer.authority)
     const flags = [`--oidc-issuer-url=${issuer.url}`, '--oidc-client-id=me', '--oidc-ca-file=/issuer.crt', '--oidc-groups-claim=roles']
     const server = await host.apiserver(
@@ -82,7 +82,7 @@ describe('tokens of others', () => {
     await expect(host.apiserver(...flags, '--authentication-config=/authn.yaml')).rejects.toThrow('mutually exclusive')
   })
 
-  it('are asked of a webhook, once as long as the answer holds', async () => {
+  it('are reviewed by a webhook, whose responses are cached', async () => {
     const reviews: object[] = []
     const webhook = await httpsServer((_, body) => {
       const review = JSON.parse(body) as { apiVersion: string; spec: { token: string } }

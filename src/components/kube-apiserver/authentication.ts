@@ -1,4 +1,4 @@
-/** --authentication-config, --oidc-* and --authentication-token-webhook-*: users whom others know. */
+/** Configures external authentication from --authentication-config, --oidc-* and --authentication-token-webhook-*. */
 import {
   type AuthenticationConfiguration,
   type JwtConfiguration,
@@ -36,7 +36,7 @@ export const authenticationFlags: readonly string[] = [
   ...['cache-ttl', 'config-file', 'version'].map((name) => `authentication-token-webhook-${name}`),
 ]
 
-/** Answers of issuers' tokens hold so long: a signature is checked once for many requests. */
+/** How long a verified JWT is cached, so that one signature check serves many requests. */
 const verifiedMs = 10_000
 const webhookTimeoutMs = 30_000
 
@@ -53,7 +53,7 @@ export function checkAuthenticationFlags(flags: Flags): void {
   if (flags.string('authentication-token-webhook-config-file') !== '') webhookVersionOf(flags)
 }
 
-/** `issuers`: --service-account-issuer. Throws for flags that contradict each other and files that are wrong. */
+/** `issuers` holds the values of --service-account-issuer. Throws for conflicting flags and invalid files. */
 export function remoteAuthentication(flags: Flags, deps: HostedDeps, metrics: Metrics, issuers: readonly string[]): RemoteAuthentication {
   checkAuthenticationFlags(flags)
   const flag = 'authentication-config'
@@ -99,7 +99,7 @@ export function remoteAuthentication(flags: Flags, deps: HostedDeps, metrics: Me
   }
 }
 
-/** Where everybody may do everything, at least nobody may do it without a name. */
+/** Disables anonymous authentication with AlwaysAllow, which would give unauthenticated clients full access. */
 function allowsAnonymous(flags: Flags, { logger }: HostedDeps): boolean {
   const isAllowed = flags.bool('anonymous-auth')
   if (!isAllowed || !authorizationModes(flags).includes('AlwaysAllow')) return isAllowed
@@ -135,7 +135,7 @@ function algorithmsOf(flags: Flags): string[] {
   return algorithms
 }
 
-/** The flags as the file would say it. */
+/** Converts the --oidc-* flags to the equivalent JWT authenticator configuration. */
 function oidcConfiguration(flags: Flags, readCa: () => string | undefined): JwtConfiguration | undefined {
   const of = (name: string) => flags.string(`oidc-${name}`)
   const [url, clientId] = [of('issuer-url'), of('client-id')]
@@ -146,7 +146,7 @@ function oidcConfiguration(flags: Flags, readCa: () => string | undefined): JwtC
     throw new FlagError(`oidc-issuer-url: ${JSON.stringify(url)}: URL scheme must be https`)
   const claim = of('username-claim')
   const given = of('username-prefix')
-  // "-" is the way to ask for none; addresses are unique as they are.
+  // "-" disables the prefix. Email addresses are already unique, so they get none by default.
   const prefix = given === '-' ? '' : given === '' && claim !== 'email' ? `${url}#` : given
   const rules = flags.list('oidc-required-claim').map((pair) => {
     const [name = '', ...value] = pair.split('=')

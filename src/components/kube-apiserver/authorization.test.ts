@@ -1,4 +1,4 @@
-/** Who may, as other servers and files say it: a whole API server asked over HTTPS. */
+/** Tests webhook and file-based authorization on a complete API server over HTTPS. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { KeyPair } from '../../pki/certificates.js'
 import { ApiserverHost } from '../testdata/apiserver-host.js'
@@ -29,7 +29,7 @@ describe('authorization', () => {
     await host.stop()
   })
 
-  it('follows its file: webhooks for what their conditions choose, in order, and again when it changes', async () => {
+  it('calls the webhooks whose conditions match, in order, and reloads its file', async () => {
     const configure = (user: string) => {
       const remote = {
         timeout: '3s',
@@ -77,7 +77,7 @@ describe('authorization', () => {
       client: jane,
       body: { spec: { namespace: 'default' } },
     })
-    // Only ABAC can list what it would allow.
+    // Only ABAC can list its rules.
     expect(rules.status).toBe(403)
     await server.stop()
     await expect(host.apiserver('--authorization-mode=ABAC')).rejects.toThrow(

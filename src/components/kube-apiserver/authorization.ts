@@ -1,4 +1,4 @@
-/** --authorization-*: the chain of authorizers, from modes or from a file that is read again when it changes. */
+/** Builds the authorizer chain from --authorization-mode, or from a configuration file that is reloaded when it changes. */
 import { abacAuthorizer } from '../../apiserver/authz/abac/abac.js'
 import {
   type AuthorizationConfiguration,
@@ -61,7 +61,7 @@ export function checkAuthorizationFlags(flags: Flags): void {
   if (modes.includes('Webhook')) versionOf(flags)
 }
 
-/** Throws for flags that contradict each other and files that are wrong. */
+/** Throws for conflicting flags and invalid files. */
 export function authorizationOf(flags: Flags, deps: HostedDeps, metrics: Metrics): Authorization {
   checkAuthorizationFlags(flags)
   const flag = 'authorization-config'
@@ -106,7 +106,7 @@ function choicesOfFile(
   })
 }
 
-/** None where a file says who authorizes. */
+/** Returns the modes. The default is AlwaysAllow, or no modes if --authorization-config is set. */
 export function authorizationModes(flags: Flags): readonly string[] {
   const modes = flags.list('authorization-mode')
   return modes.length > 0 || flags.has('authorization-config') ? modes : ['AlwaysAllow']
@@ -139,7 +139,7 @@ function ofFlags(flags: Flags, deps: HostedDeps, evaluations: Counter): Authoriz
   })
 }
 
-/** The flags have none of their own. */
+/** No flag sets the webhook's timeout. */
 const webhookTimeoutMs = 30_000
 
 function versionOf(flags: Flags): string {

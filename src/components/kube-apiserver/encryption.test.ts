@@ -1,4 +1,4 @@
-/** Encryption at rest of a whole API server: what lies in the store, what clients see, and how keys are changed. */
+/** Tests encryption at rest on a complete API server: the stored values, the responses and key rotation. */
 import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { connectFramed } from '../../storage/framed/client.js'
@@ -26,7 +26,7 @@ describe('encryption at rest', () => {
     server.ask(`/api/v1/namespaces/default/${resource}`, { method: 'POST', client: host.admin, body: object })
   const read = (server: StartedApiserver, path: string) => server.ask(`/api/v1/namespaces/default/${path}`, { client: host.admin })
 
-  it('hides what it is told to, rewrites it when the key has changed, and is read again without a restart', async () => {
+  it('encrypts the configured resources, rewrites them after a key rotation, and reloads without a restart', async () => {
     configure({ resources: ['secrets'], providers: [{ aesgcm: { keys: [first] } }, { identity: {} }] })
     const server = await start('--encryption-provider-config-automatic-reload')
     await make(server, 'secrets', { metadata: { name: 's' }, stringData: { password: 'hidden' } })
@@ -57,7 +57,7 @@ describe('encryption at rest', () => {
     await without.stop()
   })
 
-  it('asks a KMS plugin, whose health is part of the server’s', async () => {
+  it('uses a KMS plugin, and includes it in the health checks', async () => {
     const plugin = new KmsPlugin()
     await plugin.listen(host.path('kms.sock'))
     configure({
@@ -76,7 +76,7 @@ describe('encryption at rest', () => {
     await plugin.close()
   })
 
-  it('is refused with the path of the fault, and without the key', async () => {
+  it('rejects an invalid file with the field path, without revealing the key', async () => {
     const bad = { name: 'k', secret: Buffer.from('too short').toString('base64') }
     configure(
       { resources: ['secrets'], providers: [{ aescbc: { keys: [bad] } }] },

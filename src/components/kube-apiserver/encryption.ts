@@ -1,4 +1,4 @@
-/** --encryption-provider-config: the store's values encrypted, by keys of the file or of KMS plugins. */
+/** Implements --encryption-provider-config, which encrypts stored values with local keys or KMS plugins. */
 import { readEncryptionConfiguration } from '../../apiserver/encryption/configuration.js'
 import type { Health } from '../../apiserver/health.js'
 import { resourceOfKeys } from '../../apiserver/registry/store-keys.js'
@@ -15,12 +15,12 @@ export const encryptionFlags = ['encryption-provider-config', 'encryption-provid
 
 export interface Encryption {
   over(store: Store): Store
-  /** kms-provider-N, or kms-providers where the file is read again. */
+  /** Adds a kms-provider-N check for each plugin, or one kms-providers check if automatic reload is on. */
   addChecks(health: Health): void
   close(): void
 }
 
-/** undefined without the flag. Rejects for a file that is wrong and a KMS plugin that does not answer. */
+/** Returns undefined if the flag is not set. Rejects if the file is invalid or a KMS plugin does not respond. */
 export async function openEncryption(flags: Flags, deps: HostedDeps, metrics: Metrics): Promise<Encryption | undefined> {
   const { clock, logger, resolvePath } = deps
   const flag = 'encryption-provider-config'

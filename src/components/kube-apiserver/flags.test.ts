@@ -1,4 +1,4 @@
-/** Flags that change what a server offers: admission's configuration, API versions, TLS. */
+/** Tests the flags for admission configuration, API versions and TLS. */
 import { connect } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createAuthority, createLeaf } from '../../pki/certificates.js'
@@ -60,7 +60,7 @@ describe('flags of the API server', () => {
     await server.stop()
   })
 
-  it('show other certificates by name, and let pages of other origins read', async () => {
+  it('select certificates by SNI, and allow cross-origin requests', async () => {
     const nowMs = host.clock.now()
     const authority = await createAuthority('a', { nowMs })
     for (const name of ['named', 'own']) {
@@ -87,7 +87,7 @@ describe('flags of the API server', () => {
       'own',
       'kube-apiserver',
     ])
-    // Who asks by a name is known by his certificate all the same.
+    // Client certificate authentication also works with an SNI certificate.
     const client = Object.assign({ servername: 'a.example.com' }, host.admin)
     expect((await server.ask('/api/v1/nodes', { client })).status).toBe(200)
 
@@ -103,7 +103,7 @@ describe('flags of the API server', () => {
     await expect(host.apiserver('--tls-sni-cert-key=/own.crt,/named.key')).rejects.toThrow('failed to load SNI cert and key')
   })
 
-  it('let nobody in without a name where everybody may do everything', async () => {
+  it('disable anonymous access with AlwaysAllow', async () => {
     for (const [mode, status] of [
       ['RBAC,AlwaysAllow', 401],
       ['RBAC', 200],
@@ -146,7 +146,7 @@ describe('flags of the API server', () => {
     expect(await answers()).toEqual(Array(5).fill('created'))
   })
 
-  it('are refused where Quorate has no such thing', async () => {
+  it('are rejected for features that Quorate lacks', async () => {
     await expect(host.apiserver('--runtime-config=api/alpha=true')).rejects.toThrow('enables by default')
     await expect(host.apiserver('--runtime-config=example.com/v1=true')).rejects.toThrow('unknown api groups')
     await expect(host.apiserver('--feature-gates=StorageVersionAPI=true')).rejects.toThrow("not implemented in Quorate's kube-apiserver")

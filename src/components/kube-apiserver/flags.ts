@@ -53,7 +53,7 @@ export const table: DocumentedFlags = {
     'allow-privileged',
     'runtime-config',
     'feature-gates',
-    // There is no profiler to switch on, and endpoints are what an aggregated server is reached at in any case.
+    // These have no effect: there is no profiler, and aggregated API servers are always reached through their endpoints.
     'profiling',
     'enable-aggregator-routing',
     'service-cluster-ip-range',

@@ -62,7 +62,7 @@ describe('quorate kube-apiserver', () => {
   const leaf = (authority: KeyPair, commonName: string, organizations: string[]) =>
     createLeaf(authority, { commonName, organizations, usages: ['client'], nowMs: clock.now() })
 
-  it('lets components of its process in without the wire, as whom their certificate names', async () => {
+  it('authenticates in-process components by their certificate, without a network connection', async () => {
     const { server, port } = await start()
     const found = hosted.get(`172.18.0.2:${port}`)
     expect(found).toBe(hosted.get(`127.0.0.1:${port}`))
@@ -72,14 +72,14 @@ describe('quorate kube-apiserver', () => {
     const stranger = await leaf(users, 'stranger', [])
     const asStranger = restClient(found?.transport(stranger.cert) as never).resource<KubeObject>(resources.secrets)
     await expect(asStranger.list()).rejects.toMatchObject({ reason: 'Forbidden' })
-    // An authority of proxies makes no users.
+    // The front proxy CA cannot issue user certificates.
     expect(found?.transport((await leaf(proxies, 'admin', ['system:masters'])).cert)).toBeUndefined()
     await server.stop()
     expect(hosted.size).toBe(0)
     expect(found?.gone?.aborted).toBe(true)
   })
 
-  it('believes what a front proxy says of its users, and nobody else', async () => {
+  it('trusts user headers only from a front proxy', async () => {
     const { server, port } = await start()
     const ask = async (authority: KeyPair) => {
       const { cert, key } = await leaf(authority, 'proxy', [])
@@ -97,11 +97,11 @@ describe('quorate kube-apiserver', () => {
     }
     expect(await ask(proxies)).toBe(200)
     expect(await ask(users)).toBe(403)
-    // A certificate of an unknown authority is a wrong credential, not none.
+    // A certificate from an unknown CA is an invalid credential, so the request is not treated as anonymous.
     expect(await ask(await createAuthority('strangers', { nowMs: clock.now() }))).toBe(401)
     await server.stop()
   })
-  it('says the version that --version gives it, if that is its own release', async () => {
+  it('reports the value of --version if it names a supported release', async () => {
     const { server, port } = await start('--version=v1.36.0-custom')
     const answer = await hosted.get(`127.0.0.1:${port}`)?.transport()?.request({ method: 'GET', path: '/version', headers: {} })
     expect(JSON.parse(new TextDecoder().decode(answer?.body))).toMatchObject({ gitVersion: `${kubernetesVersion}-custom` })
@@ -124,7 +124,7 @@ describe('quorate kube-apiserver', () => {
       minCompatibilityMinor: String(Number(minor) - 1),
     })
   })
-  it('starts three times at once on an empty store', async () => {
+  it('starts three servers concurrently on an empty store', async () => {
     const started = await Promise.all([start(), start(), start()])
     await Promise.all(started.map(({ server }) => server.stop()))
   })

@@ -1,4 +1,4 @@
-/** `quorate kube-apiserver`: upstream's flags around the API server. */
+/** `quorate kube-apiserver` runs the API server with upstream's flags. */
 import { hostname, networkInterfaces } from 'node:os'
 import { QuorateError } from '../../base/errors.js'
 import { untilAborted } from '../../base/until-aborted.js'
@@ -182,7 +182,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   logger.info('Finished all post-start hooks')
 }
 
-/** Throws FlagError beyond upstream's bounds: more would have clients connect all the time. */
+/** Throws FlagError outside upstream's bounds. A higher chance would make clients reconnect constantly. */
 function goawayChanceOf(flags: Flags): number {
   const text = flags.string('goaway-chance')
   const chance = Number(text)
@@ -199,7 +199,7 @@ function shutDownOptions(flags: Flags): ShutDownOptions {
   }
 }
 
-/** Where others reach a server that nobody told: upstream takes an address of the machine when it listens on all or on loopback. */
+/** Returns the default advertise address. As upstream, it uses an address of the host if the bind address is a wildcard or loopback. */
 function hostAddress(bindAddress: string): string {
   const isOwn = bindAddress === '0.0.0.0' || bindAddress === '::' || bindAddress === '::1' || bindAddress.startsWith('127.')
   if (!isOwn) return bindAddress
@@ -210,8 +210,8 @@ function hostAddress(bindAddress: string): string {
 }
 
 /**
- * The serving certificate of the flags, or the server's own. Upstream keeps that below /run when no --cert-dir is given: one place for the
- * whole machine, which servers of several users and clusters would fight for.
+ * Returns the serving certificate from the flags, or a self-signed one, which is stored only with --cert-dir. Upstream defaults to a
+ * directory under /run, which the servers of different users and clusters would share.
  */
 async function servingPair(flags: Flags, { clock, resolvePath }: HostedDeps): Promise<{ cert: string; key: string }> {
   const cert = readFlagFile(flags, 'tls-cert-file', resolvePath)

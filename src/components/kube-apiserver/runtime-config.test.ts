@@ -7,7 +7,7 @@ const isServed = (config: string[], group: string, version: string, resource: st
   return info && (runtimeConfig(config)?.(info) ?? true)
 }
 
-it('--runtime-config: what is named more closely wins', () => {
+it('--runtime-config: the more specific entry wins', () => {
   const config = ['api/all=false', 'apps/v1=true', 'apps/v1/deployments=false', 'api/v1']
   expect(isServed(config, 'batch', 'v1', 'jobs')).toBe(false)
   expect(isServed(config, 'apps', 'v1', 'replicasets')).toBe(true)
@@ -16,7 +16,7 @@ it('--runtime-config: what is named more closely wins', () => {
   expect(isServed([], 'batch', 'v1', 'jobs')).toBe(true)
 })
 
-it('--runtime-config: refuses what it does not know and what it cannot switch on', () => {
+it('--runtime-config: rejects unknown and unsupported entries', () => {
   expect(() => runtimeConfig(['nonsense=true'])).toThrow('invalid key')
   expect(() => runtimeConfig(['example.com/v1=true'])).toThrow('unknown api groups')
   expect(() => runtimeConfig(['batch/v9=true'])).toThrow('Quorate does not serve it')

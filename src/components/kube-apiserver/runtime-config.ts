@@ -6,7 +6,7 @@ import type { IgnoredSetting } from '../../component-base/ignored/ignored-settin
 
 type Test = (info: ResourceInfo) => boolean
 
-/** In the order in which they are applied: what is named later wins. */
+/** These are applied in order, so a later entry overrides an earlier one. */
 const families: Readonly<Record<string, RegExp>> = {
   'api/all': /^/,
   'api/ga': /^v\d+$/,
@@ -39,7 +39,7 @@ export function unservedApis(entries: readonly string[]): IgnoredSetting[] {
   return [{ setting: `--runtime-config=${entry}`, reason: `Quorate does not serve ${missing.join(', ')}` }]
 }
 
-/** Tells whether a resource is served; undefined: everything is. Throws FlagError for what is unknown or cannot be switched on. */
+/** Returns a predicate for the served resources, or undefined if all are served. Throws FlagError for an unknown or unsupported entry. */
 export function runtimeConfig(entries: readonly string[]): Test | undefined {
   if (entries.length === 0) return undefined
   const settings = new Map(entries.map(settingOf))

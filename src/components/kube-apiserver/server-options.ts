@@ -53,7 +53,7 @@ export function serverOptions(
   const maxTokenMs = flags.durationMs('service-account-max-token-expiration')
   const audit = auditOptions(flags, deps, metrics)
   if (audit)
-    // A webhook that is away does not hold the end up.
+    // An unreachable webhook must not block the shutdown.
     ends.push(async (how) => {
       const kept = Promise.all(audit.sinks.map((sink) => sink.close()))
       if (!how?.crash) await Promise.race([kept, clock.sleep(shutdownGraceMs)])
@@ -162,7 +162,7 @@ function aggregationOptions(flags: Flags, { random, resolvePath, route, dial }: 
   return { random, ...(certificate && key ? { certificate, key } : {}), ...(route ? { route } : {}), dial }
 }
 
-/** --requestheader-*, as given. */
+/** Returns the values of the --requestheader-* flags in their original case. */
 function headerNames(flags: Flags) {
   return {
     allowedNames: flags.list('requestheader-allowed-names'),

@@ -31,7 +31,7 @@ function commaList(text: string): string[] {
   return text.trim() === '' ? [] : text.split(',').map((each) => each.trim())
 }
 
-/** --cors-allowed-origins, checked. */
+/** Returns the validated patterns of --cors-allowed-origins. */
 export function allowedOrigins(flags: Flags): string[] {
   const patterns = flags.list('cors-allowed-origins')
   for (const pattern of patterns) {

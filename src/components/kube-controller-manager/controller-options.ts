@@ -1,4 +1,4 @@
-/** What the flags of kube-controller-manager mean to its controllers. */
+/** Translates the flags of kube-controller-manager into ControllerOptions. */
 import { controllerMakers } from '../../controllers/registry.js'
 import { type ClusterSigning, type ControllerOptions, defaultControllerOptions, type SigningPair } from '../../controllers/options.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
@@ -44,7 +44,7 @@ export const controllerFlags: readonly string[] = [
   ),
 ]
 
-/** Signer → stem of its two flags. */
+/** The common prefix of each signer's certificate and key flags. */
 const signers: Readonly<Record<string, string>> = {
   'kubernetes.io/kube-apiserver-client': 'cluster-signing-kube-apiserver-client',
   'kubernetes.io/kube-apiserver-client-kubelet': 'cluster-signing-kubelet-client',
@@ -53,7 +53,7 @@ const signers: Readonly<Record<string, string>> = {
 }
 export const signerFlags: readonly string[] = Object.values(signers).flatMap((stem) => [`${stem}-cert-file`, `${stem}-key-file`])
 
-/** --concurrent-*-syncs of the controllers that there are. */
+/** Returns the --concurrent-*-syncs flags of the implemented controllers. */
 export function concurrencyFlags(definitions: readonly FlagDefinition[]): { flag: string; controller: string }[] {
   return definitions
     .filter(({ name }) => /(^|-)concurrent-.*-syncs$/.test(name))
@@ -66,7 +66,7 @@ export function concurrencyFlags(definitions: readonly FlagDefinition[]): { flag
 
 export function controllerOptions(flags: Flags, deps: HostedDeps): ControllerOptions {
   const serviceAccountPrivateKey = readFlagFile(flags, 'service-account-private-key-file', deps.resolvePath)
-  // What the manager itself trusts is what the cluster's clients may (upstream's rule).
+  // As upstream, the root CA defaults to the CA in the manager's own kubeconfig.
   const rootCa =
     readFlagFile(flags, 'root-ca-file', deps.resolvePath) ??
     readKubeconfig(deps.resolvePath(flags.string('kubeconfig')), deps.resolvePath).ca

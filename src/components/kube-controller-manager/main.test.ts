@@ -59,7 +59,7 @@ describe('kube-controller-manager', () => {
   const until = <T>(check: () => Promise<T>) => vi.waitFor(check, { timeout: 15_000, interval: 20 })
   const lease = (name = 'kube-controller-manager') => served.api.client.resource<Lease>(resources.leases).get('kube-system', name)
 
-  it("takes the flags of kubeadm's manifest", async () => {
+  it("accepts the flags of kubeadm's manifest", async () => {
     const manifest = readFileSync(new URL('../testdata/kubeadm-controller-manager-flags.txt', import.meta.url), 'utf8')
     const flags = manifest.trim().split('\n')
     expect(() => kubeControllerManager.start(flags, { ...deps, resolvePath: () => '/none' }).ready.catch(() => undefined)).not.toThrow()
@@ -71,13 +71,13 @@ describe('kube-controller-manager', () => {
     [['--kube-api-qps=5'], /--kube-api-qps: the flag is not implemented in Quorate's kube-controller-manager/],
     [['--kubeconfig='], /--kubeconfig is required/],
     [['--leader-elect-renew-deadline=20s'], /must be greater than --leader-elect-renew-deadline/],
-  ])('refuses %s', (flags, message) => {
+  ])('rejects %s', (flags, message) => {
     const all = [`--kubeconfig=${kubeconfig}`, '--secure-port=0', ...flags]
     expect(() => kubeControllerManager.start(all, deps)).toThrow(FlagError)
     expect(() => kubeControllerManager.start(all, deps)).toThrow(message)
   })
 
-  it('leads, acts with the accounts of its controllers, shows its metrics, and releases the lease at an orderly stop', async () => {
+  it('becomes the leader, uses per-controller ServiceAccounts, serves metrics, and releases the Lease on a graceful stop', async () => {
     const { component, port } = await start('--use-service-account-credentials=true', '--concurrent-deployment-syncs=7')
     await until(async () => expect((await lease()).spec?.holderIdentity).toMatch(/_/))
     const labels = { app: 'web' }
@@ -104,14 +104,14 @@ describe('kube-controller-manager', () => {
     expect((await lease()).spec?.holderIdentity ?? '').toBe('')
   })
 
-  it('ends when it cannot renew its lease', async () => {
+  it('exits when it cannot renew its Lease', async () => {
     const { component, port } = await start(
       '--leader-elect-resource-name=short',
       '--leader-elect-lease-duration=2s',
       '--leader-elect-renew-deadline=1s',
       '--leader-elect-retry-period=300ms',
     )
-    // Once it knows itself: the lease names it a moment before, and an answer that is cut would leave it a candidate.
+    // Wait until the manager knows that it leads. The Lease names it earlier, and losing that response would leave it a candidate.
     const leads = 'leader_election_master_status{name="short"} 1'
     await until(async () => expect((await ask(port, '/metrics', served.admin)).text).toContain(leads))
     served.accept(false)
@@ -120,7 +120,7 @@ describe('kube-controller-manager', () => {
     served.accept(true)
   })
 
-  it('says that its port is taken', async () => {
+  it('reports that its port is in use', async () => {
     const { port } = await start()
     const second = kubeControllerManager.start([`--kubeconfig=${kubeconfig}`, '--bind-address=127.0.0.1', `--secure-port=${port}`], deps)
     await expect(second.ready).rejects.toThrow(`cannot listen on 127.0.0.1:${port}`)

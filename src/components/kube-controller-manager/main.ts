@@ -1,4 +1,4 @@
-/** `quorate kube-controller-manager`: upstream's flags around the controllers. */
+/** `quorate kube-controller-manager` runs the controllers with upstream's flags. */
 import { hostname } from 'node:os'
 import { QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
@@ -52,7 +52,7 @@ const table: DocumentedFlags = {
     'leader-elect-retry-period',
     'leader-elect-resource-name',
     'leader-elect-resource-namespace',
-    // Off is what there is: no profiling endpoints, no loops of a cloud (whose resources the cluster's name would be part of).
+    // These have no effect, because there are no profiling endpoints and no cloud controllers, which would use the cluster name.
     'profiling',
     'configure-cloud-routes',
     'cluster-name',
@@ -101,7 +101,7 @@ function enabledControllers(flags: Flags): ReadonlySet<string> {
   return enabled
 }
 
-/** What leader election itself would take for a bug is a mistake of whoever wrote the flags. */
+/** Reports invalid durations as flag errors, because leader election would treat them as a bug. */
 function checkElection(flags: Flags): void {
   const [lease, deadline, retry] = ['lease-duration', 'renew-deadline', 'retry-period'].map((each) =>
     flags.durationMs(`leader-elect-${each}`),
@@ -125,7 +125,7 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
   const client = connectKubeconfig(kubeconfig, deps, { userAgent: name, observe, sharedEvents: deps.sharedEvents })
   const accounts = flags.bool('use-service-account-credentials') ? accountClients(kubeconfig, client, deps) : undefined
   const electing = flags.bool('leader-elect')
-  // Its own, so that a renewal never waits behind the controllers' requests.
+  // Leader election has a separate client, so that a renewal never waits behind the controllers' requests.
   const electionClient = connectKubeconfig(kubeconfig, deps, { userAgent: `${name}-leader-election`, observe })
   if (electing) leads.set([flags.string('leader-elect-resource-name')], 0)
 
@@ -152,10 +152,10 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
     await manager.stop(how)
     await Promise.all([server?.close(how), serving.close(), accounts?.close(), client.close(), electionClient.close()])
   }
-  // Upstream's rule: a manager that has lost its lease ends, so that nothing of it goes on by mistake.
+  // As upstream, exit after losing the Lease, so that no controller keeps running by mistake.
   void manager.ended.then(async (how) => {
     if (how !== 'lost' || stopping) return
-    // Given back, so that who comes next (after a standstill of the machine mostly itself) need not wait until it runs out.
+    // Release the Lease, so that the next leader need not wait for it to expire. After a host suspend, that is usually this manager again.
     await manager.stop()
     await shutdown({ crash: true })
     fail(new QuorateError('LeadershipLost', 'leader election lost'))
@@ -189,7 +189,7 @@ function checkHealthy(healthy: boolean): void {
   if (!healthy) throw new Error('failed election to renew leadership on lease')
 }
 
-/** What /configz shows: the part of KubeControllerManagerConfiguration that flags of this process set. */
+/** Returns the /configz document, which holds the KubeControllerManagerConfiguration fields that the flags set. */
 function configOf(flags: Flags, enabled: ReadonlySet<string>): unknown {
   return {
     Generic: {

@@ -33,7 +33,7 @@ function readDocument(file: string, { resolvePath, logger, configureLogging }: H
   return document
 }
 
-/** What the flags say, as the document that says the same. */
+/** Converts the flags to the equivalent KubeProxyConfiguration. */
 function documentOfFlags(flags: Flags): Document {
   const duration = (flag: string) => flags.string(flag) || '0s'
   return {
@@ -49,7 +49,7 @@ function documentOfFlags(flags: Flags): Document {
     detectLocalMode: flags.string('detect-local-mode'),
     detectLocal: { bridgeInterface: flags.string('pod-bridge-interface'), interfaceNamePrefix: flags.string('pod-interface-name-prefix') },
     nodePortAddresses: flags.list('nodeport-addresses'),
-    // Upstream has one set of flags for what every mode knows; their names are the oldest mode's.
+    // Upstream uses the iptables flags for the settings that all modes share.
     nftables: {
       masqueradeAll: flags.bool('masquerade-all'),
       masqueradeBit: flags.int('iptables-masquerade-bit'),

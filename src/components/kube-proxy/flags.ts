@@ -37,12 +37,12 @@ export const table: DocumentedFlags = {
     'conntrack-tcp-timeout-established',
     'conntrack-udp-timeout',
     'conntrack-udp-timeout-stream',
-    // Watches need no resync, and the client no rate: what they would change does not happen.
+    // These have no effect, because the proxy does not resync its watches or limit its request rate.
     'config-sync-period',
     'kube-api-burst',
     'kube-api-qps',
     'kube-api-content-type',
-    // Off is what there is: no profiling endpoints.
+    // This has no effect, because there are no profiling endpoints.
     'profiling',
     'feature-gates',
     'v',

@@ -49,7 +49,7 @@ describe('quorate kube-proxy', () => {
     expect(seen).toEqual([{ format: 'json', verbosity: 4 }, 'iptables.masqueradeAll', 'featureGates.KMSv1'])
   })
 
-  it("has upstream's defaults of the mode nftables, by flags and by an empty file alike", () => {
+  it("has upstream's nftables defaults, both with flags and with an empty file", () => {
     const standard = {
       kubeconfig: '',
       hostnameOverride: '',
@@ -79,7 +79,7 @@ describe('quorate kube-proxy', () => {
     expect(withoutDocument(ofFile({}))).toEqual(standard)
   })
 
-  it("takes kubeadm's ConfigMap as it is", () => {
+  it("accepts kubeadm's ConfigMap unchanged", () => {
     const map = kubeProxyManifests({ image: 'i', server: 'https://api:6443', clusterCidr: '10.244.0.0/16,fd00::/48' })[4]
     writeFileSync(join(dir, 'config.conf'), map.data?.['config.conf'] ?? '')
     const { kubeconfig, rules, hostnameOverride } = config('--config=/config.conf', '--hostname-override=node-1')
@@ -87,13 +87,13 @@ describe('quorate kube-proxy', () => {
     expect(rules.detectLocal).toEqual({ mode: 'ClusterCIDR', ranges: ['10.244.0.0/16', 'fd00::/48'] })
   })
 
-  it('takes the file before all flags but --hostname-override, as upstream does', () => {
+  it('prefers the file to all flags except --hostname-override, as upstream does', () => {
     const made = ofFile({ clusterCIDR: '10.1.0.0/16' }, '--cluster-cidr=10.2.0.0/16', '--masquerade-all', '--hostname-override=me')
     expect(made.rules).toMatchObject({ masqueradeAll: false, detectLocal: { ranges: ['10.1.0.0/16'] } })
     expect(made.hostnameOverride).toBe('me')
   })
 
-  it('knows every way of telling pods from others, and the addresses of node ports', () => {
+  it('supports every local traffic detection mode, and NodePort addresses', () => {
     const detect = (document: object) => ofFile(document).rules.detectLocal
     expect(detect({ detectLocalMode: 'NodeCIDR' })).toEqual({ mode: 'NodeCIDR' })
     expect(detect({ detectLocalMode: 'BridgeInterface', detectLocal: { bridgeInterface: 'cni0' } })).toMatchObject({ bridge: 'cni0' })
@@ -104,7 +104,7 @@ describe('quorate kube-proxy', () => {
     expect(ofFile({ nodePortAddresses: ['primary'] }).rules.nodePortAddresses).toBe('primary')
   })
 
-  it('goes on over a field that it does not know (lenient decoding of v1alpha1)', () => {
+  it('tolerates an unknown field (lenient decoding of v1alpha1)', () => {
     const warnings: unknown[] = []
     const logger = { ...silentLogger, warn: (_message: string, fields?: object) => void warnings.push(fields) }
     write({ clusterCIDR: '10.1.0.0/16', ofTheFuture: true })
@@ -113,7 +113,7 @@ describe('quorate kube-proxy', () => {
     expect(warnings).toEqual([{ fields: 'ofTheFuture' }])
   })
 
-  it('says by path what is wrong with a configuration', () => {
+  it('reports an invalid configuration with the field path', () => {
     const fault = (document: object) => expect(() => ofFile(document))
     fault({ clusterCIDR: '10.244.0.0' }).toThrow('KubeProxyConfiguration.clusterCIDR: Invalid value: "10.244.0.0"')
     fault({ mode: 'iptables' }).toThrow('cannot use proxy mode "iptables": Quorate implements only nftables')
@@ -128,14 +128,14 @@ describe('quorate kube-proxy', () => {
     expect(() => config('--config=/absent.conf')).toThrow('/absent.conf')
   })
 
-  it('ends over a kubeconfig that is not there, with its path', async () => {
+  it('fails with the path of a missing kubeconfig', async () => {
     write({ clientConnection: { kubeconfig: '/absent/kubeconfig.conf' } })
     const component = kubeProxy.start(['--config=/config.conf'], deps)
     await expect(component.ready).rejects.toThrow('/absent/kubeconfig.conf')
     await expect(component.done).rejects.toThrow('/absent/kubeconfig.conf')
   })
 
-  it('refuses flags that it does not implement by name, and needs a kubeconfig', () => {
+  it('rejects unimplemented flags by name, and requires a kubeconfig', () => {
     expect(() => kubeProxy.start(['--ipvs-scheduler=rr'], deps)).toThrow(
       "cannot use --ipvs-scheduler: the flag is not implemented in Quorate's kube-proxy",
     )

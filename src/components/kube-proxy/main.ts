@@ -1,4 +1,4 @@
-/** `quorate kube-proxy`: upstream's flags and configuration file around the proxier, in the mode nftables. */
+/** `quorate kube-proxy` runs the nftables proxier with upstream's flags and configuration file. */
 import { hostname } from 'node:os'
 import { splitKey } from '../../api/object.js'
 import type { RunningComponent } from '../../base/component.js'
@@ -54,7 +54,7 @@ export const kubeProxy: ComponentMain = {
   },
 }
 
-/** A component that does one thing and ends. */
+/** Wraps a one-time task as a component. */
 function task(work: Promise<void>): RunningComponent {
   return { ready: work, done: work, stop: () => work.catch(() => undefined) }
 }
@@ -66,7 +66,7 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
   const metrics = componentMetrics()
   features.measure(metrics)
   const own = proxyMetrics(metrics, families)
-  // Everything that can be wrong with the kubeconfig ends it here, with the path named.
+  // An invalid kubeconfig fails here, with its path in the error.
   const client = connectKubeconfig(config.kubeconfig, deps, { userAgent: name, observe: requestMetrics(metrics, clock) })
   await prepareKernel(config, deps)
   const ending = new AbortController()
@@ -113,7 +113,7 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
   }
   logger.info('Proxying Services', { mode: 'nftables', node: nodeName, families: families.join(',') })
   return {
-    // The rules stay: packets go on while a proxy restarts.
+    // Leave the rules in place, so that traffic keeps flowing while the proxy restarts.
     async stop() {
       ending.abort()
       await Promise.all([proxier.stop(), serviceHealth.close()])

@@ -18,7 +18,7 @@ import { kubeScheduler } from './main.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { freePort } from '../../base/testdata/free-ports.js'
 
-/** Folder of recorded behaviour of the real components. */
+/** The directory with the recorded behavior of the upstream components. */
 const reference = process.env['QUORATE_REFERENCE'] ?? ''
 const exam = join(reference, 'exam')
 const missing =
@@ -55,14 +55,14 @@ describe('quorate kube-scheduler', () => {
   })
   const scheduler = (...argv: string[]) => kubeScheduler.start(['--kubeconfig=/scheduler.conf', '--secure-port=0', ...argv], deps)
 
-  it('refuses what it could not do as asked: unknown flags, no kubeconfig, a configuration of another kind', async () => {
+  it('rejects unknown flags, a missing kubeconfig and an unsupported configuration', async () => {
     expect(() => kubeScheduler.start(['--no-such-flag'], deps)).toThrow('unknown flag')
     expect(() => kubeScheduler.start([], deps)).toThrow('--kubeconfig or --config is required')
     writeFileSync(join(dir, 'wrong.yaml'), 'apiVersion: kubescheduler.config.k8s.io/v1beta3\nkind: KubeSchedulerConfiguration\n')
     await expect(scheduler('--config=/wrong.yaml').ready).rejects.toThrow('no kind "KubeSchedulerConfiguration" is registered')
   })
 
-  it('leads by the lease kube-system/kube-scheduler, and schedules for the profiles of --config', async () => {
+  it('acquires the Lease kube-system/kube-scheduler, and uses the profiles of --config', async () => {
     writeFileSync(join(dir, 'config.yaml'), config)
     const running = scheduler('--config=/config.yaml')
     await running.ready
@@ -92,7 +92,7 @@ describe('quorate kube-scheduler', () => {
   })
 
   it.skipIf(missing !== '' || !existsSync(join(exam, 'schedule.py')))(
-    'does what the real scheduler did in every recorded case',
+    'matches the upstream scheduler in every recorded case',
     { timeout: 600_000 },
     async () => {
       const running = scheduler('--leader-elect=false')

@@ -1,4 +1,4 @@
-/** `quorate kube-scheduler`: upstream's flags and configuration file around the scheduler. */
+/** `quorate kube-scheduler` runs the scheduler with upstream's flags and configuration file. */
 import { hostname } from 'node:os'
 import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { QuorateError } from '../../base/errors.js'
@@ -46,7 +46,7 @@ const table: DocumentedFlags = {
     'leader-elect-retry-period',
     'leader-elect-resource-name',
     'leader-elect-resource-namespace',
-    // Off is what there is: no profiling endpoints.
+    // This has no effect, because there are no profiling endpoints.
     'profiling',
     'feature-gates',
     'v',
@@ -99,7 +99,7 @@ async function startScheduler(flags: Flags, deps: HostedDeps, fail: (error: Erro
     sharedEvents: deps.sharedEvents,
   })
   const ending = new AbortController()
-  // Upstream's events come from the scheduler by its name in pods, not from the program.
+  // As upstream, the source of events is the schedulerName, not the name of the binary.
   const component = config.profiles[0]?.schedulerName ?? defaultSchedulerName
   const reporting = { client, clock, random, logger, component, signal: ending.signal }
   const events = actionRecorder({ ...reporting, host: deps.hostname ?? hostname() })
@@ -128,10 +128,10 @@ async function startScheduler(flags: Flags, deps: HostedDeps, fail: (error: Erro
       work(signal)
     }
     elected = electLeader({ client, clock, random, logger, events: eventRecorder(reporting), ...election, onLeading })
-    // Upstream's rule: one that has lost its lease ends, so that nothing of it goes on by mistake.
+    // As upstream, exit after losing the Lease, so that scheduling cannot continue by mistake.
     void elected.ended.then(async (how) => {
       if (how !== 'lost' || ending.signal.aborted) return
-      // As kube-controller-manager does.
+      // Release the Lease, so that the next leader need not wait for it to expire.
       await elected?.stop({ release: true })
       await stop({ crash: true })
       fail(new QuorateError('LeadershipLost', 'leader election lost'))
@@ -157,7 +157,7 @@ function checkElectionFlags(flags: Flags): void {
   if (flags.string('config') === '') electionOf(flags, defaultConfig)
 }
 
-/** Flags that were given go before the configuration. undefined: no election. */
+/** Explicit flags override the configuration file. Returns undefined if leader election is off. */
 function electionOf(flags: Flags, { leaderElection: config }: SchedulerConfig) {
   const text = (flag: string, configured: string | undefined) => (flags.has(flag) ? flags.string(flag) : configured || flags.string(flag))
   const elects = flags.has('leader-elect') ? flags.bool('leader-elect') : (config.leaderElect ?? true)
@@ -176,7 +176,7 @@ function electionOf(flags: Flags, { leaderElection: config }: SchedulerConfig) {
   return election
 }
 
-/** The reference prints some defaults in quotes. */
+/** Some defaults in upstream's flag reference are quoted. */
 function unquoted(text: string): string {
   return text.replaceAll('"', '')
 }

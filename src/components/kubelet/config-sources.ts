@@ -18,7 +18,7 @@ import { parseBool } from '../../base/parse-bool.js'
 
 export interface ReadConfiguration {
   readonly configuration: KubeletConfiguration
-  /** The whole of it as a document, for /configz. */
+  /** The complete configuration as a document, for /configz. */
   readonly document: Document
   /** The fields that the files set. */
   readonly given: Document
@@ -67,7 +67,7 @@ export function flagDocuments(flags: Flags, definitions: readonly FlagDefinition
     .map(([flag, path, field]) => ({ flag, document: withPath({}, path, flagValue(flags, flag, field)) }))
 }
 
-/** What holds without a file, for the sake of old command lines (upstream's applyLegacyDefaults). */
+/** The defaults without a file, which keep old command lines working (upstream's applyLegacyDefaults). */
 const laxDefaults: Document = {
   authentication: { anonymous: { enabled: true }, webhook: { enabled: false } },
   authorization: { mode: 'AlwaysAllow' },
@@ -92,7 +92,7 @@ function readDocument(flag: string, file: string): Document {
   }
 }
 
-/** Every .conf below the directory, in the order of their paths. */
+/** Returns all .conf files under the directory, sorted by path. */
 function dropIns(directory: string): string[] {
   try {
     return readdirSync(directory, { withFileTypes: true, recursive: true })
@@ -113,7 +113,7 @@ function withDefaultEvictions(document: Document): Document {
   return { ...document, evictionHard: { ...kubeletFields.evictionHard.default, ...own } }
 }
 
-/** Flag → path of its field: by the table, else by the same name in the other spelling. */
+/** Yields each flag with the path of its field. The path comes from `flagPaths`, or is the flag's name in camel case. */
 function* fieldsOfFlags(definitions: readonly FlagDefinition[]): Iterable<readonly [flag: string, path: string, field: Field]> {
   for (const { name } of definitions) {
     const path = flagPaths[name] ?? name.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase())
@@ -150,7 +150,7 @@ function gateOf(text: string): [string, boolean] {
   return [name, parseBool(value) === true]
 }
 
-/** "memory.available<100Mi" of eviction thresholds, "cpu=100m" of the rest. */
+/** Splits an eviction threshold such as "memory.available<100Mi", or a pair such as "cpu=100m". */
 function pairOf(flag: string, pair: string): [string, string] {
   const at = pair.search(/[=<]/)
   if (at <= 0)

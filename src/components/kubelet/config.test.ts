@@ -27,12 +27,12 @@ function read(text: string, ...argv: string[]) {
   return readKubeletConfig(parseFlags(table, [`--config=${file}`, ...argv]), deps)
 }
 
-test('a field of the file stands for its flag, and the flag that was given wins', () => {
+test('a flag overrides the corresponding field of the file', () => {
   expect(read('port: 10260\n')).toMatchObject({ port: 10_260, healthzPort: 10_248, maxPods: 110, authorizationMode: 'Webhook' })
   expect(read('port: 10260\n', '--port=10270').port).toBe(10_270)
 })
 
-test("kubeadm's document: authorities and modes; a duration of zero is the default", () => {
+test("reads the CA and modes of kubeadm's document, and treats a zero duration as the default", () => {
   const text = `authentication: {anonymous: {enabled: false}, webhook: {enabled: true, cacheTTL: 0s}, x509: {clientCAFile: /pki/ca.crt}}
 authorization: {mode: Webhook}
 fileCheckFrequency: 0s
@@ -49,11 +49,11 @@ staticPodPath: /etc/kubernetes/manifests
   })
 })
 
-test('a file that is no KubeletConfiguration is refused with its name', () => {
+test('rejects a file of another kind, and names it', () => {
   expect(() => read('kind: Pod\n')).toThrow(/config\.yaml/)
 })
 
-test('what no kubelet knows is refused with its path, and so is what it could not work with', () => {
+test('rejects unknown fields and invalid values with their paths', () => {
   expect(() => read('authentication: {anonymous: {enable: true}}\nportt: 1\n')).toThrow(
     /strict decoding error: unknown field "portt", unknown field "authentication.anonymous.enable"/,
   )
@@ -62,7 +62,7 @@ test('what no kubelet knows is refused with its path, and so is what it could no
   expect(() => read('evictionSoft: {memory.available: 1Gi}\n')).toThrow('grace period must be specified for the soft eviction threshold')
 })
 
-test('drop-ins go over the file in the order of their names, flags over both (KEP-3983)', () => {
+test('drop-ins override the file in name order, and flags override both (KEP-3983)', () => {
   const directory = join(dir, 'conf.d')
   mkdirSync(directory)
   const head = 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n'
@@ -78,20 +78,20 @@ test('drop-ins go over the file in the order of their names, flags over both (KE
   })
 })
 
-test('/configz shows every default; without a file the laxer ones of the flags hold', () => {
+test('/configz shows every default, and the legacy defaults apply without a file', () => {
   expect(read('').document).toMatchObject({ kind: 'KubeletConfiguration', evictionPressureTransitionPeriod: '5m0s', podPidsLimit: -1 })
   expect(readKubeletConfig(parseFlags(table, []), deps)).toMatchObject({ anonymous: true, authorizationMode: 'AlwaysAllow' })
   const merged = read('evictionHard: {memory.available: 5%}\nmergeDefaultEvictionSettings: true\n').configuration
   expect(merged.evictionHard).toMatchObject({ 'memory.available': '5%', 'nodefs.available': '10%' })
 })
 
-test('taints as --register-with-taints has them', () => {
+test('parses the taints of --register-with-taints', () => {
   expect(taintOf('gpu=yes:NoSchedule')).toEqual({ key: 'gpu', value: 'yes', effect: 'NoSchedule' })
   expect(taintOf('gpu:NoExecute')).toEqual({ key: 'gpu', effect: 'NoExecute' })
   expect(() => taintOf('gpu:Never')).toThrow('invalid taint spec')
 })
 
-test('a flag of the real kubelet that does nothing here is refused by name', () => {
+test('rejects an unimplemented upstream flag by name', () => {
   expect(() => kubelet.start(['--kubeconfig=x', '--runonce'], deps)).toThrow("--runonce: the flag is not implemented in Quorate's kubelet")
   expect(() => kubelet.start([], deps)).toThrow('--kubeconfig is required')
 })

@@ -1,4 +1,4 @@
-/** A kubelet's configuration: the file of --config (KubeletConfiguration), over which flags win, as upstream has it. */
+/** Reads the kubelet's configuration. As upstream, flags override the KubeletConfiguration file of --config. */
 import { type Flags } from '../../component-base/flags/flags.js'
 import definitions from '../../component-base/flags/data/kubelet.json' with { type: 'json' }
 import type { FlagDefinition } from '../../component-base/flags/flags.js'
@@ -29,9 +29,9 @@ export interface KubeletConfig {
   readonly registerNode: boolean
   readonly taints: readonly Taint[]
   readonly providerId: string
-  /** The container runtime that was named; undefined: none was, and the node has no containers of its own. */
+  /** The configured container runtime endpoint, or undefined if pods are simulated. */
   readonly runtimeEndpoint: string | undefined
-  /** All of it, by upstream's field names; durations in milliseconds. */
+  /** The complete configuration, with upstream's field names and durations in milliseconds. */
   readonly configuration: KubeletConfiguration
   /** The document with every default, for /configz. */
   readonly document: Readonly<Record<string, unknown>>

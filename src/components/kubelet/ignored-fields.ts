@@ -25,7 +25,7 @@ const component = 'kubelet'
 const notImplemented = "Quorate's kubelet does not implement this field"
 const defaults = readFields(kubeletFields, {}).values
 
-/** The fields for which the default is not the only value that matches what the kubelet does, or for which it does not match. */
+/** The fields whose accepted values are not just their default. */
 const rules: Readonly<Record<string, FieldRule>> = {
   ...loggingRules,
   contentType: { reason: notImplemented, accepted: ['application/json', kubeletFields.contentType.default] },

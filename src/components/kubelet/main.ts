@@ -52,11 +52,11 @@ import { supportedTlsLimits, tlsLimits } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
 import { ignoredKubeletFlags } from './ignored-fields.js'
 
-/** A kubelet, and what the process around it may do to what it runs. */
+/** A running kubelet, with operations for the process that hosts it. */
 export interface KubeletComponent extends RunningComponent {
-  /** SIGKILL's likeness for one component of the node's static pods. False: it does not run. */
+  /** Crashes one static pod component, as SIGKILL would. Returns false if it is not running. */
   crashComponent(name: string): boolean
-  /** Manifest file → what is wrong with it. */
+  /** Returns the error of each invalid manifest file. */
   manifestFaults(): ReadonlyMap<string, string>
   /** The static pods of the node with their status as the kubelet knows it, whether or not an API server does. */
   staticPods(): readonly Pod[]
@@ -115,7 +115,7 @@ export function startKubeletComponent(argv: readonly string[], deps: HostedDeps)
   }
 }
 
-/** Without credentials of its own it asks for them. Undefined: it has them. */
+/** Starts TLS bootstrapping. Returns undefined if it is not configured or the kubelet already has credentials. */
 function bootstrap(flags: Flags, deps: HostedDeps, signal: AbortSignal): Promise<void> | undefined {
   const bootstrapKubeconfig = flags.string('bootstrap-kubeconfig')
   return bootstrapKubeconfig === '' ? undefined : bootstrapKubelet({ ...userOf(flags, deps), bootstrapKubeconfig }, deps, signal)
@@ -130,7 +130,7 @@ function nodeNameOf(flags: Flags, deps: HostedDeps): string {
 }
 
 interface Life {
-  /** Ends the kubelet after it has started. */
+  /** Stops the kubelet with a fatal error after it has started. */
   fail(error: Error): void
   readonly signal: AbortSignal
 }
@@ -147,10 +147,10 @@ async function start(
   const gates = featuresOf(flags, { component: 'kubelet', logger, configured: config.configuration.featureGates })
   logIgnored(logger, ignoredKubeletFlags(flags))
   const hasServer = config.configuration.enableServer && config.port > 0
-  // Another kubelet may have it, with the pods of this very node.
+  // Check the port first, because another kubelet may be running this node's pods.
   if (hasServer) await assertPortFree({ component: 'kubelet', host: config.address, port: config.port })
   const granted = bootstrap(flags, deps, signal)
-  // With rotation its static pods do not wait for the certificate, as upstream's do not: what grants it may be one of them.
+  // As upstream, static pods do not wait for the certificate if rotation is on, because one of them may be its signer.
   if (config.configuration.rotateCertificates) granted?.catch(fail)
   else await granted
   const metrics = componentMetrics()
@@ -178,7 +178,7 @@ async function start(
   })
   const probes = networkProbe({ route: deps.route, hosted: deps.hostedHealth?.find })
   const rootDir = resolvePath(flags.string('root-dir'))
-  // Until there is a kubeconfig, the one that it asks with names the same server.
+  // Until the kubeconfig exists, use the bootstrap kubeconfig, which names the same server.
   const kubeconfig = resolvePath(flags.string(granted ? 'bootstrap-kubeconfig' : 'kubeconfig'))
   const real = await otherRuntime(config.runtimeEndpoint, {
     configuration: config.configuration,
@@ -221,7 +221,7 @@ async function start(
       : {}),
   })
   real?.start(kubelet, mixed)
-  // Static pods come first: what the servers below need may be one of them.
+  // Start the static pods first, because the servers below may depend on one of them.
   const manifests = followManifests(config, node.name, kubelet, deps)
   const stopSweeping = real ? sweepRegularly(real, kubelet, deps) : () => undefined
   const certificates = kubeletCertificates({
@@ -277,8 +277,8 @@ function isStaticComponent(pod: Pod): boolean {
 }
 
 /**
- * Static pods with the host's network: the control plane, which is there before an API is. All others have volumes and an environment
- * that come from the API, and are the real node's.
+ * Matches the control plane: hostNetwork static pods, which start before the API exists. Other pods need volumes and environment variables
+ * from the API, so they use the node's runtime.
  */
 function isNativeOnHost(pod: Pod): boolean {
   return isStaticComponent(pod) && pod.spec?.hostNetwork === true

@@ -1,4 +1,4 @@
-/** The HTTPS server of a kubelet, or of a fleet of them: who may ask what is decided by the cluster. */
+/** The HTTPS server of a kubelet or a fleet. It delegates authentication and authorization to the API server. */
 import { Health } from '../../apiserver/health.js'
 import type { Metrics } from '../../base/metrics.js'
 import type { Client } from '../../client/client.js'
@@ -22,7 +22,7 @@ export interface KubeletServingOptions extends KubeletServerOptions {
     KubeletConfig,
     'anonymous' | 'webhookAuthentication' | 'authorizationMode' | 'authenticationTtlMs' | 'allowedTtlMs' | 'deniedTtlMs'
   >
-  /** Asked for TokenReviews and SubjectAccessReviews. */
+  /** The client for TokenReviews and SubjectAccessReviews. */
   readonly client: Client
   readonly deps: HostedDeps
   configz?(): Readonly<Record<string, unknown>>

@@ -1,6 +1,6 @@
 /**
- * `quorate lb`: the TCP load balancer in front of the API servers. Its servers are those of --backends, or with --kubeconfig those that the
- * cluster has at any time; then --backends says by which it is found at first.
+ * `quorate lb` runs a TCP load balancer for the API servers in --backends. With --kubeconfig, it discovers the cluster's current API
+ * servers, and uses --backends only to reach the cluster.
  */
 import { QuorateError } from '../../base/errors.js'
 import { readServers, writeServers } from '../../lb/api-servers/file.js'
@@ -129,7 +129,7 @@ function follow(balancer: Balancer, { known, backends, kubeconfig, file, signal 
       balancer.setBackends(servers)
       if (file !== '') writeServers(resolvePath(file), servers)
     },
-    // All that are known may have moved while this node was off: then the address that it was told at first leads on.
+    // All known servers may have moved while this node was down, so also try the addresses from --backends.
     onFailure: () => balancer.setBackends([...last, ...backends]),
   })
 }

@@ -1,4 +1,4 @@
-/** `quorate metrics-server`: what `kubectl top` and autoscalers ask of a cluster, with the flags of the server that they know. */
+/** `quorate metrics-server` serves resource metrics for `kubectl top` and autoscalers, with the flags of upstream's metrics-server. */
 import { Metrics } from '../../base/metrics.js'
 import { Health } from '../../apiserver/health.js'
 import { patientTransport } from '../../client/patient-transport.js'

@@ -15,7 +15,7 @@ describe('quorate network', () => {
     [['--vxlan-port=70000'], '--vxlan-port: invalid value 70000: must be between 1 and 65535'],
     [['--bridge=a/b'], '--bridge: invalid interface name "a/b"'],
     [['--kubeconfig=x', '--healthz-bind-address=localhost'], '--healthz-bind-address: invalid address "localhost"'],
-  ])('refuses %j: %s', (argv, message) => {
+  ])('rejects %j: %s', (argv, message) => {
     expect(() => network.start(argv, deps)).toThrow(message)
   })
 

@@ -27,7 +27,7 @@ import { nodeRuntime } from './node-runtime.js'
 
 const name = 'network'
 
-/** Names as users of kube-proxy, the kubelet and flannel know them. */
+/** The flag names follow kube-proxy, the kubelet and flannel. */
 const definitions: readonly FlagDefinition[] = [
   { name: 'kubeconfig', type: 'string', section: 'network', help: 'Path to a kubeconfig file. Required, except with --cleanup.' },
   { name: 'hostname-override', type: 'string', section: 'network', help: 'Name of this node. Defaults to the host name.' },
@@ -131,7 +131,7 @@ export const network: ComponentMain = {
       const agent = runNetwork({ client, clock, random, logger, metrics, host: machine, runtime, network: options, signal: ending.signal })
       health.add({ name: 'network', check: () => agent.check() }, 'healthz', 'readyz')
       return {
-        // What is there stays: pods go on talking while their agent is replaced.
+        // Leave the network configured, so that pods stay connected while the agent is replaced.
         async stop(how) {
           ending.abort()
           if (!how?.crash) await agent.stopped()
@@ -150,7 +150,7 @@ function optionsOf(flags: Flags, { hostname: machine = hostname(), resolvePath }
     if (value < least || value > most) throw new FlagError(`--${flag}: invalid value ${value}: must be between ${least} and ${most}`)
     return value
   }
-  // IPv6 asks for 1280 at least (RFC 8200).
+  // IPv6 requires an MTU of at least 1280 (RFC 8200).
   const mtu = flags.int('mtu') === 0 ? 0 : within('mtu', 1280, 65_535)
   const bridge = flags.string('bridge')
   if (!/^[A-Za-z0-9_.-]{1,15}$/.test(bridge))

@@ -1,4 +1,4 @@
-/** A place to run `quorate kube-apiserver` in: a folder for its files, a store, and an authority whose certificates it accepts. */
+/** A test environment for `quorate kube-apiserver`, with a directory for its files, a store and a client CA. */
 import { stringifyJson } from '../../api/codec/exact-json.js'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { type IncomingHttpHeaders } from 'node:http'
@@ -77,7 +77,7 @@ export class ApiserverHost {
     return createLeaf(this.#authority, { commonName, organizations, usages: ['client'], nowMs: this.clock.now() })
   }
 
-  /** With these flags beside those that every server needs. */
+  /** Starts an API server with these flags in addition to the required ones. */
   async apiserver(...flags: string[]): Promise<StartedApiserver> {
     const port = await freePort()
     const argv = ['--etcd-servers=unix:///s.sock', `--secure-port=${port}`, '--bind-address=127.0.0.1', '--advertise-address=172.18.0.2']

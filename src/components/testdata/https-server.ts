@@ -1,4 +1,4 @@
-/** An HTTPS server of tests, for what a component asks: token issuers, webhooks. */
+/** A test HTTPS server that stands in for token issuers and webhooks. */
 import type { IncomingMessage } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
@@ -8,14 +8,14 @@ import { createAuthority, createLeaf } from '../../pki/certificates.js'
 export interface HttpsServer {
   /** https://127.0.0.1:PORT */
   readonly url: string
-  /** PEM of who vouches for it. */
+  /** The CA certificate in PEM format. */
   readonly authority: string
-  /** A kubeconfig that names it, as flags of webhooks want it. */
+  /** Returns a kubeconfig for this server, for the webhook flags. */
   kubeconfig(path: string, user?: object): string
   close(): Promise<void>
 }
 
-/** `answer` gets the path and the body as text; what it gives is sent as JSON, undefined as 500. */
+/** `answer` receives the path and the body. Its result is sent as JSON, and undefined causes a 500. */
 export async function httpsServer(answer: (path: string, body: string, message: IncomingMessage) => unknown): Promise<HttpsServer> {
   const nowMs = realClock().now()
   const authority = await createAuthority('server-ca', { nowMs })

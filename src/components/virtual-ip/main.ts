@@ -1,4 +1,4 @@
-/** `quorate virtual-ip`: the address of all API servers, on one control plane at a time. It runs as root, in its host's network. */
+/** `quorate virtual-ip` keeps the API servers' virtual IP on one control plane node at a time. It runs as root in the host network. */
 import { hostname } from 'node:os'
 import { parseIp } from '../../api/ip.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
