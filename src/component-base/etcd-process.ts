@@ -6,7 +6,7 @@ import type { HostedDeps } from '../client/hosted.js'
 
 const program = 'etcd'
 const graceMs = 5_000
-/** The last lines of its output explain an unexpected end. */
+/** The number of output lines to include in the error when etcd exits unexpectedly. */
 const lastLinesMax = 5
 
 /** Returns the output of `etcd --help`, or undefined if etcd is not installed. */
@@ -47,7 +47,7 @@ export async function startEtcd(argv: readonly string[], deps: HostedDeps, fail:
   }
 }
 
-/** "--data-dir=/var/lib/etcd": where that is on this node. */
+/** Maps the path in a flag such as --data-dir=/var/lib/etcd into the node's root. */
 function mapped(argument: string, resolvePath: (path: string) => string): string {
   const match = /^(--?[\w-]+=)(\/.*)$/.exec(argument)
   return match ? `${match[1]}${resolvePath(match[2] as string)}` : argument

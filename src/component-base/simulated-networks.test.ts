@@ -3,16 +3,10 @@ import { routeToLoopback } from './simulated-networks.js'
 
 const route = routeToLoopback(['172.18.0.0/16', '10.128.0.0/9'])
 
-it.each(['172.18.0.2', '172.18.255.1', '10.128.4.2', '10.255.0.1'])(
-  '%s is an address of the cluster alone: this machine is dialled',
-  (host) => {
-    expect(route(host)).toBe('127.0.0.1')
-  },
-)
+it.each(['172.18.0.2', '172.18.255.1', '10.128.4.2', '10.255.0.1'])('routes the simulated address %s to loopback', (host) => {
+  expect(route(host)).toBe('127.0.0.1')
+})
 
-it.each(['172.19.0.2', '10.127.255.255', '10.96.0.1', '192.0.2.1', 'cp-1', '172.18.example.com', '::1'])(
-  '%s is dialled as it is',
-  (host) => {
-    expect(route(host)).toBe(host)
-  },
-)
+it.each(['172.19.0.2', '10.127.255.255', '10.96.0.1', '192.0.2.1', 'cp-1', '172.18.example.com', '::1'])('leaves %s unchanged', (host) => {
+  expect(route(host)).toBe(host)
+})

@@ -1,9 +1,9 @@
 import { BlockList, isIPv4 } from 'node:net'
 
 /**
- * Maps a host to the one to dial. Addresses of these networks (IPv4, "10.128.0.0/9") exist in the cluster's objects alone: what listens
- * there listens on this machine's loopback address, on the same port. So nothing goes out to strangers who really have such an address,
- * and a webhook that its developer runs here is found behind the Service of its simulated pods.
+ * Returns a function that maps addresses in the simulated IPv4 CIDRs to loopback. These addresses exist only in API objects, so no traffic
+ * may reach real hosts that have them. The mapping also makes a locally running webhook reachable through the Service of its simulated
+ * pods.
  */
 export function routeToLoopback(networks: readonly string[]): (host: string) => string {
   const simulated = new BlockList()

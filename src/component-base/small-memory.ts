@@ -1,11 +1,11 @@
 /**
- * How processes of this package keep out of the way of what a machine is for. Node takes garbage out when it has doubled what is resident;
- * here it does so earlier, and with fewer arenas for what is not JavaScript. Measured on a kubelet with 30 pods: 79 MiB instead of 90 or more,
- * for a few hundredths of its processor time. `quorate kubelet` has the second flag by itself (bin/quorate.js).
+ * V8 flags that leave more memory for workloads. By default, Node.js collects garbage when the heap has doubled. With earlier collection
+ * and fewer malloc arenas, a kubelet with 30 pods uses 79 MiB instead of 90 MiB or more, for a few percent more CPU time. bin/quorate.js
+ * sets the second flag for `quorate kubelet`.
  */
 export const kubeletHeap = ['--max-semi-space-size=1', '--heap-growing-percent=20'] as const
 
-/** Memory that threads take apart from each other is given back by none of them: glibc has eight arenas a core. */
+/** By default, glibc creates up to eight arenas per core, and each arena holds on to its freed memory. */
 export const fewArenas = { MALLOC_ARENA_MAX: '2' } as const
 
 /**

@@ -59,7 +59,7 @@ export function running(
     finish = resolve
     fail = reject
   })
-  // Whoever does not wait for the end must not be killed by its rejection.
+  // Prevents an unhandled rejection if the caller never awaits `done`.
   done.catch(() => undefined)
   const stopping = new AbortController()
   const started = start((error) => fail(error), stopping.signal)
@@ -78,7 +78,7 @@ export function running(
     async stop(how) {
       stopping.abort(new QuorateError('StartInterrupted', 'the component was stopped before it became ready'))
       if (how?.crash && isStarting) {
-        // A start that hangs (its store is gone) must not keep alive what is to die.
+        // A start that hangs, for example on an unreachable store, must not delay the crash.
         await Promise.race([started.then((component) => component.stop(how)).catch(() => undefined), nextTurn()])
         return finish()
       }

@@ -8,7 +8,7 @@ import { kubeletHeap, smallAllocator } from '../small-memory.js'
 import { componentLogging } from './component-logging.js'
 import { componentMain, componentPurposes } from './mains.js'
 
-/** Returns what the kubelet needs to run the components of this installation in containers. */
+/** Returns the options that the kubelet needs to run the components of this installation in containers. */
 export function containerComponents(): ComponentOptions {
   const entry = realpathSync(process.argv[1] ?? '')
   return { node: process.execPath, entry, names: Object.keys(componentPurposes), nodeFlags: kubeletHeap, environment: smallAllocator }

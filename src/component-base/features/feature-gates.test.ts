@@ -15,7 +15,7 @@ const features = (...values: string[]) => {
 }
 
 describe('--feature-gates', () => {
-  it('switches gates, whose state and stage are a metric', () => {
+  it('sets gates, and exports their state and stage as a metric', () => {
     const { isEnabled, measure } = features('kube:WatchList=false,NodeSwap=true', 'APIServingWithRoutine=T')
     expect(['WatchList', 'NodeSwap', 'APIServingWithRoutine', 'OpenAPIEnums'].map(isEnabled)).toEqual([false, true, true, true])
     const metrics = new Metrics()
@@ -42,5 +42,5 @@ describe('--feature-gates', () => {
     ['NodeSwap=false', 'cannot set feature gate NodeSwap to false, feature is locked to true'],
     ['KMSv1=true', 'not implemented in Quorate'],
     ['constructor=true', 'unrecognized feature gate'],
-  ])('refuses %s', (value, why) => expect(() => features(value)).toThrow(why))
+  ])('rejects %s', (value, why) => expect(() => features(value)).toThrow(why))
 })

@@ -1,7 +1,7 @@
 /**
- * --feature-gates by the rules of upstream's component-base: the gates of the served release with their stages and defaults. A gate that Quorate
- * cannot switch is refused when it is given another value than its default, as a flag is. In a configuration file, such a gate is
- * only reported, because earlier releases started with it.
+ * Parses --feature-gates by the rules of upstream's component-base, with the gates of the served Kubernetes release. If Quorate cannot
+ * switch a gate, the flag accepts only its default value. In a configuration file, another value is only reported, because earlier releases
+ * started with it.
  */
 import { kubernetesVersion } from '../../api/version.js'
 import type { Logger } from '../../base/logger.js'
@@ -14,10 +14,10 @@ import groups from './gates.json' with { type: 'json' }
 
 export interface FeatureGate {
   readonly name: string
-  /** As `kubernetes_feature_enabled` has it: none is that of general availability. */
+  /** The `stage` label of `kubernetes_feature_enabled`. It is empty for a GA feature. */
   readonly stage: 'ALPHA' | 'BETA' | '' | 'DEPRECATED'
   readonly enabled: boolean
-  /** Its default is the only value that it takes. */
+  /** Whether the gate is locked to its default. */
   readonly locked: boolean
 }
 
@@ -65,7 +65,7 @@ export const gatesWithoutEffect: ReadonlySet<string> = new Set([
 
 export interface GateOptions {
   readonly component: string
-  /** Gates that the component asks `isEnabled` of. */
+  /** The gates that the component checks with `isEnabled`. */
   readonly switched?: readonly string[]
 }
 
@@ -81,7 +81,7 @@ export interface Features {
   measure(metrics: Metrics): void
 }
 
-/** Which gates are on, by the flag or by default. Throws FlagError, in upstream's words where upstream refuses too. */
+/** Returns the state of the feature gates. Throws FlagError, with upstream's message if upstream also rejects the setting. */
 export function featuresOf(flags: Flags, { logger, configured, ...options }: Switching): Features {
   const given = new Map<string, boolean>()
   for (const { name, value } of [...configuredGates(configured), ...flagGates(flags, options)]) {
@@ -163,7 +163,7 @@ function rejection(name: string, value: boolean, component: string): FlagError {
   )
 }
 
-/** "Name=true"; "kube:" before it names the component that all gates here belong to. */
+/** Parses "Name=true". The optional prefix "kube:" names the component that all of these gates belong to. */
 function parse(text: string): { name: string; value: boolean } {
   const [name = '', value] = text.replace(/^kube:/, '').split('=', 2)
   if (value === undefined) throw refusal(`missing bool value for ${name}`)

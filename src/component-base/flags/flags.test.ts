@@ -38,23 +38,23 @@ describe('flags', () => {
     ['--name', /flag needs an argument/],
     ['stray', /invalid argument "stray": expected a flag/],
     ['--exotic=other', /--exotic: the flag is not implemented in Quorate's kube-test/],
-  ])('refuse %s', (argument, message) => {
+  ])('reject %s', (argument, message) => {
     expect(() => parseFlags(table, [argument])).toThrow(FlagError)
     expect(() => parseFlags(table, [argument])).toThrow(message)
   })
-  it('take a flag that is not implemented at its default', () => {
+  it('accept an unimplemented flag at its default', () => {
     expect(parseFlags(table, ['--exotic=plain']).string('exotic')).toBe('plain')
   })
-  it('take every media type in which a component may speak, and no other', () => {
+  it('accept only the supported media types', () => {
     for (const type of ['', 'application/json']) expect(() => parseFlags(table, [`--kube-api-content-type=${type}`])).not.toThrow()
     expect(() => parseFlags(table, ['--kube-api-content-type=text/plain'])).toThrow(/not implemented/)
   })
-  it('have the value of their type when they are written without one', () => {
+  it('use the implied value of their type when no value is passed', () => {
     const flags = parseFlags(table, ['--version', '--name=y'])
     expect([flags.string('version'), flags.string('name')]).toEqual(['true', 'y'])
     expect(parseFlags(table, ['--version=v1.2.3']).string('version')).toBe('v1.2.3')
   })
-  it('know durations', () => {
+  it('parse durations', () => {
     expect(['1h30m', '250ms', '0', '1.5s'].map((text) => durationMs(text))).toEqual([5_400_000, 250, 0, 1500])
   })
 })

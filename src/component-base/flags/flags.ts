@@ -66,7 +66,7 @@ const listTypes = new Set([
   '[]v1.Taint',
 ])
 
-/** Types of lists whose values may have commas: the flag is repeated instead. */
+/** The list types whose values can contain commas. Such a flag is repeated instead of split. */
 const wholeValues = new Set(['stringArray', 'namedCertKey'])
 
 /** Parses a command line. Throws FlagError for an unknown or unimplemented flag, a missing or invalid value, or a positional argument. */
@@ -109,7 +109,7 @@ export function parseFlags(table: FlagTable, argv: readonly string[]): Flags {
   return new Flags(known, given)
 }
 
-/** What a flag means that is written without a value. undefined: the next argument is its value. "version[=true]" is how --help says so. */
+/** Returns the implied value of a flag without a value, as in the type "version[=true]". Returns undefined if the flag needs a value. */
 function valueWhenBare(type: string): string | undefined {
   return type === 'bool' ? 'true' : /\[=(.*)\]$/.exec(type)?.[1]
 }

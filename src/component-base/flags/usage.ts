@@ -3,7 +3,7 @@ import type { FlagDefinition, FlagTable } from './flags.js'
 
 /** A flag table with the text that --help and docs/component-flags.md print around it. */
 export interface DocumentedFlags extends FlagTable {
-  /** What the component does, in sentences of which the first starts with a verb. */
+  /** The purpose of the component. The first sentence starts with a verb. */
   readonly description: string
   /** The arguments of an example command. */
   readonly example: string

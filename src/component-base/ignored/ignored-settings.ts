@@ -9,7 +9,7 @@ import { isRecord } from '../../base/record.js'
 export interface IgnoredSetting {
   /** A flag with its dashes, a flag with one item of its list (--feature-gates=NAME=true), or the path of a field in a file. */
   readonly setting: string
-  /** What happens instead, as a clause without a final period. */
+  /** The actual behavior, as a clause without a final period. */
   readonly reason: string
 }
 
