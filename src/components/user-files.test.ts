@@ -81,7 +81,7 @@ describe.each(savedAs)('files in %s', (_, save) => {
     expect(await schedulerError(save(text))).toContain('Duplicate value: "on"')
   })
 
-  it('give the API server the same text for policies, tokens, certificates and keys', () => {
+  it("provide the same text for the API server's policies, tokens, certificates and keys", () => {
     expect(readFlagPath('audit-policy-file', write(save(auditPolicy)))).toBe(auditPolicy)
   })
 })

@@ -273,7 +273,7 @@ describe.skipIf(etcdctlMissing)(`etcdctl ${etcdctlMissing}`, () => {
       name: 'one',
       advertiseUrls: ['http://here:2379'],
     })
-    // Omit the scheme. For per-member calls, etcdctl 3.4 puts it in the `:authority` header, which Node.js rejects.
+    // Omit the scheme. For per-member calls, etcdctl 3.4 sends it as part of the HTTP/2 host, which Node.js rejects.
     const etcdctl = (args: string[], input?: string) => run(`127.0.0.1:${server.port}`, args, input)
     try {
       expect(await etcdctl(['put', 'foo', 'bar'])).toBe('OK\n')
