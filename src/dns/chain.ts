@@ -2,6 +2,7 @@
  * Builds DNS servers from the server blocks of a parsed Corefile. The plugins of a block are set up in CoreDNS's fixed order, regardless
  * of their order in the file. They form one chain, which all zones and ports of the block share.
  */
+import { joinHostPort } from '../base/host-port.js'
 import { failure, type Handler } from './answer.js'
 import type { Directive, ServerBlock } from './corefile/corefile.js'
 import { CorefileError } from './corefile/error.js'
@@ -63,7 +64,7 @@ export function configure(blocks: readonly ServerBlock[], deps: DnsDeps): Config
 }
 
 function serverName(host: string, port: number): string {
-  return `dns://${host.includes(':') ? `[${host}]` : host}:${port}`
+  return `dns://${joinHostPort(host, port)}`
 }
 
 const noNext: Handler = () => failure(rcodes.SERVFAIL, 'no next plugin found')

@@ -1,5 +1,6 @@
 /** Connects the kubernetes plugin to the API server. */
 import { QuorateError } from '../base/errors.js'
+import { joinHostPort } from '../base/host-port.js'
 import { restClient } from '../client/rest-client.js'
 import { patientTransport } from '../client/patient-transport.js'
 import type { Client } from '../client/client.js'
@@ -41,7 +42,7 @@ function inCluster({ resolvePath, env = process.env }: HostedDeps) {
     )
   const ca = `${serviceAccount}/ca.crt`
   return {
-    server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    server: `https://${joinHostPort(host, port)}`,
     ca: readText(resolvePath(ca), ca),
     tokenFile: resolvePath(`${serviceAccount}/token`),
   }

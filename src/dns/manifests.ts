@@ -1,6 +1,7 @@
 /** The cluster DNS objects in kube-system. They match kubeadm's, except for the image. */
 import type { UnknownObject } from '../api/object.js'
 import { parseCidr, formatIp } from '../api/ip.js'
+import { controlPlaneLabel, hostnameLabel, osLabel } from '../api/well-known.js'
 import { QuorateError } from '../base/errors.js'
 
 export interface DnsManifestOptions {
@@ -128,9 +129,9 @@ function podSpec(tag: string) {
     affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [apart] } },
     tolerations: [
       { key: 'CriticalAddonsOnly', operator: 'Exists' },
-      { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' },
+      { key: controlPlaneLabel, effect: 'NoSchedule' },
     ],
-    nodeSelector: { 'kubernetes.io/os': 'linux' },
+    nodeSelector: { [osLabel]: 'linux' },
     containers: [container(tag)],
     // Use the node's resolvers, because the cluster DNS is this pod itself.
     dnsPolicy: 'Default',
@@ -143,7 +144,7 @@ const apart = {
   weight: 100,
   podAffinityTerm: {
     labelSelector: { matchExpressions: [{ key: 'k8s-app', operator: 'In', values: ['kube-dns'] }] },
-    topologyKey: 'kubernetes.io/hostname',
+    topologyKey: hostnameLabel,
   },
 }
 

@@ -1,4 +1,5 @@
 import type { KubeObject } from '../api/object.js'
+import { controlPlaneLabel } from '../api/well-known.js'
 import { group, versions } from './api.js'
 
 /** The objects that install metrics-server: its ServiceAccount, RBAC rules, Deployment, Service and APIServices. */
@@ -84,7 +85,7 @@ function deployment(image: string): object {
       spec: {
         serviceAccountName: name,
         priorityClassName: 'system-cluster-critical',
-        tolerations: [{ key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }],
+        tolerations: [{ key: controlPlaneLabel, effect: 'NoSchedule' }],
         containers: [
           {
             name,

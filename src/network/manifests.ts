@@ -1,5 +1,6 @@
 /** The ServiceAccount, RBAC rules, kubeconfig and DaemonSet of the built-in pod network. */
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
+import { osLabel } from '../api/well-known.js'
 import { accountKubeconfig } from '../pki/kubeconfig.js'
 import type { ConfigMap, ServiceAccount } from '../api/types/core-v1.js'
 import type { DaemonSet } from '../api/types/apps-v1.js'
@@ -85,7 +86,7 @@ function daemonSet({ image, backend = agentBackend, mtu = 0, cniConfDir = '/etc/
           ...(hostPid ? { hostPID: true } : {}),
           priorityClassName: 'system-node-critical',
           serviceAccountName: name,
-          nodeSelector: { 'kubernetes.io/os': 'linux' },
+          nodeSelector: { [osLabel]: 'linux' },
           tolerations: [{ operator: 'Exists' }],
           containers: [
             {

@@ -1,4 +1,5 @@
 /** Sets the Node's NetworkUnavailable condition to False once its network is up. */
+import { findCondition } from '../api/conditions.js'
 import type { Node } from '../api/types/core-v1.js'
 import { timestamp, type Clock } from '../base/clock.js'
 import type { Client } from '../client/client.js'
@@ -12,8 +13,7 @@ const message = 'The Quorate pod network created the routes for this node'
 /** Patches the Node only if the condition is not already set. */
 export async function setNetworkAvailable(client: Client, clock: Clock, name: string): Promise<void> {
   const nodes = client.resource<Node>(resources.nodes)
-  const { status } = await nodes.get('', name)
-  const now = status?.conditions?.find((condition) => condition.type === type)
+  const now = findCondition(await nodes.get('', name), type)
   if (now?.status === 'False' && now.reason === reason) return
   const time = timestamp(clock.now())
   const lastTransitionTime = now?.status === 'False' ? now.lastTransitionTime : time

@@ -2,6 +2,7 @@
 import { parseCidr, parseIp } from '../api/ip.js'
 import { parseDurationMs } from '../base/duration.js'
 import { QuorateError } from '../base/errors.js'
+import { withoutBrackets } from '../base/host-port.js'
 import type { DetectLocal, RuleConfig } from './node-view.js'
 
 export interface ConntrackConfig {
@@ -155,7 +156,7 @@ function bindAddress(path: string, text: string): string {
 /** Splits an address such as "[::]:10256" or "0.0.0.0:10256". */
 export function hostPort(text: string): [host: string, port: number] {
   const colon = text.lastIndexOf(':')
-  return [text.slice(0, colon).replace(/^\[|\]$/g, ''), /^\d+$/.test(text.slice(colon + 1)) ? Number(text.slice(colon + 1)) : Number.NaN]
+  return [withoutBrackets(text.slice(0, colon)), /^\d+$/.test(text.slice(colon + 1)) ? Number(text.slice(colon + 1)) : Number.NaN]
 }
 
 function invalid(path: string, value: unknown, why: string): QuorateError {

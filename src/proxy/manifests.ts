@@ -1,6 +1,7 @@
 /** The RBAC objects, ConfigMap and DaemonSet of kube-proxy. They match kubeadm's field for field. */
 import { createHash } from 'node:crypto'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
+import { osLabel } from '../api/well-known.js'
 import { accountKubeconfig } from '../pki/kubeconfig.js'
 import type { DaemonSet } from '../api/types/apps-v1.js'
 import type { ConfigMap, ServiceAccount } from '../api/types/core-v1.js'
@@ -140,7 +141,7 @@ function daemonSet(image: string): DaemonSet {
         metadata: { labels },
         spec: {
           hostNetwork: true,
-          nodeSelector: { 'kubernetes.io/os': 'linux' },
+          nodeSelector: { [osLabel]: 'linux' },
           priorityClassName: 'system-node-critical',
           serviceAccountName: name,
           // Pods on every node need Services, whatever the node is for.

@@ -1,6 +1,7 @@
 /** Derives the ruleset options of one IP family from the Node and the proxy's configuration. */
 import type { IpFamily } from '../api/ip.js'
 import type { Node } from '../api/types/core-v1.js'
+import { zoneLabel } from '../api/well-known.js'
 import { addressOf, cidrOf } from './model/address.js'
 import type { NodeTopology } from './model/categorize.js'
 import type { LocalTraffic } from './nftables/base.js'
@@ -22,8 +23,6 @@ export interface RuleConfig {
   /** The value of --bind-address. It overrides the Node's primary IP of its family, unless it is empty or unspecified. */
   readonly bindAddress: string
 }
-
-const zoneLabel = 'topology.kubernetes.io/zone'
 
 export function topologyOf(name: string, node: Node | undefined): NodeTopology {
   return { name, zone: node?.metadata.labels?.[zoneLabel] ?? '' }

@@ -1,10 +1,7 @@
 /** Tracks the Services that have changed since the last sync, and the trigger times. A failed sync puts its changes back. */
 import { keyOf, type KubeObject } from '../api/object.js'
 import type { EndpointSlice } from '../api/types/discovery-v1.js'
-
-/** The EndpointSlice controller sets this to the time of the change that caused an update, for the network programming SLI. */
-const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time'
-export const serviceNameLabel = 'kubernetes.io/service-name'
+import { serviceNameLabel, triggerTimeAnnotation } from '../api/well-known.js'
 
 export interface TakenChanges {
   readonly keys: ReadonlySet<string>

@@ -3,6 +3,7 @@
  * API. unix:// and quorate+https:// URLs serve the lighter framed protocol that Quorate's own processes use.
  */
 import { QuorateError } from '../../base/errors.js'
+import { withoutBrackets } from '../../base/host-port.js'
 import { socketPath } from '../../base/local-socket.js'
 import { isLogLevel, type LogLevel, logLevels, loggerFrom } from '../../base/logger.js'
 import { openEmbeddedStore } from '../../storage/embedded/embedded.js'
@@ -153,7 +154,7 @@ function checkUrl(flag: string, url: string, scheme: RegExp): void {
 
 function hostPort(url: string): { host: string; port: number } {
   const [, host = '', port = ''] = /^\w+:\/\/(.*):(\d+)\/?$/.exec(url) ?? []
-  return { host: host.replace(/^\[|\]$/g, ''), port: Number(port) }
+  return { host: withoutBrackets(host), port: Number(port) }
 }
 
 /** etcd reads a bare number as hours. */

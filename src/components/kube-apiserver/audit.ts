@@ -8,6 +8,7 @@ import { readAuditPolicy } from '../../apiserver/audit/policy.js'
 import { truncated } from '../../apiserver/audit/truncate.js'
 import { webhookCaller } from '../../apiserver/webhooks/webhook-caller.js'
 import type { Clock } from '../../base/clock.js'
+import { dayMs } from '../../base/duration.js'
 import type { Metrics } from '../../base/metrics.js'
 import { FlagError, type Flags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -39,7 +40,6 @@ export const auditFlags: readonly string[] = [
 ]
 
 const mebibyte = 2 ** 20
-const dayMs = 24 * 3600_000
 const webhookTimeoutMs = 30_000
 
 /** Throws for invalid flag values. It reads no file, and ignores the mode and format of a backend that is off. */

@@ -1,6 +1,7 @@
 /** `quorate kube-apiserver` runs the API server with upstream's flags. */
 import { hostname, networkInterfaces } from 'node:os'
 import { QuorateError } from '../../base/errors.js'
+import { joinHostPort } from '../../base/host-port.js'
 import { untilAborted } from '../../base/until-aborted.js'
 import { ApiServer, type ApiServerOptions } from '../../apiserver/server.js'
 import { ClientCertificates } from '../../apiserver/http/certificate.js'
@@ -171,7 +172,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
       return identity && server.transportOf(identity)
     },
   }
-  const names = new Set([`127.0.0.1:${listening.port}`, `${ip.includes(':') ? `[${ip}]` : ip}:${listening.port}`])
+  const names = new Set([`127.0.0.1:${listening.port}`, joinHostPort(ip, listening.port)])
   const health = async (path: string) => (await server.health.answer(path))?.status ?? 404
   const added = [...names].flatMap((name) => [deps.hostedApiServers?.add(name, hosted), deps.hostedHealth?.add(name, health)])
   ends.push(() => {

@@ -1,4 +1,5 @@
 /** Parses --node-labels. */
+import { archLabel, betaArchLabel, betaOsLabel, hostnameLabel, osLabel, zoneLabel } from '../../api/well-known.js'
 import { FlagError, type Flags } from '../../component-base/flags/flags.js'
 
 /** Throws FlagError for a label in a kubernetes.io or k8s.io domain that a kubelet may not set. */
@@ -16,12 +17,12 @@ export function labelsOf(flags: Flags): Record<string, string> {
 }
 
 const allowedLabels = new Set([
-  'kubernetes.io/hostname',
-  'kubernetes.io/os',
-  'kubernetes.io/arch',
-  'beta.kubernetes.io/os',
-  'beta.kubernetes.io/arch',
-  'topology.kubernetes.io/zone',
+  hostnameLabel,
+  osLabel,
+  archLabel,
+  betaOsLabel,
+  betaArchLabel,
+  zoneLabel,
   'topology.kubernetes.io/region',
   'failure-domain.beta.kubernetes.io/zone',
   'failure-domain.beta.kubernetes.io/region',

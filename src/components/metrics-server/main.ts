@@ -1,4 +1,5 @@
 /** `quorate metrics-server` serves resource metrics for `kubectl top` and autoscalers, with the flags of upstream's metrics-server. */
+import { joinHostPort } from '../../base/host-port.js'
 import { Metrics } from '../../base/metrics.js'
 import { Health } from '../../apiserver/health.js'
 import { patientTransport } from '../../client/patient-transport.js'
@@ -83,7 +84,7 @@ async function start(flags: Flags, deps: HostedDeps) {
   const client = restClient(patientTransport(accessTransport(access, deps), { clock }), { userAgent: userAgentOf(name) })
   const store = new UsageStore()
   const connect = (host: string, port: number) => {
-    const server = `https://${host.includes(':') ? `[${host}]` : host}:${port}`
+    const server = `https://${joinHostPort(host, port)}`
     return accessTransport({ ...access, server, insecureSkipVerify: flags.bool('kubelet-insecure-tls') }, deps)
   }
   const scraper = new Scraper({

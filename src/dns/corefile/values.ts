@@ -1,5 +1,6 @@
 /** Parses the arguments of directives. Each function throws CorefileError for an invalid value. */
 import { parseDurationMs } from '../../base/duration.js'
+import { withoutBrackets } from '../../base/host-port.js'
 import { isWithin } from '../wire/name.js'
 import { zonesOf } from './address.js'
 import type { Directive } from './corefile.js'
@@ -52,5 +53,5 @@ export function hostPort(place: Place, text: string, defaultPort: number): { rea
   if (bare.split(':').length > 2 && !text.includes(']:')) return { host: bare, port: defaultPort }
   const colon = text.lastIndexOf(':')
   if (colon < 0) return { host: text, port: defaultPort }
-  return { host: text.slice(0, colon).replace(/^\[|\]$/g, ''), port: integer(place, text.slice(colon + 1), 0, 65_535) }
+  return { host: withoutBrackets(text.slice(0, colon)), port: integer(place, text.slice(colon + 1), 0, 65_535) }
 }

@@ -3,6 +3,7 @@
  * never reported, because it cannot be true while an API server is serving it.
  */
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
+import { serviceNameLabel } from '../../api/well-known.js'
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
@@ -23,7 +24,7 @@ export interface FollowOptions {
 
 const retryMs = 2_000
 const watchSeconds = 300
-const selection = { namespace: 'default', labelSelector: 'kubernetes.io/service-name=kubernetes' }
+const selection = { namespace: 'default', labelSelector: `${serviceNameLabel}=kubernetes` }
 
 /** Follows until the signal is aborted; never rejects. */
 export async function followApiServers(options: FollowOptions): Promise<void> {

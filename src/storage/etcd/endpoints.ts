@@ -4,6 +4,7 @@
  */
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
+import { withoutBrackets } from '../../base/host-port.js'
 import { answersTcp } from '../../base/node/tcp-answer.js'
 import type { Logger } from '../../base/logger.js'
 import { Channel, type ChannelTls, RpcError, type Stream, type StreamHandlers } from '../../base/node/grpc/channel.js'
@@ -155,7 +156,7 @@ export class Endpoints {
     if (this.#doubted.has(channel)) return
     this.#doubted.add(channel)
     const { hostname, port, protocol } = new URL(channel.url)
-    const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || (protocol === 'https:' ? 443 : 80) }
+    const address = { host: withoutBrackets(hostname), port: Number(port) || (protocol === 'https:' ? 443 : 80) }
     const isThere = await answersTcp(address, silenceMs, this.#clock)
     this.#doubted.delete(channel)
     if (!isThere) this.#leave(channel, new RpcError(grpcCode.unavailable, 'the member host is unreachable', true))

@@ -5,6 +5,7 @@
 import { type ClientRequest, type IncomingMessage, request as plainRequest } from 'node:http'
 import { request as tlsRequest } from 'node:https'
 import type { Socket } from 'node:net'
+import { withoutBrackets } from '../../base/host-port.js'
 import { trustingEach } from '../../base/node/trust.js'
 import type { Engine } from '../engine/engine.js'
 import { serveConnection } from './server.js'
@@ -37,7 +38,7 @@ export function upgradedSocket({ url, tls = {} }: UpgradeAddress): Promise<Socke
   return new Promise((resolve, reject) => {
     const options = { method: 'GET', path, agent: false, timeout: answerTimeoutMs, headers: { connection: 'Upgrade', upgrade: protocol } }
     const { protocol: scheme, hostname, port } = new URL(url)
-    const target = { ...options, host: hostname.replace(/^\[|\]$/g, ''), port }
+    const target = { ...options, host: withoutBrackets(hostname), port }
     const asking: ClientRequest =
       scheme === 'https:' ? tlsRequest({ ...target, ...tls, ...trustingEach, minVersion: 'TLSv1.2' }) : plainRequest(target)
     asking.once('upgrade', (_, socket: Socket) => {

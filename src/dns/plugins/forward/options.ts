@@ -1,6 +1,7 @@
 /** Parses and validates the forward plugin's options. */
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { parseIp } from '../../../api/ip.js'
+import { joinHostPort } from '../../../base/host-port.js'
 import type { Directive } from '../../corefile/corefile.js'
 import { duration, integer, zones } from '../../corefile/values.js'
 import { argsOf, argumentError, fault, notImplemented, type Setup, unknownProperty } from '../../plugin.js'
@@ -190,7 +191,7 @@ function upstreamsOf(
   const peer = peerOf(host, scheme === 'tls' ? tlsPort : 53)
   if (peer) {
     const secure = { ...tls, ...(serverName === undefined ? {} : { serverName }) }
-    const shown = `${peer.host.includes(':') ? `[${peer.host}]` : peer.host}:${peer.port}`
+    const shown = joinHostPort(peer.host, peer.port)
     return [{ text: shown, tls: scheme === 'tls', peer: scheme === 'tls' ? { ...peer, tls: secure } : peer }]
   }
   if (scheme !== undefined) throw fault(directive, `not an IP address: "${text}"`)

@@ -6,6 +6,7 @@ import { parseIp } from '../../../api/ip.js'
 import type { KubeObject } from '../../../api/object.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../../api/types/discovery-v1.js'
+import { serviceNameLabel, triggerTimeAnnotation } from '../../../api/well-known.js'
 import { addressData, canonicalIp } from '../../wire/record.js'
 
 export interface IpAddress {
@@ -87,8 +88,8 @@ export function slimPod(object: KubeObject): void {
 export function slimSlice(endpointPodNames: boolean): (object: KubeObject) => void {
   return (object) => {
     const slice = object as EndpointSlice
-    const service = slice.metadata.labels?.['kubernetes.io/service-name'] ?? ''
-    const trigger = slice.metadata.annotations?.['endpoints.kubernetes.io/last-change-trigger-time']
+    const service = slice.metadata.labels?.[serviceNameLabel] ?? ''
+    const trigger = slice.metadata.annotations?.[triggerTimeAnnotation]
     const isUseful = service !== '' && slice.addressType !== 'FQDN'
     replace(object, {
       service: isUseful ? service : '',

@@ -1,4 +1,5 @@
 /** Logs each query in CoreDNS's common log format or in a custom format. */
+import { withBrackets } from '../../../base/host-port.js'
 import { type Answered, argumentError, fault, type Link, type Plugin, unknownProperty } from '../../plugin.js'
 import type { Directive } from '../../corefile/corefile.js'
 import { zones } from '../../corefile/values.js'
@@ -68,7 +69,7 @@ const fields: Readonly<Record<string, (event: Answered) => string>> = {
   name: ({ query }) => query.key,
   class: ({ query }) => className(query.class),
   proto: ({ query }) => query.client.transport,
-  remote: ({ query: { client } }) => (client.address.includes(':') ? `[${client.address}]` : client.address),
+  remote: ({ query: { client } }) => withBrackets(client.address),
   port: ({ query }) => String(query.client.port),
   size: ({ query }) => String(query.bytes.length),
   duration: ({ elapsedMs }) => `${(elapsedMs / 1000).toFixed(9)}s`,

@@ -3,6 +3,7 @@
  * then exits, because a loop would exhaust the host's resources.
  */
 import { QuorateError } from '../../../base/errors.js'
+import { joinHostPort } from '../../../base/host-port.js'
 import { failure, type Handler } from '../../answer.js'
 import { argsOf, type Link, onlyOne, type Plugin, type Setup } from '../../plugin.js'
 import { rcodes, types } from '../../wire/constants.js'
@@ -64,7 +65,7 @@ class LoopLink implements Link {
     this.#isFound = true
     this.#ending.abort()
     const { hosts, port: own, log, fail } = this.#setup
-    const from = `${address.includes(':') ? `[${address}]` : address}:${port}`
+    const from = joinHostPort(address, port)
     const text =
       `Loop (${from} -> ${hosts[0] ?? ''}:${own}) detected for zone "${this.#zone}", ` +
       `see https://coredns.io/plugins/loop#troubleshooting. Query: "HINFO ${this.#name}"`
