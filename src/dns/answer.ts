@@ -5,7 +5,7 @@
 import { flags, rcodes } from './wire/constants.js'
 import type { Rr } from './wire/record.js'
 import type { Query } from './wire/reader.js'
-import type { Template } from './wire/writer.js'
+import type { Template } from './wire/template.js'
 
 const none: readonly Rr[] = []
 

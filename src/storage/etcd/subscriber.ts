@@ -1,5 +1,4 @@
 import type { Batch } from '../store.js'
-import type { Lane } from './lane.js'
 
 /** The queue limit. A slower reader is detached from its lane, and resumes after it has drained the queue. */
 const batchesMax = 20_000
@@ -9,7 +8,7 @@ export class Subscriber {
   readonly prefix: string
   /** The first revision that the subscriber has not received. */
   next: number
-  lane: Lane | undefined
+  lane: { remove(subscriber: Subscriber): void } | undefined
   /** True if the subscriber was detached because its reader is slow. It must be attached again. */
   behind = false
   #queue: Batch[] = []
