@@ -11,6 +11,7 @@ import { realClock } from '../../base/real-clock.js'
 import { type ServedApi, serveTestApi } from '../../client/https/testdata/served.js'
 import { httpsTransport, type TlsOptions } from '../../client/https/transport.js'
 import { resources } from '../../client/resources.js'
+import { createSigningKey } from '../../pki/certificates.js'
 import { createKubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
 import { FlagError } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -59,10 +60,16 @@ describe('kube-controller-manager', () => {
   const until = <T>(check: () => Promise<T>) => vi.waitFor(check, { timeout: 15_000, interval: 20 })
   const lease = (name = 'kube-controller-manager') => served.api.client.resource<Lease>(resources.leases).get('kube-system', name)
 
-  it("accepts the flags of kubeadm's manifest", async () => {
+  it("starts and becomes the leader with the flags of kubeadm's manifest", async () => {
     const manifest = readFileSync(new URL('../testdata/kubeadm-controller-manager-flags.txt', import.meta.url), 'utf8')
     const flags = manifest.trim().split('\n')
-    expect(() => kubeControllerManager.start(flags, { ...deps, resolvePath: () => '/none' }).ready.catch(() => undefined)).not.toThrow()
+    writeFileSync(join(folder, 'ca.key'), served.ca.key)
+    writeFileSync(join(folder, 'front-proxy-ca.crt'), served.ca.cert)
+    writeFileSync(join(folder, 'sa.key'), (await createSigningKey()).key)
+    const relocated = flags.map((flag) => flag.replace(/\/etc\/kubernetes(\/pki)?/, folder))
+    const { port } = await start(...relocated, '--leader-elect-resource-name=kubeadm')
+    await until(async () => expect((await lease('kubeadm')).spec?.holderIdentity).toMatch(/_/))
+    expect((await ask(port, '/healthz')).status).toBe(200)
   })
 
   it.each([
