@@ -38,7 +38,7 @@ const emptyBody = new Body(none)
 
 export interface Answer {
   readonly rcode: number
-  /** AA, RA, AD, TC. */
+  /** The header flags: AA, RA, AD and TC. */
   readonly flags: number
   readonly body: Body
   /** Overrides the TTL of every record in a cached answer. */

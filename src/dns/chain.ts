@@ -13,7 +13,7 @@ import { rcodes } from './wire/constants.js'
 import { QuorateError } from '../base/errors.js'
 
 export interface Endpoint {
-  /** '' for every address. */
+  /** An empty host means all addresses. */
   readonly host: string
   readonly port: number
 }

@@ -13,9 +13,9 @@ export interface ScraperOptions {
   readonly logger: Logger
   readonly client: Client
   readonly store: UsageStore
-  /** --metric-resolution */
+  /** The value of --metric-resolution. */
   readonly periodMs: number
-  /** --kubelet-preferred-address-types */
+  /** The value of --kubelet-preferred-address-types. */
   readonly addressTypes: readonly string[]
   /** Without it, kubelets are reached through the API server's proxy, for clusters whose node addresses are simulated. */
   connect?(host: string, port: number): Transport

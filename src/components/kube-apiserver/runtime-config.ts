@@ -1,4 +1,4 @@
-/** --runtime-config: which of the built-in group-versions and resources are served. */
+/** Implements --runtime-config, which selects the built-in API versions and resources to serve. */
 import type { ResourceInfo } from '../../api/kinds.js'
 import { builtinResources } from '../../api/registry.js'
 import { FlagError } from '../../component-base/flags/flags.js'

@@ -27,7 +27,7 @@ export function serverKeys(text: string, defaultPort: number): ServerKey[] {
 }
 
 function hostAndPort(text: string): { host: string; port: string | undefined } {
-  // An IPv6 network has colons of its own; a port comes after a name, a prefix length or a bracket.
+  // An IPv6 CIDR contains colons too, so match it before looking for a port.
   const v6 = /^\[?([0-9a-f:.]+\/\d+)\]?(?::(\d+))?$/i.exec(text)
   if (v6 && parseCidr(v6[1] as string)) return { host: v6[1] as string, port: v6[2] }
   const colon = text.lastIndexOf(':')

@@ -2,7 +2,7 @@
 import { decode, encode, type Packet } from 'dns-packet'
 
 export interface UpstreamAnswer {
-  /** "name ttl TYPE data" for A, CNAME and SOA; others as dns-packet's objects. */
+  /** A, CNAME and SOA records are "name ttl TYPE data" strings. Other records are dns-packet objects. */
   readonly answers?: readonly unknown[]
   readonly authorities?: readonly unknown[]
   readonly rcode?: number

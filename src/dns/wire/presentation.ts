@@ -90,7 +90,7 @@ function dataOf(type: number, words: readonly string[], text: string): (Uint8Arr
   }
 }
 
-/** RFC 3597: \# LENGTH HEX */
+/** Parses the generic form `\# LENGTH HEX` (RFC 3597). */
 function genericData(words: readonly string[], wrong: () => Error): Uint8Array[] {
   const [mark, length, ...hex] = words
   const digits = hex.join('')

@@ -10,7 +10,7 @@ export interface Edns {
   /** The largest UDP payload that the sender accepts. */
   readonly size: number
   readonly version: number
-  /** DNSSEC OK */
+  /** The DNSSEC OK (DO) bit. */
   readonly dnssec: boolean
 }
 
@@ -22,7 +22,7 @@ export interface Message {
   readonly question: { readonly name: string; readonly type: number; readonly class: number } | undefined
   readonly answers: readonly Rr[]
   readonly authority: readonly Rr[]
-  /** Without the OPT record. */
+  /** The additional section, without the OPT record. */
   readonly additional: readonly Rr[]
   readonly edns: Edns | undefined
 }

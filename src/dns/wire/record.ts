@@ -14,7 +14,7 @@ export interface Rr {
 
 const soaTail = 20
 
-/** RDATA of the types that hold names: 'name', a count of bytes, or 'text' (a character string). The rest is bytes. */
+/** The RDATA fields of each type that contains names. A field is a 'name', a 'text' (a character string) or a number of bytes. */
 const layouts = new Map<number, readonly ('name' | 'text' | number)[]>([
   [types.NS, ['name']],
   [types.MD, ['name']],

@@ -1,4 +1,4 @@
-/** Address ranges of ipBlocks: a CIDR without its exceptions, and the union of several. Pure. */
+/** Converts ipBlocks to address ranges, by subtracting their exceptions and merging the results. */
 import { type Cidr, type IpFamily, parseCidr } from '../../api/ip.js'
 import type { AddressRange } from '../ruleset/rule.js'
 

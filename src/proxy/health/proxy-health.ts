@@ -60,7 +60,7 @@ export class ProxyHealth {
   }
 }
 
-/** As Go prints a time: "2006-01-02 15:04:05.999 +0000 UTC". */
+/** Formats a time as Go does: "2006-01-02 15:04:05.999 +0000 UTC". */
 function goTime(ms: number): string {
   return `${new Date(ms).toISOString().replace('T', ' ').slice(0, -1)} +0000 UTC`
 }

@@ -48,7 +48,7 @@ export function endpointsByPort(slices: readonly EndpointSlice[], family: IpFami
 }
 
 function endpointOf(of: SliceEndpoint, port: number, family: IpFamily, here: string): Endpoint | undefined {
-  // Addresses beyond the first are never used (discovery/v1: "consumers should use the first").
+  // Only the first address of an endpoint is used (discovery/v1).
   const ip = addressOf(family, of.addresses[0])
   if (!ip) return undefined
   const { conditions, hints, nodeName } = of

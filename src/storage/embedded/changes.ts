@@ -3,7 +3,7 @@ import type { LeaseId } from '../store.js'
 import type { LoggedBatch } from './format/batch.js'
 
 export class Changes {
-  /** In order of their revisions. */
+  /** The encoded records, in revision order. */
   readonly records = new Map<number, Buffer>()
   readonly leases = new Map<LeaseId, number | undefined>()
   readonly removed: number[] = []

@@ -4,7 +4,7 @@ import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:
 import { firstOf, type Transformer } from './transformer.js'
 
 export interface Key {
-  /** ASCII without ":". */
+  /** The name is ASCII and contains no ":". */
   readonly name: string
   readonly secret: Uint8Array
 }

@@ -63,7 +63,7 @@ const seedType = 1
 
 export function writeEncryptedObject({ keyId, sealed, annotations, isSeed }: SealedSeed, data: Uint8Array): Uint8Array {
   const body = writeFields({ 1: data, 2: keyId, 3: sealed }, { field: 4, entries: annotations })
-  // Field 5, a varint.
+  // Append field 5, encryptedDEKSourceType, as a varint.
   return isSeed ? Buffer.concat([body, Uint8Array.of(5 * 8, seedType)]) : body
 }
 

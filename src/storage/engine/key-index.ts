@@ -7,7 +7,7 @@ import type { KeyRange } from './key-bytes.js'
  */
 export interface KeyItem {
   readonly key: string
-  /** The last change; `version` is 0 when that was a deletion. */
+  /** The revision of the last change. If that was a deletion, `version` is 0. */
   revision: number
   createRevision: number
   version: number

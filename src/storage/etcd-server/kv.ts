@@ -225,7 +225,7 @@ const comparators: Readonly<Record<number, (a: Entry, b: Entry) => number>> = {
   [rpc.sortTarget.value]: (a, b) => Buffer.compare(a.value, b.value),
 }
 
-/** A comparison of a range holds when it holds for every key in it; an absent single key counts as all zero. */
+/** A comparison on a range must hold for every key in it. The numeric fields of a missing key count as zero. */
 function holds(compare: Compare, transaction: Transaction): boolean {
   if (compare.rangeEnd.length > 0) {
     const found = transaction.range(rangeOf(compare.key, compare.rangeEnd))

@@ -8,7 +8,7 @@ export function afterKey(text: string): Buffer {
   return Buffer.from(`${text}\0`)
 }
 
-/** The end of the range of all keys with this prefix; a zero byte stands for "no end", as in etcd. */
+/** Returns the end of the range of keys with this prefix. As in etcd, a zero byte means no upper bound. */
 export function rangeEnd(prefix: string): Buffer {
   const bytes = Buffer.from(prefix)
   for (let at = bytes.length - 1; at >= 0; at--) {

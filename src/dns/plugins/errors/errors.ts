@@ -7,7 +7,7 @@ export const errors: Plugin = {
   name: 'errors',
   setup(directives, { log }): Link {
     const directive = onlyOne(directives)
-    // errors [stdout]
+    // The only argument is the optional "stdout".
     argsOf(directive, 0, 1)
     for (const property of directive.block ?? []) {
       // Internal errors are always logged with their stack.

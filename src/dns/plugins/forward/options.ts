@@ -161,7 +161,7 @@ function healthCheck(property: Directive, options: Mutable<ForwardOptions>): voi
   }
 }
 
-/** tls [CA] | tls CERT KEY [CA] */
+/** Reads the files of `tls [CA]` or `tls CERT KEY [CA]`. */
 function tlsFiles(property: Directive, { readFile }: Setup): NonNullable<Peer['tls']> {
   const args = argsOf(property, 0, 3)
   const text = (path: string) => {

@@ -28,7 +28,7 @@ export interface NameOptions {
   readonly pods: PodMode
   /** Undefined exposes every namespace. */
   readonly namespaces: ReadonlySet<string> | undefined
-  /** `ignore empty_service` */
+  /** Set by `ignore empty_service`. */
   readonly ignoreEmptyService: boolean
 }
 

@@ -16,7 +16,7 @@ export interface IpAddress {
 }
 
 export interface ServicePort {
-  /** Lower case; '' when it has none. */
+  /** The lowercase name, or '' for an unnamed port. */
   readonly name: string
   readonly protocol: string
   /** Undefined if the object has no ports, and so no SRV records. */
