@@ -76,7 +76,7 @@ describe('queries go to the longest zone of the port', () => {
   })
 })
 
-describe('refusals', () => {
+describe('rejections', () => {
   it('cover zone transfers, other classes and unknown EDNS versions', async () => {
     for (const type of ['AXFR', 'IXFR']) expect((await dns.ask('example.org', type, { transport: 'tcp' })).rcode).toBe('REFUSED')
     const chaos = queryBytes('example.org', 'TXT')

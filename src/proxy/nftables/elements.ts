@@ -12,7 +12,7 @@ export interface FrontendElements {
   /** The values, keyed by "MAP KEY". */
   readonly elements: ReadonlyMap<string, string>
   /** The names of the chains that pick a random endpoint. `pickerRules` returns their rules. */
-  readonly diceChains: readonly string[]
+  readonly pickerChains: readonly string[]
 }
 
 interface MapNames {
@@ -50,7 +50,7 @@ export function elementsOf(frontend: Frontend, { inside, outside }: Slots): Fron
   const { kind, key, destination, refuse } = frontend
   const of = names[kind]
   const elements = new Map<string, string>()
-  const diceChains: string[] = []
+  const pickerChains: string[] = []
   /** The verdict that sends traffic to these endpoints; undefined when there are none. */
   const verdictTo = (base: string, slots: readonly string[], scope: 'service' | 'external' | 'local') => {
     if (slots.length === 0) return undefined
@@ -58,7 +58,7 @@ export function elementsOf(frontend: Frontend, { inside, outside }: Slots): Fron
     const map = `${base}-${frontend.port.protocol}`
     for (const [slot, address] of slots.entries()) elements.set(`${map} ${destination} . ${slot}`, address)
     const chain = `${map}-${slots.length}${scope === 'external' ? '-masq' : ''}`
-    diceChains.push(chain)
+    pickerChains.push(chain)
     return `goto ${chain}`
   }
   const set = (map: string, verdict: string | undefined) => {
@@ -74,7 +74,7 @@ export function elementsOf(frontend: Frontend, { inside, outside }: Slots): Fron
   }
   if (refuse) set(of.refused, `goto ${refuse}-chain`)
   if (frontend.sourceRanges) set('firewall-ips', `goto ${firewallChain(frontend.port)}`)
-  return { elements, diceChains }
+  return { elements, pickerChains }
 }
 
 /** Returns the rules of a chain that picks a random endpoint. Its name is MAP-PROTOCOL-COUNT, followed by -masq if it masquerades. */

@@ -41,7 +41,7 @@ export class Ruleset {
   /** Keyed by the frontend's kind and key. */
   readonly #places = new Map<string, Place>()
   readonly #dirty = new Set<string>()
-  readonly #diceChains = new Set<string>()
+  readonly #pickerChains = new Set<string>()
   readonly #chains = new Map<string, readonly string[]>()
   /** An undefined value marks a chain for deletion. */
   readonly #changedChains = new Map<string, readonly string[] | undefined>()
@@ -86,7 +86,7 @@ export class Ruleset {
   /** Yields the commands that replace the whole table, in pieces. `remembered` holds the affinity entries of the old table. */
   *replacement(remembered: RememberedClients = []): Iterable<string> {
     yield baseTable(this.#options)
-    this.#diceChains.clear()
+    this.#pickerChains.clear()
     this.#shownMembers.clear()
     this.#dirty.clear()
     const tx = new Transaction(`${this.#dialect.ip} ${tableName}`)
@@ -161,7 +161,7 @@ export class Ruleset {
       const slots = slotsFor(frontend, place.shown?.slots ?? noSlots)
       after = elementsOf(frontend, slots)
       place.shown = { frontend, slots }
-      for (const chain of after.diceChains) this.#needDice(tx, chain)
+      for (const chain of after.pickerChains) this.#needDice(tx, chain)
     } else {
       this.#places.delete(id)
     }
@@ -174,8 +174,8 @@ export class Ruleset {
 
   /** Creates a picker chain on first use. These chains are never deleted, because there are only a few for each distinct endpoint count. */
   #needDice(tx: Transaction, chain: string): void {
-    if (this.#diceChains.has(chain)) return
-    this.#diceChains.add(chain)
+    if (this.#pickerChains.has(chain)) return
+    this.#pickerChains.add(chain)
     tx.put(chain, diceRules(chain, this.#dialect.ip), false)
   }
 

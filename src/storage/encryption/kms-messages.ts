@@ -6,7 +6,7 @@ export type Annotations = readonly (readonly [string, Uint8Array])[]
 /** A seed or key that the plugin has encrypted. */
 export interface SealedSeed {
   readonly keyId: string
-  readonly sealed: Uint8Array
+  readonly ciphertext: Uint8Array
   readonly annotations: Annotations
   /** False if the plugin encrypted the data encryption key itself, as in Kubernetes 1.27 and earlier. */
   readonly isSeed: boolean
@@ -61,8 +61,8 @@ export function readFields(bytes: Uint8Array, mapField = 0): ReadFields {
 
 const seedType = 1
 
-export function writeEncryptedObject({ keyId, sealed, annotations, isSeed }: SealedSeed, data: Uint8Array): Uint8Array {
-  const body = writeFields({ 1: data, 2: keyId, 3: sealed }, { field: 4, entries: annotations })
+export function writeEncryptedObject({ keyId, ciphertext, annotations, isSeed }: SealedSeed, data: Uint8Array): Uint8Array {
+  const body = writeFields({ 1: data, 2: keyId, 3: ciphertext }, { field: 4, entries: annotations })
   // Append field 5, encryptedDEKSourceType, as a varint.
   return isSeed ? Buffer.concat([body, Uint8Array.of(5 * 8, seedType)]) : body
 }
@@ -70,10 +70,10 @@ export function writeEncryptedObject({ keyId, sealed, annotations, isSeed }: Sea
 /** Throws if the bytes are not a valid EncryptedObject. */
 export function readEncryptedObject(bytes: Uint8Array): { readonly seed: SealedSeed; readonly data: Uint8Array } {
   const { values, numbers, annotations } = readFields(bytes, 4)
-  const [data, sealed] = [values.get(1), values.get(3)]
+  const [data, ciphertext] = [values.get(1), values.get(3)]
   const keyId = new TextDecoder().decode(values.get(2))
   const type = numbers.get(5) ?? 0
-  if (!data || !sealed || keyId === '') throw new Error('the stored data is not a valid KMS v2 encrypted object')
+  if (!data || !ciphertext || keyId === '') throw new Error('the stored data is not a valid KMS v2 encrypted object')
   if (type !== 0 && type !== seedType) throw new Error(`unknown encryptedDEKSourceType ${type}`)
-  return { seed: { keyId, sealed, annotations, isSeed: type === seedType }, data }
+  return { seed: { keyId, ciphertext, annotations, isSeed: type === seedType }, data }
 }

@@ -77,8 +77,8 @@ export class KmsProvider implements Transformer {
     return writeEncryptedObject(key, key.cipher.encrypt(plain, path))
   }
 
-  decrypt(sealed: Uint8Array, path: string): Decrypted | Promise<Decrypted> {
-    const { seed, data } = readEncryptedObject(sealed)
+  decrypt(ciphertext: Uint8Array, path: string): Decrypted | Promise<Decrypted> {
+    const { seed, data } = readEncryptedObject(ciphertext)
     const isStale = seed.keyId !== this.#writeKey?.keyId || !seed.isSeed
     const open = (cipher: Pick<Transformer, 'decrypt'>): Decrypted => ({ value: (cipher.decrypt(data, path) as Decrypted).value, isStale })
     const key = cacheKey(seed)
@@ -91,7 +91,7 @@ export class KmsProvider implements Transformer {
 
   async #openSeed(seed: SealedSeed): Promise<Pick<Transformer, 'decrypt'>> {
     this.#options.onCacheMiss()
-    const request = writeFields({ 1: seed.sealed, 2: randomUUID(), 3: seed.keyId }, { field: 4, entries: seed.annotations })
+    const request = writeFields({ 1: seed.ciphertext, 2: randomUUID(), 3: seed.keyId }, { field: 4, entries: seed.annotations })
     const { values } = readFields(await this.#call('Decrypt', request))
     const secret = values.get(1)
     if (!secret) throw new Error("the KMS plugin's Decrypt response contains no key")
@@ -126,10 +126,10 @@ export class KmsProvider implements Transformer {
   async #newWriteKey(): Promise<WriteKey> {
     const secret = randomBytes(seedBytes)
     const { values, annotations } = readFields(await this.#call('Encrypt', writeFields({ 1: secret, 2: randomUUID() })), 3)
-    const sealed = values.get(1)
+    const ciphertext = values.get(1)
     const keyId = new TextDecoder().decode(values.get(2))
-    if (!sealed || keyId === '') throw new Error("the KMS plugin's Encrypt response is missing the ciphertext or the key ID")
-    const seed = { keyId, sealed, annotations, isSeed: true }
+    if (!ciphertext || keyId === '') throw new Error("the KMS plugin's Encrypt response is missing the ciphertext or the key ID")
+    const seed = { keyId, ciphertext, annotations, isSeed: true }
     return { ...seed, cipher: this.#remember(seed, secret) }
   }
 
@@ -138,6 +138,6 @@ export class KmsProvider implements Transformer {
   }
 }
 
-function cacheKey({ keyId, sealed, isSeed }: SealedSeed): string {
-  return `${isSeed ? 's' : 'k'}${keyId}\0${Buffer.from(sealed).toString('base64')}`
+function cacheKey({ keyId, ciphertext, isSeed }: SealedSeed): string {
+  return `${isSeed ? 's' : 'k'}${keyId}\0${Buffer.from(ciphertext).toString('base64')}`
 }
