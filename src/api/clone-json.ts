@@ -1,7 +1,7 @@
 import { setMember } from './patch/json.js'
 import type { JsonObject, JsonValue } from './object.js'
 
-/** A deep copy of a JSON value: what structuredClone does for any value, at a tenth of its price. Members that are undefined go. */
+/** Deep-copies a JSON value at a tenth of the cost of structuredClone. Drops undefined fields. */
 export function cloneJson<T>(value: T): T {
   return clone(value as JsonValue) as T
 }

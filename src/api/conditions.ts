@@ -1,7 +1,7 @@
 /** Reads and sets the status conditions of any kind. */
 import { timestamp } from '../base/clock.js'
 
-/** The members that every condition of the workload APIs has. */
+/** The fields that workload conditions have in common. */
 export interface Condition {
   type: string
   status: string
@@ -29,8 +29,8 @@ export function isReady(object: WithConditions<Partial<Condition>> | undefined):
 }
 
 /**
- * The list with this condition set, at the end when it has changed. The transition time moves only when the status does; an equal
- * condition changes nothing.
+ * Returns a copy of the list with the condition set. A changed condition moves to the end. `lastTransitionTime` changes only if the status
+ * does.
  */
 export function withCondition<C extends Condition>(conditions: readonly C[] | undefined, condition: C, nowMs: number): C[] {
   const list = conditions ?? []
@@ -40,7 +40,7 @@ export function withCondition<C extends Condition>(conditions: readonly C[] | un
   return [...list.filter((each) => each.type !== condition.type), { ...condition, lastTransitionTime }]
 }
 
-/** As `withCondition`, but a condition keeps its place. */
+/** Like `withCondition`, but an existing condition keeps its position. */
 export function withConditionInPlace<C extends Condition>(conditions: readonly C[], condition: C, nowMs: number): C[] {
   const list = withCondition(conditions, condition, nowMs)
   const set = list.find(({ type }) => type === condition.type) as C

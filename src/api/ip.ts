@@ -1,4 +1,4 @@
-/** IP addresses as numbers. Pure. IPv4 is read in dotted decimal only (RFC 6943: other forms mislead). */
+/** Parses IP addresses into numbers. IPv4 must be dotted decimal, because other forms are ambiguous (RFC 6943). */
 
 export type IpFamily = 'IPv4' | 'IPv6'
 
@@ -12,27 +12,27 @@ export interface Cidr {
   /** The network address. */
   readonly first: bigint
   readonly last: bigint
-  /** Bits of the network: 24 of 10.1.2.0/24. */
+  /** The prefix length, such as 24 for 10.1.2.0/24. */
   readonly prefix: number
 }
 
 /** An address has at most 45 characters. The rest is room for leading zeros, whose removal takes quadratic time. */
 const textLengthMax = 255
 
-/** undefined when the text is not an address. */
+/** Returns undefined if the text is not an IP address. */
 export function parseIp(text: string): Ip | undefined {
   if (text.length > textLengthMax) return undefined
   const value = text.includes(':') ? parseV6(text) : parseV4(text)
   return value === undefined ? undefined : { family: text.includes(':') ? 'IPv6' : 'IPv4', value }
 }
 
-/** As software read it that took zeros before the numbers of IPv4 for nothing, where others take them for octal (KEP-4858). */
+/** Parses a legacy address, ignoring leading zeros in IPv4 octets. Other software reads them as octal (KEP-4858). */
 export function parseOldIp(text: string): Ip | undefined {
   if (text.length > textLengthMax) return undefined
   return parseIp(text.replace(/(?<=\.)0+(?=\d)|(?<=^|:)0+(?=\d+\.)/g, ''))
 }
 
-/** An IPv4 address that is written as one of IPv6: "::ffff:10.0.0.1". */
+/** Returns whether this is an IPv4-mapped IPv6 address, such as "::ffff:10.0.0.1". */
 export const isMappedIp = ({ family, value }: Ip): boolean => family === 'IPv6' && value >> 32n === 0xffffn
 
 export function parseCidr(text: string): Cidr | undefined {

@@ -50,7 +50,7 @@ describe('JSONPath of columns and paths', () => {
       expect(parseJsonPath(path).find(root)).toEqual(found)
     })
 
-  it('knows a path of names alone, and refuses what is no path', () => {
+  it('recognizes a simple field path and rejects invalid paths', () => {
     expect(parseJsonPath('.spec.replicas').names).toEqual(['spec', 'replicas'])
     expect(parseJsonPath('.spec.ports[0]').names).toBeUndefined()
     for (const wrong of ['spec replicas', '.a[', '.a[b c]', '.a["b"]', 'x'])

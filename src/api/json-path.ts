@@ -1,6 +1,6 @@
 /**
- * The JSONPath of printer columns, scale paths and selectable fields: members, indexes, wildcards, slices, unions, descent and filters
- * of one comparison. Compiled once.
+ * JSONPath for printer columns, scale paths and selectable fields. It supports fields, indexes, wildcards, slices, unions, recursive
+ * descent and filters with one comparison.
  */
 export class JsonPathError extends Error {
   override readonly name = 'JsonPathError'
@@ -9,9 +9,9 @@ export class JsonPathError extends Error {
 type Step = (values: readonly unknown[]) => unknown[]
 
 export interface JsonPath {
-  /** Everything the path leads to. */
+  /** Returns all values that the path matches. */
   find(root: unknown): unknown[]
-  /** The member names when the path is nothing but names (".spec.replicas"); else undefined. */
+  /** The field names of a simple path such as ".spec.replicas", or undefined for other paths. */
   readonly names: readonly string[] | undefined
 }
 
@@ -34,7 +34,7 @@ function parsePath(text: string, depth: number): JsonPath {
     if (rest.startsWith('..')) {
       plain = false
       steps.push(descentStep)
-      // What follows is looked for in all of them.
+      // The next step applies to every descendant.
       rest = rest[2] === '[' ? rest.slice(2) : rest.slice(1)
       continue
     }
@@ -62,7 +62,7 @@ function parsePath(text: string, depth: number): JsonPath {
   return { names: plain ? names : undefined, find }
 }
 
-/** What stands between the brackets that the text begins with: up to the next one, but in a filter, whose quotes may hold some. */
+/** Returns the contents of the leading brackets. Only a filter can contain nested or quoted brackets. */
 function bracketOf(text: string): string | undefined {
   if (!text.startsWith('[')) return undefined
   if (!text.startsWith('[?')) return text.includes(']') ? text.slice(1, text.indexOf(']')) : undefined
@@ -81,9 +81,9 @@ function bracketOf(text: string): string | undefined {
 
 function bracketStep(inside: string, text: string, depth: number): Step {
   if (inside === '*') return everyStep
-  // Without an index it is the first one (kubectl's dialect).
+  // As in kubectl, empty brackets select the first element.
   if (inside === '') return indexStep(0)
-  // A path of its own (kubectl's dialect): its dots part names unless a backslash stands before them.
+  // As in kubectl, a quoted name is a path, in which unescaped dots separate fields.
   const quoted = /^'([^']*)'$/.exec(inside)
   if (quoted) {
     const inner = parsePath(`.${quoted[1]}`, depth + 1)
@@ -118,7 +118,7 @@ function indexStep(index: number): Step {
     })
 }
 
-/** Bounds outside of a list lead to nothing, not to what there is of it. */
+/** A slice with out-of-range bounds matches nothing. */
 function sliceStep(from = 0, to?: number, step = 1): Step {
   return (values) =>
     values.flatMap((value) => {
@@ -131,7 +131,7 @@ function sliceStep(from = 0, to?: number, step = 1): Step {
     })
 }
 
-/** Everything that has something in it, from the outside in. */
+/** Returns every non-empty object and list, outermost first. */
 const descentStep: Step = (values) =>
   values.flatMap((value) => {
     const inner = everyStep([value])

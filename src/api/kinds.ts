@@ -15,15 +15,15 @@ export interface Column {
   readonly description?: string
 }
 
-/** "pods/status": what may be done to it and what it speaks. */
+/** A subresource, such as "pods/status". */
 export interface Subresource {
   readonly name: string
   readonly verbs: readonly string[]
-  /** The kind that the subresource takes and gives when it is another one (Scale, Eviction, Binding, TokenRequest). */
+  /** The subresource's kind if it differs from the parent's, such as Scale or Eviction. */
   readonly kind?: GroupVersionKind
 }
 
-/** One served resource of one group-version, built-in or custom: everything that discovery says of it. */
+/** The discovery information for one built-in or custom resource in one group version. */
 export interface ResourceInfo extends GroupVersionResource {
   readonly singular: string
   readonly kind: string
@@ -37,8 +37,8 @@ export interface ResourceInfo extends GroupVersionResource {
   readonly columns: readonly Column[]
   /** 'custom': the resource comes from a CustomResourceDefinition. */
   readonly typeId?: 'custom'
-  /** "spec.colour": what a custom resource can be selected by, beside its name and namespace. */
+  /** A custom resource's field selectors in addition to name and namespace, such as "spec.color". */
   readonly selectableFields?: readonly string[]
-  /** Cells of a Table row, when the resource brings its own. */
+  /** Returns the cells of a Table row, for a resource with its own columns. */
   readonly print?: (object: UnknownObject) => unknown[]
 }

@@ -1,6 +1,6 @@
 import type { KubeObject } from './object.js'
 
-/** Of two of one age the first by name: so one object can take over from another that is still there. */
+/** Returns the most recently created object, so that a new object can supersede an existing one. Ties go to the first by name. */
 export function newest<T extends KubeObject>(objects: readonly T[]): T | undefined {
   const created = (object: T) => object.metadata.creationTimestamp ?? ''
   const name = (object: T) => object.metadata.name ?? ''
@@ -10,7 +10,7 @@ export function newest<T extends KubeObject>(objects: readonly T[]): T | undefin
   }, undefined)
 }
 
-/** The object that an annotation marks as default; of several the newest (KEP-3333). */
+/** Returns the newest object that is annotated as the default (KEP-3333). */
 export function newestDefault<T extends KubeObject>(objects: readonly T[], annotations: readonly string[]): T | undefined {
   return newest(objects.filter((object) => annotations.some((annotation) => object.metadata.annotations?.[annotation] === 'true')))
 }

@@ -37,12 +37,12 @@ export interface GroupVersionKind {
   readonly kind: string
 }
 
-/** "v1" for core, "apps/v1" else. */
+/** Returns "v1" for the core group and "group/version" for others. */
 export function apiVersionOf(of: { readonly group: string; readonly version: string }): string {
   return of.group === '' ? of.version : `${of.group}/${of.version}`
 }
 
-/** "apps/v1, Kind=Deployment", "/v1, Kind=Pod": as messages have it. */
+/** Formats a kind for messages, as in "apps/v1, Kind=Deployment" or "/v1, Kind=Pod". */
 export function versionKind(apiVersion: string, kind: string): string {
   return `${apiVersion.includes('/') ? '' : '/'}${apiVersion}, Kind=${kind}`
 }

@@ -11,7 +11,7 @@ export function isControlledBy(object: KubeObject, owner: KubeObject): boolean {
   return controllerOf(object)?.uid === owner.metadata.uid
 }
 
-/** The reference that a controller puts on what it makes. */
+/** Returns the owner reference that a controller sets on the objects that it creates. */
 export function controllerReference(owner: KubeObject, kind: GroupVersionKind): OwnerReference {
   return {
     apiVersion: apiVersionOf(kind),
@@ -24,8 +24,8 @@ export function controllerReference(owner: KubeObject, kind: GroupVersionKind): 
 }
 
 /**
- * Index values by which a controller finds what it owns and what it might adopt: the uid of the managing owner, or
- * "orphan/NAMESPACE". Use with `informer.addIndex(ownerIndex, ownerIndexValues)`.
+ * Indexes objects by their controller's UID, or by "orphan/NAMESPACE", so that a controller can find owned and adoptable objects. Use with
+ * `informer.addIndex(ownerIndex, ownerIndexValues)`.
  */
 export const ownerIndex = 'controllerUid'
 export function ownerIndexValues(object: KubeObject): readonly string[] {

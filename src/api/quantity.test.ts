@@ -17,7 +17,7 @@ describe('canonicalQuantity', () => {
     ['0.1m', '100u'],
     ['-1.5', '-1500m'],
     [' 5 ', '5'],
-    // As upstream has them: kept where there is nothing to shorten.
+    // Upstream keeps the original spelling if it cannot be shortened.
     ['1.125', '1.125'],
     ['0.125', '125m'],
     ['1.25', '1250m'],
@@ -37,7 +37,7 @@ describe('canonicalQuantity', () => {
     ['10E', '10E'],
   ])('%s → %s', (text, canonical) => expect(canonicalQuantity(text)).toBe(canonical))
 
-  it.each(['', 'abc', '1 Gi', '1GiB', '--1', '1.2.3'])('refuses %j', (text) => {
+  it.each(['', 'abc', '1 Gi', '1GiB', '--1', '1.2.3'])('rejects %j', (text) => {
     expect(isQuantity(text)).toBe(false)
     expect(() => canonicalQuantity(text)).toThrow()
   })

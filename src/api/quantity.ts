@@ -1,13 +1,13 @@
 /**
- * Quantities as text and as numbers. Exact sums are in resource-usage/amount.ts; here is what hot paths need: the canonical
- * spelling (apimachinery resource.Quantity) and plain numbers for scheduling and metrics.
+ * Converts quantities to their canonical form (apimachinery's resource.Quantity) and to plain numbers for scheduling and metrics. For exact
+ * arithmetic, see resource-usage/amount.ts.
  */
 import { formatAmount, parseAmount, powerOfTen } from './resource-usage/amount.js'
 
-/** Already canonical, and by far the most usual spellings: at most three digits that need no shortening, with a suffix or none. */
+/** A fast path for the most common canonical quantities, which have up to three digits and an optional suffix. */
 const plain = /^(?:[1-9]\d{0,2}(?:[mkMGTPE]|[KMGTP]i)?|0)$/
 
-/** How the API writes a quantity: "0.5" → "500m", "1024Mi" → "1Gi". Throws when the text is not a quantity. */
+/** Returns the canonical form, such as "500m" for "0.5" or "1Gi" for "1024Mi". Throws if the quantity is invalid. */
 export function canonicalQuantity(text: string): string {
   if (plain.test(text)) return text
   const trimmed = text.trim()
@@ -19,15 +19,12 @@ export function canonicalQuantity(text: string): string {
 const parts = /^[+-]?0*(\d*)(?:\.(\d*))?(.*)$/
 const binaries = ['Ki', 'Mi', 'Gi', 'Ti']
 
-/**
- * Where upstream reads a number in one go and sees nothing to shorten, it remembers the text and writes it again: "1.125", "1E3" and
- * "+5" stay what they are.
- */
+/** Upstream's fast parser keeps the original string if it finds nothing to shorten, so "1.125", "1E3" and "+5" stay unchanged. */
 function staysAsWritten(text: string): boolean {
   const [, whole, fraction = '', suffix = ''] = parts.exec(text) ?? []
   const digits = whole || '0'
   const binary = binaries.indexOf(suffix) + 1
-  // The more the suffix stands for, the fewer digits are sure to fit.
+  // The larger the suffix, the fewer digits are guaranteed to fit.
   if (binary > 0) return fraction === '' && digits.length <= 14 - 3 * binary && Number(digits) % 8 !== 0
   const scale = powerOfTen(suffix) - fraction.length
   const all = digits + fraction
@@ -38,12 +35,12 @@ export function isQuantity(text: string): boolean {
   return plain.test(text) || parseAmount(text) !== undefined
 }
 
-/** The value as a number, rounded up to a whole one (Quantity.Value); 0 when absent or unreadable. */
+/** Returns the value rounded up to an integer (Quantity.Value), or 0 if it is absent or invalid. */
 export function quantityValue(text: string | undefined): number {
   return rounded(text, 1_000_000_000n)
 }
 
-/** The value in thousandths, rounded up (Quantity.MilliValue); 0 when absent or unreadable. */
+/** Returns the value in thousandths, rounded up (Quantity.MilliValue), or 0 if it is absent or invalid. */
 export function quantityMilliValue(text: string | undefined): number {
   return rounded(text, 1_000_000n)
 }

@@ -12,7 +12,7 @@ interface Row {
   sh?: string[]
   c?: string[]
   h?: string
-  /** verbs, then group, version and kind when the subresource speaks another kind than its resource. */
+  /** Each subresource's verbs, followed by its group, version and kind if they differ from the parent's. */
   sub?: Record<string, string[]>
   t?: [string, string, string, number][]
 }

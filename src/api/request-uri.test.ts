@@ -7,7 +7,7 @@ const faultOf = (text: string) => {
 }
 
 describe('a request URI', () => {
-  it('has its fragment checked as a part of what it stands in', () => {
+  it('validates a fragment as part of the preceding component', () => {
     expect(faultOf('https://a.io:80#x')).toBe('parse "https://a.io:80#x": invalid port ":80#x" after host')
     expect(faultOf('https://a.io#x')).toBe('parse "https://a.io#x": invalid character "#" in host name')
     expect(parseRequestUri('https://a.io/b#x')).toMatchObject({ host: 'a.io', path: '/b' })
@@ -24,17 +24,17 @@ describe('a request URI', () => {
     ['http://[10.0.0.1]/', 'invalid IP-literal'],
     ['http://a:1:2/', 'invalid port ":1:2" after host'],
     ['http://a|b@c/', 'net/url: invalid userinfo'],
-  ])('%j is none: %s', (text, fault) => {
+  ])('rejects %j: %s', (text, fault) => {
     expect(isRequestUri(text)).toBe(false)
     expect(faultOf(text)).toBe(`parse ${JSON.stringify(text)}: ${fault}`)
   })
 
-  it('may name several hosts where it is not for the web', () => {
+  it('may list several hosts if the scheme is not HTTP', () => {
     expect(parseRequestUri('mongodb://a:1,b:2/')).toMatchObject({ host: 'a:1,b:2' })
     expect([hostNameOf('[::1]:80'), portOf('[::1]:80'), hostNameOf('[::1]'), portOf('a')]).toEqual(['::1', '80', '::1', ''])
   })
 
-  it('may be relative where it is any URL', () => {
+  it('may be relative when parsed as a general URL', () => {
     for (const text of ['', 'a', 'a/b:c', '/a#b', 'a:b', 'https://a.io/']) expect(urlFault(text)).toBeUndefined()
     expect(urlFault('10.0.0.1:80/a')).toBe('parse "10.0.0.1:80/a": first path segment in URL cannot contain colon')
     expect(urlFault('a%zz')).toBe('parse "a%zz": invalid URL escape "%zz"')

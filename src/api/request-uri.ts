@@ -4,14 +4,14 @@ import { parseIp } from './ip.js'
 
 export interface ParsedUrl {
   readonly scheme: string
-  /** With its port. */
+  /** The host, including any port. */
   readonly host: string
-  /** As written, or escaped where it was not well. */
+  /** The path as written, or re-escaped if it has invalid characters. */
   readonly path: string
   readonly query: ReadonlyMap<string, string[]>
 }
 
-/** What is wrong, in Go's words: they are part of what clients are told. */
+/** A parse error. The message is Go's, because API clients see it. */
 export interface UrlFault {
   readonly fault: string
 }
@@ -19,7 +19,7 @@ export interface UrlFault {
 /** Whether the text is a request URI: an absolute URI, or a path from the root. */
 export const isRequestUri = (text: string) => !('fault' in readUrl(text, true))
 
-/** A request URI as a URL: a request has no fragment, so its sharp must fit where it stands, and begins one then. */
+/** Validates the text as a request URI, in which "#" is an ordinary character, and then parses it as a URL with a fragment. */
 export function parseRequestUri(text: string): ParsedUrl | UrlFault {
   const asked = readUrl(text, true)
   if ('fault' in asked) return told(text, asked)
@@ -30,7 +30,7 @@ export function parseRequestUri(text: string): ParsedUrl | UrlFault {
   return wrong === undefined ? url : told(text, { fault: wrong })
 }
 
-/** What is wrong with any URL, be it relative. */
+/** Returns the parse error of an absolute or relative URL, if any. */
 export function urlFault(text: string): string | undefined {
   const [whole, fragment] = cut(text, '#')
   const url = readUrl(whole, false)
@@ -49,7 +49,7 @@ function readUrl(text: string, isRequest: boolean): ParsedUrl | UrlFault {
   const scheme = name.toLowerCase()
   const [whole, query] = cut(name === '' ? text : text.slice(name.length + 1), '?')
   if (!whole.startsWith('/')) {
-    // "mailto:somebody": nothing in it is a path.
+    // An opaque URL such as "mailto:user" has no path.
     if (scheme !== '') return { scheme, host: '', path: '', query: queryOf(query) }
     if (isRequest) return { fault: 'invalid URI for request' }
     if (/^[^/]*:/.test(whole)) return { fault: 'first path segment in URL cannot contain colon' }
@@ -94,7 +94,7 @@ function cut(text: string, by: string): [string, string] {
 const userInfo = /^[A-Za-z0-9\-._:~!$&'()*+,;=%@]*$/
 const userFault = (text: string) => (userInfo.test(text) ? escapeFault(text) : 'net/url: invalid userinfo')
 
-/** Of a host a percent sign may only stand for what is not ASCII, and few characters are left. */
+/** Matches a character that is invalid in a host. Percent-encoding is allowed only for non-ASCII bytes and "%". */
 const oddInHost = /%(?![89A-Fa-f][0-9A-Fa-f]|25).{0,2}|[^A-Za-z0-9\-._~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/
 
 function hostFault(host: string, scheme: string): string | undefined {
@@ -102,7 +102,7 @@ function hostFault(host: string, scheme: string): string | undefined {
   if (bracket > 0) return 'invalid IP-literal'
   const end = host.lastIndexOf(']')
   if (bracket === 0 && end < 0) return "missing ']' in host"
-  // A list of hosts with ports is one for databases, not for the web.
+  // Database URLs may list several hosts with ports, but HTTP URLs may not.
   const colon = /^https?$/.test(scheme) ? host.indexOf(':') : host.lastIndexOf(':')
   const behind = bracket === 0 ? host.slice(end + 1) : colon < 0 ? '' : host.slice(colon)
   if (!/^(?::\d*)?$/.test(behind)) return `invalid port ${JSON.stringify(behind)} after host`
@@ -149,7 +149,7 @@ function unescapedBytes(text: string): number[] {
   return found
 }
 
-/** What cannot be read is left out. */
+/** Parses a query string and skips malformed pairs. */
 function queryOf(text: string): Map<string, string[]> {
   const query = new Map<string, string[]>()
   for (const pair of text.split('&')) {

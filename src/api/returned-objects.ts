@@ -1,6 +1,6 @@
 import type { GroupVersionResource } from './object.js'
 
-/** Resources whose last state is the answer to their deletion; that of others is a Status (API reference: the response of delete). */
+/** Resources whose delete response is the deleted object. All others return a Status. */
 const returned = new Set([
   ...['persistentvolumeclaims', 'persistentvolumes', 'pods', 'podtemplates', 'resourcequotas', 'serviceaccounts', 'services'].map(
     (each) => `/${each}`,

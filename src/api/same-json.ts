@@ -17,7 +17,7 @@ export function jsonKey(value: unknown): string {
 
 type Members = Readonly<Record<string, unknown>>
 
-/** In counts rather than by looking each of the second up in the first: this runs several times in every write. */
+/** Counts the fields instead of looking them up in both directions, because this runs several times in every write. */
 function sameMembers(a: Members, b: Members): boolean {
   let surplus = 0
   for (const name in a) {
@@ -30,7 +30,7 @@ function sameMembers(a: Members, b: Members): boolean {
   return surplus === 0
 }
 
-/** A member by its name. What every object inherits is none of its members, whatever it is called; JSON has no functions. */
+/** Returns an own property. Inherited properties are functions or "__proto__", so only those need the slower check. */
 export function ownMember(object: Members, name: string): unknown {
   const value = object[name]
   if (typeof value !== 'function' && name !== '__proto__') return value

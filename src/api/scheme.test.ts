@@ -27,12 +27,12 @@ describe('decode', () => {
     })
   })
 
-  it('reads bytes that are null as none', () => {
+  it('decodes null bytes as empty', () => {
     const codec = kindCodec({ group: '', version: 'v1', kind: 'Secret' })
     expect(codec?.decode({ metadata: {}, data: { a: null } })).toMatchObject({ data: { a: '' } })
   })
 
-  it('stores no list without items: it is null where it may not be left out', () => {
+  it('stores an empty list as null unless it is omitted', () => {
     const stored = (rules: JsonValue) => {
       const role = codecOf('rbac.authorization.k8s.io/v1', 'Role')
       const object = role.decode({ metadata: {}, rules })
@@ -53,12 +53,12 @@ describe('decode', () => {
     expect(object.metadata).toEqual({ name: 'a' })
   })
 
-  it('takes a member that is undefined for one that is not there', () => {
+  it('treats an undefined field as absent', () => {
     const labels = undefined as unknown as JsonValue
     expect(pod.decode({ metadata: { name: 'a', labels }, spec: { containers: [] } }).metadata).toEqual({ name: 'a' })
   })
 
-  it('says where a member has the wrong type', () => {
+  it('reports the path of a field with the wrong type', () => {
     expect(() => pod.decode({ spec: { containers: [{ name: 'c', image: 5 }] } })).toThrow(DecodeError)
     expect(() => pod.decode({ spec: { containers: [{ name: 'c', image: 5 }] } })).toThrow(
       /number into Go struct field Container\.spec\.containers\.image of type string/,

@@ -1,4 +1,4 @@
-/** What can be done with the objects of a kind, without knowing the kind: decode, default. Compiled on first use. */
+/** Decodes and defaults the objects of any built-in kind. Each codec is compiled on first use. */
 import { decode } from './codec/decode.js'
 import { emptyListClearer } from './codec/empty-lists.js'
 import { defaulterOf } from './defaulting/defaulting.js'
@@ -10,17 +10,17 @@ import { type ShapeValidator, shapeValidatorOf } from './validation/shape.js'
 export interface KindCodec {
   readonly of: GroupVersionKind
   readonly schema: StructSchema
-  /** A copy as the kind's Go type would read and print it. Throws DecodeError; reports unknown members by path when asked. */
+  /** Returns a copy as if round-tripped through the Go type. Throws DecodeError, and passes unknown field paths to `unknown`. */
   decode(value: JsonValue, unknown?: (path: string) => void): UnknownObject
-  /** Fills in what the API defaults, in place. */
+  /** Sets the API defaults in place. */
   applyDefaults(object: UnknownObject): void
-  /** As the store keeps it, in place. Absent where that is no other. */
+  /** Converts an object to its stored form in place. It is absent if no conversion is needed. */
   toStored?(object: UnknownObject): void
-  /** What is missing or is none of the words that it may be. Absent for kinds that have such rules of their own. */
+  /** Validates required fields and enums. It is absent for kinds that validate these themselves. */
   validateShape?(object: UnknownObject, old: UnknownObject | undefined): FieldError[]
 }
 
-/** Definitions of custom resources are judged as a whole, by the API server. */
+/** The API server validates CRDs separately. */
 const judgedElsewhere = new Set(['apiextensions.k8s.io'])
 
 const codecs = new Map<string, KindCodec | undefined>()

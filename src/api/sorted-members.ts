@@ -1,4 +1,4 @@
-/** A JSON value with the members of all its objects by name, as Go writes a map: equal values give equal text. Pure. */
+/** Returns a copy with all object keys sorted, as Go serializes maps, so that equal values serialize identically. */
 export function sortedMembers<T>(value: T): T
 export function sortedMembers(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value

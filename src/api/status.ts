@@ -22,11 +22,11 @@ export interface FieldError {
   readonly detail: string
 }
 
-/** An error that travels as a metav1.Status. Everything an API server refuses is one of these. */
+/** An error that is sent as a metav1.Status. The API server rejects every request with one of these. */
 export class StatusError extends Error {
   override readonly name = 'StatusError'
   readonly status: Status
-  /** What the client was to be warned of beside. */
+  /** The warnings that accompany the error response. */
   warnings: readonly string[] = []
 
   constructor(status: Status) {
@@ -60,7 +60,7 @@ export async function ignoreNotFound<T>(request: Promise<T>): Promise<T | undefi
 
 export interface About {
   readonly group?: string
-  /** The resource in errors about a named object ("pods"), the kind in Invalid ("Pod"): as upstream does. */
+  /** As upstream, this is the resource ("pods") in most errors, but the kind ("Pod") in Invalid errors. */
   readonly kind?: string
   readonly name?: string
   readonly uid?: string
@@ -94,7 +94,7 @@ export const notFound = (of: ResourceName, name: string) =>
   failure(404, 'NotFound', `${qualified(of)} "${name}" not found`, { name, group: of.group || undefined, kind: of.resource })
 export const alreadyExists = (of: ResourceName, name: string) =>
   failure(409, 'AlreadyExists', `${qualified(of)} "${name}" already exists`, { name, group: of.group || undefined, kind: of.resource })
-/** Another try would get another name. */
+/** The client should retry, which generates a different name. */
 export const generatedNameTaken = (of: ResourceName, name: string) =>
   failure(
     409,
@@ -125,7 +125,7 @@ export const invalid = (kind: { group: string; kind: string }, name: string, fau
     message: describeFieldError(fault, false),
     field: abbreviate(fault.path, lengthMax.name),
   }))
-  // A fault that is there twice is told once.
+  // The message lists duplicate errors only once.
   const list = [...new Set(causes.map(({ field, message }) => (field ? `${field}: ${message}` : message)))]
   const message = `${kind.kind}${kind.group ? `.${kind.group}` : ''} "${abbreviate(name, lengthMax.name)}" is invalid: ${list.length === 1 ? list[0] : `[${list.join(', ')}]`}`
   return failure(422, 'Invalid', message, { name: name || undefined, group: kind.group || undefined, kind: kind.kind || undefined, causes })
@@ -137,14 +137,14 @@ export const methodNotSupported = (of: ResourceName, verb: string) =>
     group: of.group || undefined,
     kind: of.resource,
   })
-/** The path has no such method, whatever the resource: a collection is not patched, and nothing is created in an object. */
+/** The method is invalid for this type of path, such as PATCH on a collection or POST on an object. */
 export const wrongMethod = () => failure(405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource', {})
 export const notAcceptable = (message: string) => failure(406, 'NotAcceptable', message)
 export const unsupportedMediaType = (message: string) => failure(415, 'UnsupportedMediaType', message)
-/** Refused by the router, before there is a handler whose answer it would be. */
+/** The router rejected the request before it reached a handler. */
 export const unrouted = (code: 406 | 415, message: string) =>
   failure(code, code === 406 ? 'NotAcceptable' : 'UnsupportedMediaType', message, {})
-/** What upstream has no reason for: its Status has the code alone. */
+/** An error for which upstream's Status has a code but no reason. */
 export const unexplained = (code: number, message: string) =>
   new StatusError({
     kind: 'Status',
@@ -154,7 +154,7 @@ export const unexplained = (code: number, message: string) =>
     message: abbreviate(message, lengthMax.message),
     code,
   })
-/** What a patch would do cannot be done to this object. */
+/** The patch cannot be applied to the object. */
 export const unprocessable = () => failure(422, 'Invalid', 'the server rejected our request due to an error in our request', {})
 export const expired = (message: string) => failure(410, 'Expired', message)
 export const gone = (message: string) => failure(410, 'Gone', message)
@@ -165,12 +165,12 @@ export const internalError = (message: string) =>
   failure(500, 'InternalError', `Internal error occurred: ${message}`, { causes: [{ message: abbreviate(message, lengthMax.detail) }] })
 export const serviceUnavailable = (message: string, retryAfterSeconds?: number) =>
   failure(503, 'ServiceUnavailable', message, retryAfterSeconds === undefined ? undefined : { retryAfterSeconds })
-/** Without a number of seconds nobody is asked to try again: what was wanted may have happened. */
+/** Omit `retryAfterSeconds` if the request may have taken effect, so that the client does not retry it. */
 export const timeout = (message: string, retryAfterSeconds?: number) =>
   failure(504, 'Timeout', `Timeout: ${message}`, retryAfterSeconds === undefined ? {} : { retryAfterSeconds })
-/** Nothing is served there. On the wire it is plain text, as from upstream's mux: not an answer about an object. */
+/** No handler serves the path. The response is plain text, as from upstream's mux. */
 export class UnknownPathError extends StatusError {}
-/** Who asks may not do that, whatever the objects are like. */
+/** The user is not authorized to make the request. */
 export class AccessError extends StatusError {}
 export const unknownPath = () =>
   new UnknownPathError(failure(404, 'NotFound', 'the server could not find the requested resource', {}).status)
@@ -191,10 +191,10 @@ const faultTitles: Record<FieldError['reason'], string> = {
 /** Reasons whose message does not repeat the value. */
 const valueless = new Set<FieldError['reason']>(['FieldValueRequired', 'FieldValueForbidden', 'FieldValueTooLong', 'InternalError'])
 
-/** What is no whole number of 64 bits is a float, and Go shows it as one. */
+/** Go prints any number other than an int64 as a float. */
 const valueText = (value: unknown) => (typeof value === 'number' && !Number.isSafeInteger(value) ? doubleText(value) : stringifyJson(value))
 
-/** "spec.x: Invalid value: 1: why", as upstream writes it. */
+/** Formats a field error as upstream does, such as "spec.x: Invalid value: 1: detail". */
 export function describeFieldError(fault: FieldError, withPath: boolean): string {
   const value = valueless.has(fault.reason) || fault.value === undefined ? '' : `: ${abbreviate(valueText(fault.value), lengthMax.value)}`
   return `${withPath && fault.path ? `${fault.path}: ` : ''}${faultTitles[fault.reason]}${value}${fault.detail ? `: ${abbreviate(fault.detail, lengthMax.detail)}` : ''}`

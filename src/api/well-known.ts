@@ -3,22 +3,22 @@
 export const hostnameLabel = 'kubernetes.io/hostname'
 export const osLabel = 'kubernetes.io/os'
 export const archLabel = 'kubernetes.io/arch'
-/** Still set by kubelets beside the two above, for clients of the first versions. */
+/** Kubelets still set these beta labels for old clients. */
 export const betaOsLabel = 'beta.kubernetes.io/os'
 export const betaArchLabel = 'beta.kubernetes.io/arch'
 export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane'
 
-/** A node's user is named so, and is in the group `system:nodes`. */
+/** The prefix of a node's user name. The user is in the group `system:nodes`. */
 export const nodeUserPrefix = 'system:node:'
 
 export const notReadyTaint = 'node.kubernetes.io/not-ready'
 export const unreachableTaint = 'node.kubernetes.io/unreachable'
 export const unschedulableTaint = 'node.kubernetes.io/unschedulable'
 
-/** Lease objects that are the nodes' heartbeats live here, one a node, named like it (KEP-589). */
+/** The namespace of the heartbeat Leases, each named after its node (KEP-589). */
 export const nodeLeaseNamespace = 'kube-node-lease'
 
-/** Where a pod came from ("api", "file"); on a static pod and its mirror. */
+/** The source of a static pod or its mirror pod, such as "file" or "api". */
 export const configSourceAnnotation = 'kubernetes.io/config.source'
 export const configHashAnnotation = 'kubernetes.io/config.hash'
 export const configSeenAnnotation = 'kubernetes.io/config.seen'
@@ -26,17 +26,17 @@ export const configSeenAnnotation = 'kubernetes.io/config.seen'
 export const configMirrorAnnotation = 'kubernetes.io/config.mirror'
 
 /**
- * Keeps a ResourceClaim until its devices have been given back. The scheduler adds it before it writes an allocation; the resourceclaim
- * controller takes it off with the allocation (KEP-4381).
+ * Protects a ResourceClaim until its devices are released. The scheduler adds it before allocating, and the resourceclaim controller
+ * removes it with the allocation (KEP-4381).
  */
 export const allocationFinalizer = 'resource.kubernetes.io/delete-protection'
 
-/** With the name of a DeviceClass: an extended resource that every class gives, whatever name it gives beside it (KEP-5004). */
+/** This prefix plus a DeviceClass's name is the class's implicit extended resource (KEP-5004). */
 export const deviceClassResourcePrefix = 'deviceclass.resource.kubernetes.io/'
-/** Value "true": the scheduler made this ResourceClaim for the extended resources of the pod that owns it (KEP-5004). */
+/** Is "true" on a ResourceClaim that the scheduler created for a pod's extended resources (KEP-5004). */
 export const extendedClaimAnnotation = 'resource.kubernetes.io/extended-resource-claim'
 
-/** Value "true" on a StorageClass: claims that name no class get it. The second is of before the kind was stable. */
+/** Either annotation, set to "true", marks the default StorageClass. The second is the beta name. */
 export const defaultStorageClassAnnotations = [
   'storageclass.kubernetes.io/is-default-class',
   'storageclass.beta.kubernetes.io/is-default-class',
@@ -46,9 +46,9 @@ export const defaultStorageClassAnnotations = [
 export const kwokNodeAnnotation = 'kwok.x-k8s.io/node'
 
 /**
- * "HOST:PORT" of the kubelet server that answers for this node. Simulated nodes have addresses that nothing listens on (each its
- * own, for display and for endpoints), so the API server's node connector dials this instead of status.addresses when it is set.
- * Only honoured for a loopback host: nobody who may annotate a Node can point the API server's credentials elsewhere.
+ * The "HOST:PORT" of the kubelet server for this node. Simulated nodes have addresses that nothing listens on, so the API server dials this
+ * instead of status.addresses. Only a loopback host is honored, so a user who can annotate a Node cannot send the API server's credentials
+ * elsewhere.
  */
 export const kubeletEndpointAnnotation = 'quorate.dev/kubelet-endpoint'
 

@@ -1,10 +1,10 @@
-/** Members, keys and indexes of values, plain and optional. */
+/** Field selection and indexing of CEL values, in their plain and optional forms. */
 import { noSuchOverload } from './functions.js'
 import { CelDouble, CelError, CelList, CelMap, CelObject, CelOptional, CelUint, type CelValue, noOptional } from './values.js'
 
 const noSuchKey = (key: CelValue) => new CelError(`no such key: ${typeof key === 'object' ? '' : String(key)}`)
 
-/** undefined: it is not set, or there can be none; an error of a list, which has numbers alone. */
+/** Returns undefined if the field is unset or the value has no fields. Selecting a field of a list is an error. */
 function find(value: CelValue, field: string): CelValue | undefined {
   if (value instanceof CelObject || value instanceof CelMap) return value.get(field)
   if (value instanceof CelError) return value
@@ -32,7 +32,7 @@ export function optionalField(value: CelValue, field: string): CelValue {
   return found instanceof CelError ? found : new CelOptional(found)
 }
 
-/** The place that a number is; undefined when it is none. */
+/** Converts a whole number to a list index. Returns undefined for other values. */
 function placeOf(index: CelValue): number | undefined {
   if (typeof index === 'number') return index
   if (index instanceof CelUint) return Number(index.value)

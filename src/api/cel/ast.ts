@@ -1,4 +1,4 @@
-/** Expressions as the parser makes them; macros are already spelled out as comprehensions. */
+/** The syntax tree that the parser produces. Macros are already expanded into comprehensions. */
 import type { CelDouble, CelInt, CelUint } from './values.js'
 
 interface Node {
@@ -11,7 +11,7 @@ export interface Literal extends Node {
 }
 export interface Ident extends Node {
   readonly kind: 'ident'
-  /** With a leading dot when it is meant from the root. */
+  /** A leading dot resolves the name in the root scope. */
   readonly name: string
 }
 export interface Select extends Node {
@@ -55,7 +55,7 @@ export interface StructExpr extends Node {
 export interface Comprehension extends Node {
   readonly kind: 'comprehension'
   readonly range: Expr
-  /** The element or key; with `second`, the index or key. */
+  /** The variable for the element or key. If `second` is set, it holds the index or key. */
   readonly first: string
   readonly second: string | undefined
   readonly accumulator: string
@@ -66,10 +66,10 @@ export interface Comprehension extends Node {
 }
 export type Expr = Literal | Ident | Select | Call | ListExpr | MapExpr | StructExpr | Comprehension
 
-/** Its name cannot be written in an expression. */
+/** This is not a valid identifier, so it cannot collide with a user's variable. */
 export const accumulatorName = '@result'
 
-/** "a.b.c" of an expression that may be a qualified name. */
+/** Returns "a.b.c" if the expression has the form of a qualified name. */
 export function qualifiedName(expr: Expr): string | undefined {
   if (expr.kind === 'ident') return expr.name
   if (expr.kind !== 'select' || expr.test) return undefined

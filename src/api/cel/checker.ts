@@ -1,6 +1,6 @@
 /**
- * Gives every part of an expression its type and every name its meaning (cel-spec "Gradual Type Checking"): what cannot be right
- * is told before it runs, and what remains to be found out at run time is known to be dyn.
+ * The type checker (cel-spec "Gradual Type Checking"). It resolves names, assigns a type to every subexpression, and reports type errors
+ * before evaluation. A type that is known only at run time is dyn.
  */
 import { type Call, type Comprehension, type Expr, type MapExpr, qualifiedName, type Select, type StructExpr } from './ast.js'
 import type { FunctionDeclaration, Overload, StructDeclaration } from './functions.js'
@@ -28,16 +28,16 @@ import {
 import { Substitution, TypesTooLarge } from './unify.js'
 import { CelDouble, CelUint, type CelValue } from './values.js'
 
-/** What the checker knows besides the expression. */
+/** The declarations that an expression is checked against. */
 export interface Declarations {
   variable(name: string): Type | undefined
-  /** A name that stands for a value known beforehand: a type, a constant. */
+  /** Looks up a type name or a constant. */
   constant(name: string): { readonly type: Type; readonly value: CelValue } | undefined
   function(name: string): FunctionDeclaration | undefined
   struct(name: string): StructDeclaration | undefined
-  /** The names that a name may mean in the environment's container, the innermost first. */
+  /** Returns the qualified names that a name can resolve to in the container, innermost first. */
   candidates(name: string): readonly string[]
-  /** Lists and maps in literals have one type of element. */
+  /** Requires all elements of a list or map literal to have the same type. */
   readonly homogeneousLiterals: boolean
 }
 
@@ -133,7 +133,7 @@ class Checker {
     return this.#fail(expr.at, `undeclared reference to '${name.replace(/^\./, '')}' (in container '')`)
   }
 
-  /** What a name means, of a variable in scope or of the environment. */
+  /** Resolves a name in the local scopes and then in the environment. */
   #ident(expr: Expr, name: string): Type | undefined {
     if (!name.startsWith('.'))
       for (let i = this.#scopes.length - 1; i >= 0; i--) {
@@ -253,13 +253,13 @@ class Checker {
     return result
   }
 
-  /** A signature with parameters of its own. */
+  /** Instantiates a signature with fresh type parameters. */
   #instance({ result, args }: Overload): { readonly returned: Type; readonly wanted: readonly Type[] } {
     const [returned, ...wanted] = this.#substitution.instantiate([result, ...args]) as [Type, ...Type[]]
     return { returned, wanted }
   }
 
-  /** The type inside what must be an optional. */
+  /** Checks that the expression is an optional and returns its inner type. */
   #unwrapped(expr: Expr): Type {
     const type = this.#substitution.resolve(this.check(expr))
     if (isOptional(type)) return type.parameters[0] ?? dynType

@@ -1,6 +1,6 @@
 /**
- * Checked expressions → closures. What can be known beforehand (which overload, which slot a name has) is decided once; a closure
- * evaluates its parts and computes. Every step is charged to the frame, which ends the evaluation at its limit.
+ * Compiles checked expressions to closures. Overloads and variable slots are resolved once, at compile time, where possible. Every step is
+ * charged to the frame, which stops the evaluation at its cost limit.
  */
 import { fieldOf, hasField, indexOf, optionalField, optionalIndex } from './access.js'
 import {
@@ -20,7 +20,7 @@ import { isDynamic, type Type } from './types.js'
 import { isNullable } from './unify.js'
 import { ArrayList, CelError, CelList, CelMap, CelOptional, type CelValue, KeyedMap } from './values.js'
 
-/** One evaluation. */
+/** The state of one evaluation. */
 export class Frame {
   cost = 0
   constructor(
@@ -34,7 +34,7 @@ export class Frame {
   }
 }
 
-/** Ends an evaluation whatever stands around it: no `||` makes up for it. */
+/** Aborts the whole evaluation. Unlike a CelError, it cannot be absorbed by `||`. */
 export class CostExceeded extends Error {
   constructor() {
     super('operation cancelled: actual cost limit exceeded')
@@ -45,7 +45,7 @@ export type Code = (frame: Frame) => CelValue
 
 export interface CompileDeps {
   readonly checked: Checked
-  /** Overloads by name, for calls that nobody has checked. */
+  /** Looks up the overloads for a call that was not type-checked. */
   overloads(name: string): readonly Overload[]
   constant(name: string): CelValue | undefined
   struct(name: string): StructDeclaration | undefined
@@ -53,9 +53,9 @@ export interface CompileDeps {
 
 export interface Compiled {
   readonly code: Code
-  /** The environment's variables in the order of their slots, which are the first ones. */
+  /** The environment's variables, in slot order. They occupy the first slots. */
   readonly variables: readonly string[]
-  /** All slots, those of loops included. */
+  /** The number of slots, including those for loop variables. */
   readonly slots: number
 }
 
@@ -71,7 +71,7 @@ class Compiler {
   readonly #globals = new Map<string, { slot: number }>()
   readonly #locals: Map<string, { slot: number }>[] = []
   readonly #loopSlots: { slot: number }[] = []
-  /** The accumulators of loops that gather into a list or map of their own. */
+  /** The accumulators that own their list or map and can modify it in place. */
   readonly #gathering = new Set<string>()
 
   constructor(deps: CompileDeps) {
@@ -105,7 +105,7 @@ class Compiler {
     }
   }
 
-  /** Slots of variables come first, and are numbered as they are met; those of loops are counted from the end. */
+  /** Environment variables get the first slots, in order of appearance. Slots for loop variables count from the end. */
   #name(name: string): Code {
     for (let i = this.#locals.length - 1; i >= 0; i--) {
       const local = this.#locals[i]?.get(name)
@@ -199,14 +199,14 @@ class Compiler {
     }
   }
 
-  /** a.or(b), a.orValue(b): b is looked at only when a has nothing. */
+  /** Compiles a.or(b) and a.orValue(b), which evaluate b only if a is empty. */
   #otherwise({ fn, args }: Call, target: Expr): Code {
     const first = this.compile(target)
     const second = this.compile(args[0] as Expr)
     const unwrap = fn === 'orValue'
     return (frame) => {
       const value = first(frame)
-      // What is no optional after all is a value that is there.
+      // A value that is not an optional counts as present.
       if (!(value instanceof CelOptional)) return value
       frame.charge(1)
       if (value.value === undefined) return second(frame)
@@ -224,13 +224,13 @@ class Compiler {
       : this.#deps.overloads(expr.fn).filter((each) => each.args.length === parts.length && each.member === (expr.target !== undefined))
     const args = parts.map((each) => this.compile(each))
     const [only] = overloads
-    // Null passes for a time or a quantity until it runs.
+    // The checker accepts null for a timestamp or quantity, so nullable arguments need a run-time check.
     const isCertain = (type: Type, i: number) => !isNullable(type) && !isDynamic(checked.typeOf(parts[i] as Expr))
     if (only && overloads.length === 1 && isFunction && only.args.every(isCertain)) return apply(args, () => only)
     return apply(args, dispatch(overloads))
   }
 
-  /** `accumulator + [element]` of a macro: the list belongs to the loop alone, so it grows in place. */
+  /** Compiles a macro's `accumulator + [element]`. The loop owns the list, so it appends in place. */
   #gather(expr: Call): Code | undefined {
     const [into, ...more] = expr.args
     if (into?.kind !== 'ident' || !this.#gathering.has(into.name)) return undefined
@@ -445,7 +445,7 @@ function dispatch(overloads: readonly Overload[]): Choose {
   return (...args) => guarded.find(({ guards }) => guards.every((guard, i) => guard(args[i] as CelValue)))?.overload
 }
 
-/** Calls the chosen overload with what its arguments are, unless one is an error. */
+/** Evaluates the arguments and calls the chosen overload, unless an argument is an error. */
 function apply(args: readonly Code[], choose: Choose): Code {
   const [first, second] = args
   if (first && args.length === 1)

@@ -47,7 +47,7 @@ function environmentOf({ typeEnv = [], container = '' }: CelSpecTest): Environme
   return new Environment({ libraries: [...libraries, { functions }], variables, container, escapedFields: true })
 }
 
-/** NaN is no value's equal, but the expected one of a test. */
+/** Like `equals`, but the types must match and NaN equals NaN. */
 const same = (a: CelValue, b: CelValue) =>
   (a instanceof CelDouble && b instanceof CelDouble && Number.isNaN(a.value) && Number.isNaN(b.value)) ||
   (typeText(runtimeType(a)) === typeText(runtimeType(b)) && equals(a, b))
@@ -99,7 +99,7 @@ function run(suite: Suite, path: string): void {
 
 for (const suite of (conformance as unknown as Suite).suites ?? []) run(suite, suite.name)
 
-/** The data tells no outcomes: what holds is true, and what is meant to fail fails. */
+/** The test data has no expected results, so an expression must either be true or fail. */
 describe('two-variable comprehensions of cel-go', () => {
   for (const [i, { original }] of ((comprehension as unknown as Suite).tests ?? []).entries())
     it(`${original.expr} #${i}`, () => {

@@ -1,39 +1,39 @@
 /**
- * What a call costs, in cel-go's units: one is about one plain operation. `actual` is reckoned while an expression runs, and stops
- * it at its limit; `estimate` is the worst that can happen, from the sizes that types allow, and refuses rules beforehand.
+ * Call costs in cel-go's units, where 1 is about one simple operation. `actual` is charged during evaluation to enforce the cost limit.
+ * `estimate` computes the worst case from size bounds, so that expensive rules can be rejected in advance.
  */
 import { isOptional, type Type } from './types.js'
 import { CelOpaque, type CelValue, sizeOf } from './values.js'
 
 export interface Range {
   readonly min: number
-  /** Infinity: nothing is known. */
+  /** Infinity if there is no known bound. */
   readonly max: number
 }
 
-/** An argument as the estimate sees it. */
+/** An argument of a call whose cost is being estimated. */
 export interface CostedNode {
   readonly type: Type
-  /** From the type, the literal or the schema; undefined when none of them says. */
+  /** The size derived from the type, the literal or the schema, or undefined if unknown. */
   readonly size: Range | undefined
   /** The value of a literal. */
   readonly literal: CelValue | undefined
-  /** An element of the list, when it is one. */
+  /** Returns the element node if the argument is a list. */
   element(): CostedNode | undefined
 }
 
 export interface CallEstimate {
   readonly cost: Range
-  /** Of the result. */
+  /** The size of the result. */
   readonly size?: Range
 }
 
 export interface CallCost {
-  /** Known from the arguments alone, and charged before the call: what grows faster than its arguments must not be begun. */
+  /** Charges the cost before the call, so that superlinear work never starts over budget. The cost must not depend on the result. */
   readonly upfront?: true
-  /** The receiver of a member is the first argument. */
+  /** For a member function, the receiver is the first argument. */
   actual(args: readonly CelValue[], result: CelValue): number
-  /** undefined: as any other call. */
+  /** Returns undefined to use the default cost. */
   estimate(args: readonly CostedNode[]): CallEstimate | undefined
 }
 
@@ -41,14 +41,14 @@ export const identCost = 1
 export const listCost = 10
 export const mapCost = 30
 export const structCost = 40
-/** Characters are cheap to go through; patterns are taken to have a state for every four characters. */
+/** Traversing a character is cheap. A regular expression is assumed to have one state for every four characters. */
 export const traversalFactor = 0.1
 const patternFactor = 0.25
 
 export const unknownSize: Range = { min: 0, max: Number.POSITIVE_INFINITY }
 export const exactly = (n: number): Range => ({ min: n, max: n })
 export const plus = (a: Range, b: Range): Range => ({ min: a.min + b.min, max: a.max + b.max })
-/** Nothing taken any number of times is nothing. */
+/** Treats 0 × Infinity as 0. */
 const product = (a: number, b: number) => (a === 0 || b === 0 ? 0 : a * b)
 export const times = (a: Range, b: Range): Range => ({ min: product(a.min, b.min), max: product(a.max, b.max) })
 export const scaled = (size: Range, factor: number): Range => ({
@@ -60,10 +60,9 @@ export const union = (a: Range, b: Range): Range => ({ min: Math.min(a.min, b.mi
 const sizeAt = (args: readonly CostedNode[], index: number): Range => args[index]?.size ?? unknownSize
 const sizeOfArg = (args: readonly CelValue[], index: number): number => sizeOf(args[index] as CelValue)
 
-/** The same whatever the arguments are. */
 export const fixedCost = (cost: number): CallCost => ({ actual: () => cost, estimate: () => ({ cost: exactly(cost) }) })
 
-/** Goes once through one argument, whose size the result has too when `keepsSize`. */
+/** The cost of traversing one argument once. With `keepsSize`, the result has that argument's size. */
 export const traversalCost = (index: number, { factor = traversalFactor, keepsSize = false } = {}): CallCost => ({
   actual: (args) => Math.ceil(sizeOfArg(args, index) * factor),
   estimate: (args) => {
@@ -72,7 +71,7 @@ export const traversalCost = (index: number, { factor = traversalFactor, keepsSi
   },
 })
 
-/** Matching a text against a pattern of RE2. */
+/** The cost of matching a string against an RE2 pattern. */
 export const patternCost = (withSize = false): CallCost => ({
   actual: (args) => Math.ceil((1 + sizeOfArg(args, 0)) * traversalFactor) * Math.ceil(sizeOfArg(args, 1) * patternFactor),
   estimate: (args) => {
@@ -87,13 +86,13 @@ export const containsCost: CallCost = {
   estimate: (args) => ({ cost: times(scaled(sizeAt(args, 0), traversalFactor), scaled(sizeAt(args, 1), traversalFactor)) }),
 }
 
-/** Equality of Kubernetes' own values is one step. */
+/** Comparing Kubernetes' opaque values costs 1. */
 export const equalityCost: CallCost = {
   actual: (args) => (args[0] instanceof CelOpaque ? 1 : comparisonCost.actual(args, null)),
   estimate: (args) => (args[0]?.type.kind === 'opaque' && !isOptional(args[0].type) ? { cost: exactly(1) } : comparisonCost.estimate(args)),
 }
 
-/** Two values side by side, up to the end of the shorter. */
+/** The cost of comparing two values up to the end of the shorter one. */
 export const comparisonCost: CallCost = {
   actual: (args) => Math.ceil(Math.min(sizeOfArg(args, 0), sizeOfArg(args, 1)) * traversalFactor),
   estimate: (args) => {
@@ -121,7 +120,7 @@ export const listConcatenationCost: CallCost = {
   estimate: (args) => ({ cost: exactly(1), size: plus(sizeAt(args, 0), sizeAt(args, 1)) }),
 }
 
-/** Goes through one argument and makes something of another size. */
+/** The cost of traversing one argument to build a result of a different size. */
 export const conversionCost = (resize: (size: Range) => Range): CallCost => ({
   actual: (args) => Math.ceil(sizeOfArg(args, 0) * traversalFactor),
   estimate: (args) => {

@@ -22,15 +22,15 @@ export interface EnvironmentOptions {
   readonly libraries: readonly Library[]
   readonly variables?: Readonly<Record<string, Type>>
   readonly structs?: readonly StructDeclaration[]
-  /** Types that are only known by their names. */
+  /** Resolves struct types that are not declared in advance. */
   readonly resolveStruct?: (name: string) => StructDeclaration | undefined
-  /** Names may leave it out: "a.b". */
+  /** A namespace, such as "a.b", that names may omit. */
   readonly container?: string
-  /** Lists and maps in literals have elements of one type. */
+  /** Requires all elements of a list or map literal to have the same type. */
   readonly homogeneousLiterals?: boolean
-  /** `a.`b-c``: names that are not identifiers. */
+  /** Allows backquoted field names that are not valid identifiers. */
   readonly escapedFields?: boolean
-  /** More to look at in a checked expression: patterns and times in literals. */
+  /** Runs additional checks on a type-checked expression, such as validating pattern and time literals. */
   readonly validate?: (checked: Checked) => readonly Issue[]
 }
 
@@ -44,7 +44,7 @@ export interface Program {
   readonly type: Type
   /** Names of the environment's variables that it uses. */
   readonly uses: ReadonlySet<string>
-  /** A variable that is left out is an error where it is used. The value of an evaluation beyond its limit is an error. */
+  /** Returns an error value if the expression reads a missing variable or exceeds the cost limit. */
   evaluate(variables: Readonly<Record<string, CelValue>>, costLimit?: number): Outcome
   estimate(hint?: SizeHint): Range
 }
@@ -87,7 +87,7 @@ export class Environment {
     }
   }
 
-  /** The same with more in it. */
+  /** Returns a copy of this environment with additional declarations. */
   extend(more: Partial<EnvironmentOptions>): Environment {
     const variables = { ...this.#options.variables, ...more.variables }
     return new Environment({ ...this.#options, libraries: [], structs: [], ...more, variables }, this)
@@ -114,7 +114,7 @@ export class Environment {
     return more.length > 0 ? { issues: more } : { program: this.program(source, checked) }
   }
 
-  /** Of an expression that is known to be right, or that nobody has checked. */
+  /** Builds a program without validating the expression. */
   program(source: string, checked: Checked): Program {
     const { code, variables, slots } = compile({
       checked,
@@ -161,7 +161,7 @@ function evaluate(
     return { value, cost: frame.cost }
   } catch (error) {
     if (error instanceof CostExceeded) return { value: new CelError(error.message), cost: frame.cost }
-    // The latter two are the engine's own bounds, of what is deeper or longer than it can hold.
+    // These errors mean that a value is too deep or too long for the engine. Treat them as exceeding the cost limit.
     if (error instanceof TooLarge || error instanceof RangeError) return { value: new CelError(error.message), cost: costLimit + 1 }
     throw error
   }
@@ -182,7 +182,7 @@ function mergeFunctions(base: Iterable<FunctionDeclaration>, more: readonly Func
     const found = merged.get(name)
     if (!found) merged.set(name, declaration)
     else {
-      // A later library may do better what an earlier one did.
+      // A later library overrides an earlier overload with the same ID.
       const known = new Map([...found.overloads, ...overloads].map((overload) => [overload.id, overload]))
       merged.set(name, { name, overloads: [...known.values()] })
     }

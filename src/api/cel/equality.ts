@@ -1,4 +1,4 @@
-/** Equality of any two values and the order of comparable ones (cel-spec "Equality", "Ordering"): numbers by what they are worth. */
+/** Equality and ordering (cel-spec "Equality", "Ordering"). Numbers of different types are compared by value. */
 import {
   CelDouble,
   CelDuration,
@@ -62,7 +62,7 @@ function sameMaps(a: CelMap, b: CelMap): boolean {
   })
 }
 
-/** Beside a double the other is taken as one too. undefined: NaN is neither before nor after anything. */
+/** Compares as doubles if either number is a double. Returns undefined for NaN, which is unordered. */
 export function compareNumbers(a: Numeric, b: Numeric): number | undefined {
   if (typeof a === 'number' && typeof b === 'number') return a < b ? -1 : a > b ? 1 : 0
   const left = plainNumber(a)
@@ -83,7 +83,7 @@ function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return a.length - b.length
 }
 
-/** By code points, which UTF-16 order is not. */
+/** Compares strings by code point, which differs from UTF-16 order. */
 export function compareTexts(a: string, b: string): number {
   if (a === b) return 0
   const shorter = Math.min(a.length, b.length)
@@ -92,12 +92,12 @@ export function compareTexts(a: string, b: string): number {
   if (i === shorter) return a.length - b.length
   const [left, right] = [a.charCodeAt(i), b.charCodeAt(i)]
   const isSurrogate = (code: number) => code >= 0xd800 && code <= 0xdfff
-  // A surrogate stands for a code point beyond every other unit.
+  // A surrogate encodes a higher code point than any other code unit.
   if (isSurrogate(left) !== isSurrogate(right)) return isSurrogate(left) ? 1 : -1
   return left - right
 }
 
-/** The order of two values of comparable types; undefined when there is none. */
+/** Compares two values of comparable types. Returns undefined if they are unordered. */
 export function compare(a: CelValue, b: CelValue): number | undefined | CelError {
   if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b)
   if (typeof a === 'string' && typeof b === 'string') return compareTexts(a, b)

@@ -1,6 +1,6 @@
 /**
- * The worst that an expression can cost, before there is a value (cel-go's checker.Cost): sizes come from literals, from types and
- * from what the schema says of a path.
+ * Estimates the worst-case cost of an expression without evaluating it (cel-go's checker.Cost). Sizes come from literals, types and schema
+ * bounds.
  */
 import { accumulatorName, type Call, type Comprehension, type Expr, type Select } from './ast.js'
 import type { Checked } from './checker.js'
@@ -21,14 +21,14 @@ import {
 import { dynType, type Type } from './types.js'
 import { CelDouble, type CelValue, textLength } from './values.js'
 
-/** What the schema says of the size of a value: ["self", "spec", "@items"]. */
+/** Returns the schema's size bounds for a path such as ["self", "spec", "@items"]. */
 export type SizeHint = (path: readonly string[]) => Range | undefined
 
 export function estimateCost(checked: Checked, hint: SizeHint = () => undefined): Range {
   return new Estimator(checked, hint).cost(checked.expr)
 }
 
-/** Sizes of what a list or map holds. */
+/** The sizes of the keys and values of a list or map. */
 interface EntrySize {
   readonly of: 'list' | 'map'
   readonly key: Range
@@ -107,7 +107,7 @@ class Estimator {
 
   #select(expr: Select): Range {
     const operand = this.cost(expr.operand)
-    // A test of presence costs nothing beyond what it is asked of (Kubernetes keeps cel-go's first reckoning).
+    // A presence test costs only its operand, because Kubernetes keeps cel-go's original cost model.
     if (expr.test) return operand
     this.#paths.set(expr, [...(this.#paths.get(expr.operand) ?? []), expr.field])
     const { kind } = this.#checked.typeOf(expr.operand)
@@ -145,7 +145,7 @@ class Estimator {
     return { ...own, cost: costs.reduce(plus, own.cost) }
   }
 
-  /** Calls that do not always look at all of their arguments. */
+  /** Estimates the short-circuiting operators. */
   #special(expr: Call, parts: readonly Expr[], costs: readonly Range[]): CallEstimate | undefined {
     const [first = nothing, second = nothing, third = nothing] = costs
     if (expr.fn === '_&&_' || expr.fn === '_||_') return { cost: { min: first.min, max: plus(first, second).max } }

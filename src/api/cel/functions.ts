@@ -1,4 +1,4 @@
-/** How functions are declared: signatures that the checker resolves, what they compute, and what that costs. */
+/** Function declarations, with their signatures, implementations and costs. */
 import type { CallCost } from './cost.js'
 import type { Macros } from './macros.js'
 import type { ObjectType, Type } from './types.js'
@@ -18,15 +18,15 @@ import {
   isInt,
 } from './values.js'
 
-/** One signature of a function. `call` never gets an error, and only what the signature says. */
+/** One signature of a function. `call` receives only values of the declared types, never an error. */
 export interface Overload {
   readonly id: string
-  /** A member's receiver is its first argument. */
+  /** For a member function, the receiver is the first argument. */
   readonly member: boolean
   readonly args: readonly Type[]
   readonly result: Type
   readonly call: Implementation
-  /** Left out: 1. */
+  /** Defaults to 1. */
   readonly cost?: CallCost
 }
 
@@ -37,7 +37,7 @@ export interface FunctionDeclaration {
   readonly overloads: readonly Overload[]
 }
 
-/** Makes values of an object type out of `Type{field: value}`. */
+/** Constructs the values of `Type{field: value}` expressions. */
 export interface StructDeclaration {
   readonly type: ObjectType
   create(fields: ReadonlyMap<string, CelValue>): CelValue
@@ -68,7 +68,7 @@ export const member = (id: string, args: readonly Type[], result: Type, call: Im
   member: true,
 })
 
-/** Whether a value may be an argument of this type: at the top only, as dispatch at run time is. */
+/** Returns a type guard for run-time dispatch. It checks only the outermost type. */
 export function accepts(type: Type): (value: CelValue) => boolean {
   switch (type.kind) {
     case 'bool':

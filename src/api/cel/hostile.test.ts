@@ -1,4 +1,4 @@
-/** Expressions by people who mean no good: every one is refused or ends, soon and in bounded memory. */
+/** Every malicious expression must be rejected or finish in bounded time and memory. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { kubernetesEnvironment, perCallCostLimit } from './kubernetes/environment.js'
@@ -27,12 +27,12 @@ describe('hostile expressions', () => {
     ['depth of choices', 'x?1:'.repeat(5_000)],
     ['size', 'x'.repeat(200_000)],
     ['a pattern that repeats too often', "'a'.matches('(a{1000}){1000}')"],
-  ])('of too much %s are refused', (_, source) => {
+  ])('are rejected for excessive %s', (_, source) => {
     const outcome = run(source)
     expect(outcome === 'refused' || outcome instanceof CelError).toBe(true)
   })
 
-  it('may be long where they are not deep', () => expect(run(`true${' && true'.repeat(2_000)}`)).toBe(true))
+  it('may be long if they are not deep', () => expect(run(`true${' && true'.repeat(2_000)}`)).toBe(true))
 
   it.each([
     ['patterns that backtrack elsewhere', "x.matches('^(a+)+$')", text],
@@ -43,12 +43,12 @@ describe('hostile expressions', () => {
     ['ever longer texts', "x.replace('a', x).replace('a', x).size() > 0", text],
     ['errors without end', 'x.all(a, x.exists(b, 1 / 0 > 0 || false) || true)', list],
     ['ranges of ranges', 'lists.range(1000000).map(a, lists.range(1000000)).size() > 0', null],
-  ])('of %s come to an end: a value, or the limit of their cost (without it they would take hours)', (_, source, x) => {
+  ])('with %s return a value or stop at the cost limit', (_, source, x) => {
     const value = run(source, x)
     expect(typeof value === 'boolean' || value instanceof CelError).toBe(true)
   })
 
-  it('reach nothing but what they are given', () => {
+  it("cannot access JavaScript's prototype properties", () => {
     for (const name of ['__proto__', 'constructor', 'toString', 'hasOwnProperty']) {
       expect(run(`has(x.${name})`, { a: 1 })).toBe(false)
       expect(run(`x['${name}']`, { a: 1 })).toBeInstanceOf(CelError)
@@ -57,7 +57,7 @@ describe('hostile expressions', () => {
     }
   })
 
-  it('of any characters neither crash nor hang', () => {
+  it('with arbitrary characters neither crash nor hang', () => {
     const token = fc.constantFrom(
       ...'x 1 0u 1.5 "a" b"c" r"\\d" true null in . ? : ( ) [ ] { } , + - * / % ! && || < <= == != ?. [? has all map y // \n'.split(' '),
     )
@@ -65,7 +65,7 @@ describe('hostile expressions', () => {
       fc.property(fc.array(token, { maxLength: 40 }), (tokens) => void run(tokens.join(' '), { a: [1] })),
       { numRuns: 500 },
     )
-    // Any characters, halves of pairs too. (fast-check's own strings of all characters take a second to prepare.)
+    // This includes lone surrogates. fast-check's own Unicode strings take a second to initialize.
     fc.assert(
       fc.property(fc.uint16Array({ maxLength: 60 }), (codes) => void run(String.fromCharCode(...codes))),
       { numRuns: 300 },

@@ -1,18 +1,18 @@
-/** What is wrong with an expression before it runs. */
+/** A syntax or type error in an expression. */
 export interface Issue {
   readonly message: string
   /** Offset in the source. */
   readonly at: number
 }
 
-/** Ends the reading of an expression that is not one. */
+/** Aborts parsing at the first syntax error. */
 export class SyntaxFault extends Error {
   constructor(readonly issue: Issue) {
     super(issue.message)
   }
 }
 
-/** As cel-go writes it: place, message, the line and a mark below it. */
+/** Formats an issue as cel-go does, with the position, the message, the source line and a caret. */
 export function issueText(source: string, { message, at }: Issue): string {
   const before = source.slice(0, at)
   const line = before.split('\n').length
@@ -22,7 +22,7 @@ export function issueText(source: string, { message, at }: Issue): string {
   return `ERROR: <input>:${line}:${column + 1}: ${message}\n | ${text}\n | ${'.'.repeat(column)}^`
 }
 
-/** Each issue quotes its line of the source, which may be all of it. */
+/** Limits the output, because each issue quotes a line that may be the whole source. */
 const issuesMax = 100
 
 export function issuesText(source: string, issues: readonly Issue[]): string {

@@ -1,4 +1,4 @@
-/** Source → tokens (cel-spec "Syntax"). Every position is told in UTF-16 units. */
+/** The lexer (cel-spec "Syntax"). Positions are in UTF-16 code units. */
 import { SyntaxFault } from './issue.js'
 import { readText } from './string-literal.js'
 

@@ -1,14 +1,11 @@
-/**
- * Calls that are spelled out before types are checked (cel-spec "Macros", the two-variable comprehensions and the optional types
- * of cel-go's extensions).
- */
+/** Macros are expanded before type checking (cel-spec "Macros"). This file includes those of cel-go's extensions. */
 import { accumulatorName, type Call, type Comprehension, type Expr, type Ident, type ListExpr, type MapExpr } from './ast.js'
 import { SyntaxFault } from './issue.js'
 
-/** What the call stands for; undefined: it is a call of a function. */
+/** Returns the expansion, or undefined for an ordinary function call. */
 export type Macro = (at: number, target: Expr | undefined, args: readonly Expr[]) => Expr | undefined
 
-/** By name and number of arguments, "name/2"; whether it has a receiver is the macro's own affair. */
+/** Macros keyed by name and argument count, as in "name/2". Each macro checks its own receiver. */
 export type Macros = ReadonlyMap<string, Macro>
 
 const fail = (at: number, message: string): never => {
@@ -147,7 +144,7 @@ export const twoVariableMacros: Macros = new Map([
   ['transformMapEntry/4', transformMapEntry],
 ])
 
-/** A name for a value: a loop over nothing, whose result is the body. */
+/** Binds a name to a value, using a comprehension over an empty list whose result is the body. */
 export function bindingOf(at: number, name: string, value: Expr, body: Expr): Comprehension {
   return {
     kind: 'comprehension',

@@ -1,4 +1,4 @@
-/** Doubles as text, the way Go's %g writes them. */
+/** Formats a double as Go's %g does. */
 export function doubleText(value: number): string {
   if (Number.isNaN(value)) return 'NaN'
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf'
@@ -9,10 +9,10 @@ export function doubleText(value: number): string {
   return `${digits}e${exponent < 0 ? '-' : '+'}${String(Math.abs(exponent)).padStart(2, '0')}`
 }
 
-/** From here on an exponent is shorter. */
+/** The smallest positive exponent that uses scientific notation. */
 const exponentMin = 6
 
-/** Without an exponent, whatever the size. */
+/** Formats a number of any size without an exponent. */
 export function plainDecimal(value: number): string {
   const text = String(value)
   const match = /^(-?)(\d)(?:\.(\d+))?e([+-]\d+)$/.exec(text)
@@ -24,7 +24,7 @@ export function plainDecimal(value: number): string {
   return sign + (point >= digits.length ? digits.padEnd(point, '0') : `${digits.slice(0, point)}.${digits.slice(point)}`)
 }
 
-/** Go's strconv.ParseFloat; undefined when the text is no number. */
+/** Parses like Go's strconv.ParseFloat. Returns undefined for an invalid number. */
 export function parseDouble(text: string): number | undefined {
   const special = /^([+-]?)(inf(?:inity)?|nan)$/i.exec(text)
   if (special)

@@ -1,7 +1,4 @@
-/**
- * Text → expression (cel-spec "Syntax"). Bounded: a source that is too long or too deep is refused, so nothing that walks an
- * expression afterwards can exhaust the stack.
- */
+/** The parser (cel-spec "Syntax"). It limits length and depth, so that later passes cannot overflow the stack. */
 import type { Call, Expr, MapEntry, StructField } from './ast.js'
 import { type Issue, SyntaxFault } from './issue.js'
 import { type Token, tokens } from './lexer.js'
@@ -12,7 +9,7 @@ export interface ParseOptions {
   readonly macros: Macros
   /** `a.?b`, `a[?b]`, `{?k: v}` (cel-go's optional types). */
   readonly optionalSyntax: boolean
-  /** `a.`b-c`` */
+  /** Allows backquoted field names. */
   readonly escapedFields: boolean
 }
 
@@ -22,7 +19,7 @@ export type Parsed = { readonly expr: Expr } | { readonly issues: readonly Issue
 const codePointsMax = 100_000
 const depthMax = 250
 
-/** Names that are kept for languages CEL is embedded in. */
+/** Words that CEL reserves for host languages. */
 const reserved = new Set('as break const continue else for function if import let loop package namespace return var void while'.split(' '))
 
 export function parse(source: string, options: ParseOptions): Parsed {
@@ -42,9 +39,9 @@ const sums = new Set(['+', '-'])
 const products = new Set(['*', '/', '%'])
 const constants: Readonly<Record<string, boolean | null>> = { true: true, false: false, null: null }
 
-/** What an operand can begin with, as the words of cel-go's grammar. */
+/** The tokens that can start an operand, as cel-go's grammar names them. */
 const operands = `'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER`
-/** A call may have no arguments, so that its bracket can close at once. */
+/** An argument list may be empty, so a closing parenthesis is also valid. */
 const argumentsOrEnd = operands.replace("'(', ", "'(', ')', ")
 
 class Parser {
@@ -72,7 +69,7 @@ class Parser {
     throw new SyntaxFault({ at, message })
   }
 
-  /** `isWanted` tells whether the next token would do: then this one is too much, else it is another than was expected. */
+  /** Reports the current token as "extraneous" if `isWanted` accepts the next one, and as "mismatched" otherwise. */
   #unexpected(expected?: string, isWanted?: (token: Token) => boolean): never {
     const following = this.#tokens[this.#next + 1]
     const what = following && isWanted?.(following) ? 'extraneous' : 'mismatched'
@@ -96,7 +93,7 @@ class Parser {
     return this.#unexpected(`'${op}'`, ({ kind, text }) => kind === 'op' && text === op)
   }
 
-  /** Runs one level deeper. */
+  /** Calls `parse` one nesting level deeper and enforces the depth limit. */
   #nested<T>(parse: () => T): T {
     if (++this.#depth > depthMax) this.#fail(`expression recursion limit exceeded: ${depthMax}`)
     const result = parse()
@@ -115,7 +112,7 @@ class Parser {
     })
   }
 
-  /** Terms of a chain make a balanced tree: a chain of a thousand is ten deep. */
+  /** Builds a balanced tree, so that a chain of 1,000 terms is only 10 levels deep. */
   #logical(op: string, fn: string, term: () => Expr): Expr {
     const first = term()
     if (!this.#is(op)) return first
@@ -135,7 +132,7 @@ class Parser {
     return tree(0, places.length - 1)
   }
 
-  /** Relations, sums and products, each from the left. */
+  /** Parses relations, sums and products, which are left-associative. */
   #binary(level: number): Expr {
     if (level === 3) return this.#unary()
     const ops = level === 0 ? relations : level === 1 ? sums : products
@@ -143,7 +140,7 @@ class Parser {
     const before = this.#depth
     while (this.#token.kind === 'op' && ops.has(this.#token.text)) {
       const { text, at } = this.#token
-      // Each makes the tree one deeper on its left.
+      // Each operator makes the tree one level deeper.
       if (++this.#depth > depthMax) this.#fail(`expression recursion limit exceeded: ${depthMax}`)
       this.#next++
       left = this.#call(at, relationFunctions[text] ?? `_${text}_`, [left, this.#binary(level + 1)])
@@ -164,7 +161,7 @@ class Parser {
     let times = 0
     while (this.#is(op)) {
       const following = this.#tokens[this.#next + 1]
-      // The last minus before a number is the number's.
+      // The last minus sign before a number is part of the literal.
       if (op === '-' && times > 0 && (following?.kind === 'int' || following?.kind === 'double')) break
       this.#next++
       times++
@@ -333,7 +330,7 @@ class Parser {
     return { kind: 'struct', at: open.at, type, fields: this.#fields() }
   }
 
-  /** ".name.name {" follows. */
+  /** Returns whether the next tokens look like ".name.name {". */
   #startsStruct(): boolean {
     let i = this.#next
     while (this.#tokens[i]?.text === '.' && this.#tokens[i]?.kind === 'op' && this.#tokens[i + 1]?.kind === 'ident') i += 2

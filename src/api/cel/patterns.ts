@@ -1,4 +1,4 @@
-/** Regular expressions of RE2's syntax and in its time (linear in the text): a pattern comes from whoever may write a rule. */
+/** Regular expressions come from users, so they use RE2, which matches in linear time. */
 import { RE2JS } from 're2js'
 
 export interface Pattern {
@@ -8,11 +8,11 @@ export interface Pattern {
   find(text: string, max: number): string[]
 }
 
-/** Patterns are few and written in rules; those that are made of data go when there are too many. */
+/** The cache is bounded, because a rule can build patterns from data. */
 const keptMax = 1_000
 const kept = new Map<string, Pattern | string>()
 
-/** A text instead of a pattern says what is wrong with it. */
+/** Returns the compiled pattern or an error message. */
 export function patternOf(source: string): Pattern | string {
   let found = kept.get(source)
   if (found === undefined) {

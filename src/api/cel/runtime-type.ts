@@ -31,7 +31,7 @@ import {
   isInt,
 } from './values.js'
 
-/** The type that a value has while it runs: of lists and maps nobody asks what is in them. */
+/** Returns the run-time type of a value. List and map elements have type dyn. */
 export function runtimeType(value: CelValue): Type {
   if (value === null) return nullType
   if (typeof value === 'boolean') return boolType

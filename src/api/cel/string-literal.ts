@@ -11,7 +11,7 @@ const escapes: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r:
 const literal = new Set(['"', "'", '\\', '?', '`'])
 const encoder = new TextEncoder()
 
-/** Of the literal that starts at `start` with this prefix and quote. */
+/** Reads the literal that starts at `start` with this prefix and quote. */
 export function readText(source: string, start: number, prefix: string, quote: string): Read {
   const isRaw = /r/i.test(prefix)
   const isBytes = /b/i.test(prefix)
@@ -55,7 +55,6 @@ function readEscape(source: string, at: number): { code: number; isByte: boolean
   if (hex.length !== digits || !/^[0-9a-fA-F]+$/.test(hex)) fail()
   const code = Number.parseInt(hex, 16)
   const isByte = digits === 2
-  // A byte's value says nothing of code points in a text, where \x41 is "A".
   if (code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) fail()
   return { code, isByte, end: at + 2 + digits }
 }

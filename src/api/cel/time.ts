@@ -1,4 +1,4 @@
-/** Timestamps and durations in nanoseconds, as text and in parts (cel-spec "Timestamps", Go's time.ParseDuration). */
+/** Parses and formats timestamps and durations with nanosecond precision (cel-spec "Timestamps", Go's time.ParseDuration). */
 import { zoneNamed } from '../cron/zone.js'
 import { CelDuration, CelError, CelTimestamp } from './values.js'
 
@@ -18,7 +18,7 @@ export function durationOf(nanos: bigint): CelDuration | CelError {
 
 const form = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:[.,](\d+))?([Zz]|[+-]\d\d:\d\d)$/
 
-/** RFC 3339. */
+/** Parses an RFC 3339 timestamp. */
 export function parseTimestamp(text: string): CelTimestamp | CelError {
   const match = form.exec(text)
   const fault = () => new CelError("type conversion error from 'string' to 'google.protobuf.Timestamp'")
@@ -50,13 +50,13 @@ function offsetText(seconds: number): string {
   return `${seconds < 0 ? '-' : '+'}${two(minutes / 60)}:${two(minutes % 60)}`
 }
 
-/** Milliseconds of the whole second, and the nanoseconds beyond. */
+/** Splits a time into whole seconds, expressed in milliseconds, and the remaining nanoseconds. */
 function split(nanos: bigint): { ms: number; rest: bigint } {
   const rest = ((nanos % second) + second) % second
   return { ms: Number((nanos - rest) / 1_000_000n), rest }
 }
 
-/** Seconds east of UTC of "Z", "+01:30". */
+/** Parses an offset such as "Z" or "+01:30" into seconds east of UTC. */
 function offsetOf(text: string): number | undefined {
   if (text === 'Z' || text === 'z') return 0
   const match = /^([+-]?)(\d\d):(\d\d)$/.exec(text)
@@ -65,7 +65,7 @@ function offsetOf(text: string): number | undefined {
   return match[1] === '-' ? -seconds : seconds
 }
 
-/** Wall time in a zone ("America/New_York", "-02:00"); a Date whose UTC parts are the zone's. */
+/** Returns a Date whose UTC fields hold the wall time in a zone such as "America/New_York" or "-02:00". */
 export function wallTime({ nanos }: CelTimestamp, zone: string): { readonly date: Date; readonly milliseconds: number } | CelError {
   const { ms, rest } = split(nanos)
   const fixed = zone === '' ? 0 : offsetOf(zone)
@@ -86,7 +86,7 @@ const units: Readonly<Record<string, bigint>> = {
 }
 const part = /(\d*)(?:\.(\d*))?(ns|us|µs|μs|ms|s|m|h)/y
 
-/** "1h30m", "-1.5s", "0". */
+/** Parses a duration such as "1h30m", "-1.5s" or "0". */
 export function parseDuration(text: string): CelDuration | CelError {
   const fault = () => new CelError("type conversion error from 'string' to 'google.protobuf.Duration'")
   const sign = /^[+-]/.exec(text)?.[0] ?? ''
@@ -108,10 +108,10 @@ export function parseDuration(text: string): CelDuration | CelError {
   return found instanceof CelError ? fault() : found
 }
 
-/** More digits than these a floating-point number does not hold for certain. */
+/** A double holds only 15 digits reliably. */
 const exactNanosMax = 10n ** 15n
 
-/** Seconds with as many digits as needed: "5400s", "-0.5s". Go makes a floating-point number of them, so long ones lose their end. */
+/** Formats a duration as seconds, such as "5400s" or "-0.5s". Go uses a float for this, so long durations lose precision. */
 export function durationText({ nanos }: CelDuration): string {
   const positive = nanos < 0n ? -nanos : nanos
   const fraction = positive % second
@@ -131,7 +131,7 @@ const longUnits: readonly (readonly [RegExp, bigint])[] = [
   [/^(?:w|wks?|weeks?)$/, 604_800n * second],
 ]
 
-/** OpenAPI's duration format, which knows "3 days" as well. */
+/** Parses OpenAPI's duration format, which also accepts "3 days". */
 export function parseLongDuration(text: string): CelDuration | CelError {
   const plain = parseDuration(text)
   if (plain instanceof CelDuration) return plain

@@ -10,7 +10,7 @@ const stepsPerCollection = 8
 
 let steps = 0
 
-/** Gives the evaluation that starts a full budget. */
+/** Resets the budget for a new evaluation. */
 export function resetTraversal(): void {
   steps = 0
 }

@@ -14,13 +14,13 @@ export interface MapType {
   readonly key: Type
   readonly value: Type
 }
-/** A type that only its own functions look into: optional_type, net.IP, kubernetes.Quantity ... */
+/** A type that is accessible only through functions, such as optional_type, net.IP or kubernetes.Quantity. */
 export interface OpaqueType {
   readonly kind: 'opaque'
   readonly name: string
   readonly parameters: readonly Type[]
 }
-/** A value with declared members. Two object types are the same when their names are. */
+/** A type with declared fields. Object types are compared by name. */
 export interface ObjectType {
   readonly kind: 'object'
   readonly name: string
@@ -72,12 +72,12 @@ export function isOptional(type: Type): type is OpaqueType {
   return type.kind === 'opaque' && type.name === 'optional_type'
 }
 
-/** Whether nothing is known of a value of this type before it is there. */
+/** Returns whether the actual type is unknown until run time. */
 export function isDynamic(type: Type): boolean {
   return type.kind === 'dyn' || type.kind === 'error'
 }
 
-/** The name that `type(x)` has, which leaves parameters out. */
+/** Returns the name that `type(x)` reports, without type parameters. */
 export function typeName(type: Type): string {
   switch (type.kind) {
     case 'null':
@@ -95,7 +95,7 @@ export function typeName(type: Type): string {
   }
 }
 
-/** As messages show it: "list(int)", "map(string, dyn)". */
+/** Formats a type for messages, as in "list(int)" or "map(string, dyn)". */
 export function typeText(type: Type): string {
   switch (type.kind) {
     case 'list':

@@ -1,4 +1,4 @@
-/** Type parameters and what they turn out to be: assignability in both directions, as cel-go's checker has it. */
+/** Unifies type parameters. Assignability works in both directions, as in cel-go's checker. */
 import {
   dynType,
   isDynamic,
@@ -21,7 +21,7 @@ export class TypesTooLarge extends Error {}
 
 export class Substitution {
   readonly #bound = new Map<string, Type>()
-  /** What was bound before, of what has been bound since the last attempt began. */
+  /** The previous values of the bindings that the current attempt changed, for rollback. */
   readonly #undo: [name: string, before: Type | undefined][] = []
   #count = 0
   #steps = 0
@@ -30,7 +30,7 @@ export class Substitution {
     return typeParameter(`_var${this.#count++}`)
   }
 
-  /** The types of a signature with parameters of its own. */
+  /** Replaces the type parameters of a signature with fresh ones. */
   instantiate(types: readonly Type[]): Type[] {
     if (!types.some(hasParameters)) return types as Type[]
     const own = new Map<string, Type>()
@@ -43,7 +43,7 @@ export class Substitution {
     return types.map(walk)
   }
 
-  /** Whether values of the types may be given where the others are wanted; learns from it only when all may. */
+  /** Returns whether each given type is assignable to its wanted type. Keeps the new bindings only on success. */
   assignable(given: readonly Type[], wanted: readonly Type[]): boolean {
     if (given.length !== wanted.length) return false
     this.#undo.length = 0
@@ -65,7 +65,7 @@ export class Substitution {
     this.#bound.set(name, type)
   }
 
-  /** With every parameter replaced by what it is known to be; `unknown`: the others become dyn. */
+  /** Substitutes the bound type parameters. `unknown` decides whether unbound ones become dyn. */
   resolve(type: Type, unknown: 'dyn' | 'keep' = 'keep'): Type {
     this.#step()
     if (type.kind !== 'parameter') return mapType(type, (inner) => this.resolve(inner, unknown))
@@ -74,7 +74,7 @@ export class Substitution {
     return unknown === 'dyn' ? dynType : type
   }
 
-  /** The wider of two types that agree. */
+  /** Returns the more general of two compatible types. */
   mostGeneral(a: Type, b: Type): Type {
     return isAtLeast(a, b) ? a : b
   }
@@ -183,12 +183,12 @@ function mapType(type: Type, map: (inner: Type) => Type): Type {
   }
 }
 
-/** Null may stand where there is something that can be missing. */
+/** Returns whether null is assignable to the type. */
 export function isNullable(type: Type): boolean {
   return type.kind === 'object' || type.kind === 'timestamp' || type.kind === 'duration' || type.kind === 'opaque' || type.kind === 'null'
 }
 
-/** Whether `a` says no more than `b`. */
+/** Returns whether `a` is at least as general as `b`. */
 function isAtLeast(a: Type, b: Type): boolean {
   if (isDynamic(a) || a.kind === 'parameter') return true
   if (isDynamic(b) || b.kind === 'parameter') return false

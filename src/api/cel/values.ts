@@ -1,7 +1,7 @@
 /**
- * Values while an expression runs. The frequent ones are plain: bool, string and null are JavaScript's, an int is a number while
- * it is safe and a bigint beyond (so that `===` of two ints is their equality), everything else is an instance of a class below.
- * Errors are values: whoever gets one hands it on, except `&&`, `||` and `?:`, which may do without it.
+ * Run-time values. Bools, strings and null are JavaScript primitives. An int is a number in the safe range and a bigint outside it, so
+ * `===` compares ints correctly. Other values are class instances. Errors are values too. Every operator propagates them, except that `&&`,
+ * `||` and `?:` can ignore an operand.
  */
 import type { ObjectType, Type } from './types.js'
 
@@ -33,7 +33,7 @@ export class CelDouble {
 export class CelUint {
   constructor(readonly value: bigint) {}
 }
-/** Since 1970, in nanoseconds; `offset`: the seconds east of Greenwich where it was written, which only its text tells. */
+/** `nanos` counts from the Unix epoch. `offset` is in seconds east of UTC and affects only formatting. */
 export class CelTimestamp {
   constructor(
     readonly nanos: bigint,
@@ -55,7 +55,7 @@ export const noOptional = new CelOptional(undefined)
 export abstract class CelOpaque {
   abstract readonly type: Type
   abstract equals(other: CelValue): boolean
-  /** For costs; 1 unless there is more to look at. */
+  /** The size used to compute costs. */
   get size(): number {
     return 1
   }
@@ -64,11 +64,11 @@ export abstract class CelOpaque {
 export abstract class CelList {
   abstract readonly size: number
   abstract at(index: number): CelValue
-  /** Sets and map lists join in a way of their own. */
+  /** Sets and map lists override this. */
   concat(other: CelList): CelList {
     return new JoinedList(this, other)
   }
-  /** undefined: compared item by item, in order. */
+  /** Lets a subclass define equality. Returns undefined to compare the items in order. */
   equalsOwn(_other: CelList): boolean | undefined {
     return undefined
   }
@@ -92,17 +92,17 @@ export class ArrayList extends CelList {
   }
 }
 
-/** Doubling is cheap: a few steps would make more than memory has. */
+/** Doubling a value is cheap, so without this limit a few steps could exhaust memory. */
 export const sizeMax = 10_000_000
 
-/** Ends an evaluation that makes something of more elements or characters than any request can hold. */
+/** Aborts an evaluation that builds a value larger than any request. */
 export class TooLarge extends Error {
   constructor(message = `a value has more than ${sizeMax} elements or characters`) {
     super(message)
   }
 }
 
-/** Two lists one after the other, copied only when somebody goes through them. */
+/** A concatenation of two lists that copies the items only when `values` is called. */
 class JoinedList extends CelList {
   #items: CelValue[] | undefined
   readonly size: number
@@ -145,7 +145,7 @@ class JoinedList extends CelList {
 
 export abstract class CelMap {
   abstract readonly size: number
-  /** undefined: there is no such key. */
+  /** Returns undefined if the key does not exist. */
   abstract get(key: CelValue): CelValue | undefined
   abstract has(key: CelValue): boolean
   abstract keys(): CelValue[]
@@ -177,13 +177,13 @@ export function mapKey(key: CelValue): unknown {
   return key
 }
 
-/** A value whose members are declared. */
+/** A value with declared fields. */
 export abstract class CelObject {
   abstract readonly type: ObjectType
-  /** undefined: the member is not set. */
+  /** Returns undefined if the field is unset. */
   abstract get(field: string): CelValue | undefined
   abstract equals(other: CelValue): boolean
-  /** Its members when they can be gone through. */
+  /** Returns the field names, if they are enumerable. */
   fields(): readonly string[] {
     return []
   }
@@ -194,7 +194,7 @@ const intMax = 2n ** 63n - 1n
 export const uintMax = 2n ** 64n - 1n
 const safeMax = BigInt(Number.MAX_SAFE_INTEGER)
 
-/** An int's one form. */
+/** Returns the canonical form of an int, which is a number if it is safe and a bigint otherwise. */
 export function normalInt(value: bigint): CelInt {
   return value <= safeMax && value >= -safeMax ? Number(value) : value
 }
@@ -209,7 +209,7 @@ export function uintOrError(value: bigint, error: CelError): CelUint | CelError 
 
 export const isInt = (value: CelValue): value is CelInt => typeof value === 'number' || typeof value === 'bigint'
 
-/** Code points of a text, which are what CEL counts. */
+/** Returns the length in code points, as CEL defines it. */
 export function textLength(text: string): number {
   let surrogates = 0
   for (let i = 0; i < text.length - 1; i++) {
@@ -218,7 +218,7 @@ export function textLength(text: string): number {
   return text.length - surrogates
 }
 
-/** cel-go's Sizer: what costs are reckoned from. */
+/** Returns the size used to compute costs (cel-go's Sizer). */
 export function sizeOf(value: CelValue): number {
   if (typeof value === 'string') return textLength(value)
   if (typeof value !== 'object' || value === null) return 1

@@ -1,4 +1,4 @@
-/** What a configuration document may look like. Wrong types and unknown fields are told with their paths. */
+/** Describes the structure of a configuration document. Wrong types and unknown fields are reported with their paths. */
 import { isRecord } from '../../base/record.js'
 import type { FieldError } from '../status.js'
 import { parseDurationMs } from '../../base/duration.js'
@@ -14,19 +14,19 @@ export type Shape =
   | { readonly fields: Readonly<Record<string, Shape>> }
 
 export interface Shaped {
-  /** Without the fields that are not known. */
+  /** The value without its unknown fields. */
   readonly value: unknown
   readonly faults: readonly FieldError[]
   readonly unknown: readonly FieldError[]
 }
 
-/** Holds a value that came out of YAML against a shape; null counts as absent, as in Go. */
+/** Checks a parsed YAML value against a shape. Null counts as absent, as in Go. */
 export function shaped(shape: Shape, value: unknown): Shaped {
   const found = { faults: [], unknown: [] }
   return { value: known(shape, value, '', found), ...found }
 }
 
-/** Of a value in which an unknown field is a fault like others. */
+/** Checks a value against a shape and treats unknown fields as errors. */
 export function shapeFaults(shape: Shape, value: unknown): FieldError[] {
   const { faults, unknown } = shaped(shape, value)
   return [...faults, ...unknown]

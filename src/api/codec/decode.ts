@@ -1,7 +1,6 @@
 /**
- * From any JSON value to an object as a Go type would read and print it: members of the wrong type are refused, unknown ones
- * dropped (and reported on request), empty ones left out or filled in as encoding/json does, times and quantities spelled
- * canonically. A schema is compiled once to closures; a decode walks the value, never the schema.
+ * Decodes JSON as a round trip through the Go type would. It rejects fields of the wrong type, drops and optionally reports unknown fields,
+ * omits or fills in empty fields as encoding/json does, and canonicalizes times and quantities. Each schema is compiled to closures once.
  */
 import type { JsonValue } from '../object.js'
 import { canonicalQuantity } from '../quantity.js'
@@ -10,25 +9,25 @@ import { base64Fault, conversionFault, type GoForm, goPlace, goType, timeError }
 import { jsonTypeOf } from './json-fault.js'
 import { type Field, type Scalar, type Schema, type StructSchema, typeSchema } from '../schema/schema.js'
 
-/** A member has the wrong type. `path` is like "spec.containers[0].image". */
+/** A field has the wrong type. `path` looks like "spec.containers[0].image". */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError'
   constructor(
     readonly path: string,
     message: string,
-    /** What is said instead when the value was not read from JSON. */
+    /** The message to use if the value was converted rather than parsed from JSON. */
     readonly whenConverted = message,
   ) {
     super(message)
   }
 }
 
-/** One decode under way. Paths are only kept while `tracking`. */
+/** The state of one decode call. `path` is maintained only if `tracking` is set. */
 interface Context {
   unknown?: (path: string) => void
   readonly path: string[]
   readonly tracking: boolean
-  /** What is decoded, for the words of a refusal. */
+  /** The type being decoded, for error messages. */
   readonly root?: StructSchema
   /** How many more list items with required fields the object may have. */
   readonly budget?: { items: number }
@@ -36,7 +35,7 @@ interface Context {
 
 type Decode = (value: unknown, context: Context) => unknown
 
-/** Unknown members beyond this are told to nobody, as upstream does. */
+/** The maximum number of unknown fields to report, as upstream. */
 export const unknownMax = 100
 
 /**
@@ -45,10 +44,10 @@ export const unknownMax = 100
  */
 const itemsMax = 320_000
 
-/** The decoded copy. Throws DecodeError at the first member of a wrong type; calls `unknown` with the paths of unknown ones. */
+/** Returns a decoded copy. Throws DecodeError at the first field of the wrong type. Calls `unknown` with each unknown field's path. */
 export function decode(schema: StructSchema, value: JsonValue, unknown?: (path: string) => void): Record<string, unknown> {
   const run = structDecoder(schema)
-  // Nearly every value is sound: paths are kept in a second walk, once there is something to tell.
+  // Nearly every value is valid, so paths are tracked only in a second pass, if there is something to report.
   let hasUnknown = false
   const context: Context = { path: [], tracking: false, unknown: unknown && notice, budget: { items: itemsMax } }
   function notice() {
@@ -112,9 +111,9 @@ function structDecoder(schema: StructSchema): Decode {
         context.unknown?.(pathOf(context, name))
         continue
       }
-      // An object of this process may have members that are undefined; JSON has none of them.
+      // Unlike parsed JSON, an in-process object can have undefined fields.
       const member = source[name] ?? undefined
-      // Most members are texts, which stay as they are.
+      // Fast path: most fields are strings, which need no conversion.
       if (field.isText && typeof member === 'string' && member !== '') {
         result[name] = member
         continue
@@ -133,7 +132,7 @@ function structDecoder(schema: StructSchema): Decode {
   return run
 }
 
-/** Lists of which defaulting or validation tells an empty one, which is a mistake, from none at all. */
+/** Lists for which defaulting or validation distinguishes empty, which is an error, from unset. */
 const toldFromNone: ReadonlySet<string> = new Set([
   'HPAScalingRules.policies',
   ...['ports', 'resizePolicy', 'restartPolicyRules'].map((name) => `EphemeralContainer.${name}`),
@@ -148,7 +147,7 @@ function compileField(field: Field, of: StructSchema): Compiled {
 
 const never = () => false
 
-/** encoding/json's omitempty: false, 0, "", and a list or map without members. A struct is never empty, unless omitzero says so. */
+/** Implements omitempty, which omits false, 0, "" and empty lists and maps. A struct is omitted only with omitzero. */
 function emptyTest(field: Field): (value: unknown) => boolean {
   const { schema } = field
   if (schema.kind === 'struct') return field.omitZero ? (value) => Object.keys(value as object).length === 0 : never
@@ -162,7 +161,7 @@ function emptyTest(field: Field): (value: unknown) => boolean {
 
 const structScalars = new Set<Scalar>(['time', 'microTime', 'quantity', 'intOrString'])
 
-/** Members that Go prints although the source does not have them. */
+/** Returns the zero value of a field that Go serializes even if the input lacks it. */
 function alwaysPresent(field: Field): (readonly [string, () => unknown])[] {
   const { schema, name } = field
   if (name === '') return []
@@ -196,7 +195,7 @@ function zeroOf(scalar: Scalar): () => unknown {
   }
 }
 
-/** Bytes that are null in a map come out of the store as none. */
+/** A null bytes value in a map is read back from storage as empty. */
 const elementZero = (schema: Schema) =>
   schema.kind !== 'scalar' ? undefined : schema.scalar === 'bytes' ? () => '' : zeroOf(schema.scalar)
 
@@ -254,7 +253,7 @@ function mapDecoder(elementSchema: Schema): Decode {
   }
 }
 
-/** Sets a member whatever its name is: "__proto__" too becomes an own member, never a prototype. */
+/** Sets an own property, even if the key is "__proto__". */
 function setMember(object: Record<string, unknown>, key: string, value: unknown): void {
   if (key === '__proto__') Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true })
   else object[key] = value
@@ -265,7 +264,7 @@ const rfc3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/
 const base64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/
 
 const isInt32 = (value: unknown) => Number.isInteger(value) && (value as number) >= -(2 ** 31) && (value as number) < 2 ** 31
-/** What a number cannot hold exactly is a bigint (exact-json.ts); a number beyond that is beyond 64 bits. */
+/** Large int64 values arrive as bigints (exact-json.ts), so an unsafe number does not fit in 64 bits. */
 const isInt64 = (value: unknown) => Number.isSafeInteger(value) || typeof value === 'bigint'
 
 const scalarDecoders: Readonly<Record<Scalar, Decode>> = {
@@ -308,7 +307,7 @@ const scalarDecoders: Readonly<Record<Scalar, Decode>> = {
     }
   },
   intOrString: (value, context) => (typeof value === 'string' || isInt32(value) ? value : fail(context, value, 'int32')),
-  // Whether it is an object is for the kind to judge.
+  // The kind's validation checks whether the value is an object.
   raw: (value) => value,
   fields: (value, context) => (typeof value === 'object' ? value : fail(context, value, 'object')),
   json: (value) => value,
@@ -320,8 +319,8 @@ const scalarDecoders: Readonly<Record<Scalar, Decode>> = {
 }
 
 /**
- * A schema, or a list of what `item` makes of each; where a list may be, anything else is read as neither. Go reads them by themselves,
- * and hears nothing of unknown members.
+ * Decodes a schema or, if `item` is given, a list. In that case a scalar decodes to null. Go unmarshals these types separately, so their
+ * unknown fields are not reported.
  */
 function schemaOr(value: unknown, context: Context, item?: (item: unknown) => unknown): unknown {
   if (item && Array.isArray(value)) return value.map(item)
@@ -330,7 +329,7 @@ function schemaOr(value: unknown, context: Context, item?: (item: unknown) => un
   return structDecoder(typeSchema('io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps'))(value, rest)
 }
 
-/** NaN when the text is no time as of RFC 3339. */
+/** Parses an RFC 3339 time into milliseconds. Returns NaN if it is invalid. */
 export const timeOf = (text: string): number => (rfc3339.test(text) ? Date.parse(text) : Number.NaN)
 
 function timeMs(text: string, context: Context): number {
@@ -347,7 +346,7 @@ const int = /^int\d\d$/
 
 function wrongType(context: Context, value: unknown, wanted: string, form: GoForm = 'scalar'): DecodeError {
   const isNumber = typeof value === 'number' || typeof value === 'bigint'
-  // Of a number that is no such number Go tells which it was.
+  // Go quotes a number that does not fit the integer type.
   const got = isNumber && int.test(wanted) ? `number ${value}` : jsonTypeOf(value)
   const place = goPlace(context.root, context.path)
   const message = `json: cannot unmarshal ${got} into Go ${place} of type ${wanted}`

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { duplicateKeys, oddMembers } from './duplicate-keys.js'
 
-describe('members that are twice in an object', () => {
+describe('duplicate fields', () => {
   it.each<[string, string[]]>([
     ['{"a":1,"b":{"a":1}}', []],
     ['{"a":1,"a":2}', ['a']],
@@ -11,7 +11,7 @@ describe('members that are twice in an object', () => {
     ['[1,"a",{"k":[{},{"k":{},"k":[]}]}]', ['[2].k[1].k']],
   ])('%s → %j', (text, found) => expect(duplicateKeys(text, JSON.parse(text))).toEqual(found))
 
-  it('come with the unknown ones as they lie in the text; within those nothing counts', () => {
+  it('are reported with unknown fields in source order, except inside unknown fields', () => {
     const text = '{"u":1,"s":{"a":1,"a":2,"u":{"b":1,"b":2}},"l":[{"u":1,"u":2}],"u":2,"s":{}}'
     const found = oddMembers(text, new Set(['u', 's.u', 'l[0].u'])).map(({ path, isUnknown }) => (isUnknown ? `?${path}` : path))
     expect(found).toEqual(['?u', 's.a', '?s.u', '?l[0].u', 's'])

@@ -1,6 +1,6 @@
 /**
- * Members that are twice in one object of a JSON text: JSON.parse takes the last and says nothing. The text must be sound JSON.
- * A text without such members costs little: it has as many names as its value has members, and both are only counted.
+ * Finds duplicate keys in valid JSON, which JSON.parse accepts silently. The common case is cheap, because it only compares the number of
+ * keys in the text with the number in the parsed value.
  */
 import { endOfString, stringAt } from './json-text.js'
 
@@ -11,10 +11,10 @@ const openBracket = 0x5b
 const closeBracket = 0x5d
 const colon = 0x3a
 
-/** Every name ends so, and seldom anything else does: the quick way to count them, which never finds too few. */
+/** Matches the end of every key and rarely anything else, so it gives a fast upper bound on the key count. */
 const endOfName = /"\s*:/g
 
-/** More than this is told to nobody, as upstream does. */
+/** The maximum number of fields to report, as upstream. */
 const oddMax = 100
 
 /** Longer paths are cut. Otherwise one long name would be copied for every field below it. */
@@ -23,13 +23,13 @@ const pathLengthMax = 1024
 interface Level {
   /** The path of this object or list. */
   readonly path: string
-  /** undefined in a list. */
+  /** The keys seen so far, or undefined in a list. */
   readonly names: Set<string> | undefined
   name: string
   index: number
-  /** Within a member that nobody knows: what is there twice says nothing. */
+  /** True inside an unknown field, where duplicates are ignored. */
   readonly isUnknown: boolean
-  /** Whether the present member is such a one. */
+  /** Whether the current field is unknown. */
   entersUnknown: boolean
 }
 
@@ -38,7 +38,7 @@ export interface OddMember {
   readonly isUnknown: boolean
 }
 
-/** The paths of those that are there more than once, like "spec.containers[0].name". `value` is what JSON.parse made of the text. */
+/** Returns the paths of duplicate keys, such as "spec.containers[0].name". `value` is the parsed form of `text`. */
 export function duplicateKeys(text: string, value: unknown): string[] {
   const members = countMembers(value)
   const hasNone = text.match(endOfName)?.length === members || countNames(text) === members
@@ -68,7 +68,7 @@ function countNames(text: string): number {
   return count
 }
 
-/** What is there twice and, by their paths, the unknown members: each once, in the order in which a reader comes to them. */
+/** Returns the duplicate fields and the fields listed in `unknown`, once each, in source order. */
 export function oddMembers(text: string, unknown: ReadonlySet<string>): OddMember[] {
   const found = new Map<string, OddMember>()
   const levels: Level[] = []

@@ -1,9 +1,9 @@
 /**
- * Which members of decoded structs were given as lists or maps without members: these are left out. Go has them nevertheless, and
- * where upstream compares to the letter (reflect.DeepEqual) they are another value than none. What comes out of the store has none.
+ * Records the fields that the decoder dropped because they were empty lists or maps. Go keeps them, and reflect.DeepEqual distinguishes
+ * them from nil. Objects read from storage never have such fields.
  */
 const emptied = new WeakMap<object, string[]>()
-/** Clients written in Go send none either. */
+/** Skips the search until a field has been recorded. Go clients never send such fields. */
 let isKnown = false
 
 export function noteEmptied(struct: object, member: string): void {
@@ -13,12 +13,12 @@ export function noteEmptied(struct: object, member: string): void {
   isKnown = true
 }
 
-/** No value, or a list or map without members. */
+/** Returns whether the value is unset or an empty list or map. */
 export function isNothing(value: unknown): boolean {
   return value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0)
 }
 
-/** One that a default has filled since is something again. */
+/** Returns whether the field was sent empty and has not been defaulted since. */
 export function wasEmptied(struct: object, member: string): boolean {
   return emptied.get(struct)?.includes(member) === true && isNothing((struct as Record<string, unknown>)[member])
 }

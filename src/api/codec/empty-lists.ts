@@ -5,13 +5,13 @@ type Clear = (value: object) => void
 const compiled = new Map<StructSchema, Clear | undefined>()
 
 /**
- * Makes null of lists without items, in place: what has been through protobuf, as all that upstream stores, knows none of them.
- * Those that may be left out are gone already. undefined: the type has no such lists.
+ * Returns a function that replaces empty lists with null in place, as upstream's protobuf storage does. Lists with omitempty are already
+ * removed. Returns undefined if the type has no other lists.
  */
 export function emptyListClearer(schema: StructSchema): Clear | undefined {
   if (compiled.has(schema)) return compiled.get(schema)
   let clear: Clear | undefined
-  // A type may be a part of itself.
+  // The placeholder supports recursive types.
   compiled.set(schema, (value) => clear?.(value))
   const steps = schema.fields.flatMap((field) => stepOf(field) ?? [])
   if (steps.length > 0)

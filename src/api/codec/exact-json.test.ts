@@ -15,13 +15,13 @@ describe('JSON with exact whole numbers', () => {
     ['1e300', 1e300],
   ])('%s', (text, value) => expect(parseJson(`{"a": [1, ${text} ]}`)).toEqual({ a: [1, value] }))
 
-  it('writes what it reads, whatever else is there', () => {
+  it('round-trips large integers alongside other values', () => {
     const text = String.raw`{"a":9007199254740993,"b":"\"9007199254740993\\","c":[null,true,false,-1.5,{}],"__proto__":{"x":[]}}`
     expect(stringifyJson(parseJson(text))).toBe(text)
     expect(stringifyJson({ a: 1n, b: undefined, c: [undefined] })).toBe('{"a":1,"c":[null]}')
   })
 
-  it('is JSON.parse and JSON.stringify for any other value', () => {
+  it('matches JSON.parse and JSON.stringify for all other values', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = JSON.stringify({ value })
@@ -29,14 +29,14 @@ describe('JSON with exact whole numbers', () => {
         expect(parseJson(text)).toEqual(JSON.parse(text))
         expect(parseJsonBody(text)).toEqual(JSON.parse(text))
         expect(stringifyJson(value)).toBe(JSON.stringify(value))
-        // With a number that needs it, everything beside it is read alike.
+        // A large integer selects the exact parser, which must read the other values the same way.
         const exact = parseJsonBody(`{"value":${JSON.stringify(value)},"n":9007199254740993}`) as { value: unknown }
         expect(exact.value).toEqual((JSON.parse(`{"value":${JSON.stringify(value)}}`) as { value: unknown }).value)
       }),
     )
   })
 
-  it('finds every number of sixteen digits, wherever it lies', () => {
+  it('finds a 16-digit number at any offset', () => {
     for (let before = 0; before < 40; before++) {
       const spaces = ' '.repeat(before)
       expect(hasLongNumber(`${spaces}${'1'.repeat(16)}`)).toBe(true)
@@ -46,12 +46,12 @@ describe('JSON with exact whole numbers', () => {
     }
   })
 
-  it('takes no digits of a string for a number, however many: a time in nanoseconds, a name that ends in one', () => {
+  it('does not mistake digits in a string for a number', () => {
     expect(hasLongNumber('{"a":"1735000000000000000","b":"backup-1735000000000000000","c":"v1735000000000000000"}')).toBe(false)
     expect(hasLongNumber(`"${'1'.repeat(2 ** 22)}"`)).toBe(false)
   })
 
-  it('tells where a whole number was written as another one', () => {
+  it('records whole numbers that were written as floats', () => {
     const value = parseJsonBody('{"a":{"b":[1,2.0]},"c":1e2,"d":1.5,"e":"1.0"}') as { a: { b: number[] } }
     expect([...wholeFloatsOf(value as never)]).toEqual([
       [value.a.b, [1]],
@@ -60,7 +60,7 @@ describe('JSON with exact whole numbers', () => {
     expect(wholeFloatsOf({ a: 1 }).size).toBe(0)
   })
 
-  it('refuses a number that no type holds', () => {
+  it('rejects a number that overflows float64', () => {
     expect(() => parseJsonBody('{"a":1e999}')).toThrow(/cannot unmarshal number/)
     const digits = '9'.repeat(400)
     expect(() => parseJson(`{"a":${digits}}`)).toThrow(/cannot unmarshal number/)

@@ -1,6 +1,6 @@
 /**
- * JSON whose whole numbers keep their digits. A number of JavaScript holds them up to 2^53, Go's int64 up to 2^63: what lies between
- * is a bigint in a value. Any other number is a number. Ordinary text and values have none of these and pay for one glance at most.
+ * JSON with exact 64-bit integers. A JavaScript number is exact up to 2^53 and Go's int64 up to 2^63, so integers in between are parsed as
+ * bigints. Input without them costs only one extra scan.
  */
 import type { JsonObject, JsonValue } from '../object.js'
 import { setMember } from '../patch/json.js'
@@ -13,25 +13,25 @@ const int64Max = 2n ** 63n - 1n
 const int64Min = -(2n ** 63n)
 const int64TextMax = String(int64Min).length
 
-/** As JSON.parse: throws SyntaxError, also of a number that is too large for any type, and RangeError of what is nested too deeply. */
+/** Like JSON.parse, but also throws SyntaxError if a number overflows float64, and RangeError for excessive nesting. */
 export function parseJson(text: string): unknown {
   const value: unknown = JSON.parse(text)
   return hasLongNumber(text) ? new ExactReader(text).read() : value
 }
 
-/** Whole numbers that were written with a fraction or an exponent: their names or indexes by the object or list that they are in. */
+/** Maps an object or list to the keys or indexes of its whole numbers that were written with a fraction or an exponent. */
 export type WholeFloats = ReadonlyMap<JsonValue, readonly (string | number)[]>
 
 const noFloats: WholeFloats = new Map()
 const wholeFloats = new WeakMap<object, WholeFloats>()
 
-/** A number that ends in a fraction or an exponent: in no text of a string, which ends with a quote. */
+/** Matches a number that ends in a fraction or an exponent. A quoted number does not match. */
 const floatText = /\d[.eE][+-]?\d+\s*[,}\]]/
 
-/** Longer texts are looked through before they are parsed. */
+/** The nesting depth of longer input is checked before parsing. */
 const charactersMax = 2 ** 18
 
-/** The same of a request's body, of which `wholeFloatsOf` tells more; what is nested too deeply is a SyntaxError too. */
+/** Parses a request body and records its floats for `wholeFloatsOf`. Throws SyntaxError for excessive nesting. */
 export function parseJsonBody(text: string): JsonValue {
   const isLong = text.length > charactersMax
   const value = isLong && isTextTooDeep(text) ? undefined : (JSON.parse(text) as JsonValue)
@@ -43,17 +43,17 @@ export function parseJsonBody(text: string): JsonValue {
   return exact
 }
 
-/** Of a value that `parseJsonBody` has made. Go reads them into no int. */
+/** Returns the whole numbers written as floats in a result of `parseJsonBody`. Go does not decode them into integers. */
 export function wholeFloatsOf(value: JsonValue): WholeFloats {
   return (typeof value === 'object' && value !== null && wholeFloats.get(value)) || noFloats
 }
 
-/** As JSON.stringify. */
+/** Like JSON.stringify, but supports bigints. */
 export function stringifyJson(value: unknown): string {
   try {
     return JSON.stringify(value)
   } catch (error) {
-    // What JSON.stringify says of a bigint; of a value that contains itself there is no text either way.
+    // Fall back only for bigints. A circular value cannot be serialized either way.
     if (error instanceof TypeError && /BigInt/.test(error.message)) return write(value) ?? 'null'
     throw error
   }
@@ -72,7 +72,7 @@ function write(value: unknown): string | undefined {
 
 const isDigit = (code: number) => code >= 0x30 && code <= 0x39
 
-/** Looks at every sixteenth character: a run of sixteen digits has one of them. */
+/** Checks only every 16th character, because any run of 16 digits includes one of them. */
 export function hasLongNumber(text: string): boolean {
   for (let at = digitsMin - 1; at < text.length; at += digitsMin) {
     if (!isDigit(text.charCodeAt(at))) continue
@@ -84,14 +84,14 @@ export function hasLongNumber(text: string): boolean {
   return false
 }
 
-/** Whether the digits from there on follow a quote or a letter, as those of a time in a string do and those of a number never. */
+/** Returns whether the digits follow a quote or a letter, which happens only inside a string. */
 function isInString(text: string, from: number): boolean {
   const before = text.charCodeAt(text[from - 1] === '-' ? from - 2 : from - 1)
   const lowerCase = before | 0x20
   return before === 0x22 || (lowerCase >= 0x61 && lowerCase <= 0x7a)
 }
 
-/** A whole number as a value of JSON: a bigint only where a number would lose digits and int64 does not. */
+/** Returns a bigint only if the value fits in an int64 but is not a safe JavaScript number. */
 export function exactInteger(value: bigint): number | bigint {
   const near = Number(value)
   return Number.isSafeInteger(near) || value > int64Max || value < int64Min ? near : value
@@ -99,7 +99,7 @@ export function exactInteger(value: bigint): number | bigint {
 
 const numberText = /-?\d+(\.\d+)?(?:[eE][+-]?\d+)?/y
 
-/** Reads text that JSON.parse has found sound. */
+/** Parses text that JSON.parse has already accepted. */
 class ExactReader {
   readonly #text: string
   #at = 0
@@ -130,7 +130,7 @@ class ExactReader {
     }
   }
 
-  /** The next character that is no space. */
+  /** Skips whitespace and returns the next character. */
   #next(): string {
     while (this.#text.charCodeAt(this.#at) <= 0x20) this.#at++
     return this.#text.charAt(this.#at)

@@ -4,7 +4,7 @@ import { base64Fault, conversionFault, type GoForm, timeError } from './go-error
 
 const pod = kindCodec({ group: '', version: 'v1', kind: 'Pod' })
 
-describe('what Go says of a value of the wrong type', () => {
+describe("Go's error for a value of the wrong type", () => {
   const refusal = (value: object) => {
     try {
       pod?.decode(value as never)
@@ -33,12 +33,12 @@ describe('what Go says of a value of the wrong type', () => {
       { spec: { volumes: [{ name: 'v', emptyDir: 'x' }] } },
       'string into Go struct field Volume.spec.volumes.VolumeSource.emptyDir of type v1.EmptyDirVolumeSource',
     ],
-  ])('names the innermost struct and the members on the way: %j', (value, message) => {
+  ])('names the innermost struct and the field path: %j', (value, message) => {
     expect(refusal(value)).toBe(message.startsWith('parsing') ? message : `json: cannot unmarshal ${message}`)
   })
 })
 
-it('names kinds of values where an object was not read from JSON', () => {
+it('names Go kinds if the object was converted rather than parsed', () => {
   const pairs: readonly (readonly [value: unknown, wanted: string, form: GoForm, said: string])[] = [
     ['x', 'map[string]string', 'map', 'cannot restore map from string'],
     [{}, '[]string', 'slice', 'cannot restore slice from map'],

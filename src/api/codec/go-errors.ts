@@ -1,10 +1,10 @@
-/** What Go's decoders say of a value that they cannot read: clients show it, and some look for it. Pure. */
+/** Reproduces the error messages of Go's decoders, because clients display them and some match on them. */
 import type { Schema, StructSchema } from '../schema/schema.js'
 
-/** Where a value stands: names of members, keys of maps, and "[0]" for items of lists. */
+/** The path of a value, as field names, map keys and list indexes such as "[0]". */
 export type Steps = readonly string[]
 
-/** " struct field Container.spec.containers.image": the innermost struct, then the members on the way without keys and indexes. */
+/** Returns a location such as "struct field Container.spec.containers.image", which is the innermost struct plus the field path. */
 export function goPlace(root: StructSchema | undefined, steps: Steps): string {
   let at: Schema | undefined = root
   let owner = ''
@@ -13,7 +13,7 @@ export function goPlace(root: StructSchema | undefined, steps: Steps): string {
     if (at?.kind === 'struct') {
       owner = nameOf(at)
       const field = at.byName.get(step)
-      // Of a struct within a struct Go names the inner one too.
+      // Go includes the name of an embedded struct.
       if (field && field.tag.length > 1) names.push(embedded[owner] ?? 'LocalObjectReference')
       names.push(step)
       at = field?.schema
@@ -23,7 +23,7 @@ export function goPlace(root: StructSchema | undefined, steps: Steps): string {
   return names.length === 0 ? 'value' : `struct field ${owner}.${names.join('.')}`
 }
 
-/** What these structs embed; all others that do, embed the name of an object. */
+/** The struct that each type embeds. All other embedding types embed LocalObjectReference. */
 const embedded: Readonly<Record<string, string>> = {
   Volume: 'VolumeSource',
   PersistentVolumeSpec: 'PersistentVolumeSource',
@@ -35,7 +35,7 @@ const embedded: Readonly<Record<string, string>> = {
 
 const nameOf = ({ id }: StructSchema) => id.slice(id.lastIndexOf('.') + 1)
 
-/** "map[string]string", "[]v1.Container". */
+/** Returns the Go type name, such as "map[string]string" or "[]v1.Container". */
 export function goType(schema: Schema): string {
   if (schema.kind === 'struct') return schema.id.split('.').slice(-2).join('.')
   if (schema.kind === 'list') return `[]${goType(schema.element)}`
@@ -48,18 +48,15 @@ export function goType(schema: Schema): string {
   return schema.scalar === 'intOrString' ? 'intstr.IntOrString' : schema.scalar
 }
 
-/** What a Go type is made of, where it is read member by member. */
+/** The category of a Go type. */
 export type GoForm = 'struct' | 'map' | 'slice' | 'scalar'
 
-/**
- * The same fault where the object was put together in memory (by a strategic merge patch) and is not read from JSON: its words tell
- * kinds of Go's values, not where they stand.
- */
+/** Returns the type error for an object built in memory, as by a strategic merge patch. This message names Go kinds and has no path. */
 export function conversionFault(value: unknown, wanted: string, form: GoForm): string {
   const [kind, type] = goKind(value)
   if (form === 'struct') return `cannot restore struct from: ${kind}`
   if (form !== 'scalar') return `cannot restore ${form} from ${kind}`
-  // A number could become any other one, and a text of one character.
+  // Go can convert between numeric types, and from an integer to a string.
   const isConvertible = (kind === 'int64' || kind === 'float64') && wanted !== 'bool' && !(kind === 'float64' && wanted === 'string')
   return isConvertible ? `cannot convert ${type} to ${wanted}` : `unrecognized type: ${wanted}`
 }
@@ -72,7 +69,7 @@ function goKind(value: unknown): readonly [kind: string, type: string] {
   return Number.isInteger(value) || typeof value === 'bigint' ? ['int64', 'int64'] : ['float64', 'float64']
 }
 
-/** The place of the first character that encoding/base64 stumbles over; undefined when the text is base64. */
+/** Returns the offset at which encoding/base64 fails, or undefined if the text is valid. */
 export function base64Fault(text: string): number | undefined {
   const isBreak = (at: number) => text[at] === '\n' || text[at] === '\r'
   const next = (at: number) => {
@@ -87,7 +84,7 @@ export function base64Fault(text: string): number | undefined {
     }
     const missing = 4 - (digits % 4)
     if (text[at] !== '=' || missing > 2) return at
-    // The padding is all that may be left.
+    // Only padding may follow.
     const second = missing === 2 ? next(at + 1) : at
     if (second >= text.length) return text.length
     if (text[second] !== '=') return at
@@ -98,7 +95,7 @@ export function base64Fault(text: string): number | undefined {
 }
 
 const timeLayout = '2006-01-02T15:04:05Z07:00'
-/** The parts of a time as of RFC 3339, as Go's layout names them, with the numbers that they may be. */
+/** The elements of Go's RFC 3339 layout, with their valid ranges. */
 const timeParts: readonly (readonly [part: string, form: RegExp, range?: readonly [name: string, first: number, last: number]])[] = [
   ['2006', /^\d{4}/],
   ['-', /^-/],
@@ -114,7 +111,7 @@ const timeParts: readonly (readonly [part: string, form: RegExp, range?: readonl
   ['Z07:00', /^(?:Z|[+-]\d\d:\d\d)/],
 ]
 
-/** Of a text that is known to be no time. */
+/** Returns Go's error message for an invalid time. */
 export function timeError(text: string): string {
   const quoted = JSON.stringify(text)
   let rest = text

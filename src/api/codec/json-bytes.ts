@@ -1,4 +1,4 @@
-/** Sound JSON as bytes: where a value ends. */
+/** Finds value boundaries in the bytes of valid JSON. */
 const space = 0x20
 export const quote = 0x22
 export const comma = 0x2c
@@ -18,7 +18,7 @@ export function endOfValue(bytes: Uint8Array, from: number): number {
   throw cut()
 }
 
-/** Where the string that begins at `from` has its closing quote. */
+/** Returns the index of the closing quote of the string that starts at `from`. */
 export function endOfText(bytes: Uint8Array, from: number): number {
   for (let at = from + 1; at < bytes.length; at++) {
     const byte = bytes[at]
@@ -37,13 +37,13 @@ export function endOfWord(bytes: Uint8Array, from: number): number {
   throw cut()
 }
 
-/** The first character from `at` on that is no space. */
+/** Returns the index of the first non-whitespace byte at or after `at`. */
 export function afterSpace(bytes: Uint8Array, at: number): number {
   while ((bytes[at] as number) <= space) at++
   return at
 }
 
-/** Where a member's value begins. `at`: after its name. */
+/** Returns the start of a field's value. `at` is the index after its key. */
 export function afterColon(bytes: Uint8Array, at: number): number {
   return afterSpace(bytes, afterSpace(bytes, at) + 1)
 }

@@ -16,11 +16,11 @@ it.each([
   ['"a\\x"', "invalid character 'x' in string escape code"],
   ['"a\nb"', "invalid character '\\n' in string literal"],
   ['1.x', "invalid character 'x' after decimal point in numeric literal"],
-])('says of %j what Go says', (text, why) => {
+])("reports Go's error for %j", (text, why) => {
   expect(jsonFault(text)).toBe(why)
 })
 
-it('finds a fault where JSON.parse does, and nowhere else', () => {
+it('rejects exactly the input that JSON.parse rejects', () => {
   const piece = fc.constantFrom('{', '}', '[', ']', ',', ':', '"a"', '"\\u00e9"', '1', '-0.5e3', 'true', 'null', ' ', 'x', '"')
   fc.assert(
     fc.property(

@@ -1,7 +1,4 @@
-/**
- * What is wrong with a text that is no JSON, in the words of Go's encoding/json, which clients of the API have always been shown.
- * Only for texts that JSON.parse has refused: it says no more than where that parser stopped.
- */
+/** Reproduces the syntax errors of Go's encoding/json, which API clients expect. Use it only after JSON.parse has failed. */
 
 const fault = (text: string, at: number, where: string) => {
   const char = text.codePointAt(at)
@@ -21,9 +18,9 @@ class Scanner {
     this.#text = text
   }
 
-  /** undefined: nothing is wrong. */
+  /** Returns the first syntax error, if any. */
   run(): string | undefined {
-    // What is open: '{' or '['. No recursion, as the text may be nested deeply.
+    // A stack of open brackets avoids recursion on deeply nested input.
     const open: string[] = []
     for (;;) {
       const wrong = this.#value(open)
@@ -135,12 +132,12 @@ class Scanner {
   }
 }
 
-/** undefined: the text is JSON after all. */
+/** Returns Go's syntax error message, or undefined if the text is valid JSON. */
 export function jsonFault(text: string): string | undefined {
   return new Scanner(text).run()
 }
 
-/** Of a value that should have been of another type: "array", "string", ... */
+/** Returns the type name for an unmarshal error, such as "array" or "string". */
 export function jsonTypeOf(value: unknown): string {
   if (Array.isArray(value)) return 'array'
   if (value === null) return 'null'

@@ -1,7 +1,7 @@
-/** Strings in sound JSON text, by where they begin and end. */
+/** Finds and extracts strings in valid JSON text. */
 const backslash = 0x5c
 
-/** Where the string that begins at `from` has its closing quote. */
+/** Returns the index of the closing quote of the string that starts at `from`. */
 export function endOfString(text: string, from: number): number {
   let end = text.indexOf('"', from + 1)
   while (text.charCodeAt(end - 1) === backslash && isEscaped(text, end)) end = text.indexOf('"', end + 1)

@@ -9,7 +9,7 @@ it.each([
   [2 ** 32 + 7, 7],
   [2n ** 63n - 1n, -1],
   [5, 5],
-])('makes of %s in an int32 what Go keeps of it: %s', (given, kept) => {
+])('truncates %s to the int32 %s as Go does', (given, kept) => {
   const patch = { spec: { replicas: given } }
   expect(withNarrowInts(schema, { metadata: {}, ...patch }, patch)).toEqual({ metadata: {}, spec: { replicas: kept } })
 })

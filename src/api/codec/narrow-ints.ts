@@ -10,8 +10,8 @@ function hasWideInt(value: JsonValue): boolean {
 }
 
 /**
- * What a strategic patch or an apply leaves is made an object in memory, not out of a text: there an int32 takes the lower half of a
- * larger number, as Go converts it, and validation is left to tell of it. `given`: what the client sent.
+ * Truncates oversized values in int32 fields to their low 32 bits. Go does so when it converts the result of a strategic merge patch or an
+ * apply in memory, and leaves any error to validation. `given` is the client's patch.
  */
 export function withNarrowInts(schema: Schema | undefined, value: JsonValue, given: JsonValue): JsonValue {
   return schema && hasWideInt(given) ? narrowed(schema, value) : value

@@ -1,8 +1,8 @@
 import { endOfString } from './json-text.js'
 
 /**
- * What is nested more deeply than this is refused wherever it comes in. Everything behind goes down one call a level, and a stack that
- * is full in the wrong place ends the whole process (V8 cannot compile a regular expression then). No kind comes near it.
+ * The nesting limit for all input. Later code recurses once per level, and a stack overflow while V8 compiles a regular expression kills
+ * the process. No kind comes close to this depth.
  */
 export const depthMax = 500
 
@@ -20,7 +20,7 @@ export function isTooDeep(value: unknown, left = depthMax): boolean {
   return false
 }
 
-/** The same of a JSON text, for one that is long: to parse a million brackets takes half a second and fifty times their memory. */
+/** Checks the depth without parsing. Parsing a million brackets takes half a second and 50 times their size in memory. */
 export function isTextTooDeep(text: string): boolean {
   let depth = 0
   for (let at = 0; at < text.length; at++) {

@@ -1,11 +1,11 @@
 import type { Field } from '../schema/schema.js'
 
-/** A field of a message: one of the type's, or what Go inlines, which is a message of its own on the wire, and always there. */
+/** A message field is either a regular field or an inlined Go struct, which is always encoded as a nested message. */
 export type Tagged =
   | { readonly tag: number; readonly field: Field; readonly inlined?: never }
   | { readonly tag: number; readonly field?: never; readonly inlined: readonly Field[] }
 
-/** In the order of their tags. `depth`: how many steps of the fields' tag paths have been taken already. */
+/** Returns the fields in tag order. `depth` is the number of tag path elements already consumed. */
 export function fieldsByTag(fields: readonly Field[], depth: number): Tagged[] {
   const found: Tagged[] = []
   const inlined = new Map<number, Field[]>()

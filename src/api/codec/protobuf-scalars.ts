@@ -103,7 +103,7 @@ const bytes: ScalarCodec = {
   read: (reader) => btoa(Array.from(reader.bytes(), (byte) => String.fromCharCode(byte)).join('')),
 }
 
-/** A schema, or something else in its place: field `schema` holds the one, field `other` the other. */
+/** A union of a schema, in `schemaField`, and another type, in `otherField`. */
 function schemaOr(
   codec: (id: string) => MessageCodec,
   schemaField: number,
@@ -154,7 +154,7 @@ export function scalarCodecs(codec: (schema: ReturnType<typeof typeSchema>) => M
   }
 }
 
-/** The values of a small message's fields 1, 2, 3 ..., which have these wire types: numbers and bytes. */
+/** Reads fields 1, 2, 3 and so on of a small message. `types` lists their wire types, which are varint or bytes. */
 function fieldsOf(reader: ProtoReader, ...types: readonly number[]): unknown[] {
   const values: unknown[] = []
   const inner = reader.nested()

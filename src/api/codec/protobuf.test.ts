@@ -31,7 +31,7 @@ describe.skipIf(names.length === 0)('objects as the real API server encodes them
 describe('protobuf', () => {
   const pod = kindCodec({ group: '', version: 'v1', kind: 'Pod' }) as NonNullable<ReturnType<typeof kindCodec>>
 
-  it('takes an object there and back', () => {
+  it('round-trips an object', () => {
     const object = pod.decode({
       kind: 'Pod',
       apiVersion: 'v1',
@@ -73,5 +73,5 @@ describe('protobuf', () => {
     ['JSON', new TextEncoder().encode('{"kind":"Pod"}')],
     ['a cut message', encodeProtobuf(pod.schema, pod.decode({ kind: 'Pod', apiVersion: 'v1', spec: { containers: [] } })).slice(0, -5)],
     ['an unknown kind', encodeProtobuf(pod.schema, { kind: 'Nope', apiVersion: 'v1' })],
-  ])('refuses %s', (_, bytes) => expect(() => decodeProtobuf(bytes)).toThrow(ProtoError))
+  ])('rejects %s', (_, bytes) => expect(() => decodeProtobuf(bytes)).toThrow(ProtoError))
 })

@@ -1,6 +1,6 @@
 /**
- * Kubernetes' protobuf: objects in an envelope that names their kind. Messages are read by codecs that are compiled once from the same
- * schema that JSON uses, and written straight out of an object's JSON.
+ * Kubernetes' protobuf encoding, which wraps each object in an envelope that names its kind. Decoders are compiled once from the schema.
+ * The encoder works directly on an object's JSON.
  */
 import { assertWireType, ProtoError, ProtoReader, ProtoWriter, wire } from '../../base/protowire.js'
 import { apiVersionOf, type JsonValue, parseApiVersion, type UnknownObject } from '../object.js'
@@ -19,7 +19,7 @@ const magic = Uint8Array.of(0x6b, 0x38, 0x73, 0)
 export interface MessageCodec {
   /** Reads the fields into `into`. */
   read(reader: ProtoReader, into: Record<string, unknown>): void
-  /** The message that comes next. */
+  /** Reads the next length-prefixed message. */
   readNext(reader: ProtoReader): Record<string, unknown>
 }
 
@@ -27,7 +27,7 @@ const encoder = new TextEncoder()
 const codecs = new WeakMap<StructSchema, MessageCodec>()
 const scalars = scalarCodecs((schema) => messageCodec(schema))
 
-/** The object in an envelope. Throws ProtoError when it is none, or of a kind that is not known. */
+/** Decodes an envelope. Throws ProtoError if it is malformed or its kind is unknown. */
 export function decodeProtobuf(bytes: Uint8Array): JsonValue {
   for (let i = 0; i < magic.length; i++)
     if (bytes[i] !== magic[i]) throw new ProtoError('provided data does not appear to be a protobuf message, expected prefix "k8s\\0"')
@@ -62,12 +62,12 @@ function readTypeMeta(reader: ProtoReader, type: { apiVersion: string; kind: str
 type TypeMeta = Pick<UnknownObject, 'kind' | 'apiVersion'>
 type Typed = TypeMeta & Readonly<Record<string, unknown>>
 
-/** An object in its envelope. Throws when its kind has no protobuf form (custom resources). */
+/** Encodes an object in an envelope. Custom resources have no protobuf form. */
 export function encodeProtobuf(schema: StructSchema, object: Typed): Uint8Array {
   return jsonToProtobuf(schema, object, encoder.encode(stringifyJson(object)))
 }
 
-/** The same of an object that there is as JSON. */
+/** Like `encodeProtobuf`, for an object that is already serialized as JSON. */
 export function jsonToProtobuf(schema: StructSchema, type: TypeMeta, json: Uint8Array): Uint8Array {
   const writer = beginEnvelope(type)
   writeMessage(writer, schema, json)
@@ -75,7 +75,7 @@ export function jsonToProtobuf(schema: StructSchema, type: TypeMeta, json: Uint8
   return writer.finish()
 }
 
-/** Makes items of a list, as `listFrame` wants them, out of their JSON, one after the other. `schema` is the list's. */
+/** Returns a function that encodes one item's JSON for use with `listFrame`. `schema` is the schema of the list. */
 export function listItemEncoder(schema: StructSchema): (json: Uint8Array) => Uint8Array {
   const items = schema.byName.get('items')
   if (items?.schema.kind !== 'list' || items.schema.element.kind !== 'struct')
@@ -89,11 +89,11 @@ export function listItemEncoder(schema: StructSchema): (json: Uint8Array) => Uin
   }
 }
 
-/** What stands before and after the items of a list: they are its last field. `itemBytes`: the length of them all. */
+/** Returns the bytes before and after a list's items, which are its last field. `itemBytes` is their total length. */
 export function listFrame(schema: StructSchema, list: Typed, itemBytes: number): { head: Uint8Array; tail: Uint8Array } {
   const message = new ProtoWriter()
   writeMessage(message, schema, encoder.encode(stringifyJson(list)))
-  // The length before it is that of a list without items.
+  // Strip the length prefix, which does not include the items.
   const metadata = new ProtoReader(message.finish()).bytes()
   const head = beginEnvelope(list)
   head.varint(metadata.length + itemBytes)
@@ -103,7 +103,7 @@ export function listFrame(schema: StructSchema, list: Typed, itemBytes: number):
   return { head: head.finish(), tail: tail.finish() }
 }
 
-/** Up to the length of the object itself. */
+/** Writes the envelope up to the object's length prefix. */
 function beginEnvelope({ kind, apiVersion }: TypeMeta): ProtoWriter {
   const writer = new ProtoWriter()
   writer.raw(magic)
@@ -118,7 +118,7 @@ function beginEnvelope({ kind, apiVersion }: TypeMeta): ProtoWriter {
   return writer
 }
 
-/** Neither encoding nor type of content: they are the usual ones. */
+/** Writes an empty content encoding and content type, which select the defaults. */
 function endEnvelope(writer: ProtoWriter): void {
   for (const field of [3, 4]) {
     writer.tag(field, wire.bytes)
@@ -132,7 +132,7 @@ function messageCodec(schema: StructSchema): MessageCodec {
   return codec
 }
 
-/** Types that hold themselves are compiled when they are first used. */
+/** Compiling on first use supports recursive types. */
 function lazily(make: () => MessageCodec): MessageCodec {
   let made: MessageCodec | undefined
   const codec = () => (made ??= make())
@@ -147,7 +147,7 @@ interface Part {
   read(reader: ProtoReader, into: Record<string, unknown>): void
 }
 
-/** `depth`: how many steps of the fields' tag paths have been taken already. */
+/** `depth` is the number of tag path elements already consumed. */
 function compile(fields: readonly Field[], depth: number): MessageCodec {
   const parts = new Map(
     fieldsByTag(fields, depth).map(({ tag, field, inlined }) => [tag, field ? partOf(field) : inlinedPart(compile(inlined, depth + 1))]),
@@ -186,7 +186,7 @@ function partOf({ name, schema, omitEmpty }: Field): Part {
     wireType: codec.wireType,
     read(reader, into) {
       const member = codec.read(reader)
-      // A zero time is written as nothing, an absent pointer not at all.
+      // A zero time is an empty message, which decodes to null.
       if (member !== null || !omitEmpty) into[name] = member
     },
   }

@@ -1,6 +1,6 @@
 /**
- * The behaviour of an autoscaler as autoscaling/v1 writes it into an annotation: upstream puts its internal type there, whose members
- * have the names of Go's fields and are all written. Reading it, Go minds no case.
+ * The HPA behavior annotation of autoscaling/v1. Upstream serializes its internal type, so the keys are Go field names and none is omitted.
+ * Go reads the keys case-insensitively.
  */
 import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from '../types/autoscaling-v2.js'
 
@@ -19,7 +19,7 @@ function annotatedRules(rules: HPAScalingRules | undefined): object | null {
   }
 }
 
-/** undefined: the annotation says nothing. */
+/** Returns undefined if the annotation has no scaling rules. */
 export function behaviorOf(value: unknown): HorizontalPodAutoscalerBehavior | undefined {
   const behavior = withSmallNames(value) as HorizontalPodAutoscalerBehavior | undefined
   return behavior?.scaleUp || behavior?.scaleDown ? behavior : undefined

@@ -1,4 +1,4 @@
-/** Metrics as autoscaling/v1 writes them into an annotation: the form of before v2, with a field a kind of target. */
+/** The metrics annotations of autoscaling/v1. They use the format from before v2, with one field for each target type. */
 import type { HorizontalPodAutoscalerCondition, MetricSpec, MetricStatus, MetricTarget } from '../types/autoscaling-v2.js'
 
 interface Annotated {

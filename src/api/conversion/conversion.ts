@@ -1,4 +1,4 @@
-/** Kinds that are served in two shapes and stored in one. */
+/** Converts the kinds that are served in two versions and stored in one. */
 import type { GroupVersionResource, UnknownObject } from '../object.js'
 import { eventFromCore, eventToCore } from './event.js'
 import { autoscalerFromV2, autoscalerToV2 } from './horizontal-pod-autoscaler.js'
@@ -21,12 +21,12 @@ const views: Readonly<Record<string, View>> = {
   },
 }
 
-/** Where a resource's objects are stored: itself, for nearly all. */
+/** Returns the storage version of a resource, which is nearly always the served version. */
 export function storedVersionOf(of: GroupVersionResource): GroupVersionResource {
   return views[`${of.group}/${of.version}/${of.resource}`]?.stored ?? of
 }
 
-/** undefined when what is served is what is stored. Both functions may use the object given to them up. */
+/** Returns undefined if no conversion is needed. Both conversion functions may modify their argument. */
 export function conversionOf(of: GroupVersionResource, stored: GroupVersionResource): Conversion | undefined {
   if (of.group === stored.group && of.version === stored.version) return undefined
   return views[`${of.group}/${of.version}/${of.resource}`]

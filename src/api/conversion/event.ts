@@ -1,6 +1,6 @@
 import type { UnknownObject } from '../object.js'
 
-/** core/v1 name → events.k8s.io/v1 name of the same member. */
+/** The names of each field in core/v1 and in events.k8s.io/v1. */
 const renamed: readonly (readonly [core: string, events: string])[] = [
   ['involvedObject', 'regarding'],
   ['message', 'note'],
@@ -13,7 +13,7 @@ const renamed: readonly (readonly [core: string, events: string])[] = [
 
 export function eventFromCore(event: UnknownObject): UnknownObject {
   const converted = rename(event, 'events.k8s.io/v1', 0, 1)
-  // The newer form leaves out what the older one prints empty.
+  // Unlike core/v1, events.k8s.io/v1 omits these fields when they are empty.
   for (const name of ['reportingController', 'reportingInstance']) if (converted[name] === '') delete converted[name]
   return converted
 }

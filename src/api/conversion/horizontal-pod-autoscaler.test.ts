@@ -7,7 +7,7 @@ const v1 = (more: object, annotations?: Record<string, string>) =>
   ({ metadata: { name: 'web', ...(annotations ? { annotations } : {}) }, spec: target, ...more }) as unknown as UnknownObject
 
 describe('an autoscaler of autoscaling/v1', () => {
-  it('tells what its pods use of the processor', () => {
+  it('round-trips the current CPU utilization', () => {
     const status = { currentReplicas: 2, desiredReplicas: 3, currentCPUUtilizationPercentage: 40 }
     const stored = autoscalerToV2(v1({ status }))
     expect(stored).toMatchObject({
@@ -16,7 +16,7 @@ describe('an autoscaler of autoscaling/v1', () => {
     expect(autoscalerFromV2(stored)['status']).toEqual(status)
   })
 
-  it('has no behaviour when its annotation says none', () => {
+  it('has no behavior if its annotation is empty', () => {
     const behavior = (text: string) =>
       (autoscalerToV2(v1({}, { 'autoscaling.alpha.kubernetes.io/behavior': text }))['spec'] as object) ?? {}
     expect(behavior('{}')).not.toHaveProperty('behavior')
@@ -24,7 +24,7 @@ describe('an autoscaler of autoscaling/v1', () => {
   })
 })
 
-it('of v2 has its own fields, whatever the annotations of v1 say', () => {
+it('a v2 autoscaler drops the round-trip annotations of v1', () => {
   const kept = 'autoscaling.alpha.kubernetes.io/metrics'
   const left = (annotations: Record<string, string>) => {
     const object = { metadata: { name: 'web', annotations } } as UnknownObject

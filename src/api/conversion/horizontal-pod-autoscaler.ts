@@ -1,4 +1,4 @@
-/** autoscaling/v1 knows CPU alone; what else a v2 autoscaler has rides along in annotations, as upstream does it. */
+/** autoscaling/v1 supports only CPU targets. The other v2 fields round-trip through annotations, as upstream. */
 import type { UnknownObject } from '../object.js'
 import { annotatedBehavior, behaviorOf } from './autoscaler-behavior.js'
 import { annotatedCondition, annotatedMetric, annotatedStatus, metricOf, statusOf } from './autoscaler-metrics.js'
@@ -15,7 +15,7 @@ const annotations = {
   behavior: 'autoscaling.alpha.kubernetes.io/behavior',
 } as const
 
-/** What v2 has fields for is not annotated there: left by manifests of v1, it counts for nothing. */
+/** Removes the round-trip annotations, which a v2 object may inherit from a v1 manifest. */
 export function dropKeptInAnnotations({ metadata }: Pick<UnknownObject, 'metadata'>): void {
   const names = Object.values(annotations).filter((name) => metadata.annotations?.[name] !== undefined)
   if (names.length === 0) return
@@ -76,14 +76,14 @@ export function autoscalerToV2(object: UnknownObject): UnknownObject {
     try {
       return JSON.parse(text) as unknown
     } catch {
-      // Written by hand: it says nothing.
+      // Ignore a malformed annotation.
       return undefined
     }
   }
   const cpu = utilization === undefined ? [] : [cpuMetric(utilization)]
   const others = take(annotations.metrics)
   const given = [...(Array.isArray(others) ? others.map(metricOf) : []), ...cpu]
-  // Whether there is anything to scale by is only known here, with the annotations read.
+  // The default metric is applied here because it depends on the annotations.
   const metrics = given.length > 0 ? given : [cpuMetric(defaultUtilization)]
   const behavior = behaviorOf(take(annotations.behavior))
   const currentMetrics = take(annotations.currentMetrics)

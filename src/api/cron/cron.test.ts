@@ -16,7 +16,7 @@ function times(schedule: string, from: string, count = 1, zone?: string): string
 }
 
 describe('cron fields', () => {
-  it('fires strictly after the time asked about', () => {
+  it('fires strictly after the given time', () => {
     expect(times('*/15 * * * *', '2026-07-09T14:45:00Z', 2)).toEqual(['2026-07-09T15:00Z', '2026-07-09T15:15Z'])
     expect(times('*/15 * * * *', '2026-07-09T14:59:59.999Z')).toEqual(['2026-07-09T15:00Z'])
   })
@@ -30,10 +30,10 @@ describe('cron fields', () => {
     expect(times('50/5 0 * * *', '2026-01-01T00:00:00Z', 3)).toEqual(['2026-01-01T00:50Z', '2026-01-01T00:55Z', '2026-01-02T00:50Z'])
     expect(times('0 0 * FEB Mon', '2026-01-01T00:00:00Z')).toEqual(['2026-02-02T00:00Z'])
   })
-  it('takes either day where both day fields are chosen, both where one is open', () => {
+  it('matches either day field if both are restricted, and both otherwise', () => {
     expect(times('0 0 13 * 5', '2026-03-01T00:00:00Z', 3)).toEqual(['2026-03-06T00:00Z', '2026-03-13T00:00Z', '2026-03-20T00:00Z'])
     expect(times('0 0 13 * *', '2026-03-01T00:00:00Z', 2)).toEqual(['2026-03-13T00:00Z', '2026-04-13T00:00Z'])
-    // A step above 1 is a choice: odd days or Fridays.
+    // A step above 1 restricts the field, so this means odd days or Fridays.
     expect(times('0 0 */2 * 5', '2026-03-05T00:00:00Z', 2)).toEqual(['2026-03-06T00:00Z', '2026-03-07T00:00Z'])
     expect(times('0 0 */1 * 5', '2026-03-05T00:00:00Z', 2)).toEqual(['2026-03-06T00:00Z', '2026-03-13T00:00Z'])
   })
@@ -66,7 +66,7 @@ describe('cron fields', () => {
     '@reboot',
     '@every x',
     'TZ=Nowhere/Town * * * * *',
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(() => parseSchedule(text)).toThrow(CronError)
   })
 })
@@ -103,7 +103,7 @@ describe('time zones', () => {
     ])
     expect(times('0 4 7 * *', '2026-09-01T00:00:00Z', 1, 'America/Santiago')).toEqual(['2026-09-07T07:00Z'])
   })
-  it('knows names of the zone database only', () => {
+  it('accepts only IANA zone names', () => {
     expect(zoneNamed('Europe/Berlin')).toBeDefined()
     expect(zoneNamed('Etc/UTC')).toBeDefined()
     for (const name of ['Local', '+02:00', 'europe/berlin', 'Nowhere/Town', '../etc/passwd']) expect(zoneNamed(name)).toBeUndefined()

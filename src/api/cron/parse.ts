@@ -41,7 +41,7 @@ const descriptors: Readonly<Record<string, string>> = {
   '@hourly': '0 * * * *',
 }
 
-/** The schedule of `text`, on the wall clock of `timeZone` unless the text names a zone itself. Throws CronError. */
+/** Parses a schedule in `timeZone`, unless the text names its own zone. Throws CronError. */
 export function parseSchedule(text: string, timeZone = 'UTC'): Schedule {
   if (text === '') throw new CronError('empty spec string')
   const prefixed = /^(?:CRON_)?TZ=(\S*)\s*(.*)$/s.exec(text)
@@ -65,7 +65,7 @@ export function parseSchedule(text: string, timeZone = 'UTC'): Schedule {
   })
 }
 
-/** True when the text names its own zone ("TZ=..."), which new CronJobs may not: spec.timeZone is for that. */
+/** Returns whether the schedule contains "TZ". New CronJobs must use spec.timeZone instead. */
 export function namesZone(text: string): boolean {
   return text.includes('TZ')
 }
@@ -99,7 +99,7 @@ function parseRange(text: string, bounds: Bounds): { from: number; to: number; s
   if (to > bounds.max) throw new CronError(`end of range (${to}) above maximum (${bounds.max}): ${text}`)
   if (from > to) throw new CronError(`beginning of range (${from}) beyond end of range (${to}): ${text}`)
   if (step === 0) throw new CronError(`step of range should be a positive number: ${text}`)
-  // "*/2" is a choice of days, and so no longer leaves the day to the other day field.
+  // "*/2" restricts the field, so it does not count as a wildcard.
   return { from, to, step, open: all && step === 1 }
 }
 

@@ -1,7 +1,6 @@
 /**
- * When a cron schedule fires next. A wall time that the clocks skip in spring is not made up for, one that they repeat in
- * autumn fires twice: hours are stepped through in real time and compared on the wall (the rule of the cron library that
- * Kubernetes' CronJob API is defined by).
+ * Computes the next run of a cron schedule. As in the cron library that Kubernetes uses, a time that daylight saving time skips does not
+ * fire, and a repeated time fires twice.
  */
 import type { Field } from './parse.js'
 import type { Zone } from './zone.js'
@@ -11,7 +10,7 @@ export interface Schedule {
   next(afterMs: number): number | undefined
 }
 
-/** "@every": that long after the time asked about, in whole seconds, at least one. */
+/** Implements "@every". The interval is rounded down to whole seconds and is at least one second. */
 export function everySchedule(intervalMs: number): Schedule {
   const everyMs = Math.max(1, Math.floor(intervalMs / 1000)) * 1000
   return { next: (afterMs) => Math.floor(afterMs / 1000) * 1000 + everyMs }
@@ -33,7 +32,7 @@ const yearsMax = 5
 export function fieldSchedule(fields: Fields): Schedule {
   return {
     next(afterMs) {
-      // Schedules have whole minutes; of the present second nothing is left.
+      // Start at the next whole second.
       const start = Math.floor(afterMs / 1000) * 1000 + 1000
       const lastYear = fields.zone.wall(start).year + yearsMax
       let at: number | undefined = start
@@ -52,7 +51,7 @@ export function fieldSchedule(fields: Fields): Schedule {
   }
 }
 
-/** A step's result; `again`: it went over into the next greater unit, which must be looked at anew. */
+/** The result of a search step. `again` means that it rolled over into a larger unit, which must be checked again. */
 interface Step {
   readonly at: number
   readonly again: boolean
@@ -82,7 +81,7 @@ function toDay(fields: Fields, from: number): Step {
     wall = zone.wall(at)
     at = zone.instant([wall.year, wall.month, wall.day + 1, wall.hour, wall.minute, wall.second])
     wall = zone.wall(at)
-    // Where midnight does not exist, the day begins an hour off: back to the hour that is nearest to it.
+    // If midnight does not exist, the time is off by an hour. Move to the hour nearest to midnight.
     if (wall.hour !== 0) at += (wall.hour > 12 ? 24 - wall.hour : -wall.hour) * hourMs
     // A zone can skip a whole day (Pacific/Apia, 30 December 2011). That day's midnight resolves to the day before it.
     if (at <= previous) at = previous + 24 * hourMs
@@ -92,7 +91,7 @@ function toDay(fields: Fields, from: number): Step {
   }
 }
 
-/** Both day fields must match, but where both are chosen (neither is open) one is enough. */
+/** If both day fields are restricted, either may match. Otherwise both must match. */
 function dayMatches({ day, weekday }: Fields, ofMonth: number, ofWeek: number): boolean {
   const byMonth = day.matches[ofMonth] === true
   const byWeek = weekday.matches[ofWeek] === true

@@ -1,6 +1,6 @@
 /**
- * Wall time in an IANA time zone, by the platform's own zone data. Instants are ms since 1970; a wall time that a clock change
- * skips or repeats is read as Go's time.Date reads it, since cron schedules of Kubernetes are defined by that.
+ * Converts between wall time and epoch milliseconds with the platform's IANA zone data. Skipped and repeated wall times resolve as in Go's
+ * time.Date, which Kubernetes' cron schedules depend on.
  */
 
 export interface WallTime {
@@ -20,7 +20,7 @@ export type WallParts = readonly [year: number, month: number, day: number, hour
 
 export interface Zone {
   readonly name: string
-  /** Of an instant. */
+  /** Returns the wall time at an instant. */
   wall(ms: number): WallTime
   /** The instant of a wall time. */
   instant(parts: WallParts): number
@@ -41,7 +41,7 @@ export function zoneNamed(name: string): Zone | undefined {
   return zone
 }
 
-/** Only names of the zone database: no "+02:00", no "Local" (CronJob API, spec.timeZone), and in the database's own letter case. */
+/** Accepts only correctly capitalized IANA names, as CronJob's spec.timeZone does. It rejects "+02:00" and "Local". */
 function offsetFunction(name: string): ((ms: number) => number) | undefined {
   if (!/^[A-Za-z][A-Za-z0-9_+-]*(?:\/[A-Za-z0-9_+-]+)*$/.test(name) || name.toLowerCase() === 'local') return undefined
   let format: Intl.DateTimeFormat

@@ -1,4 +1,4 @@
-/** Defaults of webhook configurations and admission policies (admissionregistration.k8s.io/v1). In place. */
+/** Sets the defaults of webhook configurations and admission policies in place. */
 
 interface Rule {
   scope?: string
@@ -48,7 +48,7 @@ export function defaultValidatingPolicy({ spec }: { spec?: { failurePolicy?: str
   defaultMatchResources(spec.matchConstraints)
 }
 
-/** Of both kinds of policies. */
+/** Applies to the bindings of both validating and mutating policies. */
 export function defaultPolicyBinding({ spec }: { spec?: { matchResources?: MatchResources } }): void {
   defaultMatchResources(spec?.matchResources)
 }

@@ -1,8 +1,8 @@
-/** Amounts of resources are kept in thousandths: what is finer is rounded up (core/v1 defaulting of ResourceList). In place. */
+/** Rounds resource quantities up to thousandths in place, as the core/v1 defaulting of ResourceList does. */
 import { formatAmount, parseAmount } from '../resource-usage/amount.js'
 
 const milli = 1_000_000n
-/** The only spellings of something finer than a thousandth. */
+/** Only these suffixes are finer than a thousandth. */
 const fine = /[nu]$/
 
 export function roundAmounts(amounts: Record<string, string> | undefined): void {

@@ -4,7 +4,7 @@ import { complete } from '../validation/testdata/judge.js'
 import { defaultPodResources } from './pod-resources.js'
 
 describe('defaults', () => {
-  it('of disks are the same in pods and in PersistentVolumes', () => {
+  it('are the same for volume sources in pods and in PersistentVolumes', () => {
     const iscsi = { targetPortal: '192.0.2.1', iqn: 'iqn.2001-04.com.example:disk', lun: 0 }
     const rbd = { monitors: ['a'], image: 'i' }
     const spec = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'] }
@@ -18,7 +18,7 @@ describe('defaults', () => {
     expect(pod['spec']).toMatchObject({ volumes: [expected] })
   })
 
-  it('of a DaemonSet leave both numbers of an update or none', () => {
+  it('set both rollingUpdate fields of a DaemonSet or neither', () => {
     const update = (updateStrategy: object) => complete('apps/daemonsets', { metadata: { name: 'a' }, spec: { updateStrategy } })['spec']
     expect(update({ type: 'OnDelete', rollingUpdate: {} })).toMatchObject({
       updateStrategy: { rollingUpdate: { maxUnavailable: 0, maxSurge: 0 } },
@@ -26,7 +26,7 @@ describe('defaults', () => {
     expect(update({ type: 'OnDelete' })).not.toHaveProperty('updateStrategy.rollingUpdate')
   })
 
-  it('give a StatefulSet a partition where it has numbers, or names no way to update', () => {
+  it("set a StatefulSet's partition if it has rollingUpdate or no strategy type", () => {
     const update = (updateStrategy?: object) =>
       (complete('apps/statefulsets', { metadata: { name: 'a' }, spec: { updateStrategy } })['spec'] as { updateStrategy: object })
         .updateStrategy
@@ -35,12 +35,12 @@ describe('defaults', () => {
     expect(update({ type: 'RollingUpdate' })).toEqual({ type: 'RollingUpdate' })
   })
 
-  it('leave the overhead of a RuntimeClass as fine as it is', () => {
+  it('do not round the overhead of a RuntimeClass', () => {
     const overhead = { podFixed: { cpu: '100u' } }
     expect(complete('node.k8s.io/runtimeclasses', { metadata: { name: 'a' }, handler: 'h', overhead })).toMatchObject({ overhead })
   })
 
-  it('give tolerations of devices an operator, asked for or allocated', () => {
+  it('set the operator of requested and allocated device tolerations', () => {
     const tolerations = [{ key: 'a' }]
     const claim = {
       metadata: { name: 'a' },
@@ -54,26 +54,26 @@ describe('defaults', () => {
     })
   })
 
-  it('make a claim of what a StatefulSet has for its claims, whatever it calls itself', () => {
+  it('overwrite the kind and apiVersion of volumeClaimTemplates', () => {
     const spec = { volumeClaimTemplates: [{ kind: 'Disk', apiVersion: 'v7', metadata: { name: 'c' } }] }
     expect(complete('apps/statefulsets', { metadata: { name: 'a' }, spec })['spec']).toMatchObject({
       volumeClaimTemplates: [{ kind: 'PersistentVolumeClaim', apiVersion: 'v1' }],
     })
   })
 
-  it('give both names of an account the newer one', () => {
+  it('copy serviceAccountName to serviceAccount', () => {
     const pod = complete('/pods', { metadata: { name: 'a' }, spec: { containers: [], serviceAccountName: 'new', serviceAccount: 'old' } })
     expect(pod['spec']).toMatchObject({ serviceAccountName: 'new', serviceAccount: 'new' })
   })
 
-  it('of a Service have a policy for traffic from outside where some can come', () => {
+  it('set externalTrafficPolicy only on externally reachable Services', () => {
     const policy = (type: string) =>
       complete('/services', { metadata: { name: 'a' }, spec: { type, externalName: 'e', externalIPs: ['192.0.2.1'] } })['spec']
     expect(policy('ClusterIP')).toMatchObject({ externalTrafficPolicy: 'Cluster' })
     expect(policy('ExternalName')).not.toHaveProperty('externalTrafficPolicy')
   })
 
-  it('of a pod with resources of its own are what its containers have together, and else its limits', () => {
+  it("derive pod-level resources from the container totals, or else from the pod's limits", () => {
     const limits = { 'hugepages-2Mi': '2Mi', memory: '1Gi' }
     const containers = ['a', 'b'].map((name) => ({ name, resources: { limits, requests: limits } }))
     const resources = (own: object) => {
@@ -92,7 +92,7 @@ describe('defaults', () => {
     expect(resources({})).toEqual({})
   })
 
-  it('leave an autoscaler of v2 nothing that v1 keeps in annotations', () => {
+  it('remove the v1 round-trip annotations from a v2 autoscaler', () => {
     const annotations = { 'autoscaling.alpha.kubernetes.io/metrics': '[]' }
     expect(complete('autoscaling/horizontalpodautoscalers', { metadata: { name: 'a', annotations } }).metadata).toEqual({ name: 'a' })
   })

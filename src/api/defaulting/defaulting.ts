@@ -1,4 +1,4 @@
-/** Which defaults each kind has. A kind without an entry has none beyond its shape. */
+/** Maps each kind to its defaulting function. A kind without an entry has no defaults. */
 import { dropKeptInAnnotations } from '../conversion/horizontal-pod-autoscaler.js'
 import type { HorizontalPodAutoscaler } from '../types/autoscaling-v2.js'
 import type {
@@ -110,9 +110,8 @@ const none = () => undefined
 
 function defaultPod({ spec, status }: Pod): void {
   if (spec) defaultPodSpec(spec, true)
-  // Less than no time is the least there is.
   if (spec && (spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1
-  // The older field says the first address: where they differ it is believed.
+  // The legacy field podIP wins if it differs from podIPs[0].
   if (status?.podIP && status.podIPs?.[0]?.ip !== status.podIP) status.podIPs = [{ ip: status.podIP }]
   else if (status?.podIPs?.[0]?.ip) status.podIP = status.podIPs[0].ip
 }
@@ -184,7 +183,7 @@ function defaultNamespace(namespace: Namespace): void {
 }
 
 function defaultNode({ spec, status }: Node): void {
-  // The older field says the first range: where they differ it is believed.
+  // The legacy field podCIDR wins if it differs from podCIDRs[0].
   if (spec?.podCIDR && spec.podCIDRs?.[0] !== spec.podCIDR) spec.podCIDRs = [spec.podCIDR]
   if (spec?.podCIDRs?.[0] && !spec.podCIDR) spec.podCIDR = spec.podCIDRs[0]
   roundAmounts(status?.capacity)
@@ -218,7 +217,7 @@ function defaultEndpoints({ subsets }: Endpoints): void {
   for (const subset of subsets ?? []) for (const port of subset.ports ?? []) port.protocol ??= 'TCP'
 }
 
-/** A container limit's defaults follow each other: max → default → defaultRequest, min → defaultRequest. */
+/** For containers, `default` falls back to `max`, and `defaultRequest` falls back to `default` and then `min`. */
 function defaultLimitRange({ spec }: LimitRange): void {
   for (const limit of spec?.limits ?? []) {
     for (const name of ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const) roundAmounts(limit[name])
@@ -240,7 +239,7 @@ function defaultAutoscaler(autoscaler: HorizontalPodAutoscaler): void {
   if (!spec.metrics?.length) spec.metrics = [cpu]
 }
 
-/** KEP-853: rules that are given in part are completed; of what is not given at all the controller has its own. */
+/** Completes a partial behavior (KEP-853). If behavior is unset, the controller uses its own defaults. */
 function defaultBehavior({ spec }: HorizontalPodAutoscaler): void {
   const behavior = spec?.behavior
   if (!behavior) return

@@ -1,4 +1,4 @@
-/** Defaults of priority and fairness (flowcontrol.apiserver.k8s.io/v1). In place. */
+/** Sets the defaults of API Priority and Fairness objects in place. */
 import type { FlowSchema, PriorityLevelConfiguration } from '../types/flowcontrol-v1.js'
 
 export function defaultFlowSchema({ spec }: FlowSchema): void {
@@ -16,7 +16,7 @@ export function defaultPriorityLevel({ spec }: PriorityLevelConfiguration): void
   limited.lendablePercent ??= 0
   const queuing = limited.limitResponse?.queuing
   if (!queuing) return
-  // Nothing is no number of queues.
+  // Zero counts as unset.
   queuing.queues ||= 64
   queuing.handSize ||= 8
   queuing.queueLengthLimit ||= 50

@@ -1,12 +1,12 @@
-/** When an image is pulled if nobody says (core/v1 API reference: Always for :latest, IfNotPresent otherwise). */
+/** The default image pull policy is Always for :latest and IfNotPresent otherwise. */
 
 const host = /^(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?\.?)+(?::\d+)?$/
 const part = /^[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*$/
 
-/** With the registry, which is Docker's where none is named. */
+/** The limit includes the registry, which defaults to docker.io. */
 const nameLengthMax = 255
 
-/** An image whose name cannot be read has no tag either: it is not "latest". */
+/** An invalid image name does not count as "latest". */
 export function pullPolicyOf(image = ''): 'Always' | 'IfNotPresent' {
   const [tagged = '', digest] = image.split('@')
   const colon = tagged.indexOf(':', tagged.lastIndexOf('/') + 1)

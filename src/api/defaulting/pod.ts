@@ -1,4 +1,4 @@
-/** Defaults of pods and pod templates (core/v1 API reference: "defaults to"). In place. */
+/** Sets the defaults of pods and pod templates in place. */
 import { allContainers } from '../pods/containers.js'
 import type { Container, PodSpec, Probe, Volume } from '../types/core-v1.js'
 import { roundAmounts, roundRequirements } from './amounts.js'
@@ -11,7 +11,7 @@ export function defaultPodSpec(spec: PodSpec, isPod = false): void {
   spec.schedulerName ??= 'default-scheduler'
   spec.securityContext ??= {}
   if (isPod) spec.enableServiceLinks ??= true
-  // Both spellings of the account mean one thing, and the newer one counts.
+  // serviceAccount is an older alias. serviceAccountName wins if both are set.
   if (spec.serviceAccountName) spec.serviceAccount = spec.serviceAccountName
   else if (spec.serviceAccount) spec.serviceAccountName = spec.serviceAccount
   for (const container of allContainers(spec)) defaultContainer(container)
@@ -21,7 +21,7 @@ export function defaultPodSpec(spec: PodSpec, isPod = false): void {
   if (isPod) defaultOwnFields(spec)
 }
 
-/** Of a pod, not of a template: there the request that follows its limit, and the port of the host, are each pod's own. */
+/** Defaults requests and host ports. These defaults apply to pods but not to templates. */
 function defaultOwnFields(spec: PodSpec): void {
   for (const { resources, ports } of [...(spec.initContainers ?? []), ...(spec.containers ?? [])]) {
     if (resources?.limits) resources.requests = { ...resources.limits, ...resources.requests }
@@ -91,7 +91,7 @@ type Disk = Pick<Volume, 'hostPath' | 'azureDisk'> & {
   readonly scaleIO?: { storageMode?: string; fsType?: string }
 }
 
-/** Sources that pods name themselves and that PersistentVolumes have. */
+/** Defaults the volume sources that pods and PersistentVolumes share. */
 export function defaultDisk({ hostPath, iscsi, rbd, azureDisk, scaleIO }: Disk): void {
   if (hostPath) hostPath.type ??= ''
   if (iscsi) iscsi.iscsiInterface ??= 'default'

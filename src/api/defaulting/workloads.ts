@@ -1,4 +1,4 @@
-/** Defaults of apps/v1 and batch/v1, and of ReplicationController. In place. */
+/** Sets the defaults of apps/v1 and batch/v1 objects and ReplicationControllers in place. */
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../types/apps-v1.js'
 import type { CronJob, Job, JobSpec } from '../types/batch-v1.js'
 import type { PersistentVolumeClaim, PodTemplateSpec, ReplicationController } from '../types/core-v1.js'
@@ -48,7 +48,7 @@ export function defaultStatefulSet({ spec }: StatefulSet): void {
   spec.podManagementPolicy ??= 'OrderedReady'
   spec.revisionHistoryLimit ??= 10
   spec.updateStrategy ??= {}
-  // Whoever names the type gets no numbers beside it.
+  // rollingUpdate is added only if the type is also defaulted.
   if (!spec.updateStrategy.type) {
     spec.updateStrategy.type = 'RollingUpdate'
     spec.updateStrategy.rollingUpdate ??= {}
@@ -64,7 +64,7 @@ export function defaultStatefulSet({ spec }: StatefulSet): void {
   for (const claim of spec.volumeClaimTemplates ?? []) defaultClaimTemplate(claim)
 }
 
-/** A claim inside a StatefulSet is printed as a whole object. */
+/** A PVC template is serialized as a full object, with kind and status. */
 function defaultClaimTemplate(claim: PersistentVolumeClaim): void {
   Object.assign(claim, { apiVersion: 'v1', kind: 'PersistentVolumeClaim' })
   if (claim.spec) claim.spec.volumeMode ??= 'Filesystem'
@@ -75,7 +75,7 @@ function defaultClaimTemplate(claim: PersistentVolumeClaim): void {
 const templateGeneration = 'deprecated.daemonset.template.generation'
 
 export function defaultDaemonSet({ metadata, spec }: DaemonSet): void {
-  // The generation of the template, which the server counts, is an annotation of every version that is left.
+  // apps/v1 has no field for the template generation, so the API server keeps it in an annotation.
   metadata.annotations = { [templateGeneration]: '0', ...metadata.annotations }
   if (!spec) return
   defaultTemplate(spec.template)
@@ -88,7 +88,7 @@ export function defaultDaemonSet({ metadata, spec }: DaemonSet): void {
   }
   const { rollingUpdate } = spec.updateStrategy
   if (!rollingUpdate) return
-  // Where there are numbers at all there are both.
+  // If rollingUpdate exists, both of its fields are set.
   rollingUpdate.maxUnavailable ??= 0
   rollingUpdate.maxSurge ??= 0
 }
@@ -96,7 +96,7 @@ export function defaultDaemonSet({ metadata, spec }: DaemonSet): void {
 export function defaultJob({ metadata, spec }: Job): void {
   if (!spec) return
   defaultJobSpec(spec)
-  // A Job without labels takes those of its template: the same object, by which the registry knows that none were given.
+  // A Job without labels shares its template's labels object. The registry detects this case by object identity.
   const labels = spec.template?.metadata?.labels
   if (labels && (!metadata.labels || Object.keys(metadata.labels).length === 0)) metadata.labels = labels
 }
@@ -116,7 +116,7 @@ function defaultJobSpec(spec: JobSpec): void {
   defaultFailurePatterns(spec)
 }
 
-/** The status is a plain string: left out it has been read as ''. */
+/** An omitted status decodes to '', because the field is not a pointer. */
 function defaultFailurePatterns(spec: JobSpec): void {
   for (const rule of spec.podFailurePolicy?.rules ?? []) for (const pattern of rule.onPodConditions ?? []) pattern.status ||= 'True'
 }

@@ -1,4 +1,4 @@
-/** Discovery documents, old (APIResourceList ...) and aggregated (apidiscovery.k8s.io/v2), from what is served. Pure. */
+/** Builds the legacy and aggregated (apidiscovery.k8s.io/v2) discovery documents. */
 import { apiVersionOf, type GroupVersionKind } from '../object.js'
 import type { ResourceInfo, Subresource } from '../kinds.js'
 import type { APIResource } from '../types/meta-v1.js'
@@ -9,7 +9,7 @@ interface Group {
   readonly versions: readonly string[]
 }
 
-/** Built-in groups in the order in which their resources were given, then those of custom resources alone, by name. */
+/** Returns the built-in groups in input order, followed by the custom groups sorted by name. */
 export function groupsOf(infos: readonly ResourceInfo[]): Group[] {
   const [builtin, custom] = [new Map<string, Set<string>>(), new Map<string, Set<string>>()]
   for (const { group, version, typeId } of infos) {
@@ -73,7 +73,7 @@ export function apiResourceList(infos: readonly ResourceInfo[], group: string, v
     resourceBody(info),
     ...[...info.subresources.values()].map((sub) => subresourceBody(info, sub)),
   ])
-  // Of custom resources upstream tells in the order of their definitions.
+  // Upstream lists custom resources in the order of their CRDs.
   if (found[0]?.typeId !== 'custom') resources.sort((a, b) => (a.name < b.name ? -1 : 1))
   return {
     kind: 'APIResourceList',
@@ -108,7 +108,7 @@ export interface AggregatedGroup {
   readonly versions: readonly { readonly version: string; readonly freshness: string; readonly resources?: readonly unknown[] }[]
 }
 
-/** One document for all groups: `core` is what /api gives, else what /apis does. */
+/** Returns the aggregated document for /api if `core` is set, and for /apis otherwise. */
 export function aggregated(infos: readonly ResourceInfo[], core: boolean): { items: AggregatedGroup[] } & Record<string, unknown> {
   const groups = groupsOf(infos).filter(({ name }) => (name === '') === core)
   return {
@@ -150,7 +150,7 @@ function aggregatedResource(info: ResourceInfo): unknown {
   }
 }
 
-/** Of what is built in, the group and version are left empty where they are the resource's own. */
+/** For built-in resources, the group and version are empty if they match the resource's. */
 function kindBody(kind: GroupVersionKind, info: ResourceInfo): unknown {
   const isOwn = info.typeId !== 'custom' && kind.group === info.group && kind.version === info.version
   return { group: isOwn ? '' : kind.group, version: isOwn ? '' : kind.version, kind: kind.kind }

@@ -1,4 +1,4 @@
-/** Subresources that are a connection to a pod, a node or a Service: their options are parameters of the query (API reference). */
+/** The subresources that connect to a pod, node or Service. Their options are query parameters. */
 import type { GroupVersionKind } from '../object.js'
 import { anyType, type Method, type Operation, type Parameter } from './operation.js'
 
@@ -20,7 +20,7 @@ const optionsOf: Readonly<Record<string, readonly Parameter[]>> = {
   NodeProxyOptions: path,
 }
 
-/** Of /log, which answers with text. */
+/** The query parameters of the log subresource. */
 export const logOptions: readonly Parameter[] = [
   ['container', 'string'],
   ['follow', 'boolean'],
@@ -39,7 +39,7 @@ export const isProxy = ({ kind }: GroupVersionKind) => optionsOf[kind] === path
 
 const proxied: readonly Method[] = ['get', 'put', 'post', 'delete', 'options', 'head', 'patch']
 
-/** `idOf`: the operation's id from what stands before the name ("connectCoreV1Get"). */
+/** `idOf` returns the operation ID for an HTTP method. */
 export function connectOperations(kind: GroupVersionKind, idOf: (method: Method) => string): Operation[] {
   return (isProxy(kind) ? proxied : (['get', 'post'] as const)).map((method) => ({
     method,

@@ -1,4 +1,4 @@
-/** The paths of a custom resource: fewer media types than a built-in one has, and no watches of the old form. */
+/** The OpenAPI paths of a custom resource. It has fewer media types than a built-in one, and no legacy /watch paths. */
 import type { ResourceInfo } from '../kinds.js'
 import { apiVersionOf } from '../object.js'
 import { type Operation, pathItem } from './operation.js'

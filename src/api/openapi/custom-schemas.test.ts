@@ -10,13 +10,13 @@ const metadata = { $ref: 'ObjectMeta' }
 function shown(schema: object, version: OpenApiVersion): JsonSchema {
   return customSchema(info, schema as JSONSchemaProps, metadata, version)
 }
-/** The schema of the member `spec`. */
+/** Returns the published schema of `spec`. */
 function spec(schema: object, version: OpenApiVersion): JsonSchema {
   return (shown({ type: 'object', properties: { spec: schema } }, version).properties as Record<string, JsonSchema>).spec as JsonSchema
 }
 
 describe('the schema of a custom kind in OpenAPI', () => {
-  it('names apiVersion, kind and metadata of an embedded object too, and wants its type', () => {
+  it('adds apiVersion, kind and metadata to an embedded resource and requires the first two', () => {
     const embedded = { type: 'object', 'x-kubernetes-embedded-resource': true, properties: { spec: { type: 'string' } } }
     for (const version of [2, 3] as const) {
       const schema = spec(embedded, version)
@@ -25,7 +25,7 @@ describe('the schema of a custom kind in OpenAPI', () => {
     }
   })
 
-  it('version 3 spells out what an int-or-string may be, once', () => {
+  it('version 3 adds anyOf to an int-or-string only once', () => {
     const either = [{ type: 'integer' }, { type: 'string' }]
     const port = { 'x-kubernetes-int-or-string': true }
     expect(spec(port, 3)).toEqual({ ...port, anyOf: either })
@@ -34,7 +34,7 @@ describe('the schema of a custom kind in OpenAPI', () => {
     expect(spec(port, 2)).toEqual(port)
   })
 
-  it('version 2 names neither type nor members where null or unknown members may be', () => {
+  it('version 2 omits type and properties where null or unknown fields are allowed', () => {
     const properties = { a: { type: 'string' } }
     expect(spec({ type: 'object', nullable: true, properties }, 2)).toEqual({})
     expect(spec({ type: 'object', 'x-kubernetes-preserve-unknown-fields': true, properties }, 2)).toEqual({
@@ -46,7 +46,7 @@ describe('the schema of a custom kind in OpenAPI', () => {
     })
   })
 
-  it('version 2 does not want members that may be null', () => {
+  it('version 2 does not require nullable fields', () => {
     const schema = { type: 'object', required: ['a', 'b'], properties: { a: { type: 'string', nullable: true }, b: { type: 'string' } } }
     expect(spec(schema, 2)).toMatchObject({ required: ['b'] })
     expect(spec(schema, 3)).toMatchObject({ required: ['a', 'b'] })

@@ -1,13 +1,13 @@
 /**
- * The schemas of a custom kind as OpenAPI shows them: its own, with apiVersion, kind and metadata, and its list. Version 2 cannot say
- * everything: what it cannot is left out, so that its readers (kubectl's validation) do not judge by half a rule.
+ * Publishes the schemas of a custom kind and its list. Constraints that OpenAPI v2 cannot fully express are omitted from it, so that
+ * kubectl does not validate against a partial rule.
  */
 import type { ResourceInfo } from '../kinds.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { commonFields } from './descriptions/description.js'
 import type { JsonSchema, OpenApiVersion } from './type-schemas.js'
 
-/** "com.example.v1.Widget": the group's words turned round, as Go packages are named. */
+/** Returns a name with the group reversed, such as "com.example.v1.Widget". */
 export function customTypeId({ group, version }: Pick<ResourceInfo, 'group' | 'version'>, kind: string): string {
   return [...group.split('.').reverse(), version, kind].join('.')
 }
@@ -26,7 +26,7 @@ export function customSchema(info: ResourceInfo, schema: JSONSchemaProps, metada
   }
 }
 
-/** Readers of version 2 take every member that is not named for an unknown one: where any may be there, none is named. */
+/** OpenAPI v2 clients reject unlisted fields, so a schema that preserves unknown fields lists no properties. */
 function kubeNative(schema: JsonSchema, metadata: JsonSchema, version: OpenApiVersion): JsonSchema {
   if (version === 2 && schema[preserveUnknown]) return { type: 'object' }
   const meta = describedMetadata(metadata, version)
@@ -38,12 +38,12 @@ function describedMetadata(reference: JsonSchema, version: OpenApiVersion): Json
   return { description: commonFields.metadata, ...(version === 3 ? { allOf: [reference] } : reference) }
 }
 
-/** Tells clients what lists and watches can be limited by (KEP-4358). */
+/** Publishes the supported field selectors (KEP-4358). */
 function selectable({ selectableFields = [] }: ResourceInfo): JsonSchema {
   return selectableFields.length === 0 ? {} : { 'x-kubernetes-selectable-fields': selectableFields.map((fieldPath) => ({ fieldPath })) }
 }
 
-/** `item`, `metadata`: references. */
+/** `item` and `metadata` are schema references. */
 export function customListSchema(info: ResourceInfo, item: JsonSchema, metadata: JsonSchema, version: OpenApiVersion): JsonSchema {
   return {
     type: 'object',
@@ -65,7 +65,7 @@ const embedded = 'x-kubernetes-embedded-resource'
 
 type Visit = (schema: JsonSchema) => JsonSchema
 
-/** The schema with what lies below it changed: members, items and the values of a map. */
+/** Returns the schema with `visit` applied to its properties, items and additionalProperties. */
 function withInner(schema: JsonSchema, visit: Visit): JsonSchema {
   const { properties, items, additionalProperties } = schema as Readonly<Record<string, JsonSchema | boolean | undefined>>
   return {
@@ -85,7 +85,7 @@ function three(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
 
 const integerOrString = [{ type: 'integer' }, { type: 'string' }]
 
-/** Readers that do not know the extension are told by the schema itself, unless it says so already. */
+/** Adds anyOf, unless already present, for clients that do not know x-kubernetes-int-or-string. */
 function eitherType({ anyOf, allOf = [] }: JsonSchema): JsonSchema {
   const isSaid = (alternatives: unknown) => JSON.stringify(alternatives) === JSON.stringify(integerOrString)
   const all = allOf as readonly JsonSchema[]
@@ -93,7 +93,7 @@ function eitherType({ anyOf, allOf = [] }: JsonSchema): JsonSchema {
   return anyOf ? { allOf: [{ anyOf: integerOrString }, ...all] } : { anyOf: integerOrString }
 }
 
-/** An object within an object has its type and metadata too. */
+/** Adds apiVersion, kind and metadata to an embedded resource. */
 function asEmbedded(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
   if (!schema[embedded]) return schema
   const required = new Set([...((schema.required as readonly string[] | undefined) ?? []), 'kind', 'apiVersion'])
@@ -105,7 +105,7 @@ const onlyThree = ['allOf', 'oneOf', 'anyOf', 'not', 'nullable', 'default']
 function two(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
   const result = { ...schema }
   for (const name of onlyThree) delete result[name]
-  // kubectl takes null and unknown members only where neither type nor members are named.
+  // kubectl accepts null and unknown fields only if the schema has no type or properties.
   if (schema.nullable || schema[preserveUnknown]) {
     delete result.properties
     delete result.items
@@ -119,7 +119,7 @@ function two(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
   return schema[preserveUnknown] ? inner : asEmbedded(inner, metadata)
 }
 
-/** What may be null looks absent to readers of version 2. */
+/** OpenAPI v2 clients treat null as absent, so a nullable field cannot be required. */
 function requiredInTwo({ required = [], properties = {}, additionalProperties }: JsonSchema): readonly string[] {
   if ((additionalProperties as JsonSchema | undefined)?.nullable) return []
   const members = properties as Record<string, JsonSchema>

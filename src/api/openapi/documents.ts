@@ -1,4 +1,4 @@
-/** OpenAPI documents of what is served: one for all (version 2), or one for a group-version (version 3). Built when asked for. */
+/** Builds OpenAPI documents on demand. Version 2 has one document, and version 3 has one for each group version. */
 import type { ResourceInfo } from '../kinds.js'
 import { apiVersionOf, type GroupVersionKind } from '../object.js'
 import { kindSchema, kindsOfType } from '../schema/schema.js'
@@ -12,17 +12,17 @@ import { type JsonSchema, type OpenApiVersion, TypeSchemas } from './type-schema
 
 export interface DocumentedResource {
   readonly info: ResourceInfo
-  /** Of a custom resource. */
+  /** The schema of a custom resource. */
   readonly schema?: { read(): JSONSchemaProps }
 }
 
-/** What one document of version 3 is about. */
+/** The contents of one OpenAPI v3 document. */
 export interface Part {
   readonly resources: readonly DocumentedResource[]
   readonly paths: readonly ServerPath[]
 }
 
-/** By where the documents are below /openapi/v3/: one for each group-version, and those of discovery. */
+/** Returns the parts for the group versions and discovery, keyed by their path under /openapi/v3/. */
 export function partsThree<T extends DocumentedResource>(resources: readonly T[]): Map<string, { resources: T[]; paths: ServerPath[] }> {
   const parts = new Map(serverPaths(builtinGroups(resources)).map((path) => [path.document, { resources: [] as T[], paths: [path] }]))
   for (const resource of resources) {
@@ -118,7 +118,7 @@ const keyOf = ({ group, version, kind }: GroupVersionKind) => `${group}/${versio
 const everywhere = new Set(['DeleteOptions', 'WatchEvent'])
 const metaPackage = 'io.k8s.apimachinery.pkg.apis.meta.v1.'
 
-/** The kinds that a type stands for, in documents of these resources. */
+/** Returns a function that looks up the x-kubernetes-group-version-kind entries of a type. */
 function kindsById(resources: readonly DocumentedResource[]): (id: string) => readonly JsonSchema[] {
   const groupVersions = new Map([{ group: '', version: 'v1' }, ...resources.map(({ info }) => info)].map((of) => [apiVersionOf(of), of]))
   return (id) => {

@@ -1,6 +1,6 @@
-/** How operations are named (upstream's GetOperationIDAndTags): generators of clients make classes of tags and methods of ids. */
+/** Names operations as upstream's GetOperationIDAndTags does. Client generators turn tags into classes and IDs into methods. */
 
-/** Letters and digits alone, each word after the first with a capital. */
+/** Converts text to camel case. */
 function joined(text: string, capital: boolean): string {
   const words = text.split(/[^\p{L}\d_]+/u).filter((word) => word !== '')
   return words.map((word, i) => (i > 0 || capital ? word.charAt(0).toUpperCase() + word.slice(1) : word)).join('')
@@ -8,12 +8,12 @@ function joined(text: string, capital: boolean): string {
 
 const shortGroup = (group: string) => (group === '' ? 'core' : group.replace(/\.k8s\.io$/, ''))
 
-/** "AppsV1", "RbacAuthorizationV1", "Core"; without a version: of the group itself. */
+/** Returns a name such as "AppsV1", or "Core" if the version is omitted. */
 export function groupVersionName(group: string, version = ''): string {
   return joined(shortGroup(group), true) + joined(version, true)
 }
 
-/** "apps_v1", "rbacAuthorization_v1". */
+/** Returns a tag such as "apps_v1" or "rbacAuthorization_v1". */
 export function tagOf(group: string, version?: string): string {
   const tag = joined(shortGroup(group), false)
   return version === undefined ? tag : `${tag}_${version}`

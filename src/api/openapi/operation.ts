@@ -1,4 +1,4 @@
-/** What may be done at a path, and how each version of OpenAPI writes it down. */
+/** Describes the operations of a path and renders them for each OpenAPI version. */
 import type { GroupVersionKind } from '../object.js'
 import type { JsonSchema, OpenApiVersion } from './type-schemas.js'
 
@@ -9,15 +9,15 @@ export type Method = 'get' | 'put' | 'post' | 'delete' | 'options' | 'head' | 'p
 
 export interface Operation {
   readonly method: Method
-  /** Generators of clients make a method of each. */
+  /** Client generators use the ID as a method name. */
   readonly id: string
-  /** x-kubernetes-action; documents of discovery have none. */
+  /** The x-kubernetes-action. Discovery operations have none. */
   readonly action?: string
   readonly query: readonly Parameter[]
   readonly body?: JsonSchema
   readonly answer: JsonSchema
   readonly codes: readonly number[]
-  /** Media types of the body (none: nothing is said of them) and of the answer. */
+  /** The media types of the request and the response. An empty `consumes` is omitted. */
   readonly consumes: readonly string[]
   readonly produces: readonly string[]
 }
@@ -35,7 +35,7 @@ export const anyType = ['*/*']
 /** Media types that every built-in object is read and written in. */
 export const objectTypes = ['application/json', 'application/yaml', 'application/vnd.kubernetes.protobuf']
 
-/** What all operations of a path take is said once, of the path. */
+/** Builds a path item. Parameters that all operations share are listed once, on the path. */
 export function pathItem(operations: readonly Operation[], place: Place): JsonSchema {
   const item: JsonSchema = {}
   const [first, ...others] = operations

@@ -23,7 +23,7 @@ const paths = documentTwo(
 ).paths as Readonly<Record<string, PathItem>>
 
 describe('operations of built-in resources', () => {
-  it('have connections to pods with their options, by every method that a proxy passes on', () => {
+  it('include connect operations with their options and every proxied method', () => {
     const exec = paths['/api/v1/namespaces/{namespace}/pods/{name}/exec']
     expect(Object.keys(exec ?? {})).toEqual(['get', 'post', 'parameters'])
     expect(exec?.parameters?.map(({ name }) => name)).toEqual([
@@ -39,7 +39,7 @@ describe('operations of built-in resources', () => {
     expect(paths['/api/v1/nodes/{name}/proxy/{path}']?.head?.operationId).toBe('connectCoreV1HeadNodeProxyWithPath')
   })
 
-  it('answer a deletion with the object where that is what the server does', () => {
+  it('return the object from a delete only if the server does', () => {
     const answer = (path: string) => paths[path]?.delete?.responses['200']?.schema?.$ref
     expect(answer('/api/v1/namespaces/{namespace}/services/{name}')).toMatch(/core\.v1\.Service$/)
     expect(answer('/api/v1/namespaces/{namespace}/configmaps/{name}')).toMatch(/meta\.v1\.Status$/)
@@ -51,7 +51,7 @@ describe('equal those of the real API server', () => {
   type Facts = Readonly<Record<string, Readonly<Record<string, object>> & { readonly parameters?: readonly string[] }>>
   const named = (parameters: readonly Parameter[] = []) => parameters.map(({ name }) => name).sort()
 
-  it('in paths, names, media types, parameters and answers', () => {
+  it('in paths, names, media types, parameters and responses', () => {
     const wanted = Object.entries(JSON.parse(readFileSync(facts, 'utf8')) as Facts)
     expect(Object.keys(paths).sort()).toEqual(wanted.map(([path]) => path).sort())
     for (const [path, { parameters, ...operations }] of wanted) {

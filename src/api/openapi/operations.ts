@@ -9,7 +9,7 @@ import type { otherTypes } from './other-types.js'
 import type { JsonSchema, OpenApiVersion } from './type-schemas.js'
 
 export interface OperationSchemas {
-  /** References; undefined: the type is not known. */
+  /** Returns a schema reference, or undefined for an unknown type. */
   of(kind: GroupVersionKind): JsonSchema | undefined
   listOf(info: ResourceInfo): JsonSchema | undefined
   meta(kind: string): JsonSchema
@@ -81,7 +81,7 @@ export function resourcePaths(info: ResourceInfo, version: OpenApiVersion, schem
   return paths
 }
 
-/** "listCoreV1NamespacedPod" and the like. */
+/** Builds operation IDs such as "listCoreV1NamespacedPod". */
 class Names {
   readonly #info: ResourceInfo
   readonly #groupVersion: string
@@ -112,7 +112,7 @@ function listOperation(id: string, info: ResourceInfo, schemas: OperationSchemas
   return operation({ method: 'get', action: 'list', id, query: listParameters, answer, produces: streamTypes })
 }
 
-/** The way to watch from before lists took `watch=true`. */
+/** The legacy /watch operation, which predates `watch=true`. */
 function watchOperation(action: string, id: string, schemas: OperationSchemas): Operation {
   return operation({ method: 'get', action, id, query: listParameters, answer: schemas.meta('WatchEvent'), produces: streamTypes })
 }

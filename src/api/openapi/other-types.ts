@@ -1,4 +1,4 @@
-/** Types of the documents that are no kinds of the API. */
+/** OpenAPI types that are not API kinds. */
 import type { JsonSchema } from './type-schemas.js'
 
 const versionMembers: Readonly<Record<string, string>> = {

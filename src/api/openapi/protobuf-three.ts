@@ -1,15 +1,9 @@
-/**
- * An OpenAPI version 3 document as protobuf (gnostic's openapi.v3.Document). The table below has the messages that our documents use;
- * a member that is not in it does not go over.
- */
+/** Encodes an OpenAPI v3 document as protobuf (gnostic's openapi.v3.Document). Fields that the table below lacks are omitted. */
 import { ProtoWriter } from '../../base/protowire.js'
 import { nested, type ValueForm, writeExtension, writeString, writeValue } from './protobuf-values.js'
 import type { JsonSchema } from './type-schemas.js'
 
-/**
- * How a member is written: a scalar; another message, by name, or several of them; a map as a message that lists named ones; or one of
- * the format's special cases.
- */
+/** The encoding of a field: a scalar, a message, a list or map of messages, or a special case. */
 type Form =
   | ValueForm
   | { readonly one: string }
@@ -23,7 +17,7 @@ type Form =
 interface Message {
   readonly members: Readonly<Record<string, readonly [field: number, form: Form]>>
   readonly extension?: number
-  /** Others may refer to one in its place: then it is one of two things, each in a message around it. */
+  /** The message can be replaced by a $ref, so it is wrapped in a oneof. */
   readonly referable?: true
 }
 
@@ -152,7 +146,7 @@ function writeMember(writer: ProtoWriter, field: number, form: Form, value: unkn
         else nested(writer, 1, () => writeMessage(writer, 'Schema', value as JsonSchema))
       })
     case 'default':
-      // Only a scalar has a place there.
+      // gnostic supports only scalar defaults.
       return nested(writer, field, () => {
         if (typeof value === 'number') writeValue(writer, 1, 'double', value)
         else if (typeof value === 'boolean') writeValue(writer, 2, 'bool', value)

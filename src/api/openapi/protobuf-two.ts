@@ -1,12 +1,11 @@
 /**
- * An OpenAPI version 2 document as protobuf (gnostic's openapi.v2.Document), which client-go asks for. The table below has the
- * messages that our documents use; a member that is not in it does not go over.
+ * Encodes an OpenAPI v2 document as protobuf (gnostic's openapi.v2.Document) for client-go. Fields that the table below lacks are omitted.
  */
 import { ProtoWriter } from '../../base/protowire.js'
 import { nested, type ValueForm, writeExtension, writeString, writeValue } from './protobuf-values.js'
 import type { JsonSchema } from './type-schemas.js'
 
-/** How a member is written: a scalar, another message, a map as a list of named messages, or one of the format's special cases. */
+/** The encoding of a field: a scalar, a message, a map as a list of named messages, or a special case. */
 type Form =
   | ValueForm
   | { readonly message: string; readonly list?: boolean }

@@ -1,4 +1,4 @@
-/** What gnostic's messages of both OpenAPI versions have in common: scalars, and values of any kind as YAML. */
+/** Encodes the values that gnostic's v2 and v3 messages share: scalars, and arbitrary values as YAML. */
 import { type ProtoWriter, wire } from '../../base/protowire.js'
 import { stringifyJson } from '../codec/exact-json.js'
 
@@ -36,7 +36,7 @@ export function writeValue(writer: ProtoWriter, field: number, form: ValueForm, 
   }
 }
 
-/** A member that begins with "x-", with its name. */
+/** Writes an "x-" vendor extension. */
 export function writeExtension(writer: ProtoWriter, field: number, name: string, value: unknown): void {
   nested(writer, field, () => {
     writeString(writer, 1, name)

@@ -6,7 +6,7 @@ import type { OperationSchemas } from './operations.js'
 import type { JsonSchema, OpenApiVersion } from './type-schemas.js'
 
 export interface ServerPath {
-  /** Below /openapi/v3/; the path itself ends with a slash. */
+  /** The document's path under /openapi/v3/. The API path has a trailing slash in addition. */
   readonly document: string
   item(version: OpenApiVersion, schemas: OperationSchemas): JsonSchema
 }
@@ -31,19 +31,19 @@ function discovery(document: string, id: string, tag: string, kind: string): Ser
   return read(document, id, tag, (schemas) => ({ answer: schemas.meta(kind), consumes: objectTypes, produces: objectTypes }))
 }
 
-/** "api/v1" or "apis/apps/v1": the resources of a group-version. */
+/** Returns the discovery path of a group version. */
 export function groupVersionPath(of: Pick<GroupVersionKind, 'group' | 'version'>): ServerPath {
   const { group, version } = of
   const id = `get${groupVersionName(group, version)}APIResources`
   return discovery(documentPath(of), id, tagOf(group, version), 'APIResourceList')
 }
 
-/** "api/v1" or "apis/apps/v1": where a group-version's document is, below /openapi/v3/. */
+/** Returns a group version's path under /openapi/v3/, such as "api/v1" or "apis/apps/v1". */
 export function documentPath(of: Pick<GroupVersionKind, 'group' | 'version'>): string {
   return of.group === '' ? `api/${of.version}` : `apis/${apiVersionOf(of)}`
 }
 
-/** Of a server with these built-in groups. */
+/** Returns the non-resource paths of a server with these built-in groups. */
 export function serverPaths(groups: Iterable<string>): ServerPath[] {
   const named = [...groups].filter((group) => group !== '')
   return [

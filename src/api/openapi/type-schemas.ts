@@ -1,6 +1,6 @@
 /**
- * The schema data as OpenAPI schemas. Both versions of OpenAPI share them but for where references point and how a reference
- * takes siblings: version 2 puts them beside $ref, version 3 wraps it in allOf.
+ * Converts built-in schemas to OpenAPI. Versions 2 and 3 differ in the reference prefix. Version 2 also allows siblings next to $ref, while
+ * version 3 wraps the reference in allOf.
  */
 import type { Field, Scalar, Schema, StructSchema } from '../schema/schema.js'
 import { Catalogue } from './descriptions/catalogue.js'
@@ -58,7 +58,7 @@ export class TypeSchemas {
     return { $ref: `${this.#version === 2 ? '#/definitions/' : '#/components/schemas/'}${id}` }
   }
 
-  /** A reference to the struct's schema, which is added if it is not there. */
+  /** Adds the struct's schema if needed and returns a reference to it. */
   add(struct: StructSchema): JsonSchema {
     if (!(struct.id in this.schemas)) {
       const schema: JsonSchema = { ...described(this.#catalogue.type(struct.id)), type: 'object' }
@@ -101,7 +101,7 @@ export class TypeSchemas {
     }
   }
 
-  /** What a list or map holds: in version 3 with Go's zero value, as there are no pointers in them. */
+  /** Returns the schema of list or map elements. They are never pointers, so version 3 gives Go's zero value as the default. */
   #inner(schema: Schema): JsonSchema {
     const own = this.#schema(schema)
     if (this.#version === 2) return own
@@ -124,7 +124,7 @@ function described(description: string | undefined): JsonSchema {
   return description === undefined ? {} : { description }
 }
 
-/** Of a list or a map it says what its values may be. */
+/** For a list or map, the enum applies to the elements. */
 function withEnum(schema: JsonSchema, { enum: allowed }: Field): JsonSchema {
   if (!allowed) return schema
   const inner = 'items' in schema ? 'items' : 'additionalProperties' in schema ? 'additionalProperties' : undefined
@@ -133,7 +133,7 @@ function withEnum(schema: JsonSchema, { enum: allowed }: Field): JsonSchema {
 
 function siblingsOf(field: Field, version: OpenApiVersion): JsonSchema {
   return {
-    // Version 2 has had no defaults since they broke generators of clients.
+    // Version 2 omits defaults, because they break client generators.
     ...(version === 3 && field.default !== undefined ? { default: field.default } : {}),
     ...(field.listType ? { 'x-kubernetes-list-type': field.listType } : {}),
     ...(field.mapKeys?.length ? { 'x-kubernetes-list-map-keys': field.mapKeys } : {}),

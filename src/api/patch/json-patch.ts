@@ -1,7 +1,9 @@
 /**
- * JSON patch (RFC 6902), all operations or none. The target is not changed. Where the RFC is silent or strict it does as
- * upstream's library: a missing value is null, a negative index counts from the end, a copied member that is not there is null, a
- * replaced one need not be there. Of the whole object only `replace` and `test` can speak.
+ * Applies a JSON patch (RFC 6902) atomically, without modifying the target. It has the deviations of upstream's library:
+ * - A missing value, or a copy of a missing field, is null.
+ * - A negative index counts from the end.
+ * - A replaced field need not exist.
+ * - Only `replace` and `test` can address the root.
  */
 import { parseJson, stringifyJson } from '../codec/exact-json.js'
 import { jsonTypeOf } from '../codec/json-fault.js'
@@ -10,13 +12,13 @@ import { cloneJson } from '../clone-json.js'
 import type { JsonObject, JsonValue } from '../object.js'
 import { isObject, PatchError, setMember } from './json.js'
 
-/** Upstream's bounds: on the number of operations, and on what they copy in all. */
+/** Upstream's limits on the number of operations and the total bytes copied. */
 const operationsMax = 10_000
 const copiedBytesMax = 3 * 2 ** 20
-/** Items of lists that make room or close up, in all: many operations on one long list would take seconds. */
+/** Limits the total number of shifted list items. Many operations on one long list would take seconds. */
 const shiftedItemsMax = 10 ** 8
 
-/** The object is another than the patch is for: some callers then leave it as it is. */
+/** A `test` operation failed. Some callers then leave the object unchanged. */
 export class FailedTestError extends PatchError {}
 
 interface Budget {
@@ -31,7 +33,7 @@ interface Operation {
   value?: JsonValue
 }
 
-/** Throws PatchError: of a malformed patch, or (`unprocessable`) of one whose test or path fails on this object. */
+/** Throws PatchError if the patch is malformed or does not apply to this object. */
 export function jsonPatch(target: JsonValue, patch: JsonValue): JsonValue {
   if (patch === null) return target
   if (!Array.isArray(patch)) throw new PatchError('error decoding patch: a JSON patch must be a list of operations')
@@ -93,7 +95,7 @@ function apply(document: JsonValue, { op, path, from, value }: Operation, budget
   }
 }
 
-/** A copy of a value. A document that is copied into itself again and again doubles each time. */
+/** Copies a value and charges the budget, because copying a document into itself doubles its size each time. */
 function charged(value: JsonValue, budget: Budget): JsonValue {
   assertFlat(value)
   const text = stringifyJson(value)
@@ -111,7 +113,7 @@ function wholeDocument(value: JsonValue | undefined): JsonValue {
   return cloneJson(value)
 }
 
-/** RFC 6901. What stands before the first slash does not count; without one a path leads to nothing, but for "", the whole. */
+/** Parses a JSON pointer (RFC 6901), ignoring any text before the first slash. The only valid path without a slash is "", the root. */
 function pointer(path: string): string[] {
   if (path === '') return []
   const parts = path.split('/')
@@ -135,7 +137,7 @@ function read(document: JsonValue, path: readonly string[]): JsonValue {
   return value
 }
 
-/** A member that is not there is copied as null; an item must be there. */
+/** A missing field is copied as null, but a missing list item is an error. */
 function copied(document: JsonValue, path: readonly string[]): JsonValue {
   const value = readOrAbsent(document, path)
   if (value !== undefined && path.length > 0) return value
@@ -143,7 +145,7 @@ function copied(document: JsonValue, path: readonly string[]): JsonValue {
   return null
 }
 
-/** As `copied`, of the whole too. */
+/** Like `copied`, but also accepts the root. */
 function tested(document: JsonValue, path: readonly string[]): JsonValue {
   return path.length === 0 ? document : copied(document, path)
 }

@@ -16,7 +16,7 @@ export function mergePatch(target: JsonValue | undefined, patch: JsonValue): Jso
   return result
 }
 
-/** Upstream's library drops them from the objects of a list too, unless the list takes an object's place. */
+/** Upstream's library also drops null fields from the objects in a list, unless the list replaces an object. */
 function withoutNulls(value: JsonValue): JsonValue {
   return Array.isArray(value) ? value.map((item) => (item === null ? null : mergePatch(undefined, item))) : value
 }

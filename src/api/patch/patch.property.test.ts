@@ -18,11 +18,11 @@ const json = fc.letrec<{ value: JsonValue; object: JsonObject }>((tie) => ({
   ),
   object: fc.dictionary(key, tie('value'), { maxKeys: 4 }) as fc.Arbitrary<JsonObject>,
 }))
-/** As they come off the wire. */
+/** Round-trip the values through JSON, as a request does. */
 const value = json.value.map((each) => JSON.parse(JSON.stringify(each)) as JsonValue)
 const object = json.object.map((each) => JSON.parse(JSON.stringify(each)) as JsonObject)
 
-/** A refusal is a PatchError and nothing else. */
+/** Returns undefined for a PatchError and rethrows other errors. */
 function tried(run: () => JsonValue): JsonValue | undefined {
   try {
     return run()
@@ -36,7 +36,7 @@ const isMap = (of: JsonValue | undefined): of is JsonObject => typeof of === 'ob
 const own = (of: JsonObject, name: string) => (Object.hasOwn(of, name) ? of[name] : undefined)
 const asObject = (members: readonly (readonly [string, JsonValue])[]) => Object.fromEntries(members) as JsonObject
 
-/** A list that takes an object's place keeps the nulls in its objects, as upstream's library has it; one that takes a list's does not. */
+/** Drops null fields inside lists. Upstream's library keeps them if the list replaces an object, but not if it replaces a list. */
 function withoutListNulls(of: JsonValue, inList = false): JsonValue {
   if (Array.isArray(of)) return of.map((item) => withoutListNulls(item, true))
   if (!isMap(of)) return of
@@ -44,7 +44,7 @@ function withoutListNulls(of: JsonValue, inList = false): JsonValue {
   return asObject(members.map(([name, member]) => [name, withoutListNulls(member, inList)] as const))
 }
 
-/** The merge patch that makes one object of another; neither has a null. */
+/** Returns the merge patch that turns `from` into `to`. Neither may contain null. */
 function mergeDifference(from: JsonObject, to: JsonObject): JsonObject {
   const gone = Object.keys(from).flatMap((name) => (Object.hasOwn(to, name) ? [] : [[name, null] as const]))
   const given = Object.entries(to).map(([name, value]) => {
@@ -65,7 +65,7 @@ function operations(from: JsonObject, to: JsonObject, at = ''): JsonObject[] {
 }
 
 describe('laws of patches', () => {
-  it('the patch of what differs makes the one of the other; the empty one makes nothing', () => {
+  it('applying a diff yields the target, and an empty patch changes nothing', () => {
     const full = object.map((each) => JSON.parse(JSON.stringify(each).replaceAll('null', '0')) as JsonObject)
     fc.assert(
       fc.property(full, full, (from, to) => {
@@ -86,7 +86,7 @@ describe('laws of patches', () => {
       }),
     ))
 
-  it('merge patch: the same twice is the same once, and the target stays as it was', () =>
+  it('a merge patch is idempotent and does not modify its input', () =>
     fc.assert(
       fc.property(value, object, (target, patch) => {
         const before = JSON.stringify(target)
@@ -103,7 +103,7 @@ describe('laws of patches', () => {
     { op: fc.constantFrom('add', 'remove', 'replace', 'move', 'copy', 'test'), path: pointer, from: pointer, value },
     { requiredKeys: ['op', 'path'] },
   )
-  it('JSON patch: all operations or none, and the target stays as it was', () =>
+  it('a JSON patch does not modify its input', () =>
     fc.assert(
       fc.property(object, fc.array(operation, { maxLength: 4 }), (target, patch) => {
         const before = JSON.stringify(target)
@@ -112,7 +112,7 @@ describe('laws of patches', () => {
         expect(Object.keys(Object.prototype)).toEqual([])
       }),
     ))
-  it('JSON patch: what has been added is found by a test, and gone after a remove', () =>
+  it('a JSON patch can test and remove a value that it added', () =>
     fc.assert(
       fc.property(object, value, (target, added) => {
         const add: JsonObject = { op: 'add', path: '/new', value: added }
@@ -132,7 +132,7 @@ describe('laws of patches', () => {
     })
     .map((each) => JSON.parse(JSON.stringify(each)) as JsonObject)
 
-  it('strategic merge patch: the same twice is the same once; what it names is there', () =>
+  it('a strategic merge patch is idempotent and sets its fields', () =>
     fc.assert(
       fc.property(pod, pod, (target, patch) => {
         const before = JSON.stringify(target)
@@ -143,7 +143,7 @@ describe('laws of patches', () => {
         expect(JSON.stringify(target)).toBe(before)
       }),
     ))
-  it('strategic merge patch: the patch of what differs makes the one of the other, in its order', () =>
+  it('applying a strategic merge diff yields the target, including list order', () =>
     fc.assert(
       fc.property(unique(container), unique(container), fc.uniqueArray(name), fc.uniqueArray(name), (from, to, before, after) => {
         const gone = from.filter((old) => !to.some((each) => each.name === old.name))
@@ -167,7 +167,7 @@ describe('laws of patches', () => {
         expect(strategicMergePatch(schema, target, {})).toEqual(target)
       }),
     ))
-  it('strategic merge patch: whatever comes is merged or refused', () =>
+  it('any strategic merge patch either applies or throws PatchError', () =>
     fc.assert(
       fc.property(object, object, (target, patch) => {
         tried(() => strategicMergePatch(schema, { metadata: target }, { metadata: patch, spec: patch }))

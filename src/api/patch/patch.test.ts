@@ -23,7 +23,7 @@ describe('merge patch (RFC 7386, appendix A)', () => {
     [{ e: null }, { a: 1 }, { e: null, a: 1 }],
     [[1, 2], { a: 'b', c: null }, { a: 'b' }],
     [{}, { a: { bb: { ccc: null } } }, { a: { bb: {} } }],
-    // Not of the appendix: lists.
+    // These list cases are not from the appendix.
     [{}, { a: [{ b: null, c: 1 }, null] }, { a: [{ c: 1 }, null] }],
     [{ a: {} }, { a: [{ b: null }] }, { a: [{ b: null }] }],
   ])('%j + %j = %j', (target, patch, result) => expect(mergePatch(target, patch)).toEqual(result))
@@ -57,22 +57,22 @@ describe('JSON patch (RFC 6902)', () => {
     ['a replaced item that is not there', [{ op: 'replace', path: '/l/0', value: 1 }]],
     ['an unknown operation', [{ op: 'spin', path: '/a' }]],
     ['something that is no list', { op: 'add' }],
-  ])('refuses %s', (_, patch) => expect(() => jsonPatch({ a: 1, l: [] }, patch)).toThrow(PatchError))
+  ])('rejects %s', (_, patch) => expect(() => jsonPatch({ a: 1, l: [] }, patch)).toThrow(PatchError))
 
-  it('copies no more than the largest object has', () => {
+  it('limits the total bytes copied', () => {
     const doubling = Array.from({ length: 40 }, () => ({ op: 'copy', from: '/a', path: '/a/-' }))
     expect(() => jsonPatch({ a: ['x'.repeat(1000)] }, doubling)).toThrow(/accumulated size/)
   })
-  it('moves no more items of long lists than takes a moment', () => {
+  it('limits the number of shifted list items', () => {
     const inserts = Array.from({ length: 10_000 }, () => ({ op: 'add', path: '/a/0', value: 1 }))
     expect(jsonPatch({ a: [] }, inserts)).toEqual({ a: Array(10_000).fill(1) })
     expect(() => jsonPatch({ a: Array(100_000).fill(1) }, inserts)).toThrow(/long lists/)
   })
-  it('makes no object that is nested too deeply', () => {
+  it('rejects a result that is nested too deeply', () => {
     const deeper = Array.from({ length: 600 }, () => ({ op: 'copy', from: '/a', path: '/a/a' }))
     expect(() => jsonPatch({ a: {} }, deeper)).toThrow(/too deeply/)
   })
-  it('takes ten thousand operations, no more', () => {
+  it('accepts at most 10,000 operations', () => {
     const tests = (count: number) => Array.from({ length: count }, () => ({ op: 'test', path: '/a', value: 1 }))
     expect(jsonPatch({ a: 1 }, tests(10_000))).toEqual({ a: 1 })
     expect(() => jsonPatch({ a: 1 }, tests(10_001))).toThrow(/maximum operations/)
@@ -109,7 +109,7 @@ describe('strategic merge patch', () => {
       ]),
     )
   })
-  it('takes a new element over as it stands, also one whose key is null', () => {
+  it('adds a new element verbatim, even if its key is null', () => {
     for (const name of ['b', null]) {
       const added = { name, image: null, env: [{ $patch: 'delete', name: 'A' }] }
       expect(patch(containers([{ name: 'a' }]), containers([added]))).toEqual(containers([added, { name: 'a' }]))
@@ -135,7 +135,7 @@ describe('strategic merge patch', () => {
       patch({ metadata: { finalizers: ['a', 'b'] } }, { metadata: { finalizers: ['c'], '$deleteFromPrimitiveList/finalizers': ['a'] } }),
     ).toEqual({ metadata: { finalizers: ['c', 'b'] } })
   })
-  it('keeps to the order that is asked for', () => {
+  it('follows $setElementOrder', () => {
     const change = { spec: { '$setElementOrder/containers': [{ name: 'b' }, { name: 'a' }], containers: [{ name: 'b', image: '2' }] } }
     expect(patch(containers([{ name: 'a' }, { name: 'b' }]), change)).toEqual(containers([{ name: 'b', image: '2' }, { name: 'a' }]))
   })
@@ -175,15 +175,15 @@ describe('strategic merge patch', () => {
     ],
     ['a list that is not in the order it says', { spec: { '$setElementOrder/containers': [{ name: 'b' }], containers: [{ name: 'a' }] } }],
     ['values among objects', containers(['x'])],
-  ])('refuses %s', (_, change) => expect(() => patch({ spec: { containers: [{ name: 'a' }] } }, change)).toThrow(PatchError))
+  ])('rejects %s', (_, change) => expect(() => patch({ spec: { containers: [{ name: 'a' }] } }, change)).toThrow(PatchError))
 
-  it('finds a place in the order for elements alone, not for what is said of the list', () => {
+  it('matches $setElementOrder against elements, not list directives', () => {
     const whole = (...list: JsonValue[]) => ({ spec: { '$setElementOrder/containers': [{ name: 'b' }], containers: list } })
     expect(patch(containers([{ name: 'a' }]), whole({ $patch: 'replace' }, { name: 'b' }))).toEqual(containers([{ name: 'b' }]))
     expect(() => patch(containers([{ name: 'a' }]), whole({ name: 'b' }, { $patch: 'replace' }))).toThrow(PatchError)
   })
 
-  it('refuses an element without its key', () => {
+  it('rejects an element without its merge key', () => {
     expect(() => patch(containers([]), containers([{ image: 'x' }]))).toThrow(/merge key/)
     expect(() => patch(containers([]), containers([{ image: 2n ** 60n }]))).toThrow(PatchError)
   })

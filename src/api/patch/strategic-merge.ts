@@ -29,11 +29,11 @@ export function strategicMergePatch(schema: StructSchema, target: JsonValue | un
   return mergeObject(schema, isObject(target) ? target : {}, patch, { bytes: remergedBytesMax })
 }
 
-/** What is known of a value: its schema, and how its field says that it is patched. */
+/** The schema and patch strategy of a value. */
 interface Shape {
   readonly schema: Schema | undefined
   readonly strategies: readonly string[]
-  /** What tells the items of the list apart; undefined: the list is one of values. */
+  /** The field that identifies list items, or undefined for a list of primitives. */
   readonly mergeKey: string | undefined
 }
 
@@ -74,11 +74,11 @@ function mergeObject(schema: Schema | undefined, target: JsonObject, patch: Json
   return result
 }
 
-/** Of what has no schema of its own nobody knows. */
+/** Without a struct schema, any field may be a list. */
 const isListField = (schema: Schema | undefined, name: string) =>
   schema?.kind !== 'struct' || schema.byName.get(name)?.schema.kind === 'list'
 
-/** A patch that replaces or deletes what it is about. */
+/** Applies `$patch: replace` or `$patch: delete`. */
 function byDirective(patch: JsonObject): JsonObject {
   const { [directive]: what, ...rest } = patch
   if (what === 'replace') return rest
@@ -92,7 +92,7 @@ function badType(patch: JsonObject): PatchError {
   return unexplained(`unknown patch type: ${goText(patch[directive])} in map: ${goText(patch)}`)
 }
 
-/** The members that may stay; undefined: all. */
+/** Returns the $retainKeys set, or undefined to keep all fields. */
 function retainedKeys(patch: JsonObject): ReadonlySet<JsonValue> | undefined {
   const list = patch[retainKeys]
   if (list === undefined) return undefined
@@ -128,7 +128,7 @@ function mergeMember(shape: Shape, result: JsonObject, key: string, value: JsonV
   }
 }
 
-/** A value that has nothing to be merged with: its directives are carried out by leaving them out. undefined: it is one itself. */
+/** Strips the directives from a value that has nothing to merge with. Returns undefined if the value is a $patch directive. */
 function withoutDirectives(value: JsonValue): JsonValue | undefined {
   if (Array.isArray(value)) return value.map(withoutDirectives).filter((item) => item !== undefined)
   if (!isObject(value)) return value
@@ -142,7 +142,7 @@ function withoutDirectives(value: JsonValue): JsonValue | undefined {
   return result
 }
 
-/** A list whose elements are in the order that the patch wants; without elements of its own the patch only orders. */
+/** Merges a list and applies $setElementOrder. If the patch has no elements for the list, it only reorders. */
 function mergeOrdered(shape: Shape, result: JsonObject, key: string, patch: JsonObject, order: readonly JsonValue[], budget: Budget): void {
   const old = Object.hasOwn(result, key) ? asList(key, result[key]) : undefined
   const wanted = Object.hasOwn(patch, key) ? asList(key, patch[key]) : undefined
@@ -155,14 +155,14 @@ function mergeOrdered(shape: Shape, result: JsonObject, key: string, patch: Json
   setMember(result, key, mergeOrder(merged, order, old ?? [], itemKey(mergeKey)))
 }
 
-/** What the patch gives must come as it says itself. */
+/** Checks that the patch's elements follow its own $setElementOrder. */
 function assertOrder({ mergeKey }: Shape, wanted: readonly JsonValue[], order: readonly JsonValue[]): void {
   const keyOf = itemKey(mergeKey)
   let at = 0
   for (const item of wanted) {
     const word = isObject(item) ? item[directive] : undefined
     if (word === 'delete') continue
-    // What is said of the list as a whole has no place in it, but must come before its end.
+    // A list directive has no position in the order, but must come before the last ordered element.
     while (word === undefined && at < order.length && keyOf(item) !== keyOf(order[at] as JsonValue)) at++
     if (at === order.length)
       throw unexplained(`The order in patch list:\n${goText(wanted)}\n doesn't match $setElementOrder list:\n${goText(order)}\n`)
@@ -211,7 +211,7 @@ function mergeByKey({ schema, mergeKey }: Shape, old: readonly JsonObject[], pat
     if (budget.bytes < 0)
       throw new PatchError(`the patch repeats the same ${mergeKey} too many times in one list; specify each item only once`, 'too large')
     seen.add(key)
-    // What is new is taken over as it stands, directives and all.
+    // A new element is added verbatim, including its directives.
     if (at === undefined) places.set(key, merged.push(item) - 1)
     else merged[at] = mergeObject(element, merged[at] as JsonObject, item, budget)
   }
@@ -224,7 +224,7 @@ function keyOf(mergeKey: string, item: JsonObject): JsonValue {
   return key
 }
 
-/** The elements that are directives: what they leave of the list, and what the patch has besides. */
+/** Applies the list's $patch directives. Returns the elements that remain and the patch elements still to merge. */
 function carryOut(
   mergeKey: string,
   old: readonly JsonObject[],

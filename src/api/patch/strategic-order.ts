@@ -1,12 +1,12 @@
 /** The order of a list after a strategic merge patch (design: preserve order in strategic merge patch). */
 import type { JsonValue } from '../object.js'
 
-/** What tells an item from others; undefined: nothing does. */
+/** Returns an item's merge key, or undefined if it has none. */
 export type ItemKey = (item: JsonValue) => JsonValue | undefined
 
 /**
- * The items that the patch names are in its order, the others in the order of the live list. The two are put together so that the
- * live order holds where it speaks of both; what it does not know comes before the others.
+ * Orders the patch's items as the patch does, and the other items as the live list does. The two sequences are interleaved in live order,
+ * with new items first.
  */
 export function mergeOrder(
   merged: readonly JsonValue[],

@@ -10,7 +10,7 @@ export function isPodFinished(pod: Pod): boolean {
   return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed'
 }
 
-/** Nothing of it runs any more: it has ended, or it is being deleted and none of its containers runs. Volumes need no longer wait for it. */
+/** Returns whether the pod has finished, or is being deleted and has no running containers. Its volumes can then be released. */
 export function isPodStopped(pod: Pod): boolean {
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {}
   const all = [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses]

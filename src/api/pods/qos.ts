@@ -4,8 +4,8 @@ import type { Pod, PodStatus, ResourceRequirements } from '../types/core-v1.js'
 type QosClass = NonNullable<PodStatus['qosClass']>
 
 /**
- * The quality-of-service class: Guaranteed when every container limits cpu and memory and asks for just that, BestEffort
- * when none asks for anything, Burstable else. Resources of the pod itself take the containers' place (KEP-2837). Pure.
+ * Returns the QoS class. A pod is Guaranteed if every container's CPU and memory requests equal its limits, BestEffort if none has requests
+ * or limits, and Burstable otherwise. Pod-level resources take precedence over the containers' (KEP-2837).
  */
 export function qosClassOf(pod: Pod): QosClass {
   const { spec } = pod
@@ -16,7 +16,7 @@ export function qosClassOf(pod: Pod): QosClass {
   return cpu !== 'Burstable' && cpu === classBy('memory', parts) ? cpu : 'Burstable'
 }
 
-/** The class if this resource alone counted. */
+/** Returns the QoS class based on a single resource. */
 function classBy(name: string, parts: readonly (ResourceRequirements | undefined)[]): QosClass {
   let requests = 0n
   let limits = 0n

@@ -1,7 +1,7 @@
 import { allContainers } from './containers.js'
 import type { EnvFromSource, EnvVar, Pod, Volume } from '../types/core-v1.js'
 
-/** The names of objects of its own namespace that a pod uses. Pure. */
+/** The names of the objects that a pod references in its namespace. */
 export interface PodReferences {
   readonly secrets: ReadonlySet<string>
   readonly configMaps: ReadonlySet<string>

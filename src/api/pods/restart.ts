@@ -1,7 +1,7 @@
-/** Whether containers run again once they have ended: by their rules, their own policy, or the pod's (KEP-753, KEP-5307). */
+/** Decides whether an exited container restarts, based on its restart rules, its policy and the pod's policy (KEP-753, KEP-5307). */
 import type { Container, PodSpec } from '../types/core-v1.js'
 
-/** The first of the container's own rules that is for this code. */
+/** Returns the first restart rule that matches the exit code. */
 function ruleFor({ restartPolicyRules = [] }: Container, exitCode: number) {
   return restartPolicyRules.find(({ exitCodes }) => {
     const isListed = exitCodes?.values?.includes(exitCode) ?? false
@@ -9,12 +9,12 @@ function ruleFor({ restartPolicyRules = [] }: Container, exitCode: number) {
   })
 }
 
-/** A rule of the container's own speaks for a restart after this code. */
+/** Returns whether one of the container's restart rules matches the exit code. */
 export function isRestartedByRule(container: Container, exitCode: number): boolean {
   return ruleFor(container, exitCode) !== undefined
 }
 
-/** After this code all containers of the pod start anew (KEP-5532). */
+/** Returns whether this exit code restarts all containers of the pod (KEP-5532). */
 export function restartsAll(container: Container, exitCode: number): boolean {
   return ruleFor(container, exitCode)?.action === 'RestartAllContainers'
 }
@@ -25,7 +25,7 @@ export function isRestarted(spec: PodSpec | undefined, container: Container, exi
   return policy === 'Always' || (policy === 'OnFailure' && exitCode !== 0)
 }
 
-/** One container's end can start all of them anew (KEP-5532). */
+/** Returns whether any container has a RestartAllContainers rule (KEP-5532). */
 export function mayRestartAll({ containers, initContainers = [] }: PodSpec): boolean {
   return [...(containers ?? []), ...initContainers].some(({ restartPolicyRules = [] }) =>
     restartPolicyRules.some(({ action }) => action === 'RestartAllContainers'),

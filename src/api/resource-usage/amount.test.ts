@@ -22,7 +22,7 @@ describe('amounts', () => {
     expect(formatAmount(amountOf(text))).toBe(canonical)
   })
 
-  it('refuse what is no quantity', () => {
+  it('reject invalid quantities', () => {
     for (const text of ['', 'abc', '1KiB', '--1', '.', 'e3', undefined]) expect(parseAmount(text)).toBeUndefined()
   })
 

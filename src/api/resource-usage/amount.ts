@@ -1,7 +1,4 @@
-/**
- * Quantities for accounting: exact sums and comparisons in billionths (the finest unit the API knows), written back in
- * canonical form (apimachinery resource.Quantity). Pure.
- */
+/** Exact quantity arithmetic in billionths, the API's finest unit. Results are formatted like apimachinery's resource.Quantity. */
 export interface Amount {
   readonly nanos: bigint
   readonly format: 'decimal' | 'binary' | 'exponent'
@@ -14,7 +11,7 @@ const binary = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'] as const
 const decimal: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, '': 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 }
 
 const known = new Map<string, Amount>()
-/** The same few quantities are in most objects. What is longer than any of them is not remembered: it may be megabytes. */
+/** Most objects use the same few quantities, so they are cached. Long strings are not, because they can be megabytes. */
 const knownMax = 1024
 const charactersMax = 32
 
@@ -24,7 +21,7 @@ const nanosLimit = 10n ** 2009n
 /** Kubernetes caps a quantity with a binary suffix at the largest 64-bit integer. */
 const binaryNanosMax = (2n ** 63n - 1n) * 10n ** 9n
 
-/** undefined when the text is not a quantity. Finer than a billionth is rounded up, as upstream does. */
+/** Returns undefined for an invalid quantity. Rounds up to billionths, as upstream does. */
 export function parseAmount(text = ''): Amount | undefined {
   if (text.length > charactersMax) return readAmount(text)
   const found = known.get(text)
@@ -51,12 +48,12 @@ function readAmount(text: string): Amount | undefined {
   return { nanos: sign === '-' ? -capped : capped, format: power >= 0 ? 'binary' : isExponent ? 'exponent' : 'decimal' }
 }
 
-/** Of a suffix that is not binary, in a text that is a quantity: 3 for "k" and for "e3", 0 for none. */
+/** Returns the exponent of a valid decimal suffix, such as 3 for "k" or "e3", and 0 for "". */
 export function powerOfTen(suffix: string): number {
   return decimal[suffix] ?? Number(suffix.slice(1))
 }
 
-/** What cannot be read counts as nothing: validation has refused it long before. */
+/** Returns zero for an invalid quantity, which validation has already rejected. */
 export function amountOf(text: string | undefined): Amount {
   return (text && parseAmount(text)) || zero
 }
@@ -78,12 +75,12 @@ export function countAmount(count: number): Amount {
   return { nanos: BigInt(count) * unitNanos, format: 'decimal' }
 }
 
-/** Without a fraction, rounded up. */
+/** Rounds up to a whole number. */
 export function wholeAmount({ nanos, format }: Amount): Amount {
   return { nanos: divideUp(nanos, unitNanos) * unitNanos, format }
 }
 
-/** Canonical text: no fraction, the largest suffix that keeps it exact. */
+/** Returns the canonical form, which has no fraction and the largest exact suffix. */
 export function formatAmount({ nanos, format }: Amount): string {
   if (nanos === 0n) return '0'
   const sign = nanos < 0n ? '-' : ''

@@ -1,6 +1,6 @@
 /**
- * What a ResourceClaim uses of quotas: devices by their class (KEP-4381), and the extended resources that these stand for (KEP-5004), as far as
- * the pod that the claim was made for does not use them up already. Pure.
+ * Computes the quota usage of a ResourceClaim. It counts devices by class (KEP-4381), and the extended resources that they back (KEP-5004)
+ * unless the owning pod is already charged for those.
  */
 import { resourcesOfClass } from '../pods/extended-resources.js'
 import type { Pod } from '../types/core-v1.js'
@@ -9,17 +9,17 @@ import { extendedClaimAnnotation } from '../well-known.js'
 import { addAmounts, type Amount, countAmount, subtractAmounts, zero } from './amount.js'
 import { devicesSuffix } from './counted.js'
 
-/** What a claim's usage depends on beside itself. */
+/** Looks up the other objects that a ResourceClaim's usage depends on. */
 export interface ClaimSurroundings {
   deviceClass(name: string): DeviceClass | undefined
-  /** By "namespace/name". */
+  /** `key` is "namespace/name". */
   pod(key: string): Pod | undefined
   claims(namespace: string): readonly ResourceClaim[]
 }
 
 export const alone: ClaimSurroundings = { deviceClass: () => undefined, pod: () => undefined, claims: () => [] }
 
-/** The most that a claim can be given; 'All' counts as so many. */
+/** The maximum number of devices in a ResourceClaim. Allocation mode All counts as this many. */
 const devicesMax = 32
 
 export function claimUsage(
@@ -44,7 +44,7 @@ export function claimUsage(
   return usage
 }
 
-/** Of alternatives the most that each class may have to give. */
+/** Counts the requested devices by class. For alternatives, it takes the maximum for each class. */
 function devicesByClass({ spec }: ResourceClaim): Map<string, number> {
   const sum = new Map<string, number>()
   for (const { exactly, firstAvailable = [] } of spec?.devices?.requests ?? []) {
@@ -56,7 +56,7 @@ function devicesByClass({ spec }: ResourceClaim): Map<string, number> {
   return sum
 }
 
-/** The pod for whose extended resources the claim was made. It pays for one claim alone, whatever others say of themselves. */
+/** Returns the pod whose extended resources this ResourceClaim provides. A pod covers only one claim, even if several name it as owner. */
 function payingPod({ metadata }: ResourceClaim, around: ClaimSurroundings): Pod | undefined {
   const owner = ownerOf(metadata)
   const pod = owner && around.pod(`${metadata.namespace}/${owner.name}`)

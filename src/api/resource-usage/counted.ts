@@ -1,18 +1,18 @@
-/** Which objects use up what a quota limits. Pure. */
+/** Maps quota resource names to the API resources that consume them. */
 import type { GroupVersionResource } from '../object.js'
 
 type GroupResource = Pick<GroupVersionResource, 'group' | 'resource'>
 const core = (resource: string): GroupResource => ({ group: '', resource })
 const claims: GroupResource = { group: 'resource.k8s.io', resource: 'resourceclaims' }
 
-/** Core resources whose number has a name of its own. */
+/** Core resources whose object count has a quota name without "count/". */
 const counted = new Set(['pods', 'services', 'replicationcontrollers', 'resourcequotas', 'secrets', 'configmaps', 'persistentvolumeclaims'])
 const computeNames = new Set(['cpu', 'memory', 'ephemeral-storage'])
 const storageClassInfix = '.storageclass.storage.k8s.io/'
-/** After the name of a DeviceClass. */
+/** This suffix follows the name of a DeviceClass. */
 export const devicesSuffix = '.deviceclass.resource.k8s.io/devices'
 
-/** The resource whose objects use up what a quota calls by this name; undefined when nothing does. */
+/** Returns the API resource that consumes a quota resource, if any. */
 export function countedBy(name: string): GroupResource | undefined {
   if (name.startsWith('count/')) {
     const [resource = '', ...group] = name.slice('count/'.length).split('.')
@@ -29,7 +29,7 @@ export function countedBy(name: string): GroupResource | undefined {
   return isPodResource(name) ? core('pods') : undefined
 }
 
-/** Requests and limits of pods: native resources by their bare name as well, extended ones (with a domain) as requests alone. */
+/** Native resources may omit the "requests." prefix. Extended resources support only requests. */
 function isPodResource(name: string): boolean {
   const side = /^(requests|limits)\./.exec(name)?.[1]
   const bare = side ? name.slice(side.length + 1) : name
@@ -38,7 +38,7 @@ function isPodResource(name: string): boolean {
   return side === 'requests' && bare.includes('/')
 }
 
-/** The resources of a quota's names, each once. Devices of claims may stand for extended resources (KEP-5004). */
+/** Returns the distinct API resources that consume these quota resources. ResourceClaims can consume extended resources (KEP-5004). */
 export function resourcesOf(names: readonly string[]): GroupResource[] {
   const found = new Map<string, GroupResource>()
   for (const name of names) {

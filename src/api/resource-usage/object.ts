@@ -5,7 +5,7 @@ import { addAmounts, type Amount, amountOf, countAmount, wholeAmount } from './a
 import { alone, claimUsage } from './claim.js'
 import { podUsage } from './pod.js'
 
-/** How much of each quota resource an object uses: shared by admission and the quota controller. Pure. */
+/** An object's usage of each quota resource. Admission and the quota controller share this computation. */
 
 export type Usage = ReadonlyMap<string, Amount>
 type GroupResource = { readonly group: string; readonly resource: string }
@@ -23,7 +23,7 @@ const bareNames = new Set([
 ])
 const classSuffix = '.storageclass.storage.k8s.io/'
 
-/** "count/pods", "count/deployments.apps". */
+/** Returns an object count quota name, such as "count/pods" or "count/deployments.apps". */
 export function countName({ group, resource }: GroupResource): string {
   return `count/${resource}${group ? `.${group}` : ''}`
 }
@@ -43,11 +43,11 @@ export function objectUsage(of: GroupResource, object: KubeObject, nowMs: number
   return usage
 }
 
-/** Pods that ended, or should have by now, use nothing but their place in count/pods. */
+/** A pod that has finished, or is overdue for deletion, counts only toward count/pods. */
 function addPod(usage: Map<string, Amount>, pod: Pod, nowMs: number): void {
   const { phase } = pod.status ?? {}
   const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata
-  // A second time its grace period, as upstream: a kubelet that is late may still be ending it.
+  // As upstream, allow a second grace period, because a slow kubelet may still be terminating the pod.
   const overdue =
     deletionTimestamp !== undefined &&
     deletionGracePeriodSeconds !== undefined &&
@@ -83,7 +83,7 @@ function addClaim(usage: Map<string, Amount>, claim: PersistentVolumeClaim): voi
   usage.set(`${name}${classSuffix}persistentvolumeclaims`, one)
 }
 
-/** The sum over objects of one resource of what `names` count, for objects that the quota is about. */
+/** Sums the usage of the objects in the quota's scope, for the resources in `spec.hard`. */
 export function sumUsage(
   { objects, ...of }: GroupResource & { readonly objects: readonly KubeObject[] },
   quota: ResourceQuota,
@@ -105,7 +105,7 @@ export function sumUsage(
 
 type Scope = { readonly scopeName: string; readonly operator: string; readonly values: readonly string[] }
 
-/** Whether the quota's scopes, all of them, take this object in. Scopes are about pods (and claims' classes). */
+/** Returns whether the object matches all of the quota's scopes. Only pods and PVCs can match a scope. */
 export function quotaCovers(quota: ResourceQuota, of: GroupResource, object: KubeObject): boolean {
   const scopes: Scope[] = [
     ...(quota.spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: 'Exists', values: [] })),
@@ -126,7 +126,7 @@ export function quotaCovers(quota: ResourceQuota, of: GroupResource, object: Kub
   return false
 }
 
-/** That of the claim, that of its volume and the one on its way; '' when there is none. */
+/** Returns the PVC's requested, current and target VolumeAttributesClass, or [''] if it has none. */
 function attributesClasses({ spec, status }: PersistentVolumeClaim): string[] {
   const names = [
     spec?.volumeAttributesClassName,

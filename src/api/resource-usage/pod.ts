@@ -4,9 +4,8 @@ import { addAmounts, type Amount, amountOf, compareAmounts } from './amount.js'
 type Side = 'requests' | 'limits'
 
 /**
- * What a pod takes of a node at most at any moment (KEP-753): its containers and the sidecars together, or while starting
- * an init container with the sidecars before it, plus the overhead of its runtime; resources of the pod itself take the
- * containers' place (KEP-2837). Pure.
+ * Returns a pod's effective requests or limits (KEP-753). That is the larger of its containers plus sidecars, and any init container plus
+ * the sidecars before it. Pod-level resources take precedence (KEP-2837). The runtime's overhead is added last.
  */
 export function podUsage(pod: Pod, side: Side): Map<string, Amount> {
   const { spec } = pod

@@ -13,8 +13,10 @@ export type Schema =
   | { readonly kind: 'map'; readonly element: Schema }
   | { readonly kind: 'scalar'; readonly scalar: Scalar }
 
-/** `items` is a string list that is a message of its own on the wire; `any` is any JSON value; the three `schemaOr` are a JSON schema
- * or something else in its place. */
+/**
+ * `items` is a string list wrapped in its own protobuf message, and `any` is any JSON value. The `schemaOr` types are unions of a JSON
+ * schema and another type.
+ */
 export type Scalar =
   | 'string'
   | 'int32'
@@ -37,11 +39,11 @@ export type Scalar =
 
 export interface StructSchema {
   readonly kind: 'struct'
-  /** "io.k8s.api.core.v1.Pod" */
+  /** The OpenAPI name, such as "io.k8s.api.core.v1.Pod". */
   readonly id: string
-  /** Of one piece for structured merge, wherever it stands. */
+  /** Whether server-side apply treats the struct as a single value. */
   readonly atomic: boolean
-  /** x-kubernetes-unions: members of which one alone may be set. */
+  /** The x-kubernetes-unions, which list mutually exclusive fields. */
   readonly unions?: readonly unknown[]
   /** Read on first use, so that types may refer to themselves. */
   readonly fields: readonly Field[]
@@ -52,13 +54,13 @@ export interface Field {
   readonly name: string
   readonly schema: Schema
   readonly required: boolean
-  /** Left out of JSON when it has Go's zero value and is no pointer. */
+  /** Go's omitempty, which omits the zero value of a non-pointer field. */
   readonly omitEmpty: boolean
-  /** Also left out when it is a struct whose every member is zero (Go's omitzero). */
+  /** Go's omitzero, which also omits a struct whose fields are all zero. */
   readonly omitZero: boolean
   /** A pointer: absent and zero are different values. */
   readonly pointer: boolean
-  /** The field's number on the wire; a path where Go inlines a struct. Empty: JSON only. */
+  /** The protobuf field number, or a path of numbers through inlined structs. It is empty for JSON-only fields. */
   readonly tag: readonly number[]
   readonly default?: unknown
   readonly enum?: readonly string[]
@@ -140,7 +142,7 @@ const metaKinds = new Set([
   'APIVersions',
 ])
 
-/** The kinds that a type stands for, by its full id; those of meta/v1 that every group-version has are not told. */
+/** Returns the kinds of a type ID, except for the meta/v1 kinds that every group version shares. */
 export function kindsOfType(id: string): readonly GroupVersionKind[] {
   kindsByType ??= invertedKinds()
   return kindsByType.get(id) ?? []

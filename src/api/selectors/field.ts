@@ -1,11 +1,11 @@
-/** Field selectors: "spec.nodeName=cp-1,status.phase!=Running". Which fields a kind offers is its strategy's business. */
+/** Parses field selectors such as "spec.nodeName=cp-1,status.phase!=Running". Each kind's strategy defines the supported fields. */
 import { badRequest, StatusError } from '../status.js'
 import { pathSegmentErrors } from '../validation/name-errors.js'
 
 export interface FieldRequirement {
   readonly field: string
   readonly value: string
-  /** false: `!=`. */
+  /** False for `!=`. */
   readonly equal: boolean
 }
 
@@ -21,7 +21,7 @@ export function parseFieldSelector(text: string): FieldRequirement[] {
         const value = term.slice(equal && term[sign + 1] === '=' ? sign + 2 : sign + 1)
         return { field: term.slice(0, equal ? sign : sign - 1), equal, value: unescape(value) }
       })
-      // What says nothing asks for nothing: "=".
+      // Ignore an empty term such as "=".
       .filter(({ field, value }) => field !== '' || value !== '')
   )
 }

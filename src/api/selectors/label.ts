@@ -1,7 +1,6 @@
 /**
- * Label selectors in both spellings: the text of a `labelSelector` query and the LabelSelector object of specs. Compiled
- * once, then matched without looking at the text again. Source of the rules: the Kubernetes documentation of labels and
- * selectors.
+ * Compiles label selectors from a `labelSelector` query string or a LabelSelector object, following the Kubernetes documentation of labels
+ * and selectors.
  */
 import type { LabelSelector } from '../types/meta-v1.js'
 import { matcherOf } from './label-matcher.js'
@@ -15,7 +14,7 @@ export interface Selector {
   readonly requirements: readonly Requirement[]
   /** Selects everything. */
   readonly empty: boolean
-  /** One spelling for equal selectors; a key for caches. */
+  /** The canonical form, which can serve as a cache key. */
   readonly text: string
   matches(labels: Labels | undefined): boolean
 }
@@ -32,7 +31,7 @@ export function selectorOf(requirements: readonly Requirement[]): Selector {
   return { requirements: sorted, empty: false, text: sorted.map(textOf).join(','), matches: (labels = noLabels) => matches(labels) }
 }
 
-/** A selector that asks for these labels with these values. */
+/** Returns a selector that requires exactly these label values. */
 export function selectorOfLabels(labels: Labels): Selector {
   return selectorOf(Object.entries(labels).map(([key, value]) => ({ key, operator: 'in', values: [value] })))
 }
@@ -46,7 +45,7 @@ const operators: Readonly<Record<string, Requirement['operator']>> = {
   Lt: 'lt',
 }
 
-/** Of a LabelSelector object: undefined selects nothing, {} everything (API convention). An unknown operator selects nothing. */
+/** Compiles a LabelSelector. An empty one selects everything. An undefined one, or one with an unknown operator, selects nothing. */
 export function labelSelectorOf(selector: LabelSelector | undefined): Selector {
   if (!selector) return nothing
   const requirements: Requirement[] = Object.entries(selector.matchLabels ?? {}).map(([key, value]) => ({
@@ -80,7 +79,7 @@ function textOf({ key, operator, values }: Requirement): string {
   }
 }
 
-/** Of the text "app=web,tier in (a,b),!legacy". Throws StatusError BadRequest that says what was expected where. */
+/** Parses a selector such as "app=web,tier in (a,b),!legacy". Throws a BadRequest StatusError for invalid syntax. */
 export function parseLabelSelector(text: string): Selector {
   return selectorOf(readRequirements(text))
 }

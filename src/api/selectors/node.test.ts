@@ -48,7 +48,7 @@ describe('tolerations', () => {
     expect(tolerates({ operator: 'Exists' }, taint)).toBe(true)
     expect(tolerates({ operator: 'Exists', effect: 'NoExecute' }, taint)).toBe(false)
   })
-  it('are asked for the effects that matter', () => {
+  it('are checked only for the given effects', () => {
     expect(untoleratedTaint([taint], [], ['NoExecute'])).toBeUndefined()
     expect(untoleratedTaint([taint], undefined, ['NoExecute', 'NoSchedule'])).toBe(taint)
     expect(untoleratedTaint([taint], [{ operator: 'Exists' }], ['NoSchedule'])).toBeUndefined()

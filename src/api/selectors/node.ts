@@ -9,7 +9,7 @@ export type NodeMatcher = (node: Node) => boolean
 
 const noNode: NodeMatcher = () => false
 
-/** Of nodeSelector and affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution: both must match. */
+/** Returns a matcher that requires both the pod's nodeSelector and its required node affinity. */
 export function requiredNodeMatcher(spec: PodSpec): NodeMatcher {
   const labels = selectorOfLabels(spec.nodeSelector ?? {})
   const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
@@ -47,7 +47,7 @@ export function tolerates(toleration: Toleration, taint: Taint): boolean {
   return operator === 'Exists' || valueFits(operator, value, taint.value ?? '')
 }
 
-/** Gt and Lt compare whole numbers (KEP-5471); anything else compares as nothing. */
+/** Gt and Lt compare integers and never match other values (KEP-5471). */
 function valueFits(operator: string | undefined, value: string, taintValue: string): boolean {
   switch (operator) {
     case undefined:
@@ -67,7 +67,6 @@ function areIntegers(...texts: readonly string[]): boolean {
   return texts.every((text) => /^-?\d{1,19}$/.test(text))
 }
 
-/** Whether one of the tolerations takes this taint. */
 export function isTolerated(tolerations: readonly Toleration[] | undefined, taint: Taint): boolean {
   return tolerations?.some((toleration) => tolerates(toleration, taint)) ?? false
 }

@@ -1,4 +1,4 @@
-/** The text of a label selector, read by the grammar and with the complaints of apimachinery's labels package. */
+/** Parses label selector strings with the grammar and error messages of apimachinery's labels package. */
 import { limitedCauses } from '../error-limits.js'
 import { badRequest } from '../status.js'
 import { labelValueErrors, qualifiedErrors } from '../validation/name-errors.js'
@@ -56,7 +56,7 @@ class Reader {
     }
   }
 
-  /** '' at the end. */
+  /** Returns the next token without consuming it, or '' at the end. */
   #next(): string {
     return this.#tokens[this.#at] ?? ''
   }
@@ -87,7 +87,7 @@ class Reader {
     return { key, operator, values }
   }
 
-  /** One that is left out is empty: "app=" asks for the empty string. */
+  /** An omitted value, as in "app=", is the empty string. */
   #value(): string {
     if (this.#next() === '' || this.#next() === ',') return ''
     const value = this.#take()
@@ -95,7 +95,7 @@ class Reader {
     return value
   }
 
-  /** "(a,b)"; between, before and after commas there may be nothing, which is the empty string. */
+  /** Parses a list such as "(a,b)". An omitted value is the empty string. */
   #values(): string[] {
     const open = this.#take()
     if (open !== '(') throw refusal(`found '${open}' expected: '('`)

@@ -27,7 +27,7 @@ describe('label selector text', () => {
     expect(parseLabelSelector(text).matches(web)).toBe(matches)
   })
 
-  it.each(['app in web', 'app=(x)', 'a b', '=x', 'app in (x', '-bad-=x', 'a>x', 'app@x'])('refuses %s with BadRequest', (text) => {
+  it.each(['app in web', 'app=(x)', 'a b', '=x', 'app in (x', '-bad-=x', 'a>x', 'app@x'])('rejects %s with BadRequest', (text) => {
     expect(() => parseLabelSelector(text)).toThrow(StatusError)
   })
 
@@ -72,7 +72,7 @@ describe('any selector', () => {
   }
   const labels = fc.dictionary(fc.constantFrom('a', 'b/c', '__proto__', 'constructor'), fc.constantFrom('', 'a', '1', '7'))
 
-  it('of labels is read or refused, and its own spelling means the same', () =>
+  it('on labels is either rejected or equivalent to its canonical form', () =>
     fc.assert(
       fc.property(text, labels, (source, of) => {
         const selector = orRefused(() => parseLabelSelector(source))
@@ -83,12 +83,12 @@ describe('any selector', () => {
       }),
       { numRuns: 1_000 },
     ))
-  it('of fields is read or refused', () =>
+  it('on fields is either parsed or rejected', () =>
     fc.assert(
       fc.property(text, (source) => void orRefused(() => parseFieldSelector(source))),
       { numRuns: 500 },
     ))
-  it('with an operator that is none selects nothing', () =>
+  it('with an unknown operator selects nothing', () =>
     expect(labelSelectorOf({ matchExpressions: [{ key: 'a', operator: 'constructor' }] }).matches({ a: '' })).toBe(false))
   it('may be as long as a request', () => {
     const keys = Array.from({ length: 50_000 }, (_, i) => `k${i}`)
@@ -105,9 +105,9 @@ describe('field selector text', () => {
       { field: 'status.phase', value: 'Running', equal: false },
     ])
   })
-  it('asks for nothing where it says nothing', () =>
+  it('ignores empty terms', () =>
     expect(parseFieldSelector('=,,a=,!=')).toEqual([{ field: 'a', value: '', equal: true }]))
-  it.each(['spec.nodeName', 'a=\\x'])('refuses %s', (text) => {
+  it.each(['spec.nodeName', 'a=\\x'])('rejects %s', (text) => {
     expect(() => parseFieldSelector(text)).toThrow(StatusError)
   })
 })

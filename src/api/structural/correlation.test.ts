@@ -28,7 +28,7 @@ it('items of a map list are found by their keys, wherever they are (KEP-4008)', 
   expect(isUnchanged({ ports: [{ port: 1 }] }, { ports: [{ port: 1 }] })).toBe(false)
 })
 
-it('what holds members that the schema does not know counts as changed', () => {
+it('a value with unknown fields counts as changed', () => {
   expect(isUnchanged({ size: 1, free: {} }, { size: 1, free: {} })).toBe(true)
   expect(isUnchanged({ size: 1, free: { a: 1 } }, { size: 1, free: { a: 1 } })).toBe(false)
   expect(new Correlation(schema, { size: 1, free: { a: 1 } }, { size: 1, free: { a: 1 } }).member('size')?.isUnchanged()).toBe(true)

@@ -1,6 +1,6 @@
 /**
- * A value beside what it was, as far as its schema tells which belongs to which (KEP-4008): members by their names, items of a map
- * list by their keys. A member that the schema does not know counts as changed, and so does all that it is in.
+ * Pairs a value with its old value for validation ratcheting (KEP-4008). Fields are matched by name and map list items by key. An unknown
+ * field counts as changed, as do its ancestors.
  */
 import { stringifyJson } from '../codec/exact-json.js'
 import { sameJson } from '../same-json.js'
@@ -23,7 +23,7 @@ export class Correlation {
     this.old = old
   }
 
-  /** undefined: it is new, or unknown. */
+  /** Returns undefined if the field is new or unknown. */
   member(name: string): Correlation | undefined {
     const { old } = this
     const value = this.#value
@@ -34,7 +34,7 @@ export class Correlation {
     return schema && new Correlation(schema, value[name], old[name])
   }
 
-  /** undefined: it is new, or the list is no map. */
+  /** Returns undefined if the item is new or the list is not a map list. */
   item(index: number): Correlation | undefined {
     const { old } = this
     const keys = mapKeysOf(this.#schema)
@@ -67,7 +67,7 @@ function mapKeysOf(schema: JSONSchemaProps): readonly string[] | undefined {
   return schema['x-kubernetes-list-type'] === 'map' && keys.length > 0 ? keys : undefined
 }
 
-/** Of items with the same key the first is found. */
+/** Indexes items by key. The first of several duplicates wins. */
 function byKey(items: readonly unknown[], keys: readonly string[]): ReadonlyMap<string, unknown> {
   const found = new Map<string, unknown>()
   for (const item of items) {
@@ -77,7 +77,7 @@ function byKey(items: readonly unknown[], keys: readonly string[]): ReadonlyMap<
   return found
 }
 
-/** undefined: a key is missing, or no plain value. */
+/** Returns undefined if a key field is missing or is not a scalar. */
 function keyOf(item: unknown, keys: readonly string[]): string | undefined {
   if (!isMap(item)) return undefined
   const values = keys.map((key) => (Object.hasOwn(item, key) ? item[key] : undefined))

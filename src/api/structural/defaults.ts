@@ -30,7 +30,7 @@ interface Member {
   readonly inner: Defaulter | undefined
 }
 
-/** Of an item, or a member without a name of its own: it is there, but a null that may not be one is as good as missing. */
+/** Compiles defaulting for list items and map values. A null that is not nullable counts as missing. */
 function compileElement(schema: JSONSchemaProps | undefined): ((value: JsonValue, budget: Budget) => JsonValue) | undefined {
   const inner = schema && compile(schema)
   const standard = compileStandard(schema)
@@ -42,7 +42,7 @@ function compileElement(schema: JSONSchemaProps | undefined): ((value: JsonValue
   }
 }
 
-/** Fills in defaults, in place; undefined when there are none below this schema. */
+/** Returns a function that sets defaults in place, or undefined if the schema has none. */
 function compile(schema: JSONSchemaProps): Defaulter | undefined {
   const members = propertiesOf(schema).flatMap(([name, member]): Member[] => {
     const inner = compile(member)

@@ -1,4 +1,4 @@
-/** Objects inside a custom object (x-kubernetes-embedded-resource): they say what they are, and their metadata is like any other. */
+/** Validates the apiVersion, kind and metadata of embedded resources (x-kubernetes-embedded-resource). */
 import { decode, DecodeError } from '../codec/decode.js'
 import type { JsonObject, JsonValue, UnknownObject } from '../object.js'
 import { typeSchema } from '../schema/schema.js'
@@ -10,7 +10,7 @@ import { metadataFaults } from '../validation/metadata.js'
 import { mustBeLabel } from '../validation/names.js'
 import { compileWalk } from './schema-walk.js'
 
-/** undefined: the schema has no embedded resources. */
+/** Returns undefined if the schema has no embedded resources. */
 export function compileEmbedded(schema: JSONSchemaProps): ((value: object) => FieldError[]) | undefined {
   return compileWalk(schema, (each) =>
     each['x-kubernetes-embedded-resource']
@@ -19,7 +19,7 @@ export function compileEmbedded(schema: JSONSchemaProps): ((value: object) => Fi
   )
 }
 
-/** Types that are no texts, and metadata that cannot be read. Of a request they are refused as it is decoded. */
+/** Finds a non-string apiVersion or kind, and malformed metadata. In a request, decoding already rejects these. */
 export function compileMalformed(schema: JSONSchemaProps): ((value: object) => FieldError[]) | undefined {
   return compileWalk(schema, (each) =>
     each['x-kubernetes-embedded-resource'] ? (value, path) => malformedFaults(value as JsonObject, path()) : undefined,
@@ -52,8 +52,8 @@ function metadataFault(metadata: JsonValue | undefined): string | undefined {
 }
 
 /**
- * For objects that were stored before their schema said that there is a resource in them: takes out what nobody could send now, so
- * that they can still be read. undefined: the schema has no embedded resources.
+ * Returns a function that removes malformed fields from embedded resources, or undefined if the schema has none. This keeps objects
+ * readable that were stored before their schema declared the embedded resource.
  */
 export function compileRepair(schema: JSONSchemaProps): ((value: object) => void) | undefined {
   return compileWalk(schema, (each) => {
@@ -95,7 +95,7 @@ function resourceFaults(resource: Readonly<Record<string, unknown>>, path: strin
   const { metadata } = resource
   if (typeof metadata !== 'object' || metadata === null) return found
   const faults = new FieldErrors()
-  // It need have neither name nor namespace, but what it has must be good.
+  // The name and namespace are optional, but must be valid if set.
   const { namespace } = metadata as ObjectMeta
   if (namespace) mustBeLabel(faults, 'metadata.namespace', namespace)
   const object = { metadata: { name: 'unnamed', ...metadata } } as UnknownObject

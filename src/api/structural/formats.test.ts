@@ -10,12 +10,12 @@ describe('formats of strings', () => {
     ['duration', '1h30m', true],
     ['duration', '15 minutes', true],
     ['duration', '15 parsecs', false],
-  ])('%s: %s is one: %s', (format, text, isOne) => expect(stringFormats[format]?.(text)).toBe(isOne))
+  ])('%s: %s is valid: %s', (format, text, isOne) => expect(stringFormats[format]?.(text)).toBe(isOne))
 
-  it('a type that is none has no format', () => expect(checkedFormat({ type: 'constructor', format: 'int32' })).toBeUndefined())
+  it('an unknown type has no format', () => expect(checkedFormat({ type: 'constructor', format: 'int32' })).toBeUndefined())
 
-  /** A look at each character for each other one would be ten thousand million steps: the test would not come to its end. */
-  it.each(Object.keys(stringFormats))('%s takes time by the length of a text, not by its square', (format) => {
+  /** A quadratic check would take ten billion steps, so the test would time out. */
+  it.each(Object.keys(stringFormats))('%s is checked in linear time', (format) => {
     for (const part of ['a', '1', ' ', 'a.', 'a-', '1.', '1h', '"', 'a\\', 'a@', '<', ':', '/', '%41', 'QUFB'])
       for (const [head, tail] of [
         ['', ''],

@@ -1,10 +1,10 @@
 import { isRequestUri } from '../request-uri.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 
-/** The format of a schema, where it is one that its type has; any other is a remark. */
+/** Returns the schema's format if its type supports it. Other formats are ignored. */
 export function checkedFormat({ type, format }: JSONSchemaProps): string | undefined {
   if (!format) return undefined
-  // An int-or-string has no type, and may be a text.
+  // An int-or-string has no type and may be a string.
   const known =
     !type || type === 'string'
       ? Object.hasOwn(stringFormats, format)
@@ -22,7 +22,7 @@ const label = /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/
 const longLabel = /^[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/
 const octet = '(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)'
 const ipv4 = new RegExp(`^${octet}(?:\\.${octet}){3}$`)
-/** As the library has it: a name without a dot has a dash after its first letter at most. */
+/** As in go-openapi, a name without a dot may have a dash only after its first character. */
 const hostChar = String.raw`[a-zA-Z0-9\p{S}\p{L}]`
 const hostname = new RegExp(
   `^(?:${hostChar}(?:-?${hostChar}{0,62})?|(?:${hostChar}(?:[a-zA-Z0-9\\-\\p{S}\\p{L}]{0,61}${hostChar})?\\.)+[a-zA-Z\\p{L}]{2,63})$`,
@@ -30,7 +30,7 @@ const hostname = new RegExp(
 )
 const atom = '[^\\s@<>()[\\],;:\\\\".]+'
 const address = `(?:${atom}(?:\\.${atom})*|"(?:[^"\\\\]|\\\\.)*")@(?:${atom}(?:\\.${atom})*|\\[[^\\]\\s]*\\])`
-/** With or without a name before it. Nothing before the address can be read in two ways, which would take the square of its length. */
+/** Allows a display name. The prefix is unambiguous, which avoids quadratic backtracking. */
 const email = new RegExp(`^(?:\\s*${address}|[^@<>,]*<${address}>)\\s*$`)
 const goDuration = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/
 const unit = /^(?:ns|nano.*|us|µs|micro.*|ms|milli.*|s|sec.*|m|min.*|h|hr|hour.*|d|day.*|w|week.*)$/i
@@ -42,7 +42,7 @@ export const stringFormats: Readonly<Record<string, (text: string) => boolean>> 
   uri: isRequestUri,
   email: (text) => email.test(text),
   hostname: (text) => hostname.test(text),
-  // An address of version 4 may be written as one of version 6.
+  // IPv4-mapped IPv6 addresses are accepted.
   ipv4: (text) => ipv4.test(text.replace(/^::ffff:/i, '')),
   ipv6: isIpv6,
   cidr: isCidr,
@@ -74,7 +74,7 @@ function isMac(text: string): boolean {
   return [12, 16, 40].includes(text.replace(/[:.-]/g, '').length)
 }
 
-/** Go's own, or any text with a number and a unit in it. */
+/** Accepts a Go duration, or any string that contains a number with a unit. */
 function isDuration(text: string): boolean {
   return goDuration.test(text) || [...text.matchAll(/\d\s*([A-Za-zµ]+)/g)].some(([, word]) => unit.test(word as string))
 }

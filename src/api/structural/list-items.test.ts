@@ -9,7 +9,7 @@ const faults = (list: object, value: unknown[]) =>
   )
 const twice = (i: number, value: unknown) => ({ path: `list[${i}]`, reason: 'FieldValueDuplicate', value })
 
-it('each value of a set that is there again is told of once (KEP-2066)', () => {
+it('reports each duplicate value of a set once (KEP-2066)', () => {
   const set = { type: 'array', 'x-kubernetes-list-type': 'set', items: { type: 'integer' } }
   expect(faults(set, [1, 2, 1, 1, 2, 3])).toEqual([twice(2, 1), twice(4, 2)])
   const objects = { ...set, items: { type: 'object', 'x-kubernetes-map-type': 'atomic' } }
@@ -21,7 +21,7 @@ it('each value of a set that is there again is told of once (KEP-2066)', () => {
   ).toEqual([twice(1, { a: 1, b: 2 })])
 })
 
-it('items of a map are told of by the keys that they have', () => {
+it('reports duplicate map list items by their keys', () => {
   const map = { type: 'array', 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['a', 'b'], items: { type: 'object' } }
   expect(faults(map, [{ a: 1, c: 1 }, { a: 1, b: 1 }, { a: 1, c: 2 }, null, {}])).toEqual([twice(2, { a: 1 }), twice(4, {})])
   expect(faults(map, [{ a: 1 }, { a: 1 }, 'x', 2])).toEqual([{ path: 'list[2]', reason: 'FieldValueInvalid', value: 'x' }])

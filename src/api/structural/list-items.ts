@@ -1,11 +1,11 @@
-/** What no two items of a list may share, where its schema says that it is a set or a map (KEP-2066 list types). */
+/** Validates uniqueness in lists of type set or map (KEP-2066). */
 import { stringifyJson } from '../codec/exact-json.js'
 import { sortedMembers } from '../sorted-members.js'
 import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { compileWalk, type Look } from './schema-walk.js'
 
-/** Tells of items that are there twice; undefined: the schema has no such lists. */
+/** Returns a function that reports duplicate items, or undefined if the schema has no such lists. */
 export function compileUniqueness(schema: JSONSchemaProps): ((value: object) => FieldError[]) | undefined {
   return compileWalk(schema, lookAtItems)
 }
@@ -32,7 +32,7 @@ function lookAtItems(schema: JSONSchemaProps): Look | undefined {
   }
 }
 
-/** A value is told of once, where it comes again for the first time. */
+/** Reports each duplicate value once, at its second occurrence. */
 function repeated(list: readonly unknown[], path: () => string): FieldError[] {
   const times = new Map<string, number>()
   return list.flatMap((value, i): FieldError[] => {

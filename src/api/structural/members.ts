@@ -1,6 +1,6 @@
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 
-/** The schema of the members that have none of their own; undefined: such members are not known. */
+/** Returns the schema of additional properties, or undefined if there is none. */
 export function additionalOf({ additionalProperties }: JSONSchemaProps): JSONSchemaProps | undefined {
   if (additionalProperties === undefined || additionalProperties === null) return undefined
   if (additionalProperties === true) return {}
@@ -15,7 +15,7 @@ export function propertiesOf({ properties }: JSONSchemaProps): readonly (readonl
   return Object.entries(properties ?? {})
 }
 
-/** Every schema that stands in a schema, but those of other dialects. */
+/** Returns the direct subschemas, except under keywords that CRDs do not support. */
 export function innerSchemas(schema: JSONSchemaProps): readonly JSONSchemaProps[] {
   const single = [additionalOf(schema), itemsOf(schema), schema.not].filter((each) => each !== undefined)
   const conditions = [schema.allOf, schema.anyOf, schema.oneOf].flatMap((list) => list ?? [])

@@ -1,9 +1,9 @@
 import { abbreviate, lengthMax } from '../error-limits.js'
 
-/** Where a walk is: member names and indexes from the root. */
+/** The field names and list indexes from the root to a value. */
 export type Path = (string | number)[]
 
-/** "spec.ports[1].name"; the root is "". */
+/** Formats a path such as "spec.ports[1].name". The root is "". */
 export function pathText(path: readonly (string | number)[], last?: string | number): string {
   let text = ''
   const add = (part: string | number) => {

@@ -13,7 +13,7 @@ function unknownIn(list: object, value: JsonValue): string[] {
   return paths
 }
 
-it('the items of a list that keeps unknown members keep theirs, but not those of their known members (KEP-95)', () => {
+it('preserve-unknown-fields on a list applies to its items but not to their known fields (KEP-95)', () => {
   const items = { type: 'object', properties: { known } }
   const value = () => [{ extra: { b: 1 }, known: { a: 'x', b: 1 } }]
   expect(unknownIn({ type: 'array', items }, value())).toEqual(['list[0].extra', 'list[0].known.b'])
@@ -21,11 +21,11 @@ it('the items of a list that keeps unknown members keep theirs, but not those of
   expect(unknownIn({ type: 'array', items: { type: 'array', items }, ...keepsUnknown }, [value()])).toEqual(['list[0][0].known.b'])
 })
 
-it('of a list that should be something else nothing is known', () => {
+it('prunes all fields in a list that the schema does not expect', () => {
   expect(unknownIn(known, [{ a: 'x' }, [{ b: 1 }], 2])).toEqual(['list[0].a', 'list[1][0].b'])
 })
 
-it('members that a bare true or false is about keep their plain values and nulls, but nothing is known of what is in them', () => {
+it('a boolean additionalProperties keeps scalars and nulls but prunes nested fields', () => {
   for (const additionalProperties of [true, false]) {
     const value = { a: 1, b: null, c: { d: 1 } }
     expect(unknownIn({ type: 'object', additionalProperties }, value)).toEqual(['list.c.d'])

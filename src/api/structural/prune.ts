@@ -6,24 +6,26 @@ import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { additionalOf, itemsOf, propertiesOf } from './members.js'
 import { type Path, pathText } from './path.js'
 
-/** Drops in place what the schema does not know, and nulls where it does not allow them; tells of each unknown path. */
+/** Removes unknown fields and disallowed nulls in place. Calls `unknown` with the path of each unknown field. */
 export type Pruner = (value: JsonValue, path: Path, unknown?: (path: string) => void) => void
 
 const objectMeta = () => typeSchema('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta')
 const typeMembers = new Set(['apiVersion', 'kind', 'metadata'])
 
-/** `place`: an embedded resource and the root know apiVersion, kind and metadata without being told; the items of a list that keeps what
- * is unknown keep it too. `keepsNulls`: only what is unknown goes. */
+/**
+ * The root and embedded resources implicitly allow apiVersion, kind and metadata. A 'keptItem' inherits preserve-unknown-fields from its
+ * list. With `keepsNulls`, only unknown fields are removed.
+ */
 export function compilePruner(schema: JSONSchemaProps, place: 'root' | 'value' | 'keptItem' = 'value', keepsNulls = false): Pruner {
   const embedded = schema['x-kubernetes-embedded-resource'] === true
   const hasType = embedded || place === 'root'
   const preserves = schema['x-kubernetes-preserve-unknown-fields'] === true || place === 'keptItem'
   const members = new Map(propertiesOf(schema).map(([name, member]) => [name, lazily(member, keepsNulls)]))
-  // Whether such members may be says nothing of what is in them. What is forbidden is refused, not dropped.
+  // A boolean additionalProperties does not describe the values. If it is false, validation rejects the fields, so keep them.
   const additional: JSONSchemaProps | undefined =
     typeof schema.additionalProperties === 'boolean' ? { nullable: true } : additionalOf(schema)
   const pruneAdditional = additional && lazily(additional, keepsNulls)
-  // Of a list where none belongs nothing is known.
+  // The items of an unexpected list have no known fields.
   const pruneItem = lazily(itemsOf(schema) ?? {}, keepsNulls, preserves ? 'keptItem' : 'value')
   const pruneMember = (object: JsonObject, name: string, path: Path, unknown?: (path: string) => void) => {
     const member = members.get(name) ?? pruneAdditional
@@ -34,7 +36,7 @@ export function compilePruner(schema: JSONSchemaProps, place: 'root' | 'value' |
       unknown?.(pathText(path, name))
       delete object[name]
     } else if (value === null) {
-      // A member without a name of its own would not come back: its default takes the place of the null.
+      // Keep a null map value that has a default, because defaulting cannot restore a deleted key.
       if (!member.nullable && !(additional?.default !== undefined && !members.has(name))) delete object[name]
     } else if (typeof value === 'object') {
       path.push(name)
@@ -61,7 +63,7 @@ interface Member {
   readonly prune: Pruner
 }
 
-/** Compiled on first use: most schemas are far larger than what objects have of them. */
+/** Compiles on first use, because most objects use only a small part of their schema. */
 function lazily(schema: JSONSchemaProps, keepsNulls: boolean, place: 'value' | 'keptItem' = 'value'): Member {
   let prune: Pruner | undefined
   return {

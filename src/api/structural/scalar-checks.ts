@@ -1,11 +1,11 @@
-/** What a schema says of texts and numbers, in the order and with the causes of the API server's own library. */
+/** Validates strings and numbers, in the same order and with the same errors as upstream. */
 import { doubleText } from '../cel/numbers.js'
 import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { checkedFormat, stringFormats } from './formats.js'
 import { type Path, pathText } from './path.js'
 
-/** Compiles a pattern of RE2 syntax; the result tells whether a text has a match anywhere. */
+/** Compiles an RE2 pattern to an unanchored matcher. */
 export type PatternCompiler = (pattern: string) => (text: string) => boolean
 
 export interface Context {
@@ -13,21 +13,21 @@ export interface Context {
   readonly faults: FieldError[]
 }
 
-/** The path of what is a fault of the object as a whole. */
+/** The path of an error that concerns the whole object. */
 export const wholeObject = '<nil>'
 
 export function fault({ faults, path }: Context, reason: FieldError['reason'], value: unknown, detail: string): void {
   faults.push({ path: pathText(path) || wholeObject, reason, value, detail })
 }
 
-/** A fault of which upstream tells no path. */
+/** Adds an error for which upstream reports no path. */
 export function faultOfAll({ faults }: Context, detail: string): void {
   faults.push({ path: wholeObject, reason: 'FieldValueInvalid', value: '', detail })
 }
 
 type Check<T> = (value: T, context: Context) => void
 
-/** Of length and pattern the first that fails is told; undefined: there is nothing to check. */
+/** Returns a check that reports the first length or pattern violation, or undefined if there is nothing to check. */
 export function textCheck({ maxLength, minLength, pattern }: JSONSchemaProps, patterns: PatternCompiler): Check<string> | undefined {
   if (maxLength === undefined && minLength === undefined && !pattern) return undefined
   let matches: ((text: string) => boolean) | undefined
@@ -51,7 +51,7 @@ function lengthOf(text: string): number {
   return length
 }
 
-/** undefined: nobody knows the format. */
+/** Returns undefined for an unknown format. */
 export function formatCheck(schema: JSONSchemaProps): Check<string> | undefined {
   const format = checkedFormat(schema)
   const isOfFormat = format === undefined ? undefined : stringFormats[format]
@@ -64,7 +64,7 @@ export function formatCheck(schema: JSONSchemaProps): Check<string> | undefined 
 
 type Numeric = number | bigint
 
-/** The numbers that a type and format of a schema hold; undefined: all of them. */
+/** Returns a range check for the schema's type and format, or undefined if they allow every number. */
 function rangeOf(schema: JSONSchemaProps): ((value: Numeric) => boolean) | undefined {
   const { type } = schema
   const format = checkedFormat(schema)
@@ -104,8 +104,8 @@ export function numberCheck(schema: JSONSchemaProps): Check<Numeric> | undefined
 }
 
 /**
- * Upstream compares a whole number with the whole part of a bound; any other, and with a bound that is none of the schema's type
- * (`fits` is false), as a float.
+ * Upstream compares an integer with the truncated bound. It compares as floats if the value is a float or the bound does not fit the
+ * schema's type.
  */
 function boundOf(value: Numeric, bound: Numeric, fits: boolean): { bound: Numeric; text: string } {
   if (!fits || (typeof value === 'number' && !Number.isSafeInteger(value))) return { bound, text: doubleText(Number(bound)) }
@@ -114,7 +114,7 @@ function boundOf(value: Numeric, bound: Numeric, fits: boolean): { bound: Numeri
 }
 
 function isMultiple(value: Numeric, of: number, fits: boolean): boolean {
-  // Of a whole number upstream takes the factor as a whole number too.
+  // For an integer value, upstream truncates the factor too.
   if (fits && (typeof value === 'bigint' || Number.isSafeInteger(value))) return of >= 1 && BigInt(value) % BigInt(Math.trunc(of)) === 0n
   const times = Number(value) / of
   return of > 0 && Math.abs(times - Math.round(times)) <= 1e-9 * Math.max(1, Math.abs(times))

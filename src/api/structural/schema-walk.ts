@@ -1,16 +1,16 @@
-/** A walk over a value beside its schema, only where there is something to look at. */
+/** Walks a value along with its schema, skipping subtrees that have nothing to check. */
 import { abbreviate, lengthMax } from '../error-limits.js'
 import { append } from '../lists.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import type { FieldError } from '../status.js'
 import { additionalOf, itemsOf, propertiesOf } from './members.js'
 
-/** Looks at one value; `path` is where it lies, as "spec.list[0]" or "spec.map[key]". */
+/** Checks one value. `path` returns a path such as "spec.list[0]" or "spec.map[key]". */
 export type Look = (value: object, path: () => string) => readonly FieldError[]
 
 type Walk = (value: object, steps: string[], faults: FieldError[]) => void
 
-/** `lookAt`: what there is to look at where a schema stands. undefined: nothing anywhere. */
+/** `lookAt` returns the check for a subschema. The result is undefined if no subschema has a check. */
 export function compileWalk(
   schema: JSONSchemaProps,
   lookAt: (schema: JSONSchemaProps) => Look | undefined,

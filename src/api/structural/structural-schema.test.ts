@@ -18,7 +18,7 @@ const structural = compileStructural(
 )
 const object = (members: object) => ({ metadata: { name: 'a' }, ...members }) as unknown as UnknownObject
 
-it('a write of the status is told of what is wrong in it as seen from there, and of nothing else', () => {
+it('status validation reports only status errors, with messages relative to the status', () => {
   const faults = (status: unknown) =>
     structural.validateStatus(object({ spec: { size: 9 }, status })).map((fault) => `${fault.path} ${describeFieldError(fault, false)}`)
   expect(faults({ count: -1 })).toEqual([
@@ -28,7 +28,7 @@ it('a write of the status is told of what is wrong in it as seen from there, and
   expect(faults('x')).toEqual(['status Invalid value: "string":  in body must be of type object: "string"'])
 })
 
-it('numbers are told of as Go writes them', () => {
+it('errors format numbers as Go does', () => {
   const faults = (spec: object) => structural.validate(object({ spec })).map((fault) => describeFieldError(fault, false))
   expect(faults({ size: 3 })).toEqual(['Unsupported value: 3: supported values: "1", "2"'])
   expect(faults({ share: 2 ** 63 })).toEqual(['Invalid value: 9.223372036854776e+18: spec.share in body should be less than or equal to 1'])
@@ -47,7 +47,7 @@ it('a whole number is compared with the whole part of a bound', () => {
   expect(faults(0.25)).toEqual(['Invalid value: 0.25: spec.share in body should be greater than or equal to 0.5'])
 })
 
-it('a null is none of the values that are listed, not even of a null', () => {
+it('null matches no enum value, not even null', () => {
   const nullable = { type: 'object', properties: { spec: { type: 'string', nullable: true, enum: ['a', null] } } }
   const { validate } = compileStructural(
     () => nullable as unknown as JSONSchemaProps,
@@ -57,7 +57,7 @@ it('a null is none of the values that are listed, not even of a null', () => {
   expect(validate(object({ spec: 'a' }))).toEqual([])
 })
 
-it('numbers of a format are compared as floats with what the format does not hold', () => {
+it('a bound that does not fit the type is compared as a float', () => {
   const size = { type: 'object', properties: { spec: { type: 'integer', multipleOf: 0.5, minimum: 1.5 } } }
   const { validate } = compileStructural(
     () => size as unknown as JSONSchemaProps,
@@ -68,7 +68,7 @@ it('numbers of a format are compared as floats with what the format does not hol
   expect(told(1)).toEqual(['<nil>', '<nil>', 'spec'])
 })
 
-it('a format without a type is for texts and lists', () => {
+it('a format without a type accepts a string but not a number', () => {
   const address = { type: 'object', properties: { spec: { 'x-kubernetes-preserve-unknown-fields': true, anyOf: [{ format: 'ipv4' }] } } }
   const { validate } = compileStructural(
     () => address as unknown as JSONSchemaProps,
@@ -78,7 +78,7 @@ it('a format without a type is for texts and lists', () => {
   expect(validate(object({ spec: 1 })).map(({ reason }) => reason)).toContain('FieldValueTypeInvalid')
 })
 
-it('a null that may not be one becomes the default, in lists and maps too', () => {
+it('a non-nullable null is defaulted, also in lists and maps', () => {
   const text = { type: 'string', default: 'x' }
   const free = {
     type: 'object',

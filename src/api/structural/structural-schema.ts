@@ -1,7 +1,4 @@
-/**
- * The schema of a custom resource (structural schemas, KEP-95) as what is done with it: dropping what it does not know,
- * filling in defaults, judging values. Compiled once to closures; a value is walked, never the schema.
- */
+/** Prunes, defaults and validates custom resources by their structural schema (KEP-95). Each schema is compiled to closures once. */
 import { errorsMax } from '../error-limits.js'
 import { decode, DecodeError } from '../codec/decode.js'
 import type { JsonObject, JsonValue, UnknownObject } from '../object.js'
@@ -18,37 +15,36 @@ import { type PatternCompiler, wholeObject } from './scalar-checks.js'
 import { compileValidator, validateWith } from './validate.js'
 
 export interface StructuralSchema {
-  /** The value, pruned in place, its metadata coerced. Throws DecodeError; calls `unknown` with the path of what was dropped. */
+  /** Prunes the value in place and coerces its metadata. Throws DecodeError, and calls `unknown` with each pruned path. */
   decode(value: JsonValue, unknown?: (path: string) => void): UnknownObject
-  /** An object of the store, whatever the schema was when it was written: what cannot be read now is left out. */
+  /** Decodes a stored object, dropping the fields that the current schema cannot read. */
   decodeStored(object: UnknownObject): UnknownObject
-  /** The same of what an apply has made: a null that the schema does not allow is no member that is left out, but a fault. */
+  /** Decodes the result of a server-side apply. It keeps disallowed nulls, so that validation rejects them. */
   decodeApplied(value: JsonValue): UnknownObject
-  /** Fills in what is missing, in place. */
-  /** Throws a 413 error if the defaults add up to more than `bytesMax` bytes. */
+  /** Sets defaults in place. Throws a 413 error if they add up to more than `bytesMax` bytes. */
   applyDefaults(object: UnknownObject, bytesMax?: number): void
   /** Errors that `old` already had in unchanged fields are left out. */
   validate(object: UnknownObject, old?: UnknownObject): FieldError[]
-  /** The same of a write of the status alone: nothing else is looked at but lists with doubles. */
+  /** Validates a status update. Outside the status, it checks only for duplicate list items. */
   validateStatus(object: UnknownObject, old?: UnknownObject): FieldError[]
-  /** Its x-kubernetes-validations, evaluated on an object that is otherwise right; undefined: it has none. */
+  /** The x-kubernetes-validations rules, if any. They run on an object that is otherwise valid. */
   readonly rules: SchemaRules | undefined
 }
 
 const objectMeta = () => typeSchema('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta')
 
-/** What is large is compiled when it is first needed: most definitions of an operator are never used. */
+/** Defers compilation, because most of an operator's CRDs are never used. */
 function whenUsed<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined
   return () => (made ??= { value: make() }).value
 }
 
-/** `source`: gives the schema; it is asked when something is compiled. */
+/** `source` returns the schema. It is called whenever a part is compiled. */
 export function compileStructural(source: () => JSONSchemaProps, patterns: PatternCompiler): StructuralSchema {
   const prune = whenUsed(() => compilePruner(source(), 'root'))
   const pruneUnknown = whenUsed(() => compilePruner(source(), 'root', true))
   const applyDefaults = whenUsed(() => compileDefaults(source()))
-  // Held as long as the validator, which has most of it anyway.
+  // Caching the schema costs little, because the validator retains most of it anyway.
   const held = whenUsed(source)
   const validator = whenUsed(() => compileValidator(held(), patterns))
   const embedded = whenUsed(() => compileEmbedded(source()))
@@ -59,7 +55,7 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
   })
   const doubles = whenUsed(() => compileUniqueness(source()))
   const rules = whenUsed(() => compileRules(source(), true))
-  /** Lists that had doubles before may keep them. */
+  /** Duplicates are allowed if the old object already had some. */
   const doublesOf = (object: UnknownObject, old: UnknownObject | undefined) => {
     const find = doubles()
     return !find || (old && find(old).length > 0) ? [] : find(object)
@@ -96,7 +92,7 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
   }
 }
 
-/** Paths are told from the object; what a fault says of itself is told from the status. */
+/** Makes an error's path relative to the object. Its message stays relative to the status. */
 const belowStatus = (path: string) => (path === wholeObject ? 'status' : `status.${path}`)
 
 function decodeWith(prune: Pruner, value: JsonValue, unknown?: (path: string) => void): UnknownObject {

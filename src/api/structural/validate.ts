@@ -1,7 +1,6 @@
 /**
- * Values against a schema, with the causes that the API server tells of. A compound schema that fails (allOf, oneOf, anyOf, not) is
- * a fault of the object as a whole, as upstream has it: its path is "<nil>". What was wrong before and has not been touched stays
- * unreported (KEP-4008, ratcheting).
+ * Validates values against a schema, with upstream's errors. A failed allOf, oneOf, anyOf or not is reported at the path "<nil>". Errors in
+ * unchanged values are ratcheted (KEP-4008).
  */
 import { errorsMax } from '../error-limits.js'
 import { append } from '../lists.js'
@@ -15,8 +14,8 @@ import { pathText } from './path.js'
 import { type Context, fault, faultOfAll, formatCheck, numberCheck, type PatternCompiler, textCheck } from './scalar-checks.js'
 
 /**
- * Judges a value; `before` is undefined where nobody can tell what it was. Returns how many checks fitted, by which upstream finds the
- * alternative that the author most likely meant.
+ * Validates a value. `before` is undefined if there is no correlated old value. Returns the number of checks that matched, which upstream
+ * uses to pick the closest alternative.
  */
 type Validator = (value: unknown, before: Correlation | undefined, context: Context) => number
 
@@ -29,7 +28,7 @@ export function validateWith(validator: Validator, object: unknown, before?: Cor
 /** Errors beyond this are only counted in a response, so they are not compared. */
 const comparedMax = 1000
 
-/** Schemas that say a thing twice (a member that is required three times, say) find it twice. */
+/** Removes the duplicate errors caused by repeated constraints, such as a field that is required twice. */
 function toldOnce(faults: readonly FieldError[]): FieldError[] {
   const known = new Map<string, FieldError>()
   for (const fault of faults.slice(0, comparedMax)) {
@@ -39,7 +38,7 @@ function toldOnce(faults: readonly FieldError[]): FieldError[] {
   return [...known.values(), ...faults.slice(comparedMax)]
 }
 
-/** Faults of what is as it was are forgiven. */
+/** Runs a validator and discards its errors if the value is unchanged. */
 function ratcheted(validator: Validator, value: unknown, before: Correlation | undefined, context: Context): number {
   const { faults } = context
   const known = faults.length
@@ -62,7 +61,7 @@ export function compileValidator(schema: JSONSchemaProps, patterns: PatternCompi
     const typeFits = checkType ? Number(checkType(value, context)) : 0
     checkEnum?.(value, context)
     if (value === null) return typeFits
-    // What applies to a value of its kind counts, and what goes on below it.
+    // The score counts the checks that apply to this type of value, plus those of its children.
     let fitting = typeFits + (checkType ? 1 : 0) + 4
     for (const check of compound) fitting += check(value, before, context)
     if (typeof value === 'string') {
@@ -85,12 +84,12 @@ function typeOf(value: unknown): string {
   if (value === null) return 'null'
   if (Array.isArray(value)) return 'array'
   if (typeof value === 'bigint') return 'integer'
-  // A whole number that is no longer exact is none to Go's libraries either.
+  // Go's libraries do not treat an inexact whole number as an integer either.
   if (typeof value === 'number') return Number.isSafeInteger(value) ? 'integer' : 'number'
   return typeof value
 }
 
-/** Where a schema has a format, upstream's faults speak of formats on both sides. */
+/** If the schema has a format, upstream's errors name formats instead of types. */
 const goFormats: Readonly<Record<string, string>> = { integer: 'int64', number: 'float64' }
 
 function typeCheck(schema: JSONSchemaProps): ((value: unknown, context: Context) => boolean) | undefined {
@@ -102,7 +101,7 @@ function typeCheck(schema: JSONSchemaProps): ((value: unknown, context: Context)
   return (value, context) => {
     const actual = typeOf(value)
     if (actual === 'null' && (nullable || wanted.length === 0)) return true
-    // With a format upstream looks no closer at a text or list.
+    // If the schema has a format, upstream skips the type check for strings and lists.
     if (format && !isNumeric && (actual === 'string' || actual === 'array')) return true
     if (wanted.includes(actual) || (actual === 'integer' && wanted.includes('number'))) return true
     const tellsFormats = format !== undefined && actual !== 'string' && actual !== 'array' && actual !== 'null'
@@ -116,10 +115,9 @@ function typeCheck(schema: JSONSchemaProps): ((value: unknown, context: Context)
 function enumCheck({ enum: values }: JSONSchemaProps): ((value: unknown, context: Context) => void) | undefined {
   if (!values?.length) return undefined
   const known = new Set(values.map((value) => stringifyJson(value)))
-  // What is no text is shown as the text of its JSON.
+  // Non-string values are shown as quoted JSON.
   const supported = values.map((value) => JSON.stringify(typeof value === 'string' ? value : stringifyJson(value))).join(', ')
-  // Go converts a fraction to the whole number that it is compared with.
-  // It finds null equal to nothing, not even to a null that is listed.
+  // Go truncates a float when it compares it with an integer. Null matches nothing, not even a null in the enum.
   const isKnown = (value: unknown) =>
     (value !== null && known.has(stringifyJson(value))) ||
     (typeof value === 'number' && !Number.isInteger(value) && known.has(String(Math.trunc(value))))
@@ -208,7 +206,7 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
       )
   }
   const isGood = ({ faults }: Outcome) => faults.length === 0
-  /** Says what is wrong with the whole, and takes over what is wrong with the alternative that was meant. */
+  /** Reports the failed combinator, followed by the errors of the closest alternative. */
   const fail = (context: Context, rule: string, meant?: Outcome) => {
     faultOfAll(context, `${JSON.stringify(pathText(context.path))} must ${rule}`)
     append(context.faults, meant?.faults)

@@ -9,7 +9,7 @@ import { fieldsOfConfiguration, fieldsOfObject } from './field-set.js'
 import { mergeObjects } from './merge.js'
 import { customMergeType } from './merge-type.js'
 
-/** A kind with everything that a schema can say of a list or a map. */
+/** A kind that has every list type and map type. */
 const text = { type: 'string' }
 const type = customMergeType({
   properties: {
@@ -75,7 +75,7 @@ function peaceful(state: State, manager: string, wanted: Members): Members {
   }
 }
 
-/** What an object says whatever the order of its lists that have none, without what is empty. */
+/** Normalizes an object by sorting its unordered lists and dropping empty values. */
 function meaning(value: unknown, key = ''): unknown {
   if (Array.isArray(value)) {
     const items = value.map((each) => meaning(each))
@@ -94,7 +94,7 @@ const paths = (tree: FieldTree | undefined) => (tree ? pathTexts(tree).sort() : 
 const fields = configuration.map((each) => fieldsOfConfiguration(type, each) ?? {})
 
 describe('laws of sets of fields', () => {
-  it('FieldsV1 is their text: they come back from it', () =>
+  it('they round-trip through FieldsV1', () =>
     fc.assert(
       fc.property(fields, (tree) => {
         const back = JSON.parse(JSON.stringify(tree)) as FieldTree
@@ -115,20 +115,20 @@ describe('laws of sets of fields', () => {
 })
 
 describe('laws of comparing', () => {
-  it('nothing differs from itself, and what differs is in one of the two', () =>
+  it('an object equals itself, and differences are symmetric', () =>
     fc.assert(
       fc.property(configuration, configuration, (a, b) => {
         expect(compareObjects(type, a, structuredClone(a))).toEqual({ changed: undefined, removed: undefined })
         const { changed, removed } = compareObjects(type, a, b)
         const back = compareObjects(type, b, a)
-        // What comes one way goes the other way.
+        // A field that is added in one direction is removed in the other.
         expect(paths(difference(back.changed ?? {}, changed ?? {}))).toEqual(paths(difference(removed ?? {}, changed ?? {})))
       }),
     ))
 })
 
 describe('laws of apply', () => {
-  it('the same twice is the same once', () =>
+  it('apply is idempotent', () =>
     fc.assert(
       fc.property(configuration, configuration, (base, wanted) => {
         const once = applied(applied(blank, 'base', base), 'one', wanted)
@@ -137,7 +137,7 @@ describe('laws of apply', () => {
         expect(twice.entries).toEqual(once.entries)
       }),
     ))
-  it('what is applied is there, and owned by who applied it', () =>
+  it('applied fields are set and owned by their manager', () =>
     fc.assert(
       fc.property(configuration, configuration, (base, wanted) => {
         const { object, entries } = applied(applied(blank, 'base', base), 'one', wanted)
@@ -156,7 +156,7 @@ describe('laws of apply', () => {
       }),
       { numRuns: 300 },
     ))
-  it('who gives everything up leaves what the others own', () =>
+  it('an empty configuration leaves the fields of other managers', () =>
     fc.assert(
       fc.property(configuration, configuration, (base, all) => {
         const alone = applied(blank, 'base', base)

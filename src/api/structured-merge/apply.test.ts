@@ -37,7 +37,7 @@ function conflictsOf(run: () => unknown): string[] {
 describe('server-side apply (KEP-555)', () => {
   const one = applied(blank, 'one', containers({ name: 'a', image: 'x', ports: [{ containerPort: 80 }] }))
 
-  it('owns what the configuration says, items with themselves, containers without', () => {
+  it('owns the configured fields and list items, but not their parents', () => {
     expect(one.entries[0]?.fieldsV1).toEqual({
       'f:spec': {
         'f:containers': {
@@ -51,12 +51,12 @@ describe('server-side apply (KEP-555)', () => {
       },
     })
   })
-  it('the same again changes nothing, not even the time', () => {
+  it('reapplying changes nothing, not even the timestamp', () => {
     const again = applied(one, 'one', containers({ name: 'a', image: 'x', ports: [{ containerPort: 80 }] }))
     expect(again.object).toBe(one.object)
     expect(again.entries).toEqual(one.entries)
   })
-  it('another value than its owner gave is a conflict, named by its path; force takes it', () => {
+  it("changing another manager's field conflicts unless forced", () => {
     const other = containers({ name: 'a', image: 'y' })
     expect(conflictsOf(() => applied(one, 'two', other))).toEqual(['.spec.containers[name="a"].image'])
     const forced = applied(one, 'two', other, true)
@@ -71,7 +71,7 @@ describe('server-side apply (KEP-555)', () => {
     const gone = applied(left, 'two', containers({ name: 'a' }))
     expect(gone.object).toEqual(containers({ name: 'a' }))
   })
-  it('an item given up goes with all that nobody owns in it', () => {
+  it('removing an item also removes its unowned fields', () => {
     const two = applied(blank, 'one', containers({ name: 'a' }, { name: 'b' }))
     const defaulted: State = { ...two, object: containers({ name: 'a', tty: true }, { name: 'b', tty: true }) }
     expect(names(applied(defaulted, 'one', containers({ name: 'a' })))).toEqual(['a'])
@@ -82,7 +82,7 @@ describe('server-side apply (KEP-555)', () => {
     expect(names(applied(live, 'two', containers({ name: 'c' }, { name: 'a' })))).toEqual(['c', 'a', 'b'])
     expect(names(applied(live, 'one', containers({ name: 'b' }, { name: 'a' })))).toEqual(['b', 'a'])
   })
-  it('refuses what the schema does not have, and items that are there twice', () => {
+  it('rejects schema violations and duplicate items', () => {
     expect(() => applied(blank, 'one', { spec: { flavour: 'mint' } })).toThrow(TypedError)
     expect(() => applied(blank, 'one', { spec: { hostname: 5 } })).toThrow(TypedError)
     const twice = containers({ name: 'a', ports: [{ containerPort: 80 }, { containerPort: 80, protocol: 'TCP' }] })

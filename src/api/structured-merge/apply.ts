@@ -19,7 +19,7 @@ import { removeFields } from './remove.js'
 
 /** The versions that a kind is served in. */
 export interface Versions {
-  /** undefined: nobody serves it (any more). */
+  /** Returns undefined if the version is not served. */
   typeOf(apiVersion: string): MergeType | undefined
   /** Throws ConversionError. */
   convert(object: Members, from: string, to: string): Members
@@ -30,10 +30,10 @@ export class ConversionError extends Error {
   override readonly name = 'ConversionError'
 }
 
-/** Which fields count at the place that is written: the others are nobody's. */
+/** Defines which fields can be owned through the resource or subresource being written. */
 export interface Ownership {
   readonly unowned: Unowned
-  /** What of a set can be owned here; undefined: nothing. */
+  /** Returns the subset that can be owned, or undefined if it is empty. */
   owned(fields: FieldTree | undefined): FieldTree | undefined
   /** Replaces this ownership when objects are compared in another version than the writer's. */
   readonly inOtherVersions?: Ownership
@@ -50,7 +50,7 @@ export interface Application {
 }
 
 export interface Applied {
-  /** The live one itself when nothing changes. */
+  /** This is the live object itself if nothing changed. */
   readonly object: Members
   readonly entries: readonly ManagedFieldsEntry[]
 }
@@ -150,8 +150,8 @@ function conflictsOf(others: readonly ManagedFieldsEntry[], comparisons: (apiVer
 }
 
 /**
- * Removes what the manager applied last time, not now, and nobody else owns. What it had never owned stays, though it lies in
- * something that goes: an item whose key is owned by nobody else goes with all that only defaults and plugins put into it.
+ * Removes the fields that the manager applied last time but not now, unless another manager owns them. Other fields stay, except that a
+ * removed list item also loses its unowned fields, such as defaults.
  */
 function prune(
   { writer, versions }: Application,
@@ -185,7 +185,7 @@ function prune(
   return inVersion(versions, result, lastVersion, writer.apiVersion, pruneFailed)
 }
 
-/** What was pruned comes back where a manager owns it, the versions one after the other, that of the pruned fields first. */
+/** Restores the pruned fields that a manager owns. It works version by version, starting with `lastVersion`. */
 function withOwned(
   versions: Versions,
   merged: Members,
@@ -209,7 +209,7 @@ function withOwned(
   return inVersion(versions, result, at, lastVersion, danglingFailed, 'failed to convert pruned object to last applied version')
 }
 
-/** What a conflict is about, as messages say it. */
+/** Returns the conflicting field paths, formatted for messages. */
 export function conflictPaths({ fields }: Conflict): readonly string[] {
   return pathTexts(inOrder(fields))
 }

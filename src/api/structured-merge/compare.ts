@@ -1,7 +1,4 @@
-/**
- * What differs between two objects of a kind, as sets of fields (structured merge's Compare). The walk stops where both are the
- * same object, and builds only what differs.
- */
+/** Computes the field sets that differ between two objects (structured-merge-diff's Compare). It skips shared subtrees. */
 import { holdsEmptied } from '../codec/emptied.js'
 import { ownMember, sameJson } from '../same-json.js'
 import { fieldElement, isEmptyMap, isFaulty, itemElement, type Members } from './elements.js'
@@ -13,7 +10,7 @@ import { Shape, shapeLengthMax } from './shapes.js'
 export interface Comparison {
   /** Fields that are new or have another value. */
   readonly changed: FieldTree | undefined
-  /** Fields that are no longer there. */
+  /** Fields that no longer exist. */
   readonly removed: FieldTree | undefined
 }
 
@@ -22,13 +19,13 @@ interface Pair {
   removed: FieldTree | undefined
 }
 
-/** Members that nobody owns, or that this place does not write. */
+/** Fields that are never owned, or that this endpoint does not write. */
 export interface Unowned {
   readonly top: ReadonlySet<string>
   readonly metadata: ReadonlySet<string>
 }
 
-/** An item has nothing of what would name it, so nothing can be said of whose it is. */
+/** A list item has no valid key, so its ownership cannot be tracked. */
 export class NamelessItemError extends Error {}
 
 function nameOf(type: ListType, item: unknown): string {
@@ -47,7 +44,7 @@ export function compareObjects(type: MergeType, before: Members, after: Members,
   return result
 }
 
-/** `unowned` at the top of an object only. */
+/** `unowned` applies only to this level. */
 function compareMembers(type: MapType, before: Members, after: Members, into: Pair, unowned?: Unowned): void {
   for (const name in after) {
     const value = after[name]
@@ -62,7 +59,7 @@ function compareMembers(type: MapType, before: Members, after: Members, into: Pa
   }
 }
 
-/** What a schema does not know is looked at as it comes. */
+/** The type of a field that the schema does not declare. */
 const unknownType: MergeType = {}
 
 function memberType(type: MapType, name: string): MergeType {
@@ -90,7 +87,7 @@ function addElement(into: Pair, element: string, inner: Pair): void {
 
 const changedLeaf: Pair = Object.freeze({ changed: leaf, removed: undefined })
 
-/** `undefined` is an absent value, null one that is there and empty. The result is undefined when nothing differs. */
+/** Returns undefined if the values are equal. An undefined argument is absent, while null is present but empty. */
 function compareValues(type: MergeType, before: unknown, after: unknown): Pair | undefined {
   if (before === after) return undefined
   if (before === undefined) return { changed: wholeFields(type, after), removed: undefined }
@@ -102,7 +99,7 @@ function compareValues(type: MergeType, before: unknown, after: unknown): Pair |
   if (kind === 'map' && type.map && !type.map.isAtomic) return compareMaps(type.map, before as Members | null, after as Members | null)
   if (kind === 'list' && type.list && type.list.relation !== 'atomic')
     return compareLists(type.list, before as readonly unknown[] | null, after as readonly unknown[] | null)
-  // Lists are compared to the letter, of which some are left out.
+  // Atomic lists are compared exactly, so an empty field that decoding dropped counts as a change.
   return sameJson(before, after) && !(kind === 'list' && holdsEmptied(after)) ? undefined : changedLeaf
 }
 
@@ -112,7 +109,7 @@ function kindOf(value: unknown): 'scalar' | 'list' | 'map' | 'null' {
   return Array.isArray(value) ? 'list' : 'map'
 }
 
-/** A value that has become one of another kind is another value, and the fields of the one go as those of the other come. */
+/** Handles a value whose type changed. The old value's fields are removed and the new value's are added. */
 function ofOtherKind(type: MergeType, before: unknown, after: unknown): Pair {
   const fallsApart = (value: unknown) => kindOf(value) === 'map' && type.map && !type.map.isAtomic && !isEmptyMap(value as Members)
   const gone = fallsApart(before) ? { ...wholeFields(type, before) } : undefined
@@ -122,7 +119,7 @@ function ofOtherKind(type: MergeType, before: unknown, after: unknown): Pair {
 
 function compareMaps(type: MapType, before: Members | null, after: Members | null): Pair | undefined {
   const [old, next] = [before ?? nothing, after ?? nothing]
-  // The difference between null and empty is the field's own.
+  // A change between null and empty is a change to the field itself.
   if (isEmptyMap(old) && isEmptyMap(next)) return before === null || after === null ? changedLeaf : undefined
   const result: Pair = { changed: undefined, removed: undefined }
   compareMembers(type, old, next, result)
@@ -153,7 +150,7 @@ function itemsByElement(type: ListType, items: readonly unknown[]): Map<string, 
   return byElement
 }
 
-/** Items that are there more than once are compared as one; only the item itself is a field then. */
+/** Items with duplicate keys are compared together, as one atomic field. */
 function compareItems(type: ListType, element: string, before: readonly unknown[], after: readonly unknown[], into: Pair): void {
   const [wasTwice, isTwice] = [before.length > 1, after.length > 1]
   if (wasTwice && isTwice) {
@@ -166,7 +163,7 @@ function compareItems(type: ListType, element: string, before: readonly unknown[
   if (isTwice) addElement(into, element, changedLeaf)
 }
 
-/** A value with all that it holds: a container that comes or goes is a field besides what it holds. */
+/** Returns the field set of an added or removed value, including the value itself. */
 function wholeFields(type: MergeType, value: unknown): FieldTree {
   if (typeof value !== 'object' || value === null) return leaf
   return (Array.isArray(value) ? wholeList(type.list, value) : wholeMap(type.map, value as Members)) ?? leaf

@@ -1,4 +1,4 @@
-/** The names that members and items have in a set of fields (FieldsV1): "f:name", "k:{keys}", "v:value". */
+/** The path elements of FieldsV1: "f:name", "k:{keys}" and "v:value". */
 import { parseJson, stringifyJson } from '../codec/exact-json.js'
 import type { ListType, MergeKey } from './merge-type.js'
 
@@ -14,9 +14,9 @@ export function isEmptyMap(map: Members): boolean {
 }
 
 const fieldElements = new Map<string, string>()
-/** Names of fields are few; keys of labels and data are not, and are not remembered beyond this. */
+/** The cache is bounded, because label and data keys are unlimited. */
 const fieldElementsMax = 4096
-/** Nor is what is longer than any sound name: it may be megabytes. */
+/** Longer names are not cached, because an invalid name can be megabytes. */
 const charactersMax = 300
 
 export function fieldElement(name: string): string {
@@ -30,7 +30,7 @@ export function fieldElement(name: string): string {
 
 const faulty = 0x21
 
-/** The name of an item, or (a string that begins with "!") what is wrong with it. */
+/** Returns an item's path element, or an error message prefixed with "!". */
 export function itemElement(list: ListType, item: unknown): string {
   return list.relation === 'set' ? setElement(item) : keyElement(list.keys, item)
 }
@@ -48,7 +48,7 @@ function setElement(item: unknown): string {
   return `v:${stringifyJson(item)}`
 }
 
-/** Keys are mostly one string, and mostly the same ones. */
+/** Caches the elements for single string keys, which are common and repeat often. */
 const remembered = new WeakMap<readonly MergeKey[], Map<string, string>>()
 const rememberedMax = 1024
 
@@ -82,7 +82,7 @@ function newKeyElement(keys: readonly MergeKey[], item: Members): string {
   return `${text}}`
 }
 
-/** Whether two items have the same name, without making it. */
+/** Returns whether two items have the same path element, without building it. */
 export function isSameItem(list: ListType, a: unknown, b: unknown): boolean {
   if (list.relation === 'set') return a === b && typeof a !== 'object'
   if (!isMap(a) || !isMap(b)) return false
@@ -97,7 +97,7 @@ export function isSameItem(list: ListType, a: unknown, b: unknown): boolean {
 
 const knownValues = new Map<string, readonly unknown[] | undefined>()
 
-/** What an item's name says, in its order: the names and values of its keys, its value, or its index. undefined: it is no such name. */
+/** Parses an item's path element into its key names and values, its value, or its index. Returns undefined if it is invalid. */
 export function elementValues(element: string): readonly unknown[] | undefined {
   if (knownValues.has(element)) return knownValues.get(element)
   const values = readValues(element)
@@ -116,7 +116,7 @@ function readValues(element: string): readonly unknown[] | undefined {
   }
 }
 
-/** The element as paths in messages have it: ".name", `[name="web"]`, `[="value"]`. */
+/** Formats a path element for messages, as in ".name", `[name="web"]` or `[="value"]`. */
 export function elementText(element: string): string {
   const value = element.slice(2)
   switch (element.slice(0, 2)) {

@@ -17,7 +17,7 @@ export function markSettled(tree: FieldTree): FieldTree {
   return tree
 }
 
-/** The same tree where it is in order already, as nearly all are: they have been written before. */
+/** Sorts a field set. Returns the same tree if it is already sorted, as stored sets are. */
 export function inOrder(tree: FieldTree): FieldTree {
   let last: string | undefined
   let isSorted = true

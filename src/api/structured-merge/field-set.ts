@@ -1,16 +1,16 @@
-/** The fields that an object has, as a set: what an applied configuration speaks about. */
+/** Computes the field set of an object or an applied configuration. */
 import { limitedCauses } from '../error-limits.js'
 import { fieldElement, isEmptyMap, isFaulty, isMap, itemElement, type Members } from './elements.js'
 import { type FieldTree, leaf } from './field-tree.js'
 import type { ListType, MapType, MergeType } from './merge-type.js'
 import { fits, misfitsOf } from './misfits.js'
 
-/** The object does not fit its schema. The message has every misfit with its path, as upstream's does. */
+/** The object does not match its schema. As upstream, the message lists each error with its path. */
 export class TypedError extends Error {
   override readonly name = 'TypedError'
 }
 
-/** The fields of an applied configuration. Throws TypedError when it has members that the schema does not know, or items twice. */
+/** Returns the fields of an applied configuration. Throws TypedError for a schema violation or a duplicate item. */
 export function fieldsOfConfiguration(type: MergeType, object: Members): FieldTree | undefined {
   try {
     return fieldsOf(type, object, true, false)
@@ -25,18 +25,15 @@ export function fieldsOfConfiguration(type: MergeType, object: Members): FieldTr
   }
 }
 
-/** Something does not fit; what and where is found out for the message alone. */
+/** Signals a schema violation. A second pass finds the details for the message. */
 class Misfit extends Error {}
 
-/** The fields of an object as it is. */
+/** Returns the fields of an object without validating it. */
 export function fieldsOfObject(type: MergeType, object: Members): FieldTree | undefined {
   return fieldsOf(type, object, false, false)
 }
 
-/**
- * `strict`: a configuration must fit its schema, and name an item once; an object that is there is taken as it is. `own`: the value
- * is a field itself, besides what it holds.
- */
+/** `strict` rejects schema violations and duplicate items. `own` includes the value itself in the set, in addition to its children. */
 function fieldsOf(type: MergeType, value: unknown, strict: boolean, own: boolean): FieldTree | undefined {
   if (typeof value === 'object' && value !== null) {
     if (Array.isArray(value)) {
@@ -49,7 +46,7 @@ function fieldsOf(type: MergeType, value: unknown, strict: boolean, own: boolean
   return leaf
 }
 
-/** A container that falls apart has no field of its own when it is null: its parent says that it is there. */
+/** A null granular list or map adds no field here. Its parent records that it is present. */
 function nullFields(type: MergeType): FieldTree | undefined {
   if (type.map) return type.map.isAtomic ? leaf : undefined
   if (type.scalar) return leaf
@@ -79,7 +76,7 @@ function listFields(list: ListType, items: readonly unknown[], strict: boolean, 
       ;(twice ??= new Set()).add(element)
     }
   }
-  // Of an item that is there more than once only the item itself can be owned.
+  // A duplicate item can be owned only as a whole.
   if (result && twice) for (const element of twice) result[element] = leaf
   return result ?? (own ? leaf : undefined)
 }

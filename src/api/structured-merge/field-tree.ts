@@ -1,7 +1,6 @@
 /**
- * A set of fields in the form of FieldsV1: member names as "f:name", items as "k:{keys}" or "v:value". An empty node is in the set
- * itself; a node with members is when it has the member ".". Sets are never changed: every function shares what it can with its
- * arguments.
+ * A field set in FieldsV1 form, with fields as "f:name" and list items as "k:{keys}" or "v:value". A node belongs to the set if it is empty
+ * or has the child ".". Sets are immutable, and results share subtrees with their arguments.
  */
 import { abbreviate, lengthMax } from '../error-limits.js'
 import { elementText, elementValues } from './elements.js'
@@ -12,7 +11,7 @@ export interface FieldTree {
 }
 
 const self = '.'
-/** The field itself and nothing below it. Shared by all. */
+/** The shared node for a field without children. */
 export const leaf: FieldTree = Object.freeze({})
 
 /** V8 collects all keys before a `for in` starts, so nodes with many members are remembered instead of enumerated again. */
@@ -32,13 +31,13 @@ export function isMember(tree: FieldTree): boolean {
   return self in tree || isLeaf(tree)
 }
 
-/** The same with the node itself in it. */
+/** Returns the set with its root node included. */
 export function withSelf(tree: FieldTree | undefined): FieldTree {
   if (!tree) return leaf
   return isMember(tree) ? tree : { [self]: leaf, ...tree }
 }
 
-/** A node that holds nothing besides itself is a plain field. */
+/** Replaces a node whose only child is "." with a leaf. */
 function trimmed(tree: FieldTree | undefined): FieldTree | undefined {
   return tree && isOnlySelf(tree) ? leaf : tree
 }
@@ -48,7 +47,6 @@ function isOnlySelf(tree: FieldTree): boolean {
   return self in tree
 }
 
-/** Everything in either. */
 export function union(a: FieldTree, b: FieldTree): FieldTree {
   if (a === b) return a
   const [aLeaf, bLeaf] = [isLeaf(a), isLeaf(b)]
@@ -70,7 +68,7 @@ export function unionAll(trees: readonly FieldTree[]): FieldTree {
   return union(unionAll(trees.slice(0, half)), unionAll(trees.slice(half)))
 }
 
-/** What is in the first and not in the second; undefined when nothing is left. */
+/** Returns the fields of `a` that are not in `b`, or undefined if there are none. */
 export function difference(a: FieldTree, b: FieldTree): FieldTree | undefined {
   const isInA = isMember(a)
   const isInB = isMember(b)
@@ -89,7 +87,7 @@ export function difference(a: FieldTree, b: FieldTree): FieldTree | undefined {
   return trimmed(result)
 }
 
-/** What is in both; undefined when nothing is. */
+/** Returns the fields in both sets, or undefined if there are none. */
 export function intersection(a: FieldTree, b: FieldTree): FieldTree | undefined {
   if (a === b) return a
   let result: FieldTree | undefined = isMember(a) && isMember(b) ? { [self]: leaf } : undefined
@@ -101,7 +99,7 @@ export function intersection(a: FieldTree, b: FieldTree): FieldTree | undefined 
   return trimmed(result)
 }
 
-/** True when nothing is in the first that is not in the second. */
+/** Returns whether every field of `a` is in `b`. */
 export function isSubset(a: FieldTree, b: FieldTree): boolean {
   if (a === b) return true
   if (isMember(a) && !isMember(b)) return false
@@ -129,7 +127,7 @@ export function setOfPath(path: readonly string[]): FieldTree {
   return path.reduceRight<FieldTree>((below, element) => ({ [element]: below }), leaf)
 }
 
-/** The paths of all members as messages have them: of each node first what is a field itself, then what lies deeper. */
+/** Returns the paths of all fields for messages. At each level, direct members come before nested ones. */
 export function pathTexts(tree: FieldTree, at = '', into: string[] = []): string[] {
   for (const element in tree) if (element !== self && isMember(tree[element] as FieldTree)) into.push(at + elementText(element))
   for (const element in tree)
@@ -137,10 +135,7 @@ export function pathTexts(tree: FieldTree, at = '', into: string[] = []): string
   return into
 }
 
-/**
- * The set with every member on the way to one that its schema names: of a struct's member that holds something the member itself
- * is owned too, of the key of a map only when it says so.
- */
+/** Adds to the set each declared struct field that has a descendant in it. Map keys are not added. */
 export function withNamedFields(tree: FieldTree, type: MergeType | undefined): FieldTree {
   let result: FieldTree | undefined
   for (const element in tree) {
@@ -155,7 +150,7 @@ export function withNamedFields(tree: FieldTree, type: MergeType | undefined): F
   return result ?? tree
 }
 
-/** Whether a value that a client sent is a set of fields: its members are named as fields, keys, values or indexes are. */
+/** Returns whether a client's value is valid FieldsV1. */
 export function isFieldTree(value: unknown): value is FieldTree {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
   for (const element in value) if (!isElement(element) || !isFieldTree((value as FieldTree)[element])) return false
@@ -167,8 +162,8 @@ function isElement(element: string): boolean {
 }
 
 /**
- * The set as its schema has it now: what has become one piece since is owned as a whole by whoever owned a part of it. (What has
- * ceased to be one is owned as it was.)
+ * Reconciles a set with the current schema. If a field has become atomic, owning a part of it becomes owning all of it. A field that has
+ * become granular keeps its ownership.
  */
 export function reconciled(tree: FieldTree, type: MergeType | undefined): FieldTree {
   let result: FieldTree | undefined
@@ -180,7 +175,7 @@ export function reconciled(tree: FieldTree, type: MergeType | undefined): FieldT
       : type?.list?.relation === 'keyed'
         ? type.list.item()
         : undefined
-    // Of what is deduced from the value nothing can have changed.
+    // A deduced type does not depend on the schema.
     if (!below || (below.scalar && below.map)) continue
     const isAtomic = below.map ? below.map.isAtomic : below.list?.relation === 'atomic'
     const next = isAtomic ? leaf : reconciled(inner, below)

@@ -1,7 +1,7 @@
-/** JSON values as Go's fmt prints them: upstream's messages have them so, and clients show those. */
+/** Formats JSON values as Go's fmt does, to reproduce upstream's messages. */
 import { isMap } from './elements.js'
 
-/** %v */
+/** Formats like Go's %v. */
 export function goText(value: unknown): string {
   if (value === null) return '<nil>'
   if (Array.isArray(value)) return `[${value.map(goText).join(' ')}]`
@@ -12,7 +12,7 @@ export function goText(value: unknown): string {
   return String(value)
 }
 
-/** %#v */
+/** Formats like Go's %#v. */
 export function goSyntax(value: unknown): string {
   if (value === null) return 'interface {}(nil)'
   if (Array.isArray(value)) return `[]interface {}{${value.map(goSyntax).join(', ')}}`
@@ -23,7 +23,7 @@ export function goSyntax(value: unknown): string {
   return typeof value === 'string' ? JSON.stringify(value) : String(value)
 }
 
-/** %T */
+/** Formats like Go's %T. */
 export function goType(value: unknown): string {
   if (Array.isArray(value)) return '[]interface {}'
   if (isMap(value)) return 'map[string]interface {}'

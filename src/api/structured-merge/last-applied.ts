@@ -1,6 +1,6 @@
 /**
- * The annotation of client-side apply, as far as server-side apply by the same tool minds it: fields that kubectl has set before, on
- * its own side, are no conflicts for kubectl; and an annotation that is there is kept up to date.
+ * Supports migration from client-side apply. Fields in the last-applied annotation do not conflict with kubectl's server-side apply, which
+ * also keeps an existing annotation up to date.
  */
 import { parseJson, stringifyJson } from '../codec/exact-json.js'
 import type { JsonObject, UnknownObject } from '../object.js'
@@ -13,12 +13,12 @@ import { without } from './managed-fields.js'
 import type { MergeType } from './merge-type.js'
 
 export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration'
-/** The manager that is kubectl's own unless it is told another. */
+/** kubectl's default field manager. */
 export const kubectlManager = 'kubectl'
-/** Annotations may not be larger in all. */
+/** The limit on the total size of an object's annotations. */
 const annotationBytesMax = 256 * 1024
 
-/** The fields of the last client-side apply that are as it left them; undefined: there was none that can be read. */
+/** Returns the fields that are unchanged since the last client-side apply, or undefined if the annotation is missing or unusable. */
 export function fieldsOfLastApplied(type: MergeType, live: UnknownObject, apiVersion: string): FieldTree | undefined {
   const text = live.metadata.annotations?.[lastAppliedAnnotation]
   if (!text) return undefined
@@ -33,7 +33,7 @@ export function fieldsOfLastApplied(type: MergeType, live: UnknownObject, apiVer
   }
 }
 
-/** The conflicts that are left when those about `allowed` fields count for nothing. */
+/** Returns the conflicts without the `allowed` fields. */
 export function conflictsBeyond(conflicts: readonly Conflict[], allowed: FieldTree): Conflict[] {
   return conflicts.flatMap(({ entry, fields }) => {
     const left = difference(fields, allowed)

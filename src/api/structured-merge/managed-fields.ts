@@ -1,4 +1,4 @@
-/** Who has set which field (metadata.managedFields): the entries, and what becomes of them after a write that is no apply (KEP-555). */
+/** Maintains metadata.managedFields for writes other than apply (KEP-555). */
 import type { ManagedFieldsEntry } from '../types/meta-v1.js'
 import type { Comparison } from './compare.js'
 import { difference, type FieldTree, isFieldTree, isLeaf, leaf, union, unionAll } from './field-tree.js'
@@ -8,14 +8,14 @@ export interface Writer {
   readonly apiVersion: string
   /** '' for the main resource. */
   readonly subresource: string
-  /** undefined: the entry has no time (a scale's). */
+  /** This is undefined for an entry without a timestamp, as for the scale subresource. */
   readonly time: string | undefined
 }
 
-/** What a write changed, as each version has it; undefined for a version that nobody serves any more. */
+/** Returns a write's changes in an API version, or undefined if that version is no longer served. */
 export type Comparisons = (apiVersion: string) => Comparison | undefined
 
-/** More writers than this are not told apart: the oldest become one (upstream's cap). */
+/** Upstream's cap on Update entries. Above it, the oldest entries are merged. */
 const updateManagersMax = 10
 const ancient = 'ancient-changes'
 
@@ -23,7 +23,7 @@ export function fieldsOf({ fieldsV1 }: ManagedFieldsEntry): FieldTree {
   return (fieldsV1 ?? leaf) as FieldTree
 }
 
-/** Entries that a client wrote are taken only when every one of them is sound. */
+/** Returns whether all entries are valid. A client's entries are used only if they are. */
 export function areEntries(entries: readonly ManagedFieldsEntry[]): boolean {
   return entries.every(
     ({ operation, apiVersion, fieldsType, fieldsV1 }) =>
@@ -35,7 +35,7 @@ export function areEntries(entries: readonly ManagedFieldsEntry[]): boolean {
   )
 }
 
-/** What makes an entry one manager's: an applier is the same one in whichever version it applies. */
+/** Returns the identity of an entry's manager. For Apply, it does not include the API version. */
 export function managerId({ manager, operation, apiVersion, subresource }: ManagedFieldsEntry): string {
   return JSON.stringify({
     manager: manager || undefined,
@@ -45,7 +45,7 @@ export function managerId({ manager, operation, apiVersion, subresource }: Manag
   })
 }
 
-/** Of several entries of one manager the last counts: writes of a Scale leave such, and clients may send them. */
+/** Keeps the last entry of each manager. Duplicates come from scale updates and from clients. */
 export function distinct(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
   if (entries.length < 2 || new Set(entries.map(({ manager }) => manager)).size === entries.length) return entries
   const ids = entries.map(managerId)
@@ -53,7 +53,7 @@ export function distinct(entries: readonly ManagedFieldsEntry[]): readonly Manag
   return lastIndexes.size === entries.length ? entries : entries.filter((_, index) => lastIndexes.get(ids[index] as string) === index)
 }
 
-/** The entries after a write. The same array when they stay as they are. */
+/** Returns the entries after an update, or the same array if they are unchanged. */
 export function afterUpdate(
   entries: readonly ManagedFieldsEntry[],
   comparisons: Comparisons,
@@ -83,7 +83,7 @@ function isWriter(entry: ManagedFieldsEntry, { manager, apiVersion, subresource 
   )
 }
 
-/** What an entry still owns when another has written; undefined: nothing. */
+/** Returns the fields that an entry still owns after another manager's write, or undefined if there are none. */
 export function remaining(entry: ManagedFieldsEntry, comparisons: Comparisons): FieldTree | undefined {
   const comparison = comparisons(entry.apiVersion ?? '')
   const fields = fieldsOf(entry)
@@ -111,7 +111,7 @@ export function entryOf(
   }
 }
 
-/** The oldest updaters of a version are put into one entry, two at first, until no more than the cap are left. */
+/** Merges the oldest Update entries of each version until the cap is met. */
 function capped(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
   const updates = entries.filter(({ operation }) => operation === 'Update')
   let surplus = updates.length - updateManagersMax
@@ -148,7 +148,7 @@ function byTime(a: ManagedFieldsEntry, b: ManagedFieldsEntry): number {
   return (a.time ?? '') < (b.time ?? '') ? -1 : (a.time ?? '') > (b.time ?? '') ? 1 : 0
 }
 
-/** Apply before Update, then by time, then by name: the same fields always give the same list. */
+/** Sorts entries deterministically, with Apply before Update, then by time, then by name. */
 export function sorted(entries: readonly ManagedFieldsEntry[]): ManagedFieldsEntry[] {
   if (entries.length < 2) return [...entries]
   const text = ({ operation, manager, apiVersion, subresource }: ManagedFieldsEntry) =>

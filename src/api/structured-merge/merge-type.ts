@@ -1,7 +1,6 @@
 /**
- * How objects of a kind fall into fields that can be owned one by one (KEP-555, structured merge): which maps and lists are of one
- * piece, and what tells the items of the others apart. Built-in kinds have it from their schema, custom ones from theirs. Each type
- * is made once, on first use; walks over objects never look at a schema.
+ * The merge topology of a kind for server-side apply (KEP-555). It records which maps and lists are atomic and which keys identify list
+ * items. Each type is derived from the built-in or CRD schema on first use.
  */
 import { lazily } from '../../base/lazily.js'
 import type { Field, Scalar, Schema, StructSchema } from '../schema/schema.js'
@@ -9,7 +8,7 @@ import { typeSchema } from '../schema/schema.js'
 import { additionalOf, itemsOf, propertiesOf } from '../structural/members.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 
-/** What a value may be, and how it falls apart when it is that. A value of which nothing is known may be all three. */
+/** The forms that a value may take. An untyped value may take all three. */
 export interface MergeType {
   readonly scalar?: ScalarType | undefined
   readonly list?: ListType | undefined
@@ -19,10 +18,10 @@ export interface MergeType {
 export type ScalarType = 'string' | 'number' | 'boolean' | 'any'
 
 export interface ListType {
-  /** 'set': scalars that are there once; 'keyed': objects told apart by members. */
+  /** A 'set' holds unique scalars. A 'keyed' list holds objects identified by `keys`. */
   readonly relation: 'atomic' | 'set' | 'keyed'
   item(): MergeType
-  /** In the order of their names. */
+  /** The key fields, sorted by name. */
   readonly keys: readonly MergeKey[]
 }
 
@@ -30,13 +29,13 @@ export interface MapType {
   readonly isAtomic: boolean
   /** The type of a member that the schema names. */
   declared(name: string): MergeType | undefined
-  /** The type of all other members; undefined: there may be none. */
+  /** Returns the type of undeclared fields, or undefined if they are not allowed. */
   others(): MergeType | undefined
 }
 
 export interface MergeKey {
   readonly name: string
-  /** What an item without the key has. */
+  /** The value to use if an item omits the key. */
   readonly default: unknown
 }
 
@@ -46,7 +45,7 @@ const untypedType: MergeType = {
   list: { relation: 'atomic', item: () => untypedType, keys: [] },
   map: { isAtomic: true, declared: none, others: () => untypedType },
 }
-/** Any value, of one piece. */
+/** An atomic value of any type. */
 const untyped = untypedType
 
 const deducedType: MergeType = {
@@ -54,7 +53,7 @@ const deducedType: MergeType = {
   list: { relation: 'atomic', item: () => untyped, keys: [] },
   map: { isAtomic: false, declared: none, others: () => deducedType },
 }
-/** Nothing is known: maps fall into their members, lists are of one piece. */
+/** The type of a value without a schema. Maps are granular and lists are atomic. */
 export const deduced = deducedType
 
 const scalarTypes: Readonly<Record<ScalarType, MergeType>> = {
@@ -92,7 +91,7 @@ function fieldType(field: Field): MergeType {
   const { schema, mapType } = field
   if (schema.kind === 'list') return listOf(field, schema.element)
   if (mapType === undefined) return schemaType(schema)
-  // A field may say otherwise than the type that it has.
+  // A field's map type overrides that of its struct.
   const isAtomic = mapType === 'atomic'
   if (schema.kind === 'struct') return { map: structMap(schema, isAtomic) }
   return schema.kind === 'map' ? mapOf(schema.element, isAtomic) : schemaType(schema)
@@ -158,13 +157,13 @@ function ofScalar(scalar: Scalar): MergeType {
   }
 }
 
-/** Of a custom resource: what every object has besides its schema is known too. */
+/** Returns the merge type of a custom resource, including apiVersion, kind and metadata. */
 export function customMergeType(schema: JSONSchemaProps): MergeType {
   return customType({ ...schema, type: 'object' }, false, true)
 }
 
 function customType(schema: JSONSchemaProps, inherited: boolean, isResource: boolean): MergeType {
-  // What keeps unknown members keeps them all the way down.
+  // x-kubernetes-preserve-unknown-fields applies to all descendants.
   const keeps = inherited || schema['x-kubernetes-preserve-unknown-fields'] === true
   switch (schema.type) {
     case 'object':
@@ -175,7 +174,7 @@ function customType(schema: JSONSchemaProps, inherited: boolean, isResource: boo
     case 'number':
       return scalarTypes.number
     case 'string':
-      // Any other format may stand for what is no text.
+      // Other formats may represent non-string values.
       return !schema.format || schema.format === 'byte' ? scalarTypes.string : scalarTypes.any
     case 'boolean':
       return scalarTypes.boolean

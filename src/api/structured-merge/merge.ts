@@ -1,4 +1,4 @@
-/** An object with what a configuration says put over it (structured merge's Merge). Shares with both: neither may be changed after. */
+/** Merges a configuration into an object (structured-merge-diff's Merge). The result shares values with both, so do not modify them. */
 import { setMember } from '../patch/json.js'
 import type { JsonObject, JsonValue } from '../object.js'
 import { isEmptyMap, isFaulty, isMap, isSameItem, itemElement, type Members } from './elements.js'
@@ -12,7 +12,7 @@ function mergeValues(type: MergeType, live: unknown, wanted: unknown): unknown {
   if (wanted === undefined || wanted === live) return live
   if (live === undefined) return wanted
   if (type.map && !type.map.isAtomic) {
-    // A null takes nothing away from a map that holds something.
+    // Null does not clear a non-empty map.
     if (wanted === null && isMap(live) && !isEmptyMap(live)) return live
     if (isMap(live) && isMap(wanted) && !isEmptyMap(live)) return isEmptyMap(wanted) ? live : mergeMaps(type.map, live, wanted)
   }
@@ -37,8 +37,7 @@ function mergeMaps(type: MapType, live: Members, wanted: Members): Members {
 }
 
 /**
- * Items of both lists, each once. Those that both have come in the configuration's order; the others keep their place after what
- * they followed, the live ones first.
+ * Merges two lists by key. Shared items follow the configuration's order. Every other item stays after its predecessor, live items first.
  */
 function mergeLists(type: ListType, live: readonly unknown[], wanted: readonly unknown[]): readonly unknown[] {
   if (live.length === wanted.length && live.every((item, index) => isSameItem(type, item, wanted[index]))) {
@@ -69,7 +68,7 @@ function mergeLists(type: ListType, live: readonly unknown[], wanted: readonly u
         r++
         continue
       }
-      // In both, but not the one whose turn it is.
+      // Skip a shared item that is out of the configuration's order.
       if (next.items.has(mine) && sharedAt < shared.length && shared[sharedAt] !== mine) {
         l++
         continue
@@ -98,7 +97,7 @@ interface Indexed {
   readonly elements: readonly string[]
   /** In the order of the elements. */
   readonly values: readonly unknown[]
-  /** undefined: the item is there more than once. */
+  /** The items by path element. A duplicate element maps to undefined. */
   readonly items: ReadonlyMap<string, unknown>
 }
 

@@ -27,11 +27,11 @@ it.each([
     [`${at}.tolerations[0].foo: field not declared in schema`, `${at}.hostNetwork: expected boolean, got &{1}`],
   ],
   [{ metadata: { labels: null }, spec: { replicas: 3 } }, []],
-])('finds every misfit of %j', (object, found) => {
+])('reports every schema violation in %j', (object, found) => {
   expect(misfits(object)).toEqual(found)
 })
 
-it('a text with a format may be any scalar, but for bytes', () => {
+it('a string with a format other than byte accepts any scalar', () => {
   const type = customMergeType({
     properties: { a: { type: 'string', format: 'date-time' }, b: { type: 'string', format: 'byte' } },
   } as unknown as JSONSchemaProps)

@@ -1,4 +1,4 @@
-/** Where and how an applied configuration does not fit its schema, in the words of upstream's structured merge. */
+/** Reports the schema violations in an applied configuration, with structured-merge-diff's messages. */
 import { errorsMax } from '../error-limits.js'
 import { append } from '../lists.js'
 import { elementText, isFaulty, isMap, itemElement, type Members } from './elements.js'
@@ -9,12 +9,12 @@ export function fits(scalar: ScalarType, value: unknown): boolean {
   return scalar === 'any' || typeof value === scalar || (scalar === 'number' && typeof value === 'bigint')
 }
 
-/** ".spec.replicas: expected numeric (int or float), got string", one for each; empty when it fits. */
+/** Returns one message for each violation, such as ".spec.replicas: expected numeric (int or float), got string". */
 export function misfitsOf(type: MergeType, object: Members, mayRepeat = false): string[] {
   return valueMisfits(type, object, '', mayRepeat)
 }
 
-/** `mayRepeat`: lists may have items twice that should be told apart. */
+/** `mayRepeat` allows duplicate list keys. */
 function valueMisfits(type: MergeType, value: unknown, path: string, mayRepeat: boolean): string[] {
   const { map, list, scalar } = type
   if (value === null) return []
@@ -38,7 +38,7 @@ function listMisfits(list: ListType, items: readonly unknown[], path: string, ma
   for (const [index, item] of items.entries()) {
     if (found.length >= errorsMax) break
     const element = list.relation === 'atomic' ? `i:${index}` : itemElement(list, item)
-    // Without a name nothing can be said of an item, nor of those after it.
+    // An item without a valid key stops the validation of the list.
     if (isFaulty(element)) return [...found, `${path}: element ${index}: ${element.slice(1)}`]
     const text = elementText(element)
     if (!mayRepeat && seen.has(element)) found.push(`${path}: duplicate entries for key ${text}`)
@@ -53,7 +53,7 @@ function mapMisfits(map: MapType, members: Members, path: string, mayRepeat: boo
   for (const name in members) {
     if (found.length >= errorsMax) break
     const type = map.declared(name) ?? map.others()
-    // One that nobody knows ends the look at its siblings.
+    // An unknown field stops the validation of its siblings.
     if (!type) return [...found, `${path}.${name}: field not declared in schema`]
     append(found, valueMisfits(type, members[name], `${path}.${name}`, mayRepeat))
   }

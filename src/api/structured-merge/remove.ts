@@ -1,4 +1,4 @@
-/** An object without the fields of a set (structured merge's RemoveItems). Shares with it: it may not be changed after. */
+/** Removes a field set from an object (structured-merge-diff's RemoveItems). The result shares values with it, so do not modify it. */
 import { setMember } from '../patch/json.js'
 import type { JsonObject, JsonValue } from '../object.js'
 import { isEmptyMap, isFaulty, itemElement, type Members } from './elements.js'

@@ -1,11 +1,11 @@
 /**
- * Sets of fields that have been made before. Objects come in few shapes: every variable of a container has the same fields, and so has
- * every pod of a Deployment. A shape is found member by member, and its set is put together and in order only the first time.
+ * Caches field sets by shape. Objects come in few shapes. For example, all pods of a Deployment have the same fields. A shape is looked up
+ * field by field, and its set is built and sorted only once.
  */
 import { settled } from './field-order.js'
 import { type FieldTree, leaf } from './field-tree.js'
 
-/** What is remembered, roughly; beyond it all is forgotten. Names are the clients' choice, and may be megabytes. */
+/** The cache is cleared at about this size. It counts bytes, because a client's field names can be megabytes. */
 const rememberedBytesMax = 2 ** 20
 const shapeBytes = 256
 const memberBytes = 32
@@ -17,7 +17,7 @@ export class Shape {
   static #rememberedBytes = 0
 
   readonly #before: Shape | undefined
-  /** An element, or the fields within the one before. */
+  /** A path element, or the nested fields of the preceding element. */
   readonly #last: string | FieldTree | undefined
   readonly #length: number
   #next: Map<string | FieldTree, Shape> | undefined
@@ -29,18 +29,18 @@ export class Shape {
     this.#length = before ? before.#length + 1 : 0
   }
 
-  /** Of a map or list that holds nothing. */
+  /** Returns the shape of an empty map or list. */
   static empty(): Shape {
     return Shape.#empty
   }
 
-  /** With one more member or item. */
+  /** Returns this shape with one more field or item. */
   and(element: string, within: FieldTree): Shape {
     const named = this.#next?.get(element) ?? this.#add(element)
     return within === leaf ? named : (named.#next?.get(within) ?? named.#add(within))
   }
 
-  /** The map or list itself and all that it holds; an item that is there twice is a field without parts. Shared, and frozen. */
+  /** Returns the shared, frozen set of the container and its contents. A duplicate item becomes a leaf. */
   fields(): FieldTree {
     return (this.#fields ??= this.#before ? settled(Shape.#collect(this)) : leaf)
   }

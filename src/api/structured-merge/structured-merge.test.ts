@@ -17,7 +17,7 @@ describe('comparing objects field by field', () => {
     spec: { containers: [{ name: 'a', image: 'x', ports: [{ containerPort: 80 }], args: ['-v'] }], nodeSelector: { disk: 'ssd' } },
   })
 
-  it('a new object has all its fields; containers that Go has from the start are none themselves', () => {
+  it("a new object changes all its fields, except parents that Go's zero value already has", () => {
     expect(compare(blank, web)).toEqual({
       changed: {
         'f:metadata': { 'f:labels': { '.': {}, 'f:app': {} } },
@@ -32,7 +32,7 @@ describe('comparing objects field by field', () => {
               'f:resources': {},
             },
           },
-          // A node selector is of one piece.
+          // nodeSelector is atomic.
           'f:nodeSelector': {},
         },
       },
@@ -40,7 +40,7 @@ describe('comparing objects field by field', () => {
     })
   })
 
-  it('tells what changed from what is gone', () => {
+  it('distinguishes changed fields from removed ones', () => {
     const next = structuredClone(web) as unknown as { metadata: { labels?: object }; spec: { containers: { image: string }[] } }
     delete next.metadata.labels
     ;(next.spec.containers[0] as { image: string }).image = 'y'
@@ -51,7 +51,7 @@ describe('comparing objects field by field', () => {
     expect(compare(web, structuredClone(web))).toEqual({ changed: undefined, removed: undefined })
   })
 
-  it('custom kinds fall apart as their schema says, and where it says nothing lists are of one piece', () => {
+  it('custom kinds follow the list types of their schema', () => {
     const items = { type: 'object', required: ['k'], properties: { k: { type: 'string' }, v: { type: 'integer' } } }
     const list = { type: 'array', 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['k'], items }
     const type = customMergeType({
@@ -66,11 +66,11 @@ describe('comparing objects field by field', () => {
 
 describe('sets of fields', () => {
   const a = { 'f:x': {}, 'f:m': { '.': {}, 'f:one': {} } }
-  it('add up', () => {
+  it('support union', () => {
     expect(union(a, { 'f:m': { 'f:two': {} }, 'f:y': {} })).toEqual({ 'f:x': {}, 'f:y': {}, 'f:m': { '.': {}, 'f:one': {}, 'f:two': {} } })
     expect(union({ 'f:m': {} }, { 'f:m': { 'f:one': {} } })).toEqual({ 'f:m': { '.': {}, 'f:one': {} } })
   })
-  it('take away members one by one, a container only by itself', () => {
+  it('subtract a container and its children independently', () => {
     expect(difference(a, { 'f:m': { 'f:one': {} } })).toEqual({ 'f:x': {}, 'f:m': {} })
     expect(difference(a, { 'f:m': {} })).toEqual({ 'f:x': {}, 'f:m': { 'f:one': {} } })
     expect(difference(a, a)).toBeUndefined()
@@ -94,7 +94,7 @@ describe('the order of a written set', () => {
     expect(inOrder(ordered)).toBe(ordered)
   })
 
-  it('has no place for names that say nothing', () => {
+  it('rejects invalid path elements', () => {
     expect(isFieldTree({ 'f:a': { 'k:{"name":"x"}': {}, 'v:1': {}, 'i:0': {} } })).toBe(true)
     for (const element of ['x', 'k:[1]', 'k:{', 'v:', 'i:x']) expect(isFieldTree({ [element]: {} })).toBe(false)
   })
@@ -105,20 +105,20 @@ describe('managedFields after a write', () => {
   const changing = (changed: FieldTree | undefined, removed?: FieldTree) => () => ({ changed, removed })
   const first = afterUpdate([], changing({ 'f:data': { '.': {}, 'f:a': {}, 'f:b': {} } }), writer('one'))
 
-  it('the writer owns what it changed, the others lose it', () => {
+  it('the writer takes ownership of the fields that it changed', () => {
     const second = afterUpdate(first, changing({ 'f:data': { 'f:b': {} } }), writer('two', '2026-01-01T00:00:01Z'))
     expect(second.map(({ manager, fieldsV1 }) => [manager, fieldsV1])).toEqual([
       ['one', { 'f:data': { '.': {}, 'f:a': {} } }],
       ['two', { 'f:data': { 'f:b': {} } }],
     ])
   })
-  it("what is gone is nobody's, and who owns nothing is not listed", () => {
+  it('removed fields lose their owner, and empty entries are dropped', () => {
     expect(afterUpdate(first, changing(undefined, { 'f:data': { '.': {}, 'f:a': {}, 'f:b': {} } }), writer('two'))).toEqual([])
   })
   it('a write that changes nothing leaves the list alone', () => {
     expect(afterUpdate(first, changing(undefined), writer('one', '2027-01-01T00:00:00Z'))).toBe(first)
   })
-  it('more than ten writers are not told apart: the oldest become one', () => {
+  it('the oldest entries are merged above ten managers', () => {
     let entries = first
     for (let i = 0; i < 12; i++)
       entries = afterUpdate(entries, changing({ [`f:${i}`]: {} }), writer(`w${i}`, `2026-01-02T00:00:${10 + i}Z`))

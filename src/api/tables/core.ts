@@ -1,4 +1,4 @@
-/** Cells of core/v1's other kinds, and of what belongs to Services. */
+/** The table cells of most core/v1 kinds and of the networking kinds. */
 import type {
   ComponentStatus,
   ConfigMap,
@@ -92,12 +92,12 @@ function externalAddress({ spec, status }: Service): string {
   return [...addressesOf(status?.loadBalancer?.ingress), ...listed].join(',') || '<pending>'
 }
 
-/** Where a load balancer is reached, each address once. */
+/** Returns the distinct addresses of a load balancer. */
 function addressesOf(ingress: readonly { ip?: string; hostname?: string }[] = []): string[] {
   return [...new Set(ingress.map(({ ip, hostname }) => ip || hostname || '').filter(Boolean))].sort()
 }
 
-/** At most three, then how many more there are. */
+/** Lists up to three values and counts the rest. */
 function firstThree(all: readonly string[]): string {
   return all.length > 3 ? `${all.slice(0, 3).join(',')} + ${all.length - 3} more...` : all.join(',')
 }
@@ -129,13 +129,13 @@ const modes: Readonly<Record<string, string>> = {
   ReadWriteMany: 'RWX',
   ReadWriteOncePod: 'RWOP',
 }
-/** Always in the same order, whatever that of the list. */
+/** Abbreviates access modes in a fixed order. */
 const modesText = (list: readonly string[] = []) =>
   Object.entries(modes)
     .filter(([mode]) => list.includes(mode))
     .map(([, short]) => short)
     .join(',')
-/** The annotation of old goes before the field. */
+/** The legacy annotation takes precedence over the field. */
 const classOf = ({ annotations }: ObjectMeta, spec: { storageClassName?: string } | undefined) =>
   annotations?.['volume.beta.kubernetes.io/storage-class'] ?? spec?.storageClassName ?? ''
 
@@ -213,7 +213,7 @@ export function podTemplateCells({ metadata, template }: PodTemplate): unknown[]
   ]
 }
 
-/** Three hosts at most, then how many rules there are beyond three; rules for any host are not named. */
+/** Lists up to three hosts and counts the remaining rules. Rules without a host are not listed. */
 function hostsText(rules: readonly { host?: string }[] = []): string {
   const hosts = rules.flatMap(({ host }) => (host ? [host] : []))
   if (hosts.length === 0) return '*'

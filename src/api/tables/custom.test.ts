@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { customPrinter } from './custom.js'
 
-it('cells of columns are what Go makes of a value for the type of the column', () => {
+it('converts a value to the column type as Go does', () => {
   const cell = (type: string, value: unknown) => {
     const { print } = customPrinter([{ name: 'a', type, jsonPath: '.spec' }])
     return print({ metadata: { name: 'x' }, spec: value } as never)[1]

@@ -35,7 +35,7 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
   }
 }
 
-/** A path that cannot be read shows nothing: the definition was refused, or came from a laxer server. */
+/** An invalid path yields empty cells. It can come from a rejected CRD or from a server with weaker validation. */
 function pathOf(text: string): JsonPath | undefined {
   try {
     return parseJsonPath(text)
@@ -64,13 +64,13 @@ function cell(type: string, value: unknown): unknown {
   }
 }
 
-/** As Go prints it: a small number has an exponent of two digits. */
+/** Formats a scalar as Go does, with a two-digit exponent for small numbers. */
 function scalarText(value: string | number | bigint | boolean): string {
   const isSmall = typeof value === 'number' && value !== 0 && Math.abs(value) < 1e-4
   return isSmall ? value.toExponential().replace(/e-(\d)$/, 'e-0$1') : String(value)
 }
 
-/** What is beyond an int64 becomes its least value. */
+/** A value that overflows int64 becomes the minimum int64. */
 function wholePart(value: number): number | bigint {
   return Math.abs(value) < 2 ** 63 ? Math.trunc(value) : -(2n ** 63n)
 }

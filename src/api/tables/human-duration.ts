@@ -1,4 +1,4 @@
-/** "45s", "2m30s", "5h12m", "3d4h", "45d", "2y30d": an age in at most two units, as kubectl shows it. */
+/** Formats an age in at most two units, as kubectl does, such as "45s", "2m30s" or "3d4h". */
 export function humanDuration(ms: number): string {
   const seconds = Math.floor(ms / 1000)
   if (seconds < -1) return '<invalid>'
@@ -17,7 +17,7 @@ export function humanDuration(ms: number): string {
   return years < 8 ? pair(years, 'y', days % 365, 'd') : `${years}y`
 }
 
-/** "45s", "2m", "23h", "45d", "2y": in one unit, as kubeadm shows how long a token holds. */
+/** Formats a duration in one unit, as kubeadm does for a token's TTL, such as "45s", "23h" or "2y". */
 export function shortDuration(ms: number): string {
   const seconds = Math.trunc(ms / 1000)
   if (seconds < -1) return '<invalid>'
@@ -32,7 +32,7 @@ function pair(big: number, bigUnit: string, small: number, smallUnit: string): s
   return small === 0 ? `${big}${bigUnit}` : `${big}${bigUnit}${small}${smallUnit}`
 }
 
-/** What a cell says at a time: a row is made once for each state of its object, and only ages change after it. */
+/** A cell that depends on the current time, such as an age. The rest of a row is computed once for each object version. */
 export type TimedCell = (nowMs: number) => string
 
 /** The age of a timestamp; "<unknown>" when there is none. */

@@ -27,7 +27,7 @@ const sidecarsOf = ({ spec }: Pod) =>
 
 const hasCondition = ({ status }: Pod, wanted: string) => status?.conditions?.find(({ type }) => type === wanted)?.status === 'True'
 
-/** What a pod on its way out is called, whatever its containers do. */
+/** Returns the status of a pod that is being deleted, which overrides its containers' states. */
 function endOf({ metadata, status }: Pod): string | undefined {
   if (!metadata.deletionTimestamp) return undefined
   if (status?.reason === 'NodeLost') return 'Unknown'
@@ -35,7 +35,7 @@ function endOf({ metadata, status }: Pod): string | undefined {
 }
 
 interface Progress {
-  /** One word: the most telling of the containers' states, else the phase. */
+  /** The Status cell, which is the most significant container state or else the phase. */
   readonly text: string
   readonly ready: number
   /** The containers whose restarts count. */
@@ -56,7 +56,7 @@ function progressOf(pod: Pod, sidecars: ReadonlySet<string>): Progress {
   }
 }
 
-/** Init containers up to the one that is at work, whose state is the pod's; without one there is no text. */
+/** Scans the init containers up to the first unfinished one. `text` is that container's status, if there is one. */
 function initProgress({ spec, status }: Pod, sidecars: ReadonlySet<string>): { text?: string; seen: ContainerStatus[]; ready: number } {
   const seen: ContainerStatus[] = []
   let ready = 0
@@ -75,7 +75,7 @@ function initProgress({ spec, status }: Pod, sidecars: ReadonlySet<string>): { t
   return { seen, ready }
 }
 
-/** Nothing that waits or has ended counts, whatever else its state says. */
+/** A waiting or terminated state takes precedence over running. */
 const isRunning = ({ state, ready }: ContainerStatus) => Boolean(ready && state?.running && !state.waiting?.reason && !state.terminated)
 
 function runningText(pod: Pod, start: string): string {

@@ -1,4 +1,4 @@
-/** The cells of each kind, in the order of its columns (facts: tables). Kinds without an entry show their name and age. */
+/** The cells of each kind, in column order. Kinds without an entry show their name and age. */
 import { newestDefault } from '../newest.js'
 import type { KubeObject } from '../object.js'
 import type { LabelSelector } from '../types/meta-v1.js'
@@ -11,7 +11,7 @@ import * as workloads from './workloads.js'
 
 export type Printer = (object: never) => unknown[]
 
-/** The members that the small printers below look at. */
+/** The fields that the simple printers below read. */
 interface Any extends KubeObject {
   spec?: Record<string, never>
   status?: Record<string, never>
@@ -47,7 +47,7 @@ const policyCells = (policy: KubeObject & { spec?: PolicySpec }) => {
   return [name(policy), (validations ?? mutations ?? []).length, params, age(policy)]
 }
 
-/** A selector as the String method of its Go type has it: that is what the column of a binding shows. */
+/** Formats a selector like its Go type's String method, which upstream uses for policy bindings. */
 function goSelectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const labels = Object.keys(matchLabels).sort()
   const expressions = matchExpressions.map(

@@ -56,7 +56,7 @@ it.each([
     },
     'cpu: <unknown>/80%, <unknown>/30 (avg) + 1 more...',
   ],
-  // What has been seen of a series counts, also when that is nothing yet.
+  // The count of a series takes precedence, even if it is zero.
   ['events', 'Count', { involvedObject: {}, count: 3, series: {} }, 0],
   ['events', 'Last Seen', { involvedObject: {}, lastTimestamp: madeAt(0), series: {} }, '<unknown>'],
   ['endpointslices', 'Ports', { ports: [{ name: '' }] }, '<unset>'],
@@ -103,7 +103,7 @@ it.each([
   expect(cells('storageclasses', ['Name'], classes).flat()).toEqual(expected)
 })
 
-it('lists flow schemas in the order in which they are asked', () => {
+it('lists FlowSchemas by matching precedence', () => {
   const schemas = [500, 100].map((matchingPrecedence) => ({ spec: { matchingPrecedence } }))
   expect(cells('flowschemas', ['Name'], schemas)).toEqual([['o1'], ['o0']])
 })

@@ -1,4 +1,4 @@
-/** Tables: what `kubectl get` shows (API concepts: receiving resources as tables). Columns are data, cells a function a kind. */
+/** Builds the Table responses that `kubectl get` prints. Each kind has column definitions and a function that returns its cells. */
 import type { ResourceInfo } from '../kinds.js'
 import type { UnknownObject } from '../object.js'
 import { ageOf, type TimedCell } from './human-duration.js'
@@ -6,19 +6,19 @@ import { listDefaults, printers, rowOrders } from './printers.js'
 
 export interface TableOptions {
   readonly nowMs: number
-  /** What of each object comes along with its row. */
+  /** How much of each object its row includes. */
   readonly includeObject: 'None' | 'Metadata' | 'Object'
   /** Is true for the response to a list request, and false for one object or a watch event. */
   readonly isList?: boolean
-  /** A watch has told of its columns with its first event. */
+  /** A watch sends the column definitions only with its first event. */
   readonly withoutColumns?: boolean
-  /** An object as its row carries it whole; without it, as it is. */
+  /** Returns the full object to include in a row. Defaults to the input object. */
   readonly whole?: (index: number) => UnknownObject
 }
 
-/** What is shown of an object until it changes. */
+/** A row, which is valid until its object changes. */
 export interface Row {
-  /** Those that tell an age are functions of the time. */
+  /** Cells that show an age are functions of the current time. */
   readonly cells: readonly unknown[]
   readonly conditions?: readonly unknown[]
 }
@@ -68,7 +68,7 @@ export function tableOf(
     apiVersion: 'meta.k8s.io/v1',
     metadata,
     columnDefinitions: options.withoutColumns ? null : columnDefinitions,
-    // Kinds without columns of their own have no empty list of rows.
+    // Kinds with the default columns return null instead of an empty list.
     rows: rows.length === 0 && isShownPlainly(info) ? null : rows,
   }
 }
@@ -86,7 +86,7 @@ function columnsOf({ columns }: ResourceInfo): unknown[] {
   return columns.length === 0 ? fallbackColumns : columns.map((column) => ({ ...column, description: column.description ?? '' }))
 }
 
-/** Cells of a kind without a printer: what can be told from the names of its columns. */
+/** Derives the cells from the column names, for a kind without a printer. */
 function byColumns({ columns }: ResourceInfo): AnyPrinter {
   const cell = (name: string) => (object: UnknownObject) => {
     if (name === 'Name') return object.metadata.name ?? ''

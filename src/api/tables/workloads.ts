@@ -137,7 +137,7 @@ export function cronJobCells({ metadata, spec, status }: CronJob): unknown[] {
 type Metric = NonNullable<NonNullable<HorizontalPodAutoscaler['spec']>['metrics']>[number]
 type CurrentMetric = NonNullable<NonNullable<HorizontalPodAutoscaler['status']>['currentMetrics']>[number]
 
-/** Where a metric is and where it should be. */
+/** Formats a metric as "current/target". */
 function metricText(metric: Metric, now: CurrentMetric | undefined): string {
   const ofContainers = metric.resource ?? metric.containerResource
   if (ofContainers) {
@@ -156,7 +156,6 @@ function metricText(metric: Metric, now: CurrentMetric | undefined): string {
 
 const percent = (value: number | undefined, otherwise: string) => (value === undefined ? otherwise : `${value}%`)
 
-/** Metrics that a row has room for. */
 const metricsShown = 2
 
 export function autoscalerCells({ metadata, spec, status }: HorizontalPodAutoscaler): unknown[] {

@@ -1,4 +1,4 @@
-/** Conditions of the shared form (meta/v1, KEP-1623): complete, and of each type one. */
+/** Validates standard conditions (meta/v1, KEP-1623). Each must be complete and have a unique type. */
 import type { Condition } from '../types/meta-v1.js'
 import type { FieldErrors } from './field-errors.js'
 import { formDetail } from './name-errors.js'

@@ -5,8 +5,7 @@ import type { FieldError } from '../status.js'
 class EnoughErrors extends Error {}
 
 /**
- * Collects what is wrong with an object: every rule adds its errors here, and a valid request allocates nothing.
- * The functions are named after the reasons of the API (field.ErrorType upstream).
+ * Collects validation errors without allocating a list for a valid object. The methods are named after upstream's field.ErrorType values.
  */
 export class FieldErrors {
   #list: FieldError[] | undefined
@@ -81,18 +80,18 @@ export class FieldErrors {
     this.add({ path, reason: 'FieldValueTooMany', value: count, detail: `must have at most ${max} ${max === 1 ? 'item' : 'items'}` })
   }
 
-  /** A word that must be there and be one of a few. */
+  /** Validates a required enum field. */
   word(path: string, value: string | undefined, supported: ReadonlySet<string>): void {
     if (!value) this.required(path)
     else if (!supported.has(value)) this.notSupported(path, value, supported)
   }
 
-  /** A word that may be absent, and else is one of a few ('' is none of them). */
+  /** Validates an optional enum field. An empty string does not count as absent. */
   optionalWord(path: string, value: string | undefined, supported: ReadonlySet<string>): void {
     if (value !== undefined && !supported.has(value)) this.notSupported(path, value, supported)
   }
 
-  /** A text that must not be empty. */
+  /** Requires a non-empty string. */
   text(path: string, value: string | undefined): void {
     if (!value) this.required(path)
   }

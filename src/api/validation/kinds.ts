@@ -50,7 +50,7 @@ import { podCertificateRequestRules } from './certificates/pod-certificate-reque
 import { deviceTaintRuleRules } from './resource/device-taint-rule.js'
 import { storageVersionMigrationRules } from './storagemigration/storage-version-migration.js'
 
-/** Each is given objects of its own kind only. */
+/** Each entry receives only objects of its own kind. */
 export const kindRules: Readonly<Record<string, KindRules<never>>> = {
   'admissionregistration.k8s.io/mutatingadmissionpolicies': mutatingAdmissionPolicyRules,
   'admissionregistration.k8s.io/mutatingadmissionpolicybindings': mutatingAdmissionPolicyBindingRules,

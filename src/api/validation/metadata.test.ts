@@ -11,20 +11,20 @@ function faultsOf(kind: string, metadata: ObjectMeta, old?: ObjectMeta): string[
   return faults.list.map(({ reason, path }) => `${reason} ${path}`)
 }
 
-/** Of updates a fault is told as often as it is looked for. */
+/** An update can report the same error several times. */
 const differentFaultsOf = (...of: Parameters<typeof faultsOf>) => [...new Set(faultsOf(...of))]
 
 const own = { name: 'a', finalizers: ['mine'] }
 const odd = { name: 'a', finalizers: ['example.com/b c'] }
 
-it('wants finalizers with a domain where upstream does, of new objects and of old ones', () => {
+it('requires domain-qualified finalizers where upstream does, on create and update', () => {
   for (const old of [undefined, { name: 'a' }]) {
     expect(differentFaultsOf('/configmaps', own, old)).toEqual(['FieldValueInvalid metadata.finalizers[0]'])
     expect(faultsOf('node.k8s.io/runtimeclasses', own, old)).toEqual([])
   }
 })
 
-it('looks at what a finalizer is made of, and at those that contradict each other, in new objects and in old ones', () => {
+it('rejects malformed and conflicting finalizers on create and update', () => {
   const both = { name: 'a', finalizers: ['orphan', 'foregroundDeletion'] }
   for (const kind of ['apps/deployments', '/configmaps', 'example.com/widgets'])
     for (const metadata of [odd, both])
@@ -32,11 +32,11 @@ it('looks at what a finalizer is made of, and at those that contradict each othe
         expect(differentFaultsOf(kind, metadata, old)).toEqual(['FieldValueInvalid metadata.finalizers'])
 })
 
-it('knows no negative generation', () => {
+it('rejects a negative generation', () => {
   expect(faultsOf('/configmaps', { name: 'a', generation: -1 })).toEqual(['FieldValueInvalid metadata.generation'])
 })
 
-it('tells faults of an update as often as the rules of the kind look at the metadata again', () => {
+it("repeats an update's errors as often as the kind revalidates its metadata", () => {
   const updated = { name: 'a', labels: { 'x y': '' }, deletionTimestamp: '2001-01-01T00:00:00Z' }
   const [labels, deletion] = ['FieldValueInvalid metadata.labels', 'FieldValueInvalid metadata.deletionTimestamp']
   const shared = [labels, deletion, labels]

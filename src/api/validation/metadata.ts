@@ -1,4 +1,4 @@
-/** Metadata, the same for every kind (apimachinery object names, labels, owners, finalizers; API conventions). */
+/** Validates the metadata that all kinds share, such as names, labels, owner references and finalizers. */
 import { lazily } from '../../base/lazily.js'
 import type { ObjectMeta, OwnerReference } from '../types/meta-v1.js'
 import { type UnknownObject, versionKind } from '../object.js'
@@ -17,15 +17,15 @@ import {
 export interface NamedKind {
   readonly group: string
   readonly resource: string
-  /** 'custom': of a CustomResourceDefinition. */
+  /** This is 'custom' for a custom resource. */
   readonly typeId?: 'custom'
 }
 
 type NameRule = (faults: FieldErrors, path: string, name: string) => void
 
-/** "signer:with:domain:name" of a ClusterTrustBundle has rules with its kind. */
+/** The kinds whose names need not be DNS subdomains. ClusterTrustBundle's own rules validate its signer prefix. */
 const nameRules: Readonly<Record<string, NameRule>> = {
-  // Of an embedded resource nobody knows the rule.
+  // The name rule of an embedded resource is unknown.
   '/': mustBePathSegment,
   '/namespaces': mustBeLabel,
   '/services': mustBeLabel,
@@ -42,15 +42,15 @@ const nameRules: Readonly<Record<string, NameRule>> = {
   'certificates.k8s.io/clustertrustbundles': mustBePathSegment,
 }
 
-/** Kinds of which only the name that came of the prefix is judged. */
+/** Kinds that validate only the generated name, not generateName itself. */
 const prefixUnjudged = new Set(['/replicationcontrollers', 'resource.k8s.io/deviceclasses'])
 
-/** How the rules of a kind look at the metadata of an updated object: as at a new one's, or at what may not change. */
+/** A metadata validation pass on update. 'new' applies the create rules, and 'change' applies the update rules. */
 type Look = 'new' | 'change'
 
 /**
- * Every update is looked at by the rules that all kinds share, and again by the kind's own, which look once, twice or not at all: a
- * fault is told as often, and only a look as at a new object judges the prefix that a name had once. Not listed: 'change'.
+ * After the shared rules, each kind validates an update's metadata zero to two more times, and each pass repeats its errors. Only a 'new'
+ * pass validates generateName. Kinds that are not listed make one 'change' pass.
  */
 const looksOfUpdate: readonly (readonly [readonly Look[], ReadonlySet<string>])[] = [
   [[], new Set(['/events', 'policy/poddisruptionbudgets'])],
@@ -117,7 +117,7 @@ function looksOf(of: NamedKind, subresource: string | undefined): readonly Look[
 export interface MetadataUpdate {
   readonly old: UnknownObject
   readonly subresource?: string
-  /** What a patch made of the uid, where that is another one. */
+  /** The UID that a patch set, if it differs from the stored one. */
   readonly otherUid?: string | undefined
 }
 
@@ -162,7 +162,7 @@ function commonFaults(faults: FieldErrors, { labels, annotations, ownerReference
   if (ownerReferences) ownersFaults(faults, ownerReferences, old?.ownerReferences)
 }
 
-/** A prefix may end as a name may not: a dash at the end is judged as a letter would be, with what is before it left out. */
+/** A prefix may end in a dash. For validation, the dash and the character before it are replaced with a letter. */
 function generatedNameFaults(faults: FieldErrors, rule: NameRule, prefix: string): void {
   const path = 'metadata.generateName'
   if (rule === mustBePathSegment) {
@@ -204,7 +204,7 @@ function ownersFaults(faults: FieldErrors, owners: readonly OwnerReference[], ol
   }
 }
 
-/** Groups whose validation is the general one, which wants no domain. */
+/** These groups use generic validation, which does not require a domain in finalizer names. */
 const laxGroups = new Set([
   'admissionregistration.k8s.io',
   'apiextensions.k8s.io',
@@ -213,7 +213,7 @@ const laxGroups = new Set([
   'node.k8s.io',
   'policy',
 ])
-/** Finalizers that came before names had domains. */
+/** The standard finalizers, which need no domain. */
 const standardFinalizers = new Set(['foregroundDeletion', 'orphan', 'kubernetes'])
 
 function finalizersFaults(faults: FieldErrors, finalizers: readonly string[]): void {
@@ -245,7 +245,7 @@ function deletionFaults(faults: FieldErrors, now: ObjectMeta, before: ObjectMeta
     faults.invalid('metadata.deletionGracePeriodSeconds', now.deletionGracePeriodSeconds, immutable)
 }
 
-/** While an object is being deleted its finalizers may go, none may come. */
+/** While an object is being deleted, finalizers may be removed but not added. */
 function noNewFinalizers(faults: FieldErrors, now: readonly string[] = [], before: readonly string[] = []): void {
   const known = new Set(before)
   const added = now.filter((finalizer) => !known.has(finalizer))

@@ -4,7 +4,7 @@ import { configKeyErrors, labelErrors, pathSegmentErrors, portNameErrors, qualif
 import { metadataFaults } from './metadata.js'
 
 describe('names', () => {
-  it('are told every rule that they break', () => {
+  it('get one error for each violated rule', () => {
     expect(labelErrors('a.b')).toEqual(['must not contain dots'])
     expect(labelErrors('A'.repeat(64))).toHaveLength(2)
     expect(subdomainErrors('A')).toEqual([
@@ -18,7 +18,7 @@ describe('names', () => {
     expect(configKeyErrors('..x')).toEqual(["must not start with '..'"])
   })
 
-  it('with a prefix are judged part by part', () => {
+  it('with a prefix are validated part by part', () => {
     expect(qualifiedErrors('/x')).toEqual(['prefix part must be non-empty'])
     expect(qualifiedErrors('Example.com/x')[0]).toMatch(/^prefix part a lowercase RFC 1123 subdomain/)
     expect(qualifiedErrors('example.com/')[0]).toBe('name part must be non-empty')
@@ -46,7 +46,7 @@ describe('generateName', () => {
     expect(faultsOf('pods', '-web')).toEqual(['metadata.generateName'])
   })
 
-  it('is judged again where an updated object is judged as a new one', () => {
+  it('is revalidated on update if the kind repeats its create rules', () => {
     expect(faultsOf('configmaps', 'Web-', true)).toEqual(['metadata.generateName'])
     expect(faultsOf('services', 'Web-', true)).toEqual([])
   })

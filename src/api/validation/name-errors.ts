@@ -1,7 +1,6 @@
 /**
- * What a text lacks to be a name of some form, in the words of apimachinery's validation: clients show them, and tests of other
- * projects look for them. Each function gives one message a broken rule, none for a good text; `names.ts` asks here only when a
- * text is known to be bad.
+ * The error messages for invalid names. They match apimachinery's, because clients display them and other projects' tests look for them.
+ * Each function returns one message for each violated rule. `names.ts` calls them after its faster check has failed.
  */
 const labelForm = '[a-z0-9]([-a-z0-9]*[a-z0-9])?'
 const subdomainForm = `${labelForm}(\\.${labelForm})*`
@@ -28,10 +27,10 @@ const [key, keyOrNone, configKey, httpPath] = [keyForm, `(${keyForm})?`, configK
 const ends = 'and must start and end with an alphanumeric character'
 const keyDetail = formDetail(`must consist of alphanumeric characters, '-', '_' or '.', ${ends}`, keyForm, ['MyName', 'my.name', '123-abc'])
 
-/** Longer texts are long enough to say so: no pattern is tried on them. */
+/** Longer strings are rejected without running a pattern on them. */
 const patternLengthMax = 4096
 
-/** What is said of a text that does not match: with good examples, and the pattern itself. */
+/** Formats a pattern mismatch, with valid examples and the pattern. */
 export function formDetail(detail: string, form: string, examples: readonly string[] = []): string {
   const shown = examples.map((example) => `'${example}', `).join(' or ')
   return `${detail} (${shown ? `e.g. ${shown}` : ''}regex used for validation is '${form}')`
@@ -75,7 +74,7 @@ export function underscoredSubdomainErrors(text: string): string[] {
   return [...errors, formDetail(detail, underscoredSubdomainForm, ['example.com'])]
 }
 
-/** Of keys of labels and annotations, and of other qualified names. */
+/** Validates a qualified name, such as a label or annotation key. */
 export function qualifiedErrors(text: string): string[] {
   const [first = '', second, ...more] = text.split('/')
   if (more.length > 0) return [`a valid label key ${keyDetail} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`]
@@ -127,7 +126,7 @@ export const headerNameDetail = formDetail("a valid HTTP header must consist of 
   'X-Header-Name',
 ])
 
-/** "acme.io/foo": what of it is wrong, with why. */
+/** Returns each invalid part of a path such as "acme.io/foo", with the reason. */
 export function domainPrefixedPathErrors(text: string): { value: string; detail: string }[] {
   const slash = text.indexOf('/')
   const [domain, path] = [text.slice(0, Math.max(slash, 0)), text.slice(slash + 1)]

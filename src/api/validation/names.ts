@@ -1,7 +1,4 @@
-/**
- * The forms of names in the API (apimachinery's validation rules, RFC 1035 and 1123): whether a text has one, and the fault
- * when it has not. Patterns are compiled once and are only tried on texts that are short enough.
- */
+/** Predicates and validators for the API's name formats (apimachinery, RFC 1035 and RFC 1123). Lengths are checked before patterns. */
 import { formatIp, isMappedIp, parseCidr, parseIp, parseOldIp } from '../ip.js'
 import type { FieldErrors } from './field-errors.js'
 import {
@@ -53,12 +50,12 @@ export function isQualifiedName(text: string): boolean {
   return isSubdomain(text.slice(0, slash)) && name.length <= 63 && qualifiedPart.test(name)
 }
 
-/** "a.b.c": at least so many parts, each a label. */
+/** Returns whether the name is a DNS subdomain with at least `partsMin` labels. */
 export function isFullyQualified(name: string, partsMin: number): boolean {
   return isSubdomain(name) && name.split('.').length >= partsMin
 }
 
-/** "example.com/path" (finalizers of VolumeAttachments, managers of Jobs). */
+/** Accepts a path such as "example.com/path", as used in VolumeAttachment finalizers and a Job's managedBy. */
 export function isDomainPrefixedPath(text: string): boolean {
   const slash = text.indexOf('/')
   if (slash <= 0) return false
@@ -66,7 +63,7 @@ export function isDomainPrefixedPath(text: string): boolean {
   return isSubdomain(text.slice(0, slash)) && path !== '' && urlPath.test(path)
 }
 
-/** One fault a broken rule of the form. */
+/** Adds an Invalid error for each message. */
 function refuse(faults: FieldErrors, path: string, text: string, errors: readonly string[]): void {
   for (const error of errors) faults.invalid(path, text, error)
 }
@@ -107,7 +104,7 @@ export function mustBePortOrName(faults: FieldErrors, path: string, port: number
   if (typeof port === 'string') mustBePortName(faults, path, port)
   else mustBePort(faults, path, port ?? 0)
 }
-/** KEP-4858: no leading zeros, no IPv4 address written as one of IPv6. */
+/** Rejects leading zeros and IPv4-mapped IPv6 addresses (KEP-4858). */
 export function isIp(text: string): boolean {
   const ip = parseIp(text)
   return ip !== undefined && !isMappedIp(ip)
@@ -115,20 +112,19 @@ export function isIp(text: string): boolean {
 export function mustBeIp(faults: FieldErrors, path: string, text: string): void {
   if (!isIp(text)) faults.invalid(path, text, ipDetail)
 }
-/** An address as it is written in one way only. */
 export function mustBeCanonicalIp(faults: FieldErrors, path: string, text: string): void {
   const ip = parseIp(text)
   if (!ip) faults.invalid(path, text, ipDetail)
   else if (formatIp(ip) !== text) faults.invalid(path, text, 'must be an IP address in canonical form')
 }
-/** KEP-4858: also nothing set beyond the prefix, which could mean the network or the one address. */
+/** Also rejects bits beyond the prefix length, which could mean either a network or one address (KEP-4858). */
 export function mustBeCidr(faults: FieldErrors, path: string, text: string): void {
   const [address = '', prefix = ''] = text.split('/', 2)
   const range = isIp(address) && /^(?:0|[1-9]\d*)$/.test(prefix) ? parseCidr(text) : undefined
   if (!range) faults.invalid(path, text, cidrDetail)
   else if (range.first !== parseIp(address)?.value) faults.invalid(path, text, 'must not have bits set beyond the prefix length')
 }
-/** KEP-563: one of each family at most; a list of which something has no family is no such list. */
+/** Allows at most one entry of each IP family (KEP-563). An unparsable entry fails this check too. */
 export function mustDifferInFamily(
   faults: FieldErrors,
   path: string,
@@ -143,12 +139,12 @@ export function mustDifferInFamily(
   if (isUnknown || texts.length > 2 || families.size < 2)
     faults.invalid(path, given, `may specify no more than one ${of} for each IP family`)
 }
-/** Names that stand in a URL's path: RBAC's, for one, have colons. */
+/** Accepts any name that is a valid URL path segment. For example, RBAC names contain colons. */
 export function mustBePathSegment(faults: FieldErrors, path: string, text: string): void {
   refuse(faults, path, text, pathSegmentErrors(text))
 }
 
-/** Labels of a selector by equality, of a node selector: names and values of labels at one path. */
+/** Validates label keys and values, and reports all errors at one path. */
 export function mustBeLabels(faults: FieldErrors, path: string, labels: Readonly<Record<string, string>> | undefined): void {
   if (!labels) return
   for (const key in labels) {
@@ -164,7 +160,7 @@ export function mustBeAnnotations(faults: FieldErrors, path: string, annotations
   if (!annotations) return
   let bytes = 0
   for (const key in annotations) {
-    // Annotation keys are judged in lower case.
+    // Annotation keys are validated in lowercase.
     if (!isQualifiedName(key)) refuse(faults, path, key, qualifiedErrors(key.toLowerCase()))
     bytes += utf8Length(key) + utf8Length(annotations[key] ?? '')
   }
@@ -199,7 +195,7 @@ export function stepsBack(text: string): boolean {
 export function mustNotStepBack(faults: FieldErrors, path: string, text: string): void {
   if (stepsBack(text)) faults.invalid(path, text, "must not contain '..'")
 }
-/** A relative path whose first part does not begin with two dots: those names are the kubelet's own. */
+/** Requires a relative path that does not start with "..", a prefix that the kubelet reserves. */
 export function mustBeFreePath(faults: FieldErrors, path: string, text: string): void {
   mustBeRelativePath(faults, path, text)
   if (text.startsWith('..') && !text.startsWith('../') && text !== '..') faults.invalid(path, text, "must not start with '..'")

@@ -16,7 +16,7 @@ export function atMostAll(faults: FieldErrors, path: string, value: IntOrPercent
     faults.invalid(path, value, 'must not be greater than 100%')
 }
 
-/** The number, also of a text, or that of the percents; 0 for what is neither. */
+/** Returns the integer or the percentage, or 0 if the value is neither. */
 export function intOrPercentValue(value: IntOrPercent): number {
   if (typeof value === 'number') return value
   return value !== undefined && (percent.test(value) || /^[+-]?\d+$/.test(value)) ? Number.parseInt(value, 10) : 0

@@ -29,7 +29,7 @@ const quotaResources = new Set([
   'services.loadbalancers',
 ])
 const standardResources = new Set([...quotaResources, 'storage'])
-/** Counted in whole pieces. */
+/** Resources whose quantities must be integers. */
 const wholeResources = new Set([
   'pods',
   'resourcequotas',
@@ -82,7 +82,7 @@ function podResourceNameFaults(faults: FieldErrors, path: string, name: string):
     faults.notSupported(path, name, [...podResources, hugePages])
 }
 
-/** An amount must not be negative, and of countable things whole. */
+/** A quantity must be non-negative, and an integer for countable resources. */
 export function amountFaults(faults: FieldErrors, path: string, name: string, value: string): void {
   const { nanos } = amountOf(value)
   if (nanos < 0n) faults.invalid(path, value, 'must be greater than or equal to 0')
@@ -96,7 +96,7 @@ export function positiveAmount(faults: FieldErrors, path: string, value: string)
   if (amountOf(value).nanos <= 0n) faults.invalid(path, value, 'must be greater than zero')
 }
 
-/** The pages that an amount is made of must be whole: "hugepages-2Mi". */
+/** The quantity must be a multiple of the page size in the name, as in "hugepages-2Mi". */
 function hugePageFaults(faults: FieldErrors, path: string, name: string, value: string): void {
   const size = amountOf(name.slice(hugePages.length)).nanos
   if (size <= 0n || size % second !== 0n || amountOf(value).nanos % size !== 0n)
@@ -171,7 +171,7 @@ function claimFaults(
     if (name === '') faults.required(at)
     else {
       const key = request ? `${name}/${request}` : name
-      // A claim as a whole and a request of it are the same devices twice.
+      // Referring to both a whole claim and one of its requests is a duplicate.
       if (seen.has(key) || seen.has(name)) faults.duplicate(at, key)
       else if (request === '' && seenNames.has(name)) faults.duplicate(at, key)
       if (request && !isLabel(request)) faults.invalid(`${at}.request`, request, 'must be a DNS label')

@@ -6,7 +6,7 @@ import type { FieldErrors } from './field-errors.js'
 import { isLabelValue, mustBeLabels, mustBeLabelValue, mustBeQualified, mustBeSubdomain } from './names.js'
 
 export interface SelectorOptions {
-  /** An old object has values that would be refused today: they may stay. */
+  /** Allows invalid label values, because the old object has some. */
   readonly anyValue?: boolean
 }
 
@@ -37,7 +37,7 @@ interface Requirement {
   readonly values?: readonly string[]
 }
 
-/** Whether there are values as the operator wants them; of operators that are not known nothing is said. */
+/** Checks that values are present or absent as the operator requires. It ignores unknown operators. */
 export function operatorFaults(faults: FieldErrors, path: string, { operator, values = [] }: Requirement): void {
   if (operator === 'In' || operator === 'NotIn') {
     if (values.length === 0) faults.required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'")
@@ -60,7 +60,7 @@ export function isEmptySelector(selector: LabelSelector | undefined): boolean {
   return !selector || (Object.keys(selector.matchLabels ?? {}).length === 0 && (selector.matchExpressions?.length ?? 0) === 0)
 }
 
-/** True when a value of the selector would be refused today. */
+/** Returns whether the selector's expressions have an invalid label value. */
 export function hasOddValues(selector: LabelSelector | undefined): boolean {
   return selector?.matchExpressions?.some(({ values }) => values?.some((value) => !isLabelValue(value))) ?? false
 }
@@ -88,7 +88,7 @@ function requirementFaults(faults: FieldErrors, path: string, requirement: NodeS
   labelRequirementFaults(faults, path, requirement, options)
 }
 
-/** Of a node's fields only its name can be asked for. */
+/** The only supported node field is metadata.name. */
 function fieldRequirementFaults(faults: FieldErrors, path: string, requirement: NodeSelectorRequirement): void {
   const { key, operator, values = [] } = requirement
   if (operator === 'In' || operator === 'NotIn') {
@@ -99,7 +99,7 @@ function fieldRequirementFaults(faults: FieldErrors, path: string, requirement: 
   else for (let j = 0; j < values.length; j++) mustBeSubdomain(faults, `${path}.values[${j}]`, values[j] ?? '')
 }
 
-/** True when a value of the terms would be refused today. */
+/** Returns whether any term has an invalid label value. */
 export function hasOddTermValues(selector: NodeSelector | undefined): boolean {
   return (
     selector?.nodeSelectorTerms?.some((term) =>
@@ -109,7 +109,7 @@ export function hasOddTermValues(selector: NodeSelector | undefined): boolean {
 }
 
 export function topologyTermsFaults(faults: FieldErrors, path: string, terms: readonly TopologySelectorTerm[] | undefined): void {
-  // A term that asks for nothing is refused as one that was there before.
+  // An empty term is rejected as a duplicate.
   const seen = new Set(['[]'])
   for (const [i, { matchLabelExpressions = [] }] of (terms ?? []).entries()) {
     const keys = new Set<string>()

@@ -8,7 +8,7 @@ const faultsOf = (group: string, kind: string, object: object) =>
 const container = { name: 'main', image: 'x' }
 
 describe('the shape of an object', () => {
-  it('asks for what is required, every fault at once, through absent structs as through empty ones', () => {
+  it('reports all missing required fields, including those of absent structs', () => {
     expect(faultsOf('apps', 'Deployment', {})).toEqual([
       'FieldValueRequired spec.selector',
       'FieldValueRequired spec.template.spec.containers',
@@ -21,7 +21,7 @@ describe('the shape of an object', () => {
     ])
   })
 
-  it('lets zero numbers, absent pointers and lists that may be empty be', () => {
+  it('accepts zero, absent pointers and lists that may be empty', () => {
     expect(faultsOf('', 'Pod', { spec: { containers: [container] } })).toEqual([])
     expect(faultsOf('', 'Pod', { spec: { containers: null } })).toEqual(['FieldValueRequired spec.containers'])
     expect(faultsOf('', 'LimitRange', { spec: {} })).toEqual([])
@@ -29,7 +29,7 @@ describe('the shape of an object', () => {
     expect(faultsOf('policy', 'PodDisruptionBudget', {})).toEqual([])
   })
 
-  it('takes one of the words that there are, in lists too', () => {
+  it('rejects unsupported enum values, also in lists', () => {
     expect(faultsOf('', 'Pod', { spec: { containers: [container], restartPolicy: 'Sometimes' } })).toEqual([
       'FieldValueNotSupported spec.restartPolicy',
     ])
@@ -38,7 +38,7 @@ describe('the shape of an object', () => {
     ])
   })
 
-  it('does not judge status, nor members that an update has left as they were', () => {
+  it('skips the status and the fields that an update left untouched', () => {
     expect(faultsOf('', 'Pod', { spec: { containers: [container] }, status: { phase: 'Odd', conditions: [{}] } })).toEqual([])
     const spec = { containers: [] }
     const validate = kindCodec({ group: '', version: 'v1', kind: 'Pod' })?.validateShape

@@ -9,17 +9,17 @@
 import type { FieldError } from '../status.js'
 import type { Field, Schema, StructSchema } from '../schema/schema.js'
 
-/** `old`: the object before an update; members that are its very own are not judged again. */
+/** On update, top-level fields that are identical (===) to those of `old` are skipped. */
 export type ShapeValidator = (object: object, old?: object) => FieldError[]
 
 type Check = (value: unknown, path: string, faults: FieldError[]) => void
 
-/** Marked as required in the published schema only because Go prints them when empty; upstream accepts none. */
+/** The published schema marks these as required only because they lack omitempty. Upstream accepts them empty. */
 const mayBeEmpty = new Set(['LimitRangeSpec.limits', 'CSINodeSpec.drivers'])
 
 const checks = new Map<StructSchema, Check>()
 
-/** Compiled once a kind. */
+/** Compiles the validator for a kind. */
 export function shapeValidatorOf(schema: StructSchema): ShapeValidator {
   const judged = schema.fields.filter(({ name }) => name !== 'status' && name !== 'metadata')
   const members = judged.flatMap((field) => checkOfField(schema, field) ?? [])
@@ -73,7 +73,7 @@ function checkOfField(owner: StructSchema, field: Field): Member | undefined {
 
 function checkOfSchema(schema: Schema, pointer: boolean): Check | undefined {
   if (schema.kind === 'struct') {
-    // Of another package's own rules (metadata of a template, a JSON schema) nothing is known here.
+    // Template metadata and JSON schemas have their own validation.
     if (/\.(ObjectMeta|JSONSchemaProps)$/.test(schema.id)) return undefined
     const check = checkOfStruct(schema)
     return pointer && check ? (value, path, faults) => isThere(value) && check(value, path, faults) : check
@@ -90,7 +90,7 @@ function checkOfSchema(schema: Schema, pointer: boolean): Check | undefined {
   }
 }
 
-/** Numbers and booleans have a zero that means something; an absent struct is judged by its members. */
+/** Zero is a valid number or boolean, and an absent struct is validated through its fields. */
 function isRequired(owner: StructSchema, { name, required: asked, schema, pointer }: Field): boolean {
   if (!asked || mayBeEmpty.has(`${owner.id.slice(owner.id.lastIndexOf('.') + 1)}.${name}`)) return false
   return pointer || schema.kind === 'list' || schema.kind === 'map' || (schema.kind === 'scalar' && schema.scalar === 'string')
@@ -106,7 +106,7 @@ function required(schema: Schema, pointer: boolean): Check {
   }
 }
 
-/** An empty word is an absent one: whether it may be is another rule. */
+/** An empty string counts as absent, which the required check handles. */
 function oneOf(words: ReadonlySet<string>): Check {
   const detail = `supported values: ${[...words].map((word) => `"${word}"`).join(', ')}`
   const judge = (value: unknown, path: string, faults: FieldError[]) => {
@@ -119,7 +119,7 @@ function oneOf(words: ReadonlySet<string>): Check {
   }
 }
 
-/** Go prints a list that is nil as null where it may not leave it out. */
+/** Go serializes a nil list without omitempty as null. */
 function isThere(value: unknown): boolean {
   return value !== undefined && value !== null
 }

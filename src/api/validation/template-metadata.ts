@@ -4,7 +4,7 @@ import { mustBeAnnotations, mustBeLabels } from './names.js'
 
 const copied = new Set(['annotations', 'labels'])
 
-/** Metadata in a template of a claim: labels and annotations are copied to each claim, all else is made anew for each. */
+/** The metadata of a claim template may have only labels and annotations, which are copied to each claim. */
 export function templateMetadataFaults(faults: FieldErrors, path: string, metadata: ObjectMeta = {}): void {
   mustBeAnnotations(faults, `${path}.annotations`, metadata.annotations)
   mustBeLabels(faults, `${path}.labels`, metadata.labels)

@@ -35,6 +35,6 @@ it.each([
   ['/pods', { podIPs: [{ ip: 'FD00::1' }], hostIPs: [{ ip: '10.0.0.1' }] }],
   ['/services', { loadBalancer: { ingress: [{ ip: 'FD00::1' }, { hostname: 'a' }] } }],
   ['networking.k8s.io/ingresses', { loadBalancer: { ingress: [{ ip: 'FD00::1' }] } }],
-])('odd addresses in the status of %s', (kind, status) => {
+])('warns about non-canonical addresses in the status of %s', (kind, status) => {
   expect(rulesOf(kind).statusWarnings?.(of({ status }))).toEqual([expect.stringContaining('"fd00::1"')])
 })

@@ -1,4 +1,4 @@
-/** Warnings that several kinds share: what is accepted and has a better form. */
+/** Warnings that several kinds share, about deprecated labels and non-canonical values. */
 import type { NodeSelectorTerm } from '../types/core-v1.js'
 import { formatIp, isMappedIp, parseIp, parseOldIp } from '../ip.js'
 import { amountOf } from '../resource-usage/amount.js'
@@ -27,7 +27,7 @@ function adviceOn(label: string): string | undefined {
   return name && `deprecated since ${since}; use "${name}" instead`
 }
 
-/** Where the path says already which label it is. */
+/** Returns a deprecation warning for a label that the path already names. */
 export function labelAdvice(path: string, label: string): string[] {
   const advice = adviceOn(label)
   return advice ? [`${path}: ${advice}`] : []
@@ -40,7 +40,7 @@ export function oldLabelWarnings(path: string, label: string): string[] {
   return advice ? [`${path}: ${label} is ${advice}`] : []
 }
 
-/** `isPreferred`: what such a term asks for may be no value of a label, and is then found nowhere. */
+/** With `isPreferred`, it also warns about invalid label values, which such a term accepts but can never match. */
 export function nodeTermWarnings(path: string, term: NodeSelectorTerm | undefined, isPreferred = false): string[] {
   return (term?.matchExpressions ?? []).flatMap(({ key, values = [] }, i) => {
     const at = `${path}.matchExpressions[${i}]`
@@ -53,7 +53,7 @@ export function nodeTermWarnings(path: string, term: NodeSelectorTerm | undefine
   })
 }
 
-/** Addresses are compared as texts by many, and odd ones read as others by some: each has one text (RFC 5952, KEP-4858). */
+/** Warns about a non-canonical IP address, which other software may compare as a string or parse differently (RFC 5952, KEP-4858). */
 export function addressWarnings(path: string, address: string | undefined): string[] {
   const ip = address ? parseOldIp(address) : undefined
   if (!ip || formatIp(ip) === address) return []
@@ -63,7 +63,7 @@ export function addressWarnings(path: string, address: string | undefined): stri
   return [`${path}: non-standard IP address "${address}" is invalid: use "${formatIp(plain)}"`]
 }
 
-/** Of what a load balancer has reported, for a Service or an Ingress. */
+/** Returns warnings for the load balancer IPs in the status of a Service or Ingress. */
 export const balancerWarnings = (status: { loadBalancer?: { ingress?: readonly { ip?: string }[] } } | undefined): string[] =>
   (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }, i) => addressWarnings(`status.loadBalancer.ingress[${i}]`, ip))
 
@@ -77,7 +77,7 @@ export function rangeWarnings(path: string, range: string | undefined): string[]
 
 const wholeAmount = /^\d+([kMGTPE]i?)?$/
 
-/** Bytes are whole. */
+/** Warns about fractional byte quantities. */
 export function fractionWarnings(
   path: string,
   amounts: Readonly<Record<string, string>> | undefined,

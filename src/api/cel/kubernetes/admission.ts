@@ -1,6 +1,6 @@
 /**
- * What the expressions of admission see (policies, match conditions of webhooks): object, oldObject, request, namespaceObject,
- * params, authorizer, variables. Objects are without a schema here, as one policy may be about many kinds.
+ * The CEL environment of admission policies and webhook match conditions. It declares object, oldObject, request, namespaceObject, params,
+ * authorizer and variables. Objects are untyped, because one policy can match many kinds.
  */
 import type { Compilation, Environment } from '../environment.js'
 import { issuesText } from '../issue.js'
@@ -76,7 +76,7 @@ export interface AdmissionVariables {
 
 const made = new Map<string, Environment>()
 
-/** Without variables of a policy's own. */
+/** Returns the environment without a policy's `variables`. */
 export function admissionEnvironment({ params, authorizer }: AdmissionVariables, minor?: number): Environment {
   const key = `${params} ${authorizer} ${minor}`
   let found = made.get(key)
@@ -98,7 +98,7 @@ export function admissionEnvironment({ params, authorizer }: AdmissionVariables,
 
 export type CompiledExpression = { readonly program: Program } | { readonly fault: string }
 
-/** An expression that must be of one of these types; of any when there are none. */
+/** Compiles an expression whose type must be in `wanted`. An empty list allows any type. */
 export function compileExpression(environment: Environment, source: string, wanted: readonly Type[] = []): CompiledExpression {
   const compiled: Compilation = environment.compile(source)
   if ('issues' in compiled) return { fault: `compilation failed: ${issuesText(source, compiled.issues)}` }
@@ -115,7 +115,7 @@ export class PolicyVariables {
   readonly #programs = new Map<string, Program>()
   readonly #type: ObjectType = { kind: 'object', name: 'kubernetes.variables', fields: this.#fields }
 
-  /** A fault, or none. What is wrong with a variable is not told again where it is used. */
+  /** Returns the compilation error, if any. An invalid variable becomes dyn, so that its uses do not repeat the error. */
   declare(environment: Environment, name: string, source: string): string | undefined {
     const compiled = compileExpression(this.within(environment), source)
     if ('fault' in compiled) {
@@ -131,7 +131,7 @@ export class PolicyVariables {
     return environment.extend({ variables: { variables: this.#type } })
   }
 
-  /** `evaluate` is asked for a variable once, when it is first looked at. */
+  /** Returns the `variables` object. Each variable is evaluated once, on first access. */
   value(evaluate: (program: Program) => CelValue): CelValue {
     return new VariableValues(this.#type, this.#programs, evaluate)
   }

@@ -1,7 +1,7 @@
 /**
- * `authorizer.group('apps').resource('deployments').namespace('x').check('update').allowed()`: questions to the API server's own
- * authorizer. Its answers may take time; an evaluation does not wait, so a question that has no answer yet ends it, and it is begun
- * again when the answer is there (see `PendingDecision`).
+ * The authorizer library, as in `authorizer.group('apps').resource('deployments').namespace('x').check('update').allowed()`. Authorization
+ * can be asynchronous, but evaluation cannot. A check without a decision throws `PendingDecision`, and the caller evaluates the expression
+ * again when the decision arrives.
  */
 import { fixedCost } from '../cost.js'
 import { fn, type Library, member } from '../functions.js'
@@ -17,11 +17,11 @@ export interface CheckedAttributes {
     readonly subresource: string
     readonly namespace: string
     readonly name: string
-    /** Only what these select is asked about; one that cannot be read selects everything. */
+    /** Narrows the check to the selected objects. An invalid selector selects everything. */
     readonly fieldSelector?: string
     readonly labelSelector?: string
   }
-  /** Asked for this service account instead of the request's user. */
+  /** The ServiceAccount to check instead of the request's user. */
   readonly serviceAccount?: { readonly namespace: string; readonly name: string }
 }
 
@@ -31,7 +31,7 @@ export interface CheckedDecision {
   readonly error?: string
 }
 
-/** Answers from what it knows; a promise: it will know. */
+/** Returns the decision if it is already known, or a promise of it. */
 export type Decide = (attributes: CheckedAttributes) => CheckedDecision | Promise<CheckedDecision>
 
 export class PendingDecision extends Error {
@@ -85,12 +85,12 @@ class Decision extends CelOpaque {
 export const authorizerValueType = authorizerType
 export const resourceCheckType = resourceType
 export const authorizerValue = (decide: Decide): CelValue => new Check(authorizerType, decide, {})
-/** `authorizer.requestResource`: what the request is about. */
+/** Returns `authorizer.requestResource`, a check on the resource of the request. */
 export const requestResourceValue = (decide: Decide, resource: NonNullable<CheckedAttributes['resource']>): CelValue =>
   new Check(resourceType, decide, { resource })
 
 const nominal = fixedCost(1)
-/** So that an expression may ask twice. */
+/** This cost allows two authorization checks per expression. */
 const asking = fixedCost(350_000)
 const narrow = (name: 'subresource' | 'namespace' | 'name' | 'fieldSelector' | 'labelSelector') =>
   fn(

@@ -4,7 +4,7 @@ import type { GroupVersionKind } from '../../object.js'
 import type { JSONSchemaProps } from '../../types/apiextensions-v1.js'
 import { type SchemaType, schemaType } from './schema-type.js'
 
-/** A type inside itself is taken as anything from here on: expressions do not go deeper. */
+/** Recursive types, and types nested deeper than this, get an empty schema. */
 const depthMax = 12
 
 const scalars: Readonly<Record<Scalar, JSONSchemaProps>> = {
@@ -46,7 +46,7 @@ function openApiOf(schema: Schema, open: readonly StructSchema[]): JSONSchemaPro
 
 const known = new Map<string, SchemaType | undefined>()
 
-/** undefined: there is no such kind. */
+/** Returns undefined for an unknown kind. */
 export function builtinType(of: GroupVersionKind): SchemaType | undefined {
   const key = `${of.group}/${of.version}/${of.kind}`
   if (!known.has(key)) {

@@ -1,6 +1,6 @@
 /**
- * Expressions that select devices (KEP-4381): they see `device`, with its driver, attributes and capacity by domain. What is named
- * without a domain belongs to the driver's.
+ * Device selector expressions (KEP-4381). The `device` variable has the driver, and attributes and capacity grouped by domain. An
+ * unqualified name belongs to the driver's domain.
  */
 import type { Device, DeviceAttribute } from '../../types/resource-v1.js'
 import type { Range } from '../cost.js'
@@ -26,7 +26,7 @@ export function compileDeviceExpression(expression: string): CompiledExpression 
   environment ??= kubernetesEnvironment(compatibleMinor).extend({ libraries: [bindingsLibrary], variables: { device } })
   const compiled = compileExpression(environment, expression)
   if ('fault' in compiled) return compiled
-  // What an attribute is shows when there is a device.
+  // Accept dyn, because the type of an attribute is known only at run time.
   const { type } = compiled.program
   return type.kind === 'bool' || type.kind === 'dyn'
     ? compiled
@@ -51,7 +51,7 @@ export function isTooCostly(program: Program): boolean {
   return program.estimate(sizeAt).max > perCallCostLimit
 }
 
-/** Throws an Error when the expression fails on this device: it names an attribute that the device lacks, for example. */
+/** Throws if the expression fails on this device, for example because an attribute is missing. */
 export function deviceMatches(program: Program, driver: string, of: Device): boolean {
   const variable = new KeyedMap()
   variable.set('driver', driver)
@@ -68,7 +68,7 @@ export function deviceMatches(program: Program, driver: string, of: Device): boo
 
 const empty = new KeyedMap()
 
-/** A domain that a device says nothing of has no members, but asking for it is no error. */
+/** Returns an empty map instead of an error for an unknown domain. */
 class Domains extends KeyedMap {
   override get(key: CelValue): CelValue {
     return super.get(key) ?? empty

@@ -1,6 +1,6 @@
 /**
- * The CEL of Kubernetes: which libraries there are since which version. An expression that is new may use what the version before
- * also knows (so that a roll back reads it); one that is stored may use everything.
+ * The CEL libraries of each Kubernetes version. A new expression may use only the libraries of the previous version, so that it survives a
+ * rollback. A stored expression may use all of them.
  */
 import type { Call, Expr } from '../ast.js'
 import { children } from '../ast.js'
@@ -26,10 +26,10 @@ import { semverLibrary } from './semver.js'
 import { urlLibrary } from './url.js'
 import { kubernetesMinor } from '../../version.js'
 
-/** One expression may do this much at run time, all of an object's together that much (in cel-go's units). */
+/** The run-time cost limits for one expression and for all expressions of an object, in cel-go's units. */
 export const perCallCostLimit = 1_000_000
 export const runtimeCostBudget = 10_000_000
-/** Rules of a definition are refused when the worst case of one, or of all, is beyond. */
+/** The estimated cost limits for one CRD validation rule and for all rules together. */
 export const estimatedCostLimit = 10_000_000
 export const estimatedTotalCostLimit = 100_000_000
 
@@ -51,13 +51,13 @@ const libraries: readonly { readonly since: number; readonly library: Library }[
   { since: 34, library: listsLibrary },
 ]
 
-/** The minor version that is served, and the one that new expressions have to be readable by. */
+/** The served minor version, and the one that new expressions must be compatible with. */
 export const servedMinor = kubernetesMinor
 export const compatibleMinor = servedMinor - 1
 
 const made = new Map<number, Environment>()
 
-/** What every expression of Kubernetes v1.MINOR may use, without variables. */
+/** Returns the base environment of a Kubernetes minor version. It declares no variables. */
 export function kubernetesEnvironment(minor = servedMinor): Environment {
   let found = made.get(minor)
   if (!found) {
@@ -70,7 +70,7 @@ export function kubernetesEnvironment(minor = servedMinor): Environment {
   return found
 }
 
-/** Patterns and times that are written down are looked at beforehand, and that a literal's parts are of one type. */
+/** Validates pattern, conversion and format literals, and checks that list and map literals are homogeneous. */
 function literalIssues(checked: Checked): Issue[] {
   const issues: Issue[] = []
   const visit = (expr: Expr, isFormatted: boolean) => {
@@ -88,7 +88,7 @@ function literalIssues(checked: Checked): Issue[] {
   return issues
 }
 
-/** What format() is given may be of every type, all other lists and maps have one. */
+/** Reports a list or map literal with mixed types. The caller exempts the arguments of format(). */
 function mixedIssues(expr: Expr, checked: Checked): Issue[] {
   if (expr.kind === 'list') {
     return mixed(expr.elements.map((each, i) => ({ at: each.at, type: partType(checked.typeOf(each), expr.optional.has(i)) })))
@@ -108,7 +108,7 @@ function mixed([first, ...others]: readonly { readonly at: number; readonly type
   return [{ at: other.at, message: `expected type '${typeText(first.type)}' but found '${typeText(other.type)}'` }]
 }
 
-/** Texts that are no patterns are told of before they are used. */
+/** Reports a string literal that is not a valid regular expression. */
 function badPattern(fn: string, args: readonly Expr[], isMember: boolean): Issue[] {
   const isPattern = fn === 'matches' || (isMember && (fn === 'find' || fn === 'findAll'))
   const argument = args[fn === 'matches' && !isMember ? 1 : 0]
@@ -119,7 +119,7 @@ function badPattern(fn: string, args: readonly Expr[], isMember: boolean): Issue
 
 const conversions = new Set(['bool', 'bytes', 'double', 'duration', 'int', 'string', 'timestamp', 'uint'])
 
-/** What is written down is converted when the program is made: `int("a")` has none. */
+/** Reports a conversion of a literal that always fails, such as `int("a")`. */
 function badConversion({ fn, target, args }: Call, reference: ReturnType<Checked['referenceOf']>): Issue[] {
   const [argument] = args
   if (target || !conversions.has(fn) || argument?.kind !== 'literal' || reference?.kind !== 'function') return []

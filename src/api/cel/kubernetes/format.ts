@@ -1,4 +1,4 @@
-/** format.dns1123Label().validate(text): the named formats of Kubernetes' names and of OpenAPI. */
+/** The library of named Kubernetes and OpenAPI formats, as in `format.dns1123Label().validate(text)`. */
 import { stringFormats } from '../../structural/formats.js'
 import { type CallCost, fixedCost, scaled, traversalFactor, unknownSize } from '../cost.js'
 import { fn, global, type Library, member } from '../functions.js'
@@ -15,14 +15,14 @@ class Format extends Compared<string> {
   constructor(
     readonly identity: string,
     readonly faults: (text: string) => string[],
-    /** Of the pattern that the format is taken to be. */
+    /** The assumed size of the format's regular expression, used to compute the cost. */
     readonly patternSize: number,
   ) {
     super()
   }
 }
 
-/** A name of which the end is still to come may end in a dash. */
+/** A name prefix may end in a dash. */
 const prefixOf = (faults: (text: string) => string[]) => (text: string) => faults(text.length > 1 ? text.replace(/.-$/, 'a') : text)
 const always = (name: string, rule: string) => (text: string) => (stringFormats[name]?.(text) ? [] : [rule])
 
@@ -48,7 +48,7 @@ const formats: Readonly<Record<string, Format>> = {
 }
 
 const patternFactor = 0.25
-/** What the longest pattern of a name is taken to be beforehand. */
+/** The pattern size that cost estimates assume. */
 const patternSizeMax = 128
 
 const validationCost: CallCost = {

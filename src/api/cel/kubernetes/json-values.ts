@@ -1,4 +1,4 @@
-/** JSON as CEL values, made when they are looked at: nothing is copied, and what no expression touches costs nothing. */
+/** Wraps JSON as CEL values lazily. Nothing is copied, and unread fields cost nothing. */
 import { stringifyJson } from '../../codec/exact-json.js'
 import { sameJson } from '../../same-json.js'
 import { equals } from '../equality.js'
@@ -7,7 +7,7 @@ import { CelDouble, CelError, CelList, CelMap, CelObject, type CelValue, normalI
 
 export type Adapter = (raw: unknown) => CelValue
 
-/** A number whose type nobody has told: whole ones are ints, as Kubernetes reads JSON. */
+/** Converts an untyped number. Whole numbers become ints, as in Kubernetes' JSON decoder. */
 export function numberValue(raw: number | bigint): CelValue {
   if (typeof raw === 'bigint') return normalInt(raw)
   if (!Number.isInteger(raw)) return new CelDouble(raw)
@@ -15,7 +15,7 @@ export function numberValue(raw: number | bigint): CelValue {
   return Math.abs(raw) < 2 ** 63 ? BigInt(raw) : new CelDouble(raw)
 }
 
-/** Without a schema. */
+/** Wraps a JSON value that has no schema. */
 export function dynamicValue(raw: unknown): CelValue {
   if (raw === null || raw === undefined) return null
   if (typeof raw === 'string' || typeof raw === 'boolean') return raw
@@ -41,10 +41,10 @@ export class JsonList extends CelList {
   }
 }
 
-/** Of what was made by joining, which is a set or map as before. */
+/** The adapter for concatenated lists, whose elements are already CEL values. */
 const asIs: Adapter = (value) => value as CelValue
 
-/** x-kubernetes-list-type: set. Order does not count, and joining adds what is new. */
+/** A list with x-kubernetes-list-type: set. Equality ignores order, and concatenation skips duplicates. */
 export class JsonSet extends JsonList {
   override equalsOwn(other: CelList): boolean {
     const others = other.values()
@@ -57,7 +57,7 @@ export class JsonSet extends JsonList {
   }
 }
 
-/** x-kubernetes-list-type: map. Elements are told apart by their keys. */
+/** A list with x-kubernetes-list-type: map. Elements are identified by their keys. */
 export class JsonMapList extends JsonList {
   constructor(
     raw: readonly unknown[],
@@ -106,7 +106,7 @@ export class JsonMap extends CelMap {
   }
 }
 
-/** A member of an object: how it is called in JSON, and what it is. */
+/** A field of an object. `name` is its unescaped JSON name. */
 export interface JsonField {
   readonly type: Type
   readonly name: string
@@ -128,7 +128,7 @@ export class JsonObject extends CelObject {
     const found = this.type.fields.get(field)
     if (!found) return new CelError(`no such field: ${field}`)
     const raw = Object.hasOwn(this.raw, found.name) ? this.raw[found.name] : undefined
-    // A member that is null is one that is not there.
+    // A null field counts as unset.
     return raw === undefined || raw === null ? undefined : found.adapt(raw)
   }
   override fields(): readonly string[] {

@@ -1,4 +1,4 @@
-/** Kubernetes' CEL libraries, by expressions that hold, fail or are refused (library documentation of k8s.io/apiserver). */
+/** Tests Kubernetes' CEL libraries against their documentation in k8s.io/apiserver. */
 import { describe, expect, it } from 'vitest'
 import { CelError } from '../values.js'
 import { admissionEnvironment } from './admission.js'
@@ -97,7 +97,7 @@ describe("Kubernetes' CEL libraries", () => {
     "semver('1')",
     '[].min()',
     "'x'.find('(')[0]",
-  ])('%s is an error while it runs, or refused', (expression) => {
+  ])('%s fails at compile time or run time', (expression) => {
     const compiled = environment.compile(expression)
     if ('program' in compiled) expect(compiled.program.evaluate({}).value).toBeInstanceOf(CelError)
   })
@@ -114,9 +114,9 @@ describe("Kubernetes' CEL libraries", () => {
     ["'%z'.format([1])", 'clauses that are none'],
     ['cel.bind(x, 1, x)', 'no bindings'],
     ["'a'.reverse()", 'strings as of version 2'],
-  ])('%s is refused: %s', (expression) => expect(environment.compile(expression)).toHaveProperty('issues'))
+  ])('rejects %s: %s', (expression) => expect(environment.compile(expression)).toHaveProperty('issues'))
 
-  it('has of each version what came with it (compatibility versions)', () => {
+  it('offers a library only from the version that introduced it', () => {
     expect(kubernetesEnvironment(33).compile('[1].sort() == [1]')).toHaveProperty('issues')
     expect(kubernetesEnvironment(34).compile('[1].sort() == [1]')).toHaveProperty('program')
   })
@@ -126,7 +126,7 @@ describe("Kubernetes' CEL libraries", () => {
     expect(environment.compile('1 == 1.0')).toHaveProperty('issues')
   })
 
-  it('stops an expression at its cost, whatever stands around it', () => {
+  it('stops at the cost limit, even inside ||', () => {
     const compiled = environment.compile('lists.range(1000).all(x, lists.range(1000).all(y, x + y >= 0)) || true')
     const { value, cost } = (
       compiled as { program: { evaluate(v: object, limit: number): { value: unknown; cost: number } } }
@@ -135,7 +135,7 @@ describe("Kubernetes' CEL libraries", () => {
     expect(cost).toBeLessThan(1_010_000)
   })
 
-  it('has the members of its own variables under their plain names, reserved or not', () => {
+  it('does not escape reserved field names in the built-in variables', () => {
     const admission = admissionEnvironment({ params: false, authorizer: true })
     for (const expression of [
       "request.options.kind == 'CreateOptions'",
@@ -145,7 +145,7 @@ describe("Kubernetes' CEL libraries", () => {
       expect(admission.compile(expression)).toHaveProperty('program')
   })
 
-  it('asks the authorizer about no more than selectors choose', () => {
+  it('passes field and label selectors to the authorizer', () => {
     const asked: CheckedAttributes[] = []
     const authorizer = authorizerValue((attributes) => {
       asked.push(attributes)

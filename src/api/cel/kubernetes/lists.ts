@@ -168,7 +168,7 @@ const wholeOf = (node: CostedNode | undefined, otherwise: number) =>
   node?.literal !== undefined && isInt(node.literal) ? Number(node.literal) : otherwise
 const resultSize: CallCost['actual'] = (_, result) => sizeOf(result)
 
-/** Every element against every other. */
+/** The cost of comparing every pair of elements. */
 const allPairs = (index: number, isText: boolean): CallCost => ({
   upfront: true,
   ...making(
@@ -221,7 +221,7 @@ function sortedBy(list: CelList, keys: CelList): CelValue {
   return fault ?? new ArrayList(items)
 }
 
-/** Equal values are few distinct texts and numbers in most lists: those are told apart by hash. */
+/** Deduplicates strings and booleans with a hash set, and other values pairwise. */
 function distinct(list: CelList): CelValue {
   const found: CelValue[] = []
   const plain = new Set<CelValue>()
@@ -234,7 +234,7 @@ function distinct(list: CelList): CelValue {
   return new ArrayList(found)
 }
 
-/** A list as long as a rule may be dear is far beyond any use. */
+/** This equals the cost limit of one expression, so no useful list is longer. */
 const rangeMax = 1_000_000
 
 function range(count: CelInt): CelValue {

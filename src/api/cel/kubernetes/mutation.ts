@@ -1,6 +1,6 @@
 /**
- * What the expressions of MutatingAdmissionPolicies make (KEP-3962): `Object{spec: Object.spec{...}}` and `JSONPatch{...}`. Of the
- * types below Object only the names are known, which are the path of the member they stand at.
+ * The result types of MutatingAdmissionPolicy expressions (KEP-3962): `Object{spec: Object.spec{...}}` and `JSONPatch{...}`. The types
+ * under Object have no schema. Each is named after its field path.
  */
 import { cloneJson } from '../../clone-json.js'
 import { traversalCost } from '../cost.js'
@@ -49,7 +49,7 @@ class MadeObject extends CelObject {
   }
 }
 
-/** Every member that is asked for is there, and can be anything. */
+/** Accepts every field name, with type dyn. */
 class AnyFields extends Map<string, FieldType> {
   override get(): FieldType {
     return { type: dynType }
@@ -80,10 +80,10 @@ function madeType(name: string): StructDeclaration {
   return found
 }
 
-/** Names come out of policies, which are few; beyond this they are made anew. */
+/** The size limit of the type cache. Type names come from policies, so there are usually few. */
 const typesMax = 10_000
 
-/** The name of an object in a value whose name is not that of its place. */
+/** Returns the first type name in the value that does not match its field path. */
 function misplaced(value: CelValue, place: string): string | undefined {
   if (value instanceof MadeObject) return value.type.name === place || value.type === patchType ? undefined : value.type.name
   if (value instanceof CelList) return firstOf(value.values(), place)
@@ -110,7 +110,7 @@ export const patchType = objectType('JSONPatch', { op: stringType, path: stringT
 
 const patchDeclaration: StructDeclaration = { type: patchType, create: (fields) => new MadeObject(patchType, fields) }
 
-/** "Object", "Object.spec.template", "JSONPatch". */
+/** Resolves type names such as "Object", "Object.spec.template" and "JSONPatch". */
 export function mutationStruct(name: string): StructDeclaration | undefined {
   if (name === patchType.name) return patchDeclaration
   return name === objectTypeName || name.startsWith(`${objectTypeName}.`) ? madeType(name) : undefined
@@ -130,7 +130,7 @@ export const jsonPatchLibrary: Library = {
 /** More values than the largest request body can hold. A CEL value can repeat its parts, so it may expand exponentially. */
 const jsonValuesMax = 2_000_000
 
-/** Throws an Error when the value is none that JSON has. */
+/** Throws if the value cannot be represented in JSON. */
 export function jsonOf(value: CelValue, budget: { left: number } = { left: jsonValuesMax }): JsonValue {
   if (--budget.left < 0) throw new Error(`the result has more than ${jsonValuesMax} values`)
   if (value === null || typeof value === 'boolean' || typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint')
@@ -154,7 +154,7 @@ export function jsonOf(value: CelValue, budget: { left: number } = { left: jsonV
 function membersOf(entries: readonly (readonly [string, CelValue])[], budget: { left: number }): JsonValue {
   const made = {}
   for (const [name, value] of entries) {
-    // What an optional does not have is not there.
+    // An empty optional omits the field.
     const plain = value instanceof CelOptional ? value.value : value
     if (plain !== undefined) setMember(made, name, jsonOf(plain, budget))
   }

@@ -1,4 +1,4 @@
-/** ip() and cidr(): addresses and networks; IPv4 in IPv6 and zones are none. */
+/** The ip() and cidr() libraries. They reject IPv4-mapped IPv6 addresses and zones. */
 import { isMappedIp, formatIp, type Ip, parseIp } from '../../ip.js'
 import { type CallCost, exactly, fixedCost, plus, scaled, traversalCost, traversalFactor, unknownSize } from '../cost.js'
 import { fn, global, type Library, member } from '../functions.js'
@@ -61,7 +61,7 @@ const address = (text: string): CelValue => {
   return ip ? new Address(ip) : noAddress(text)
 }
 
-/** Whether the bits of an address from the top are these. */
+/** Returns whether the address starts with the given bits. */
 const startsWith = ({ family, value }: Ip, of: 'IPv4' | 'IPv6', prefix: bigint, length: number) =>
   family === of && value >> BigInt((of === 'IPv4' ? 32 : 128) - length) === prefix
 const isLoopback = (ip: Ip) => startsWith(ip, 'IPv4', 127n, 8) || (ip.family === 'IPv6' && ip.value === 1n)
@@ -79,7 +79,7 @@ const asks = (name: string, id: string, holds: (ip: Ip) => boolean) =>
     member(`ip_${id}`, [ipType], boolType, ({ ip }: Address) => holds(ip), nominal),
   )
 
-/** Two rows of bytes, and the text of one of them when it is still to be read. */
+/** The cost of comparing two addresses, plus parsing the argument if it is a string. */
 const containsCost = (isText: boolean, masks: boolean): CallCost => ({
   actual: (args) => {
     const bytes = sizeOf(args[0] as CelValue)

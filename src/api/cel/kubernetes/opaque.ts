@@ -1,6 +1,6 @@
 import { CelOpaque, type CelValue } from '../values.js'
 
-/** A value of an opaque type that is compared by a text or number of its own. */
+/** An opaque value whose equality is decided by its `identity`. */
 export abstract class Compared<T> extends CelOpaque {
   abstract readonly identity: T
   equals(other: CelValue): boolean {

@@ -19,7 +19,7 @@ const fits = (nanos: bigint) => nanos % unit === 0n && nanos / unit <= 2n ** 63n
 
 class Quantity extends Compared<bigint> {
   readonly type = quantityType
-  /** `scale`: the power of ten that upstream counts it in, which only its floating-point number tells. */
+  /** `scale` is upstream's internal power of ten. It affects only asApproximateFloat(). */
   constructor(
     readonly amount: Amount,
     readonly scale: number,
@@ -41,7 +41,7 @@ function scaleOf(text: string): number {
   return Math.max(finest, powerOfTen(suffix) - fraction.length)
 }
 
-/** Its units are counted exactly, then multiplied: 0.7 is seven times 0.1, which is a little more. */
+/** Rounds as upstream does. For example, 0.7 is computed as 7 × 0.1, which is slightly more. */
 function floatOf({ identity, scale }: Quantity): number {
   const units = Number(identity / 10n ** BigInt(scale - finest))
   return scale === 0 ? units : units * Number(`1e${scale}`)
@@ -59,7 +59,7 @@ export function quantityOf(text: string): CelValue {
     : new CelError("quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'")
 }
 
-/** Exact ints are counted one by one. */
+/** Converts an int to a quantity with scale 0. */
 const whole = (count: CelInt): Quantity =>
   new Quantity(typeof count === 'number' ? countAmount(count) : { nanos: count * unit, format: 'decimal' }, 0)
 const add = (a: Quantity, b: Quantity) => sumOf(a, b, addAmounts(a.amount, b.amount))

@@ -1,6 +1,6 @@
 /**
- * The worst that rules can cost, from the sizes that schemas allow: the figures that kube-apiserver reckons for the same schema and
- * rule, without bounds and with `max` for every bound. Definitions that are accepted there must be accepted here.
+ * Compares cost estimates with kube-apiserver's for the same schema and rule, both without bounds and with every bound set to `max`.
+ * Quorate must accept every CRD that kube-apiserver accepts.
  */
 import { describe, expect, it } from 'vitest'
 import type { JSONSchemaProps } from '../../types/apiextensions-v1.js'
@@ -93,7 +93,7 @@ const figures: readonly (readonly [make: Make, rule: string, unbounded: number, 
   [(max) => of('int-or-string', max), 'isQuantity(self)', 314574, 20, 9],
 ]
 
-/** Beyond this kube-apiserver's own test only says that it is too much. */
+/** Above this cost, kube-apiserver's test gives no exact figure. */
 const tooMuch = 10_000_000_000
 
 describe('estimated costs of rules', () => {

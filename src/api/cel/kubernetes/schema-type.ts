@@ -1,7 +1,4 @@
-/**
- * OpenAPI schemas as CEL types (KEP-2876 "Type system integration"): what expressions see of a value, how it is read, and how large
- * it can be, which is what costs are estimated from.
- */
+/** Maps OpenAPI schemas to CEL types (KEP-2876 "Type system integration"), with value adapters and size bounds for cost estimates. */
 import type { JSONSchemaProps } from '../../types/apiextensions-v1.js'
 import { goType } from '../../structured-merge/go-values.js'
 import { additionalOf, itemsOf, propertiesOf } from '../../structural/members.js'
@@ -38,21 +35,20 @@ import {
 export interface SchemaType {
   readonly type: Type
   readonly adapt: Adapter
-  /** Of the shortest JSON of such a value. */
+  /** The length of the shortest JSON encoding of such a value. */
   readonly minBytes: number
-  /** How long a text, how many elements a list or map can be; 0 where nothing is counted. */
+  /** The maximum length of a string, list or map, or 0 for types without a size. */
   readonly maxElements: number
-  /** Of a list's elements or a map's values. */
+  /** The type of a list's elements or a map's values. */
   readonly element?: SchemaType
-  /** By the name in JSON. */
+  /** The field types, keyed by JSON name. */
   readonly members?: ReadonlyMap<string, SchemaType>
 }
 
-/** No request is larger. */
 export const requestBytesMax = 3 * 1024 * 1024
 const minText = 2
 
-/** `root`: apiVersion, kind and the name are there without being told, as in an embedded resource. undefined: expressions do not see it. */
+/** Returns undefined if CEL cannot access values of the schema. `root` adds apiVersion, kind and the name, as for an embedded resource. */
 export function schemaType(schema: JSONSchemaProps, name: string, root = false): SchemaType | undefined {
   const found = plainType(root || schema['x-kubernetes-embedded-resource'] === true ? withTypeMembers(schema) : schema, name)
   if (!found) return undefined
@@ -61,7 +57,7 @@ export function schemaType(schema: JSONSchemaProps, name: string, root = false):
   return { ...found, adapt: (raw) => (raw === null || raw === undefined ? (schema.nullable ? null : missing) : adapt(raw)) }
 }
 
-/** Kubernetes' own variables have their members under plain names (request.namespace), and what has no type there may be anything. */
+/** The types of built-in variables have unescaped field names (request.namespace), and their untyped fields accept any value. */
 const isOwn = (name: string) => name.startsWith('kubernetes.')
 
 function plainType(schema: JSONSchemaProps, name: string): SchemaType | undefined {
@@ -102,7 +98,7 @@ const only =
   (raw) =>
     typeof raw === type ? (raw as string | boolean) : mismatch(raw, type === 'boolean' ? 'bool' : type)
 
-/** As a double, which a body's numbers are, the largest int is the next larger power of two. */
+/** As a double, the largest int64 rounds up to 2^63. */
 const intMax = 2n ** 63n - 1n
 
 function intValue(raw: unknown): CelValue {
@@ -201,10 +197,10 @@ function objectTypeOf(schema: JSONSchemaProps, name: string): SchemaType {
       members.set(member, found)
       const field = { type: found.type, name: member, adapt: found.adapt }
       fields.set(escaped, field)
-      // After a dot a reserved word is no keyword.
+      // A reserved word is allowed after a dot.
       if (escaped === `__${member}__`) fields.set(member, field)
     }
-    // What has a default need not be sent.
+    // A request can omit a required field that has a default.
     if (required.has(member) && memberSchema.default === undefined) minBytes += member.length + found.minBytes + 4
   }
   const type: JsonObjectType = { kind: 'object', name, fields }
@@ -224,7 +220,7 @@ function withTypeMembers(schema: JSONSchemaProps): JSONSchemaProps {
   return { ...schema, properties: { ...schema.properties, ...typeMembers } as NonNullable<JSONSchemaProps['properties']> }
 }
 
-/** What a schema says of the size of what lies at a path below its root. */
+/** Returns a function that looks up the schema's size bounds for a path. */
 export function sizeHint(root: SchemaType): (path: readonly string[]) => Range | undefined {
   return (path) => {
     let at: SchemaType | undefined = root
@@ -244,7 +240,7 @@ function memberOf({ type, members }: SchemaType, field: string): SchemaType | un
   return name === undefined ? undefined : members?.get(name)
 }
 
-/** Of keys nothing is known but that they are texts. */
+/** A schema has no size bound for map keys. */
 function keysOf({ type }: SchemaType): SchemaType | undefined {
   return type.kind === 'map' ? { type: stringType, adapt: only('string'), minBytes: minText, maxElements: 0 } : undefined
 }

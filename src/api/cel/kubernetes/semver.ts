@@ -1,4 +1,4 @@
-/** semver() (SemVer 2.0.0), with an own reading of "v1.2" where it is asked for. */
+/** The semver() library (SemVer 2.0.0), with optional normalization of versions such as "v1.2". */
 import { fixedCost, traversalCost } from '../cost.js'
 import { fn, global, type Library, member } from '../functions.js'
 import { boolType, intType, opaqueType, stringType } from '../types.js'
@@ -9,7 +9,7 @@ const semverType = opaqueType('kubernetes.Semver')
 
 class Semver extends Compared<string> {
   readonly type = semverType
-  /** What is built does not tell versions apart. */
+  /** Build metadata does not affect equality. */
   readonly identity: string
   constructor(
     readonly numbers: readonly [major: bigint, minor: bigint, patch: bigint],
@@ -34,7 +34,7 @@ function parse(text: string): Semver | undefined {
   return new Semver([major, minor, patch], match[4]?.split('.') ?? [])
 }
 
-/** "v1.2" is 1.2.0, and leading zeros go. */
+/** Normalizes "v1.2" to 1.2.0 and removes leading zeros. */
 function normalized(text: string): string | undefined {
   const [major = '', minor, ...rest] = text.replace(/^v/, '').split('.')
   const parts = [major, ...(minor === undefined ? [] : [minor]), ...(rest.length > 0 ? [rest.join('.')] : [])]

@@ -1,4 +1,4 @@
-/** + - * / % and negation: of whole numbers exact or an error, never wrapped (cel-spec "Arithmetic"). */
+/** The arithmetic operators (cel-spec "Arithmetic"). Integer overflow is an error and never wraps. */
 import { concatenationCost, listConcatenationCost } from '../cost.js'
 import { fn, global } from '../functions.js'
 import { durationOf, timestampOf } from '../time.js'
@@ -20,11 +20,11 @@ const unsignedOverflow = new CelError('unsigned integer overflow')
 const divisionByZero = new CelError('division by zero')
 const modulusByZero = new CelError('modulus by zero')
 
-/** By numbers while the result is safe, by big ones beyond. */
+/** Computes with numbers while the result is a safe integer, and with bigints otherwise. */
 const ints = (plain: (a: number, b: number) => number, exact: (a: bigint, b: bigint) => bigint) => (a: CelInt, b: CelInt) => {
   if (typeof a === 'number' && typeof b === 'number') {
     const result = plain(a, b)
-    // No zero is negative.
+    // Adding 0 turns -0 into 0.
     if (Number.isSafeInteger(result)) return result + 0
   }
   return intOrError(exact(BigInt(a), BigInt(b)), overflow)

@@ -1,4 +1,4 @@
-/** Equality, order, membership, size, indexes. */
+/** The equality, ordering, membership, size and index operators. */
 import { indexOf, optionalIndex } from '../access.js'
 import { comparisonCost, equalityCost, membershipCost } from '../cost.js'
 import { compare, equals } from '../equality.js'
@@ -126,7 +126,7 @@ function logical(id: string): Overload {
   return global(id, [boolType, boolType], boolType, untaken)
 }
 
-/** The compiler evaluates these itself: not all of their arguments are always looked at. */
+/** A placeholder for operators that the compiler implements directly, for example to short-circuit them. */
 function untaken(): CelValue {
   return new CelError('no such overload')
 }

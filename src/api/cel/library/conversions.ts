@@ -1,4 +1,4 @@
-/** Conversions between types, named like the type they make (cel-spec "List of Standard Definitions"). */
+/** Type conversion functions (cel-spec "List of Standard Definitions"). */
 import { parseBool } from '../../../base/parse-bool.js'
 import { conversionCost } from '../cost.js'
 import { fn, global } from '../functions.js'
@@ -47,15 +47,14 @@ function uintOfText(text: string): CelUint | CelError {
 }
 
 function intOfDouble({ value }: CelDouble): CelInt | CelError {
-  // The bounds themselves are out: a double cannot tell them from what is beyond.
+  // The bounds are excluded, because out-of-range values round to the same doubles.
   if (!(value > -(2 ** 63) && value < 2 ** 63)) return range
   return normalInt(BigInt(Math.trunc(value)))
 }
 
-/** cel-go has the signature, but nothing that does it. */
+/** cel-go declares this overload but does not implement it. */
 const noDuration = new CelError("type conversion error from 'int' to 'google.protobuf.Duration'")
 
-/** An identity under the type's own name. */
 const same = (value: CelValue) => value
 const T = typeParameter('T')
 

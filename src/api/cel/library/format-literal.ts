@@ -1,4 +1,4 @@
-/** What is wrong with a format that is written down with its list of values (cel-go's cel.validator.string_format). */
+/** Validates format() calls whose format string and argument list are literals (cel-go's cel.validator.string_format). */
 import type { Expr } from '../ast.js'
 import type { Checked } from '../checker.js'
 import type { Issue } from '../issue.js'
@@ -36,7 +36,7 @@ const verbs: Readonly<Record<string, Verb>> = {
     'string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps',
   ),
   d: verb(['int', 'uint'], 'decimal clause can only be used on integers'),
-  // A text may say "NaN" or "Infinity".
+  // Strings are allowed for "NaN" and "Infinity".
   f: verb(['double', 'string'], 'fixed-point clause can only be used on doubles'),
   e: verb(['double', 'string'], 'scientific clause can only be used on doubles'),
   b: verb(['int', 'uint', 'bool'], 'only integers and bools can be formatted as binary'),

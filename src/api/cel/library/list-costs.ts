@@ -2,7 +2,7 @@ import { type CallCost, plus, scaled, times, traversalFactor, unknownSize } from
 import { countTraversal } from '../traversal.js'
 import { CelList, CelMap, type CelValue } from '../values.js'
 
-/** Everything in a value gone through once. */
+/** Returns the cost of traversing a value recursively. */
 export function wholeTraversal(value: CelValue): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return Math.floor(value.length * traversalFactor)
   if (value instanceof CelList || value instanceof CelMap) countTraversal(value.size)
@@ -12,7 +12,7 @@ export function wholeTraversal(value: CelValue): number {
   return 1
 }
 
-/** Looks once at each element of a list (or at each character of a text), and compares it. */
+/** The cost of comparing each element of a list, or each character of a string, once. */
 export const indexCost: CallCost = {
   actual: (args) => wholeTraversal(args[0] as CelValue),
   estimate: ([of]) => {

@@ -1,4 +1,4 @@
-/** The parts of timestamps and durations. */
+/** Accessors for timestamps and durations, such as getHours(). */
 import { fn, type FunctionDeclaration, member } from '../functions.js'
 import { wallTime } from '../time.js'
 import { durationType, intType, stringType, timestampType } from '../types.js'

@@ -20,10 +20,10 @@ import {
 const T = typeParameter('T')
 const of = optionalOf(T)
 
-/** 0001-01-01T00:00:00Z: what Go takes for no time. */
+/** Go's zero time, 0001-01-01T00:00:00Z. */
 const firstMoment = -62_135_596_800n * 1_000_000_000n
 
-/** What a member that was never set would be. */
+/** Returns whether the value is the zero value of its type. */
 function isZero(value: CelValue): boolean {
   if (value === null || value === false || value === 0 || value === '') return true
   if (value instanceof CelList || value instanceof CelMap) return value.size === 0

@@ -21,7 +21,7 @@ import { conversions } from './conversions.js'
 import { moments } from './moments.js'
 import { text } from './text.js'
 
-/** What every environment has (cel-spec "List of Standard Definitions"). */
+/** The standard library (cel-spec "List of Standard Definitions"). */
 export const standardLibrary: Library = {
   functions: [...arithmetic, ...comparison, ...conversions, ...moments, ...text],
   macros: standardMacros,

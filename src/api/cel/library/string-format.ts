@@ -10,20 +10,20 @@ import { CelDouble, CelDuration, CelError, CelList, CelMap, CelTimestamp, CelTyp
 class FormatFault extends Error {}
 
 const clause = /%(?:%|(?:\.(\d+))?([a-zA-Z]))/g
-/** A precision beyond this says nothing of a double and only makes text. */
+/** A higher precision would only make the output longer. */
 const precisionMax = 1_000
 const precisionDefault = 6
-/** As far as JavaScript writes fractions. */
+/** The maximum precision of JavaScript's number formatting. */
 const digitsMax = 100
 
 /** How %e writes a power of ten. */
 export type PowerText = (power: number) => string
 
-/** e+06 */
+/** Formats an exponent as e+06. */
 export const plainPower: PowerText = (power) => `e${power < 0 ? '-' : '+'}${String(Math.abs(power)).padStart(2, '0')}`
 
 const raisedDigits = '⁰¹²³⁴⁵⁶⁷⁸⁹'
-/** ×10⁰⁶, as the libraries up to version 2 write it in English. */
+/** Formats an exponent as ×10⁰⁶, as the library does up to version 2 in the English locale. */
 export const raisedPower: PowerText = (power) => {
   const digits = String(Math.abs(power)).padStart(2, '0')
   return `\u00d710${power < 0 ? '⁻' : ''}${digits.replace(/\d/g, (digit) => raisedDigits[Number(digit)] ?? '')}`
@@ -120,7 +120,7 @@ function fixed(value: CelValue, precision: number): string {
   return rounded(number, precision)
 }
 
-/** Half to even, as Go rounds: JavaScript takes the larger of two that are as near. */
+/** Rounds half to even, as Go does. JavaScript rounds ties up. */
 function rounded(value: number, precision: number): string {
   const places = Math.min(precision, digitsMax)
   if (Math.abs(value) >= 1e21) return plainDecimal(value) + (places > 0 ? `.${'0'.repeat(places)}` : '')

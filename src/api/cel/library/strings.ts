@@ -20,7 +20,7 @@ import { formatText, plainPower, type PowerText, raisedPower } from './string-fo
 const isPlain = (text: string) => textLength(text) === text.length
 const outOfRange = (index: CelInt) => new CelError(`index out of range: ${index}`)
 
-/** Units before the code point at `index`. */
+/** Returns the UTF-16 offset of the code point at `index`. */
 function offsetAt(text: string, index: number): number {
   if (isPlain(text)) return index
   let offset = 0
@@ -115,13 +115,13 @@ const quote = (text: string) => `"${text}"`.replace(/(?!^)[\u0007\b\f\n\r\t\v\\"
 
 const sizeAt = (args: readonly CostedNode[], i: number): Range => args[i]?.size ?? unknownSize
 
-/** Goes through the text and makes another. */
+/** The cost of traversing a string and building a result from it. */
 const twice = (resize: (args: readonly CostedNode[]) => Range): CallCost => ({
   actual: (args) => Math.ceil(sizeOf(args[0] as CelValue) * 2 * traversalFactor),
   estimate: (args) => ({ cost: scaled(sizeAt(args, 0), 2 * traversalFactor), size: resize(args) }),
 })
 
-/** The longest and shortest that replacing can leave. */
+/** Returns the size bounds of the result of replace(). */
 function replacedSize(args: readonly CostedNode[]): Range {
   const [text, old, by] = [sizeAt(args, 0), sizeAt(args, 1), sizeAt(args, 2)]
   let [countMax, keptMax] = [0, 0]

@@ -1,4 +1,4 @@
-/** contains, startsWith, endsWith, matches of the standard. */
+/** The standard string functions: contains, startsWith, endsWith and matches. */
 import { containsCost, patternCost, traversalCost } from '../cost.js'
 import { fn, global, member } from '../functions.js'
 import { patternOf } from '../patterns.js'
@@ -26,7 +26,7 @@ export const text = [
   ),
   fn(
     'matches',
-    // As a function it costs one, which upstream's definitions count on.
+    // The global form costs 1, and CRDs written for upstream rely on that.
     global('matches', texts, boolType, matches),
     member('matches_string', texts, boolType, matches, patternCost()),
   ),

@@ -112,7 +112,7 @@ export function valueFrom(json: Json): CelValue {
   }
 }
 
-/** Suites, or parts of them, that test what Kubernetes' CEL has not. */
+/** Suites, or parts of suites, for features that Kubernetes' CEL lacks. */
 const suites: readonly (readonly [RegExp, string])[] = [
   [/^(proto2|proto3|proto2_ext|dynamic|enums|wrappers)\b/, 'protobuf messages'],
   [/^(block_ext|encoders_ext|math_ext)\b/, 'an extension that Kubernetes does not enable'],
@@ -121,7 +121,7 @@ const suites: readonly (readonly [RegExp, string])[] = [
 ]
 const messages = /TestAllTypes|NestedTestAllTypes|google\.protobuf\.(?!Timestamp\b(?!\{)|Duration\b(?!\{))|\bproto\./
 
-/** Where cel-go, whose behaviour Kubernetes has, does not do what the suite says. */
+/** Cases in which cel-go, and therefore Kubernetes, deviates from the suite. */
 const cases: Readonly<Record<string, string>> = {
   get_milliseconds: 'cel-go counts all milliseconds of a duration',
   indexof_out_of_range: 'cel-go finds nothing beyond the end, and says so by -1',
@@ -130,7 +130,7 @@ const cases: Readonly<Record<string, string>> = {
   map_present_key_invalid_field: 'cel-go, as Kubernetes sets it up, finds no member of what can have none',
 }
 
-/** Why a suite is left out; undefined: it is run. */
+/** Returns the reason for skipping a suite, or undefined if it runs. */
 export function exclusionOf(path: string): string | undefined {
   return suites.find(([pattern]) => pattern.test(path))?.[1]
 }

@@ -28,8 +28,8 @@ const pods = {
   'one with none in it': podOf('l', {}, []),
 }
 
-describe('protobuf out of JSON', () => {
-  it.each(Object.entries(pods))('%s is written the same, whatever was written before it', (_, object) => {
+describe('JSON to protobuf', () => {
+  it.each(Object.entries(pods))('encodes %s independently of the previous object', (_, object) => {
     const another = configMap.decode({ kind: 'ConfigMap', apiVersion: 'v1', data: { a: 'b' } })
     encodeProtobuf(configMap.schema, another)
     const alone = encodeProtobuf(pod.schema, object)
@@ -40,21 +40,21 @@ describe('protobuf out of JSON', () => {
     }
   })
 
-  it('has maps in the order of their keys as bytes', () => {
+  it('sorts map keys bytewise', () => {
     const keys = ['b', '\u{1f642}', '\uffee', 'a"', 'a', 'a!', '']
     const object = { kind: 'ConfigMap', apiVersion: 'v1', data: Object.fromEntries(keys.map((key) => [key, 'x'])) }
     const { data } = decodeProtobuf(encodeProtobuf(configMap.schema, object)) as { data: object }
     expect(Object.keys(data)).toEqual(keys.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b))))
   })
 
-  it('does not mind spaces', () => {
+  it('ignores whitespace', () => {
     for (const object of Object.values(pods)) {
       const spaced = jsonToProtobuf(pod.schema, object, new TextEncoder().encode(JSON.stringify(object, null, 2)))
       expect(spaced).toEqual(encodeProtobuf(pod.schema, object))
     }
   })
 
-  it('takes null for what is absent, and leaves out what the type does not have', () => {
+  it('treats null as absent and omits unknown fields', () => {
     const plain = { kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a' } }
     const odd = { ...plain, data: null, binaryData: null, immutable: null, other: { deep: ['"}', 1] }, more: 'x"]' }
     expect(encodeProtobuf(configMap.schema, odd)).toEqual(encodeProtobuf(configMap.schema, plain))

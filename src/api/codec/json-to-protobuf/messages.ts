@@ -1,7 +1,7 @@
 /**
- * Protobuf out of an object's JSON, without the object. First is noted where its members lie; then a plan puts them in the order of
- * their tags; then the plan is written. The next object mostly differs in texts and numbers alone, and is written by the same plan.
- * Messages are as gogo-proto writes them: fields that are no pointers always, maps by key.
+ * Transcodes JSON to protobuf without building an object. It records the offset of each field, builds a plan that orders the fields by tag,
+ * and executes the plan. The plan is reused if the next object differs only in strings and numbers. As in gogo/protobuf, non-pointer fields
+ * are always written and maps are sorted by key.
  */
 import { ProtoWriter, wire } from '../../../base/protowire.js'
 import type { Field, Schema, StructSchema } from '../../schema/schema.js'
@@ -11,29 +11,29 @@ import { type Note, Places, valueNumbers } from './places.js'
 import { Plan } from './plan.js'
 import { planElement, planList, scalarPlanners, text, type ValuePlanner } from './scalars.js'
 
-/** Of an object's numbers the first stands for itself: what Go inlines there is never absent. */
+/** An object's first slot is always set. Inlined Go structs use it, because they are never absent. */
 const alwaysThere = 0
 
 interface Member {
-  /** With its quotes. */
+  /** The field name, including its quotes. */
   readonly name: Uint8Array
   readonly slot: number
   readonly note: Note
   readonly before: Before
 }
 
-/** Objects of one type mostly have their members in one order: what came after a member last time. */
+/** Remembers which field came next last time, because objects of one type usually have the same field order. */
 interface Before {
   next?: Member
 }
 
 /** A field on the wire. */
 interface Part {
-  /** Of its member. */
+  /** The slot of the JSON field. */
   readonly slot: number
-  /** 0: it has many, or none, and plans them itself. */
+  /** This is 0 for lists and maps, which write a tag for each element. */
   readonly tag: number
-  /** With its tag, of a field that is no pointer. */
+  /** The tag and zero value to write if a non-pointer field is absent. */
   readonly zero: Uint8Array | undefined
   readonly plan: ValuePlanner['plan']
 }
@@ -47,14 +47,14 @@ const encoder = new TextEncoder()
 const planners = new WeakMap<StructSchema, ValuePlanner>()
 const scalars = scalarPlanners(messagePlanner)
 
-/** What a longer text takes is not kept for the next. */
+/** Larger input gets its own buffers, so that they are not retained. */
 const keptBytesMax = 2 ** 18
-/** Of the last object, whose type this is. */
+/** The offsets, plan and schema of the previous object. */
 const places = new Places()
 const plan = new Plan()
 let planned: StructSchema | undefined
 
-/** Writes the message that an object's JSON is: its length, then its fields. The JSON is sound. */
+/** Writes an object's JSON as a length-prefixed message. The JSON must be valid. */
 export function writeMessage(writer: ProtoWriter, schema: StructSchema, json: Uint8Array): void {
   if (json.length > keptBytesMax) return writeOnce(writer, messagePlanner(schema), json)
   if (planned !== schema || !places.takeLike(json)) {
@@ -88,7 +88,7 @@ function messagePlanner(schema: StructSchema): ValuePlanner {
 }
 
 function makePlanner(schema: StructSchema): ValuePlanner {
-  // Types that hold themselves are compiled when they are first used.
+  // Compiling on first use supports recursive types.
   let compiled: Message | undefined
   let zero: Uint8Array | undefined
   const first: Before = {}
@@ -179,7 +179,7 @@ function planParts(plan: Plan, places: Places, base: number, parts: readonly Par
   plan.close()
 }
 
-/** `depth`: how many steps of the fields' tag paths have been taken already. */
+/** `depth` is the number of tag path elements already consumed. */
 function partsOf(all: readonly Field[], depth: number, slots: ReadonlyMap<Field, number>): Part[] {
   return fieldsByTag(all, depth).map(({ tag, field, inlined }) =>
     field ? partOf(field, tag, slots.get(field) as number) : inlinedPart(tag, partsOf(inlined, depth + 1, slots)),
@@ -217,7 +217,7 @@ function tagged(tag: number, { wireType, zero }: ValuePlanner): Uint8Array {
   return writer.finish()
 }
 
-/** Slices and the like in Go: those of nothing are not written, pointers or not. */
+/** Slices and similar Go types, which are omitted when absent even though they are not pointers. */
 const withoutZero: ReadonlySet<string> = new Set(['bytes', 'items', 'any', 'schemaOrArray', 'schemaOrBool', 'schemaOrStrings'])
 
 /** A map is a list of entries { key: 1, value: 2 }, written in the order of their keys. */

@@ -1,7 +1,7 @@
 /**
- * Where the values of one JSON text lie: two numbers a value, in one array that is used again for the next text.
- * A value's first number is 0 when it is absent or null. Text, numbers and the like have where they begin and end; an object has where
- * the numbers of its members are, a list or map where those of its first element are.
+ * Records the offsets of the values of a JSON document in a reusable array. Each value has a slot of two numbers, of which the first is 0
+ * if the value is absent or null. A scalar's slot holds its start and end offsets. An object's slot points to the slots of its fields. The
+ * slot of a list or map points to its first element.
  */
 import { parseJson } from '../exact-json.js'
 import {
@@ -20,7 +20,7 @@ import {
 } from '../json-bytes.js'
 
 export const valueNumbers = 2
-/** An element is a value and where the next element is; one of a map has its key after that. */
+/** A list element is a value slot plus a link to the next element. A map entry also has a slot for its key. */
 const elementNumbers = valueNumbers + 1
 const entryNumbers = elementNumbers + valueNumbers
 const nullText = 'null'
@@ -32,7 +32,7 @@ const [minus, nine] = [0x2d, 0x39]
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 
-/** Notes the value that begins at `at` in `slot` and the number after it. Returns where it ends. */
+/** Records the value that starts at `at` in `slot` and returns its end offset. */
 export type Note = (places: Places, at: number, slot: number) => number
 
 export class Places {
@@ -40,17 +40,17 @@ export class Places {
   numbers = new Int32Array(1024)
   #view = new DataView(this.json.buffer)
   #used = 1
-  /** Slots of texts and numbers in the order of the JSON: where other objects alike may differ. */
+  /** The slots of the strings and numbers, in document order. Objects that share a plan may differ in these. */
   #variables: number[] = []
 
-  /** Forgets the text before. */
+  /** Starts a new document. */
   begin(json: Uint8Array): void {
     this.#take(json)
     this.#used = 1
     this.#variables = []
   }
 
-  /** Whether another text differs from this one in variables alone. Then it takes this one's place, and they are noted. */
+  /** Switches to `json` and returns whether it differs from the previous document only in variables. If so, the offsets are up to date. */
   takeLike(json: Uint8Array): boolean {
     const { numbers } = this
     const known = this.#view
@@ -75,13 +75,13 @@ export class Places {
     return (this.#view = new DataView(json.buffer, json.byteOffset, json.length))
   }
 
-  /** A value that may be another in objects alike: text or a number. */
+  /** Records a string or number, which may differ between objects that share a plan. */
   variable(at: number, slot: number): number {
     this.#variables.push(slot)
     return this.value(at, slot)
   }
 
-  /** So many numbers, all of them 0. */
+  /** Allocates `count` zeroed numbers and returns the index of the first. */
   reserve(count: number): number {
     const from = this.#used
     const end = (this.#used = from + count)
@@ -95,14 +95,14 @@ export class Places {
     return from
   }
 
-  /** Where the value that begins at `at` ends. */
+  /** Returns the end offset of the value that starts at `at`. */
   skip(at: number): number {
     const first = this.json[at]
     if (first === quote) return endOfText(this.json, at) + 1
     return first === openObject || first === openList ? endOfValue(this.json, at) : endOfWord(this.json, at)
   }
 
-  /** A value as its text. That of a string with escapes has its end below zero. */
+  /** Records a value's start and end. The end is negated for a string that contains escapes. */
   value(at: number, slot: number): number {
     const { json, numbers } = this
     numbers[slot] = at
@@ -144,12 +144,12 @@ export class Places {
     return at + 1
   }
 
-  /** Null is noted as nothing. */
+  /** Records the value, or leaves the slot empty for null. */
   unlessNull(at: number, slot: number, note: Note): number {
     return this.json[at] === nullStart ? at + nullText.length : note(this, at, slot)
   }
 
-  /** The element after this one; 0: none. */
+  /** Returns the next element, or 0 after the last. */
   next(element: number): number {
     return this.numbers[element + valueNumbers] as number
   }
@@ -158,7 +158,7 @@ export class Places {
     return entry + elementNumbers
   }
 
-  /** Of the map in `slot`, in the order of their keys' bytes. */
+  /** Returns the entries of the map in `slot`, sorted bytewise by key. */
   entries(slot: number): readonly number[] {
     const entries: number[] = []
     let isSorted = true
@@ -184,7 +184,7 @@ export class Places {
     return this.json[this.numbers[slot] as number] === quote
   }
 
-  /** The JSON of a value that `value` has noted. */
+  /** Returns the JSON text of a slot that `value` recorded. */
   textOf(slot: number): string {
     return decoder.decode(this.json.subarray(this.numbers[slot], Math.abs(this.numbers[slot + 1] as number)))
   }
@@ -203,7 +203,7 @@ function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return a.length - b.length
 }
 
-/** Four bytes at once. */
+/** Compares four bytes at a time. */
 function isSame(a: DataView, from: number, b: DataView, at: number, length: number): boolean {
   if (at + length > b.byteLength) return false
   let i = 0

@@ -1,34 +1,34 @@
 /**
- * How one object becomes protobuf: the bytes that any object alike has, and between them what differs. Objects are alike that have the
- * same members and the same flags, as pods of one template do: for them a plan is made once.
+ * An encoding plan consists of fixed bytes with variable values between them. Objects with the same fields and booleans, such as the pods
+ * of one template, share a plan.
  */
 import { ProtoWriter } from '../../../base/protowire.js'
 import type { Places } from './places.js'
 
-/** Writes the value that has been noted in `slot`. */
+/** Writes the value recorded in `slot`. */
 export type Write = (writer: ProtoWriter, places: Places, slot: number) => void
 
-/** What a step has in a slot's place where a message begins or ends: slots are above 0. */
+/** Markers for the start and end of a message. Real slots are positive. */
 const [opens, closes] = [0, -1]
 
-/** Of a step: how much of the fixed bytes comes before it, the slot of a value, and what the length of a message took last time. */
+/** Each step stores its offset in the fixed bytes, its slot, and the previous size of the message's length prefix. */
 const stepNumbers = 3
 
 export class Plan {
-  /** What all have. */
+  /** The bytes that are the same for every object. */
   readonly fixed = new ProtoWriter()
   #bytes: Uint8Array = new Uint8Array(0)
   #steps = new Int32Array(stepNumbers * 256)
   #writes: (Write | undefined)[] = []
   #count = 0
 
-  /** Forgets what was planned before, also when that came to no end. */
+  /** Discards the previous plan, even an unfinished one. */
   begin(): void {
     this.fixed.take()
     this.#count = 0
   }
 
-  /** Begins a message: what is planned until `close` is in it. */
+  /** Starts a nested message, which `close` ends. */
   open(): void {
     this.#step(opens)
   }
@@ -54,7 +54,6 @@ export class Plan {
     this.#writes[this.#count++] = write
   }
 
-  /** Nothing more is planned. */
   finish(): void {
     this.#bytes = this.fixed.take()
   }

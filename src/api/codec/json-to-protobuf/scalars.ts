@@ -1,4 +1,4 @@
-/** How each scalar of the schema gets from JSON to the wire. */
+/** Transcodes each scalar type from JSON to protobuf. */
 import { wire } from '../../../base/protowire.js'
 import { type Scalar, type StructSchema, typeSchema } from '../../schema/schema.js'
 import { openList, openObject } from '../json-bytes.js'
@@ -7,16 +7,16 @@ import type { Plan, Write } from './plan.js'
 
 export interface ValuePlanner {
   readonly wireType: number
-  /** Stands on the wire for a value that is null, or absent from a field that is no pointer. */
+  /** The encoding of a null value or an absent non-pointer field. */
   readonly zero: Uint8Array
   readonly note: Note
-  /** Plans what `note` has noted in `slot`, without a tag. */
+  /** Adds the value recorded in `slot` to the plan, without a tag. */
   plan(plan: Plan, places: Places, slot: number): void
 }
 
 const nothing = [0]
 
-/** Of texts and numbers: objects alike may have others there. */
+/** A planner for strings and numbers, which may differ between objects that share a plan. */
 const variable = (wireType: number, write: Write, zero = nothing): ValuePlanner => ({
   wireType,
   zero: Uint8Array.from(zero),
@@ -40,7 +40,7 @@ const message =
   }
 
 const zeroDigit = 0x30
-/** So many digits are a number of 31 bits. */
+/** A number with this many digits always fits in 31 bits. */
 const shortDigits = 9
 
 export const text: Write = (writer, places, slot) => {
@@ -73,7 +73,7 @@ const trueStart = 0x74
 const bytes: Write = (writer, places, slot) =>
   writer.bytes(Uint8Array.from(atob(places.valueOf(slot) as string), (char) => char.charCodeAt(0)))
 
-/** The text itself is what is embedded. */
+/** Embeds the raw JSON text. */
 const embedded: Write = (writer, { json, numbers }, slot) => {
   const start = numbers[slot] as number
   const end = Math.abs(numbers[slot + 1] as number)
@@ -89,7 +89,7 @@ function secondsOf(places: Places, slot: number): number {
   const { json, numbers } = places
   const from = numbers[slot] as number
   const two = (at: number) => (json[from + at] as number) * 10 + (json[from + at + 1] as number) - zeroDigit * 11
-  // Date.UTC takes the years before 100 for later ones.
+  // Date.UTC maps years before 100 to the 1900s.
   if ((numbers[slot + 1] as number) - from === plainTimeLength && two(1) >= 10)
     return Date.UTC(two(1) * 100 + two(3), two(6) - 1, two(9), two(12), two(15), two(18)) / 1000
   return Math.floor(Date.parse(places.valueOf(slot) as string) / 1000)
@@ -130,7 +130,7 @@ const quantity: Write = (writer, places, slot) => {
 
 const string = variable(wire.bytes, text)
 
-/** Strings that are a message of their own on the wire. */
+/** A list of strings that is wrapped in its own message. */
 const items: ValuePlanner = {
   ...string,
   note: (places, at, slot) => places.list(at, slot, string.note),
@@ -156,12 +156,12 @@ export function planElement(plan: Plan, places: Places, slot: number, element: V
 const flag = fixed(wire.varint, boolean)
 const [isSchema, isList, isFlag] = [1, 2, 3]
 
-/** A schema, or something else in its place: field `schemaField` holds the one, `otherField` the other. */
+/** A union of a schema, in `schemaField`, and another type, in `otherField`. */
 function schemaOr(schema: () => ValuePlanner, schemaField: number, otherField: number, other?: ValuePlanner): ValuePlanner {
   return {
     wireType: wire.bytes,
     zero: flag.zero,
-    // Which of them it is, and where: a list of none is something, too.
+    // Record the variant separately, so that an empty list still counts as present.
     note(places, at, slot) {
       const inner = places.reserve(valueNumbers)
       const first = places.json[at]

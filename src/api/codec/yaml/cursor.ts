@@ -1,4 +1,4 @@
-/** A place in a YAML text, and what the reader asks of it everywhere: spaces, comments, lines, signs. Each step goes forward only. */
+/** A position in YAML text, with helpers that scan forward over spaces, comments, lines and indicators. */
 export const sign = {
   tab: 0x09,
   newline: 0x0a,
@@ -24,7 +24,7 @@ export const sign = {
 
 export const isBlank = (code: number) => code === sign.space || code === sign.tab
 
-/** Signs that mean something within brackets wherever they stand. */
+/** Returns whether the character is a flow indicator. */
 export function isFlowSign(code: number): boolean {
   return (
     code === sign.comma || code === sign.openBracket || code === sign.closeBracket || code === sign.openBrace || code === sign.closeBrace
@@ -33,14 +33,14 @@ export function isFlowSign(code: number): boolean {
 
 export class Cursor {
   at = 0
-  /** Where the line of `at` begins: a column is the way from there. */
+  /** The offset at which the current line starts. */
   lineStart = 0
   #counted = 0
   #line = 1
 
   constructor(readonly text: string) {}
 
-  /** NaN at the end. */
+  /** The current character code, or NaN at the end. */
   get code(): number {
     return this.text.charCodeAt(this.at)
   }
@@ -49,18 +49,18 @@ export class Cursor {
     return this.at - this.lineStart
   }
 
-  /** Whether a blank, a line's end or the text's end is there. */
+  /** Returns whether `at` is a blank, a line break or the end of the text. */
   isGap(at: number): boolean {
     const code = this.text.charCodeAt(at)
     return isBlank(code) || code === sign.newline || Number.isNaN(code)
   }
 
-  /** A sign that means something only before a gap: "- ", "? ", ": ". */
+  /** Matches an indicator that must be followed by whitespace, such as "- ", "? " or ": ". */
   isSign(code: number): boolean {
     return this.code === code && this.isGap(this.at + 1)
   }
 
-  /** The end of the text, or a line that ends its document. */
+  /** Returns whether the cursor is at the end of the text or at a document marker. */
   isEnd(): boolean {
     if (this.at >= this.text.length) return true
     return this.at === this.lineStart && (this.isMarker('---') || this.isMarker('...'))
@@ -74,7 +74,7 @@ export class Cursor {
     while (isBlank(this.code)) this.at++
   }
 
-  /** To the next word or sign, over lines and comments. Tabs are no indentation: only within brackets may they begin a line. */
+  /** Skips whitespace and comments. A line may start with a tab only inside a flow collection. */
   skip(isFlow = false): void {
     for (;;) {
       this.skipBlanks()
@@ -96,10 +96,10 @@ export class Cursor {
     this.lineStart = ++this.at
   }
 
-  /** Behind the text `raw`, which may have several lines. */
+  /** Moves past the quoted string `raw`, which may span several lines. */
   moveTo(at: number, raw: string): void {
     const newline = raw.lastIndexOf('\n')
-    // One closing quote stands behind it.
+    // `at` includes the closing quote.
     if (newline >= 0) this.lineStart = at - raw.length + newline
     this.at = at
   }
@@ -109,12 +109,12 @@ export class Cursor {
     return end < 0 ? this.text.length : end
   }
 
-  /** Never with a word of the text: it may be a key. */
+  /** The error does not quote the input, which may contain a private key. */
   fault(problem: string): SyntaxError {
     return new SyntaxError(`yaml: line ${this.line()}: ${problem}`)
   }
 
-  /** Counted from one. Only lines since the last call are looked at. */
+  /** Returns the 1-based line number. It scans only the lines since the previous call. */
   line(): number {
     for (let at = this.lineEnd(this.#counted); at < this.at; at = this.lineEnd(this.#counted)) {
       this.#counted = at + 1

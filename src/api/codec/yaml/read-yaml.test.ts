@@ -18,7 +18,7 @@ describe('YAML as Kubernetes reads it', () => {
     ['a: ~\nb:\nc: null', { a: null, b: null, c: null }],
     ['1: a\ntrue: b\n1.5: c', { 1: 'a', true: 'b', 1.5: 'c' }],
     ['a: !!str 12\nb: !!int "12"\nc: !!binary aGk=\nd: !own 12\ne: !!float 1', { a: '12', b: 12, c: 'hi', d: '12', e: 1 }],
-  ])('words: %j', (text, value) => expect(read(text)).toEqual(value))
+  ])('scalars: %j', (text, value) => expect(read(text)).toEqual(value))
 
   it.each<[string, unknown]>([
     ['---\n# first\na: 1\n---\na: 2', { a: 1 }],
@@ -40,7 +40,7 @@ describe('YAML as Kubernetes reads it', () => {
     ["a: \"b\n  c\\\n  d\\ \n\n  e\"\nf: 'g''h\n\n  i'", { a: 'b cd \ne', f: "g'h\ni" }],
     ['a: "\\x41\\u00e9\\U0001F600\\n\\/"', { a: 'Aé😀\n/' }],
     ['- |\n a\n- |\n b\n', ['a\n', 'b\n']],
-  ])('texts: %j', (text, value) => expect(read(text)).toEqual(value))
+  ])('strings: %j', (text, value) => expect(read(text)).toEqual(value))
 
   it.each<[string, unknown]>([
     ['a: &x {k: v}\nb: {<<: *x, l: w}\nc: *x', { a: { k: 'v' }, b: { k: 'v', l: 'w' }, c: { k: 'v' } }],
@@ -49,7 +49,7 @@ describe('YAML as Kubernetes reads it', () => {
     ['a: &x\n- b\nc: &y\nd: *y', { a: ['b'], c: null, d: null }],
   ])('anchors: %j', (text, value) => expect(read(text)).toEqual(value))
 
-  it('members that are there twice are told of, the last counts; lent ones are no such', () => {
+  it('reports duplicate keys and keeps the last, but allows overriding a merged key', () => {
     const twice: string[] = []
     expect(readYaml('a: 1\nb: {<<: {c: 1}, c: 2}\na: 2', twice)).toEqual({ a: 2, b: { c: 2 } })
     expect(twice).toEqual(['line 3: key "a" already set in map'])
@@ -74,14 +74,14 @@ describe('YAML as Kubernetes reads it', () => {
     ['a: [[1] [2]]', /did not find expected ',' or '\]'/],
     ['a: [1,, 2]', /did not find expected node content/],
     ['%a: 1\nb: 2', /document start/],
-  ])('%j is refused, with its line', (text, why) => expect(() => read(text)).toThrow(why))
+  ])('rejects %j with its line number', (text, why) => expect(() => read(text)).toThrow(why))
 
   it('counts the depth that aliases add', () => {
     const nested = (inner: string) => `${'['.repeat(300)}${inner}${']'.repeat(300)}`
     expect(() => read(`a: &x ${nested('')}\nb: ${nested('*x')}`)).toThrow(/exceeded max depth/)
   })
 
-  it('whatever another program writes is read as what it was', () => {
+  it('reads the output of the yaml library correctly', () => {
     const text = fc.oneof(
       fc.string({ unit: fc.constantFrom(...'ab \n\t:#-?[]{},&*!|>\'"%@`\\01.e~é'.split('')), maxLength: 12 }),
       fc.string(),
@@ -105,7 +105,7 @@ describe('YAML as Kubernetes reads it', () => {
     fc.assert(
       fc.property(value, options, (given, how) => {
         const written = stringify({ given }, { version: '1.1', ...how })
-        // The writer has faults (blocks that begin with a space, a colon at the end of a line): what its own reader has not back is no test.
+        // Skip cases that the library cannot round-trip, such as a block that starts with a space or a line that ends in a colon.
         const again = parseDocument(written, { version: '1.1' })
         fc.pre(again.errors.length === 0 && isDeepStrictEqual(again.toJS(), { given }))
         expect(read(written)).toEqual({ given })

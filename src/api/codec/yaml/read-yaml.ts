@@ -1,7 +1,6 @@
 /**
- * YAML as Kubernetes reads it, straight into a value of JSON. It is our own because a body may come from anybody: whatever the text,
- * the time is in proportion to its length, and what aliases stand for is limited. The `yaml` library takes minutes for a line
- * of question marks.
+ * Parses YAML into JSON values by Kubernetes' rules. Request bodies are untrusted, so this parser runs in linear time and limits alias
+ * expansion. The `yaml` library takes minutes on a line of question marks.
  */
 import { hasInvalidBytes, lineAt } from '../../../base/decode-text.js'
 import type { JsonObject, JsonValue } from '../../object.js'
@@ -11,16 +10,16 @@ import { Cursor, sign } from './cursor.js'
 import { type Scalar, scalarOf, taggedScalar } from './scalars.js'
 import { blockText, doubleQuoted, plainLine, plainText, singleQuoted } from './strings.js'
 
-/** Characters of what aliases stand for: no more than a body may have without them. */
+/** The limit on alias expansion, in characters. It equals the request body limit. */
 const expandedMax = 3 * 2 ** 20
-/** What a member that is merged costs of them: it is copied, not shared. */
+/** The expansion cost of a merged key, which is copied rather than shared. */
 const mergedMemberCost = 64
-/** More than this is told to nobody, as upstream does. */
+/** The maximum number of duplicate keys to report, as upstream. */
 const duplicatesMax = 100
 
 const controls = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f\ufffe\uffff]/
 
-/** The first document of a text. Throws SyntaxError; `twice` gets a message for each member that is there twice, of which the last counts. */
+/** Parses the first document or throws SyntaxError. For each duplicate key, the last value wins and `twice` receives a message. */
 export function readYaml(text: string, twice: string[]): JsonValue {
   if (controls.test(text)) throw new SyntaxError('yaml: control characters are not allowed')
   const from = text.charCodeAt(0) === 0xfeff ? 1 : 0
@@ -50,13 +49,13 @@ interface FileRules {
 }
 
 interface Anchored {
-  /** undefined while it is being read. */
+  /** This is undefined while the anchored value is being parsed. */
   readonly value?: JsonValue
-  /** Characters, with those that the aliases in it stand for; while it is being read, how many there were before it. */
+  /** The size in characters, with aliases expanded. While the value is being parsed, this holds its expanded start offset. */
   readonly size: number
 }
 
-/** What stands before a value: "&name !tag". */
+/** Node properties, as in "&name !tag". */
 interface Properties {
   readonly anchor?: string
   readonly tag?: string
@@ -64,18 +63,18 @@ interface Properties {
 
 interface Key {
   readonly value: JsonValue
-  /** "<<": what follows lends its members. */
+  /** True for the merge key "<<". */
   readonly isMerge: boolean
   /** The name of the key, where that is not the string form of `value`. */
   readonly spelling?: string | undefined
 }
 
-/** Where a value stands outside brackets. */
+/** The position of a value in block context. */
 interface Place {
-  /** Of the collection around it. */
+  /** The indentation of the enclosing collection. */
   readonly indent: number
   readonly column: number
-  /** Whether a collection may begin there: at the start of a line, or behind the sign of another's item. */
+  /** Whether a collection may start here, which it may at the start of a line or after an item indicator. */
   readonly begins: boolean
 }
 
@@ -89,7 +88,7 @@ class YamlReader {
   readonly #twice: string[]
   readonly #file: FileRules | undefined
   readonly #anchors = new Map<string, Anchored>()
-  /** Characters that aliases have stood for. */
+  /** The number of characters that aliases have expanded to. */
   #expanded = 0
   #depth = 0
 
@@ -134,7 +133,7 @@ class YamlReader {
     return value
   }
 
-  /** A value outside brackets, null where there is none. `dashes`: the items of a list may stand at the column `indent` itself. */
+  /** Parses a block value, or returns null if it is absent. `dashes` allows list items at column `indent`. */
   #block(indent: number, mayBegin: boolean, dashes = false): JsonValue {
     const cursor = this.#cursor
     let line = cursor.lineStart
@@ -147,7 +146,7 @@ class YamlReader {
     cursor.skip()
     if (this.#isAbsent(indent, dashes)) return this.#keep(properties, this.#scalar('', properties))
     if (cursor.lineStart === line) return this.#content(place, properties)
-    // On a line of their own they are not the first key's.
+    // Properties on their own line belong to the collection, not to its first key.
     const { tag } = properties
     return this.#keep(properties, this.#content({ indent, column: cursor.column, begins: true }, tag === undefined ? none : { tag }))
   }
@@ -196,7 +195,7 @@ class YamlReader {
     return list
   }
 
-  /** The cursor is behind the first key. */
+  /** The cursor must be just after the first key. */
   #map(column: number, first: Key): JsonObject {
     const cursor = this.#cursor
     const members = new Members(cursor, this.#twice)
@@ -251,7 +250,7 @@ class YamlReader {
     return members.object
   }
 
-  /** Goes over the opening bracket at `start` or a comma; false behind the closing one. */
+  /** Consumes the opening bracket at `start` or a comma. Returns false after consuming the closing bracket. */
   #hasNext(start: number, closing: number, problem: string): boolean {
     const cursor = this.#cursor
     const { code } = cursor
@@ -278,7 +277,7 @@ class YamlReader {
     return members
   }
 
-  /** A key or value within brackets, and the way to the sign behind it. */
+  /** Parses a key or value in a flow collection and skips to the next indicator. */
   #flowItem(): Key {
     const cursor = this.#cursor
     if (cursor.isSign(sign.question)) {
@@ -296,7 +295,7 @@ class YamlReader {
     return item
   }
 
-  /** Whatever can be a key. */
+  /** Parses an alias, a flow collection or a scalar, any of which can turn out to be a key. */
   #word(properties: Properties, indent: number, isFlow: boolean): Key {
     const cursor = this.#cursor
     const { code, text } = cursor
@@ -394,7 +393,7 @@ class Members {
   readonly object: JsonObject = {}
   readonly #cursor: Cursor
   readonly #twice: string[]
-  /** Names that were lent and not given yet: who gives one means it. */
+  /** Keys that came from a merge. An explicit key overrides one without counting as a duplicate. */
   #lent: Set<string> | undefined
 
   constructor(cursor: Cursor, twice: string[]) {
@@ -402,7 +401,7 @@ class Members {
     this.#twice = twice
   }
 
-  /** undefined: it has none, but lends those of its value. Throws SyntaxError of what JSON has no name for. */
+  /** Returns the key as a string, or undefined for a merge key. Throws SyntaxError if JSON cannot represent it. */
   nameOf({ value, isMerge, spelling }: Key): string | undefined {
     if (isMerge) return undefined
     if (spelling === undefined && typeof value === 'object') throw this.#cursor.fault('unsupported map key')
@@ -416,7 +415,7 @@ class Members {
     setMember(this.object, name, value)
   }
 
-  /** How many members it has lent. What is there already stays: it was given, or lent by one before. */
+  /** Merges maps without overwriting existing keys. Returns the number of keys visited. */
   merge(value: JsonValue): number {
     let count = 0
     for (const source of Array.isArray(value) ? value : [value]) {

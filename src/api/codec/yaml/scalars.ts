@@ -1,4 +1,4 @@
-/** What a word of YAML stands for, as Kubernetes reads it: version 1.1 without times and numbers to the base of 60, which stay text. */
+/** Resolves plain scalars as Kubernetes does. It follows YAML 1.1, except that timestamps and base-60 numbers stay strings. */
 import { exactInteger } from '../exact-json.js'
 
 const words = new Map<string, boolean | null>([
@@ -10,12 +10,12 @@ const words = new Map<string, boolean | null>([
 const noNumber = /^(?:\.(?:nan|NaN|NAN)|[-+]?\.(?:inf|Inf|INF))$/
 const integer = /^([-+]?)(?:0[xX]([\da-fA-F]+)|0[bB]([01]+)|0[oO]?([0-7]+)|(\d+))$/
 const float = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/
-/** A whole number of 64 bits has no more, whatever its base. */
+/** This is long enough for a 64-bit integer in any base. */
 const integerLengthMax = 70
 
 export type Scalar = string | number | bigint | boolean | null
 
-/** Throws SyntaxError of a number that JSON has not. */
+/** Throws SyntaxError for NaN and infinity, which JSON cannot represent. */
 export function scalarOf(text: string): Scalar {
   const word = words.get(text)
   if (word !== undefined) return word
@@ -55,7 +55,7 @@ const typeTags: Readonly<Record<string, (value: Scalar) => boolean>> = {
   '!!null': (value) => value === null,
 }
 
-/** Of a text with a tag: a tag that Kubernetes does not know leaves it as it is. Throws SyntaxError when it is not of the tag's type. */
+/** Resolves a tagged scalar. An unknown tag leaves it a string. Throws SyntaxError if the value does not match the tag. */
 export function taggedScalar(tag: string, text: string): Scalar {
   if (tag === '!') return scalarOf(text)
   if (tag === '!!binary') return binary(text)

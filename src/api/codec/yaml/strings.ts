@@ -1,8 +1,8 @@
-/** The texts of a YAML document: in quotes, in blocks, and plain. Lines are folded as version 1.1 says. */
+/** Parses quoted, block and plain strings, with the line folding of YAML 1.1. */
 import { endOfString } from '../json-text.js'
 import { type Cursor, isBlank, isFlowSign, sign } from './cursor.js'
 
-/** The cursor is at the opening quote, and afterwards behind the closing one. */
+/** Reads from the opening quote and leaves the cursor after the closing quote. */
 export function doubleQuoted(cursor: Cursor): string {
   const end = endOfString(cursor.text, cursor.at)
   if (end < 0) throw cursor.fault('found unexpected end of stream')
@@ -44,7 +44,7 @@ const escapes: Readonly<Record<string, string>> = {
   L: '\u2028',
   P: '\u2029',
 }
-/** How many digits say which character. */
+/** The number of hex digits in each numeric escape. */
 const digitCounts: Readonly<Record<string, number>> = { x: 2, u: 4, U: 8 }
 
 function unescaped(cursor: Cursor, text: string): string {
@@ -66,7 +66,7 @@ function characterOf(digits: string, count: number): string | undefined {
   return code <= 0x10ffff ? String.fromCodePoint(code) : undefined
 }
 
-/** One line's end is a space, several are one less. `escapable`: a backslash at the end of a line joins it to the next as it is. */
+/** Folds one line break into a space, and n line breaks into n - 1. If `escapable`, a trailing backslash joins lines without a space. */
 function folded(lines: readonly string[], escapable: boolean): string {
   const parts: string[] = []
   let breaks = 0
@@ -82,7 +82,7 @@ function folded(lines: readonly string[], escapable: boolean): string {
     breaks = 0
     const isEscaped = escapable && !isLast && endsInEscape(line)
     joins = isEscaped && raw.endsWith('\\')
-    // What looked like the blanks at its end began with an escaped one.
+    // If the backslash escaped a trailing blank, restore that blank.
     if (isEscaped) line = joins ? line.slice(0, -1) : `${line} `
     parts.push(line)
   })
@@ -95,7 +95,7 @@ function endsInEscape(line: string): boolean {
   return (line.length - from) % 2 === 1
 }
 
-/** Without blanks at its start or end. A regular expression would look at long ones again and again. */
+/** Trims blanks. A regular expression would take quadratic time on long runs of them. */
 function trimmed(line: string, atStart: boolean, atEnd: boolean): string {
   let [from, to] = [0, line.length]
   if (atStart) while (isBlank(line.charCodeAt(from))) from++
@@ -103,7 +103,7 @@ function trimmed(line: string, atStart: boolean, atEnd: boolean): string {
   return line.slice(from, to)
 }
 
-/** The first line of a plain text; the cursor is behind its last letter. */
+/** Reads one line of a plain scalar and leaves the cursor after its last character. */
 export function plainLine(cursor: Cursor, isFlow: boolean): string {
   const { text, at: from } = cursor
   let to = from
@@ -119,7 +119,7 @@ export function plainLine(cursor: Cursor, isFlow: boolean): string {
   return text.slice(from, to)
 }
 
-/** A plain text goes on in the lines that are indented more than `indent`; within brackets, in all. */
+/** Reads the continuation lines of a plain scalar. Outside flow collections, they must be indented more than `indent`. */
 export function plainText(cursor: Cursor, first: string, indent: number, isFlow: boolean): string {
   const lines = [first]
   for (;;) {
@@ -143,7 +143,7 @@ export function plainText(cursor: Cursor, first: string, indent: number, isFlow:
 
 const blockHeader = /[|>](?:([+-])?([1-9])?|([1-9])([+-]))[ \t]*(?:#.*)?(?=\n|$)/y
 
-/** A text of whole lines, after "|" or ">"; the cursor is at the start of the line behind it. */
+/** Reads a "|" or ">" block scalar and leaves the cursor at the start of the next line. */
 export function blockText(cursor: Cursor, indent: number): string {
   const { text } = cursor
   const isFolded = cursor.code === sign.greater
@@ -161,13 +161,13 @@ export function blockText(cursor: Cursor, indent: number): string {
   const kept = lines.slice(0, last)
   const value = isFolded ? foldedBlock(kept) : kept.join('\n')
   if (after === '-') return value
-  // The text's last line may have no end.
+  // The input may end without a line break.
   const isCut = last === lines.length && cursor.at === text.length && cursor.column > width
   const ends = last === 0 || isCut ? 0 : 1
   return after === '+' ? value + '\n'.repeat(lines.length - last + ends) : value + '\n'.repeat(ends)
 }
 
-/** The column of the first word, looking ahead; no empty line before it may be longer. */
+/** Detects a block's indentation from its first non-empty line and any blank lines before that. */
 function firstColumn({ text, at }: Cursor): number {
   let column = 0
   let lineStart = at
@@ -196,7 +196,7 @@ function blockLines(cursor: Cursor, width: number): string[] {
   return lines
 }
 
-/** Lines that begin with a blank stay lines, and so do their neighbours. */
+/** Line breaks around an indented line are not folded. */
 function foldedBlock(lines: readonly string[]): string {
   const parts: string[] = []
   let breaks = 0

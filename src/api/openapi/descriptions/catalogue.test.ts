@@ -11,7 +11,7 @@ interface Schema {
 const served: DocumentedResource[] = builtinResources().map((info) => ({ info }))
 const schemas = documentTwo(served, 'v1').definitions as Record<string, Schema>
 describe('descriptions', () => {
-  it('are there for every type and field that is served', () => {
+  it('exist for every served type and field', () => {
     const missing = Object.entries(schemas).flatMap(([id, { description, properties }]) => [
       ...(description ? [] : [id]),
       ...Object.entries(properties ?? {}).flatMap(([name, field]) => (field.description ? [] : [`${id} ${name}`])),
@@ -19,7 +19,7 @@ describe('descriptions', () => {
     expect(missing).toEqual([])
   })
 
-  it('name what exists', () => {
+  it('refer only to existing types and fields', () => {
     const unknown = [...describedTypes()].flatMap(([id, [, fields]]) => {
       const known = schemas[id]
       if (!known) return [id]

@@ -1,4 +1,4 @@
-/** Where the descriptions of each API package are. They are functions so that their text takes no memory until a document is made. */
+/** The descriptions of each API package. They are functions, so that they use no memory until a document is built. */
 import { authentication, authorization, certificates, rbac } from './access.js'
 import { admission } from './admission.js'
 import { apps } from './apps.js'
@@ -55,11 +55,11 @@ const packages: Readonly<Record<string, readonly (() => Descriptions)[]>> = {
   'io.k8s.kube-aggregator.pkg.apis.apiregistration.v1': [registration],
 }
 
-/** Descriptions for the making of one document: each package is read once. */
+/** Caches the descriptions of each package while one document is built. */
 export class Catalogue {
   readonly #read = new Map<string, Descriptions>()
 
-  /** Of a type, by its OpenAPI name ("io.k8s.api.core.v1.Pod"). */
+  /** Returns the description for an OpenAPI type name such as "io.k8s.api.core.v1.Pod". */
   type(id: string): string | undefined {
     const kind = /\.(\w+)List$/.exec(id)?.[1]
     return this.#find(id)?.[0] ?? (kind && `A list of ${kind} objects.`)

@@ -1,4 +1,4 @@
-/** One of x-kubernetes-validations as programs (KEP-2876, KEP-4008 for the rest of its members). */
+/** Compiles one x-kubernetes-validations rule (KEP-2876, KEP-4008). */
 import type { Environment, Program } from '../../cel/environment.js'
 import { issuesText } from '../../cel/issue.js'
 import { kubernetesEnvironment } from '../../cel/kubernetes/environment.js'
@@ -8,7 +8,7 @@ import type { ValidationRule } from '../../types/apiextensions-v1.js'
 
 export interface CompiledRule {
   readonly rule: ValidationRule
-  /** Missing: the rule is wrong, or empty. */
+  /** This is absent if the rule is invalid or empty. */
   readonly program?: Program
   readonly fault?: string
   readonly message?: Program
@@ -16,7 +16,7 @@ export interface CompiledRule {
   readonly usesOldSelf: boolean
 }
 
-/** The environments of the rules of one schema: with and without an old value that may be missing. */
+/** The CEL environments for a schema's rules, with a plain and with an optional `oldSelf`. */
 export interface RuleEnvironments {
   readonly plain: Environment
   readonly optional: Environment

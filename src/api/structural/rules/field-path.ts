@@ -1,8 +1,8 @@
-/** Where a rule says its fault lies, or a field is selected by: ".spec.x", ".map['a.key']" (KEP-4008 fieldPath, KEP-4358). */
+/** Resolves the paths in a rule's fieldPath and in selectable fields, such as ".spec.x" or ".map['a.key']" (KEP-4008, KEP-4358). */
 import type { JSONSchemaProps } from '../../types/apiextensions-v1.js'
 import { additionalOf } from '../members.js'
 
-/** A delimiter, a text in quotes, or what lies between delimiters. */
+/** Matches a delimiter, a quoted string or a name. */
 const token = /[.[\]]|'(?:[^'\\]|\\[^])*'|[^.[\]]+/y
 const escapes: Readonly<Record<string, string>> = {
   a: '\u0007',
@@ -19,14 +19,14 @@ const nowhere = 'does not refer to a valid field'
 const tooShort = 'unexpected end of JSON path'
 
 export interface FoundField {
-  /** As faults write it: "spec.x", "map[a.key]". */
+  /** The path as field errors show it, such as "spec.x" or "map[a.key]". */
   readonly path: string
   /** The first name of the path. */
   readonly root: string
   readonly schema: JSONSchemaProps
 }
 
-/** What the path leads to, or why it leads nowhere. `brackets`: whether names may stand in them. */
+/** Returns the field or an error message. `brackets` allows the ['name'] notation. */
 export function findField(path: string, schema: JSONSchemaProps, { brackets = true } = {}): FoundField | string {
   const tokens = path.match(new RegExp(token.source, 'g')) ?? []
   let found: FoundField = { path: '', root: '', schema }
@@ -47,7 +47,7 @@ export function findField(path: string, schema: JSONSchemaProps, { brackets = tr
   return found
 }
 
-/** undefined: the path leads nowhere. */
+/** Returns undefined if the path is invalid. */
 export function ruleFieldPath(path: string, schema: JSONSchemaProps): string | undefined {
   const found = findField(path, schema)
   return typeof found === 'string' || found.path === '' ? undefined : found.path

@@ -15,9 +15,9 @@ function faults(of: JSONSchemaProps, value: unknown, old?: unknown): string[] {
 const int = { type: 'integer' }
 
 describe('rules of a schema', () => {
-  it('are none where there are none', () => expect(compileRules(object({ a: int }), true)).toBeUndefined())
+  it('compile to undefined if there are none', () => expect(compileRules(object({ a: int }), true)).toBeUndefined())
 
-  it('tell where a value is: members, elements, keys', () => {
+  it('report the paths of fields, list items and map keys', () => {
     const rule = { 'x-kubernetes-validations': [{ rule: 'self > 0', message: 'small' }] }
     const of = object({
       list: { type: 'array', items: { ...int, ...rule } },
@@ -28,7 +28,7 @@ describe('rules of a schema', () => {
     expect(found).toEqual(['list[1] FieldValueInvalid small', 'map[k] FieldValueInvalid small', 'deep.a-b FieldValueInvalid small'])
   })
 
-  it('say their message, or the one that is worked out, at the path and with the reason that they name', () => {
+  it('honor messageExpression, fieldPath and reason', () => {
     const of = object(
       { a: int, b: { type: 'object', additionalProperties: int } },
       {
@@ -42,7 +42,7 @@ describe('rules of a schema', () => {
     expect(faults(of, { a: 1 })).toEqual(['b[x.y] FieldValueForbidden a is 1'])
   })
 
-  it('about a change are asked only when there was something, or with an optional', () => {
+  it('that use oldSelf run only with an old value or optionalOldSelf', () => {
     const of = object({ a: int }, { rule: 'self.a >= oldSelf.a' })
     expect(faults(of, { a: 1 })).toEqual([])
     expect(faults(of, { a: 1 }, { a: 2 })).toHaveLength(1)
@@ -56,7 +56,7 @@ describe('rules of a schema', () => {
     expect(faults(optional, { a: 1 }, { a: 5 })).toEqual([])
   })
 
-  it('find the elements of a map list by their keys, and what they were', () => {
+  it('correlate map list items with their old values by key', () => {
     const of = object({
       list: schema({
         type: 'array',
@@ -86,11 +86,11 @@ describe('rules of a schema', () => {
     ).toEqual(['list[1] FieldValueInvalid failed rule: self.v >= oldSelf.v'])
   })
 
-  it('leave alone what was wrong before and is as it was, but not what is about the change (KEP-4008)', () => {
+  it('ratchet unchanged values, except for transition rules (KEP-4008)', () => {
     const of = object({ a: object({ x: int }, { rule: 'self.x > 0' }), b: int })
     expect(faults(of, { a: { x: 0 }, b: 2 }, { a: { x: 0 }, b: 1 })).toEqual([])
     expect(faults(of, { a: { x: -1 }, b: 2 }, { a: { x: 0 }, b: 1 })).toHaveLength(1)
-    // Nobody can tell of members that the schema does not know.
+    // Unknown fields cannot be correlated.
     const free = object({ a: int, free: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }, { rule: 'self.a > 0' })
     expect(faults(free, { a: 0, free: {} }, { a: 0, free: {} })).toEqual([])
     expect(faults(free, { a: 0, free: { b: 1 } }, { a: 0, free: { b: 1 } })).toHaveLength(1)
@@ -98,19 +98,19 @@ describe('rules of a schema', () => {
     expect(faults(change, { a: 0 }, { a: 0 })).toHaveLength(1)
   })
 
-  it('that fail to run are faults, and one does not hide the next', () => {
+  it('report an evaluation error and continue with the next rule', () => {
     const of = object({ a: int, b: int }, { rule: '10 / self.a > 0' }, { rule: 'self.b > 0' })
     expect(faults(of, { a: 0, b: 0 })).toHaveLength(2)
   })
 
-  it('share a budget: the one that goes beyond is the last', () => {
+  it('stop when their shared cost budget is exhausted', () => {
     const of = object({ l: { type: 'array', items: int } }, { rule: 'self.l.all(x, self.l.all(y, x + y >= 0))' }, { rule: 'false' })
     const found = faults(of, { l: Array.from({ length: 1000 }, (_, i) => i) })
     expect(found).toHaveLength(1)
     expect(found[0]).toContain('cost budget')
   })
 
-  it('see members whose names are no identifiers, sets without order, embedded resources with their type', () => {
+  it('support escaped names, unordered sets and embedded resources', () => {
     const of = object(
       {
         namespace: { type: 'string' },

@@ -1,7 +1,6 @@
 /**
- * x-kubernetes-validations of a schema, evaluated on objects. Only what leads to a rule is walked; rules are compiled when the first
- * value that they are about comes. What was wrong before and has not changed stays unreported (KEP-4008), unless the rule is about
- * the change itself. All rules of an object share one budget.
+ * Evaluates x-kubernetes-validations. It walks only the paths that lead to a rule and compiles each rule on first use. Failures on
+ * unchanged values are ratcheted (KEP-4008), except for transition rules. All rules of an object share one cost budget.
  */
 import type { Program } from '../../cel/environment.js'
 import { perCallCostLimit, runtimeCostBudget } from '../../cel/kubernetes/environment.js'
@@ -15,11 +14,11 @@ import { type CompiledRule, compileRule, ruleEnvironments } from './compile-rule
 import { ruleFieldPath } from './field-path.js'
 
 export interface SchemaRules {
-  /** `path`: where the value lies. `warn` hears of what is wrong, but was so before. */
+  /** `path` is the path of the value. `warn` receives the ratcheted errors. */
   validate(value: unknown, old: unknown, path?: string, warn?: (message: string) => void): FieldError[]
 }
 
-/** undefined: the schema has no rules. */
+/** Returns undefined if the schema has no rules. */
 export function compileRules(schema: JSONSchemaProps, root: boolean): SchemaRules | undefined {
   if (!hasRules(schema)) return undefined
   const type = schemaType(schema, 'selfType', root)
@@ -57,19 +56,19 @@ interface Node {
 
 interface Run {
   readonly faults: FieldError[]
-  /** ".name", "[0]", "[key]" */
+  /** The current path, as steps such as ".name", "[0]" and "[key]". */
   readonly steps: string[]
-  /** Below zero: no further rule is looked at. */
+  /** The remaining cost budget. Evaluation stops when it is negative. */
   budget: number
   readonly warn: ((message: string) => void) | undefined
 }
 
 interface Before {
-  /** What rules see of it; undefined: there was none, or it cannot be told which it was. */
+  /** The value of `oldSelf`, or undefined if there is no correlated old value. */
   readonly old: unknown
-  /** Tells whether the value is as it was. */
+  /** The value's correlation with its old value. */
   readonly own: Correlation | undefined
-  /** The nearest around it that can tell, where the value cannot. */
+  /** The correlation of the nearest ancestor, used if the value has none. */
   readonly around: Correlation | undefined
 }
 
@@ -101,7 +100,7 @@ function visit(node: Node, value: unknown, before: Before, run: Run): void {
   else visitMembers(node, value as Record<string, unknown>, before, run)
 }
 
-/** What is known of a part of a value. */
+/** Returns the old state of a field or item. */
 function beforeOf(inner: Correlation | undefined, { old, own, around }: Before): Before {
   return { old: old !== undefined ? inner?.old : undefined, own: inner, around: own ?? around }
 }
@@ -141,7 +140,7 @@ function evaluateRules(node: Node, value: unknown, before: Before, run: Run): vo
     const { program, rule, usesOldSelf, fault } = compiled
     if (fault !== undefined) report(run, node, undefined, `rule compile error: ${fault}`)
     if (!program) continue
-    // About a change there is nothing to say where nothing was.
+    // Skip a transition rule if there is no old value.
     if (usesOldSelf && oldSelf === undefined && !rule.optionalOldSelf) continue
     const variables = rule.optionalOldSelf
       ? { self, oldSelf: oldSelf === undefined ? noOptional : new CelOptional(oldSelf) }
@@ -165,14 +164,14 @@ function evaluateRules(node: Node, value: unknown, before: Before, run: Run): vo
   }
 }
 
-/** undefined: the budget is spent. */
+/** Evaluates a program and charges its cost. Returns undefined if the budget is exhausted. */
 function spend(run: Run, program: Program, variables: Readonly<Record<string, CelValue>>): CelValue | undefined {
   const { value, cost } = program.evaluate(variables, perCallCostLimit)
   run.budget = cost > perCallCostLimit ? -1 : run.budget - cost
   return run.budget < 0 ? undefined : value
 }
 
-/** An int-or-string is only known when it comes, so an operator may turn out not to have it. */
+/** The type of an int-or-string is known only at run time, so a checked rule can still fail to find an overload. */
 function errorText({ message }: CelError, rule: CompiledRule['rule']): string {
   if (!message.startsWith('no such overload')) return `${message} evaluating rule: ${ruleText(rule)}`
   return `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${ruleText(rule)}`
@@ -210,7 +209,7 @@ function faultOf({ steps }: Run, { schema }: Node, broken: Broken | undefined, d
   return {
     path: path === '' ? '<nil>' : path,
     reason: reason !== undefined && reasons.has(reason) ? (reason as FieldError['reason']) : 'FieldValueInvalid',
-    // What is large is not repeated.
+    // Objects and lists can be large, so the error omits them.
     value: broken ? (isCompound ? undefined : broken.value) : (schema.type ?? ''),
     detail,
   }

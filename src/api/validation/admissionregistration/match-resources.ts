@@ -1,4 +1,4 @@
-/** What a policy, a binding or a webhook is about (admissionregistration.k8s.io MatchResources, RuleWithOperations). */
+/** Validates the MatchResources and rules of admission policies, bindings and webhooks. */
 import type { MatchResources, NamedRuleWithOperations } from '../../types/admissionregistration-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBePathSegment } from '../names.js'
@@ -29,7 +29,6 @@ function namedRuleFaults(faults: FieldErrors, path: string, rule: NamedRuleWithO
   ruleFaults(faults, path, rule, true)
 }
 
-/** `allowSubresources`: of webhooks and policies, every rule may name them. */
 export function ruleFaults(faults: FieldErrors, path: string, rule: NamedRuleWithOperations, allowSubresources: boolean): void {
   const { operations: wanted = [], apiGroups = [], apiVersions = [], resources = [], scope } = rule
   if (wanted.length === 0) faults.required(`${path}.operations`)
@@ -51,7 +50,7 @@ function hasWildcardAmongOthers(values: readonly string[]): boolean {
   return values.length > 1 && values.includes('*')
 }
 
-/** Nothing may be said twice: "*" says all of "pods", "*\/scale" all of "deployments/scale". */
+/** Rejects resources that a wildcard in the list already covers, such as "pods" next to "*". */
 function resourceFaults(faults: FieldErrors, path: string, resources: readonly string[], allowSubresources: boolean): void {
   if (resources.length === 0) faults.required(path)
   const wholes = new Set<string>()
@@ -71,7 +70,7 @@ function resourceFaults(faults: FieldErrors, path: string, resources: readonly s
     if (sub === '*') wholes.add(resource)
     if (resource === '*') subresources.add(sub)
   }
-  // Upstream looks at the last of them only.
+  // Upstream checks only the last resource that has no subresource.
   const last = resources.filter((text) => text !== '' && !text.includes('/')).at(-1)
   if (resources.includes('*') && last !== '*')
     faults.invalid(path, resources, "if '*' is present, must not specify other resources without subresources")

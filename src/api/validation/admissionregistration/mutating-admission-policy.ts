@@ -17,7 +17,7 @@ const patchTypes = new Set(['ApplyConfiguration', 'JSONPatch'])
 const mutable = new Set(['*', 'CONNECT', 'CREATE', 'UPDATE'])
 const reinvocationPolicies = new Set(['IfNeeded', 'Never'])
 
-/** What mutations can make beside what every expression can. */
+/** Adds the Object and JSONPatch types that mutation expressions use. */
 export function withMutations(environment: Environment): Environment {
   return environment.extend({ libraries: [jsonPatchLibrary], resolveStruct: mutationStruct })
 }
@@ -27,7 +27,7 @@ export const patchListType: Type = listOf(patchType)
 
 function create(faults: FieldErrors, { spec }: MutatingAdmissionPolicy): void {
   const { mutations = [], reinvocationPolicy, ...rest } = spec ?? {}
-  // Variables and conditions make no objects.
+  // Variables and match conditions cannot use the mutation types.
   const environment = withMutations(policyFaults(faults, rest).environment)
   mutableFaults(faults, 'spec.matchConstraints', rest.matchConstraints)
   if (mutations.length === 0) faults.required('spec.mutations', 'mutations must contain at least one item')
@@ -37,7 +37,7 @@ function create(faults: FieldErrors, { spec }: MutatingAdmissionPolicy): void {
     faults.notSupported('spec.reinvocationPolicy', reinvocationPolicy, reinvocationPolicies)
 }
 
-/** What is deleted cannot be changed. */
+/** Rejects DELETE, which cannot be mutated. */
 function mutableFaults(faults: FieldErrors, path: string, match: MatchResources | undefined): void {
   for (const { operations } of match?.resourceRules ?? [])
     for (const operation of operations ?? [])

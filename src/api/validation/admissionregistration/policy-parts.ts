@@ -1,4 +1,4 @@
-/** What validating and mutating policies have alike: parameters, variables, match conditions, bindings. */
+/** Validates the parameters, variables, match conditions and bindings that validating and mutating policies share. */
 import { compatibleMinor } from '../../cel/kubernetes/environment.js'
 import { admissionEnvironment, type AdmissionVariables, compileExpression, PolicyVariables } from '../../cel/kubernetes/admission.js'
 import type { Environment } from '../../cel/environment.js'
@@ -26,10 +26,10 @@ export interface PolicySpec {
   readonly variables?: Variable[]
 }
 
-/** Where the expressions of a policy itself are compiled. */
+/** The CEL environments for a policy's expressions. */
 export interface PolicyScope {
   readonly environment: Environment
-  /** Of messages, which may not ask the authorizer. */
+  /** Returns the environment for message expressions, which has no authorizer. */
   ofMessages(): Environment
 }
 
@@ -49,7 +49,7 @@ export function policyFaults(faults: FieldErrors, spec: PolicySpec): PolicyScope
   const variables = new PolicyVariables()
   for (const [i, variable] of (spec.variables ?? []).entries())
     variableFaults(faults, `spec.variables[${i}]`, variable, variables, environment)
-  // Without variables the word means nothing.
+  // `variables` is declared only if the policy has some.
   const within = (plain: Environment) => (spec.variables?.length ? variables.within(plain) : plain)
   return {
     environment: within(environment),
@@ -80,7 +80,7 @@ function variableFaults(faults: FieldErrors, path: string, variable: Variable, v
   if (fault !== undefined) faults.invalid(`${path}.expression`, expression, fault)
 }
 
-/** Also of webhooks. */
+/** Validates the match conditions of a policy or webhook. */
 export function matchConditionFaults(
   faults: FieldErrors,
   path: string,
@@ -132,7 +132,7 @@ export function bindingFaults(faults: FieldErrors, { policyName = '', paramRef, 
   if (matchResources) matchResourcesFaults(faults, 'spec.matchResources', matchResources)
 }
 
-/** Expressions that were let in once are not read again while nothing else is new. */
+/** An update that leaves the spec unchanged does not revalidate its expressions. */
 export function isSameSpec(object: { readonly spec?: unknown }, old: { readonly spec?: unknown }): boolean {
   return sameJson(object.spec ?? null, old.spec ?? null)
 }

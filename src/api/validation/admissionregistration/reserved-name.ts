@@ -1,4 +1,4 @@
-/** Configurations of admission that an API server reads from files have names of their own (KEP-5793). */
+/** This name suffix is reserved for admission configurations that the API server loads from files (KEP-5793). */
 import type { KubeObject } from '../../object.js'
 
 const suffix = '.static.k8s.io'

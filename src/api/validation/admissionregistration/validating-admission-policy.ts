@@ -60,7 +60,7 @@ function validationFaults(faults: FieldErrors, path: string, validation: Validat
   if (reason !== undefined && !reasons.has(reason)) faults.notSupported(`${path}.reason`, reason, reasons)
 }
 
-/** "spec.validations[0].expression": a JSONPath that may do without the dot before it. */
+/** Accepts a JSONPath with an optional leading dot, such as "spec.validations[0].expression". */
 function isFieldRef(text: string): boolean {
   try {
     parseJsonPath(/^\w/.test(text) ? `.${text}` : text)

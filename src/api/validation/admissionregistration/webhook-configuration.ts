@@ -30,7 +30,7 @@ const knownReviews = new Set(['v1', 'v1beta1'])
 const namePartsMin = 3
 
 interface Leniency {
-  /** What was let in before may stay. */
+  /** Each flag relaxes a check that the stored object already violates. */
   readonly anyEffects: boolean
   readonly anyReviews: boolean
   readonly sameNames: boolean
@@ -87,7 +87,7 @@ function reviewFaults(faults: FieldErrors, path: string, versions: readonly stri
     faults.invalid(path, versions, 'must include at least one of v1, v1beta1')
 }
 
-/** Also of conversion webhooks. */
+/** Validates the clientConfig of an admission or conversion webhook. */
 export function clientFaults(faults: FieldErrors, path: string, config: WebhookClientConfig | undefined): void {
   const { url, service } = config ?? {}
   if ((url === undefined) === (service === undefined)) {
@@ -96,7 +96,7 @@ export function clientFaults(faults: FieldErrors, path: string, config: WebhookC
   }
   if (url !== undefined) urlFaults(faults, `${path}.url`, url)
   if (!service) return
-  // Upstream has them crossed.
+  // Upstream swaps these two paths.
   if (!service.namespace) faults.required(`${path}.service.name`)
   if (!service.name) faults.required(`${path}.service.namespace`)
   const { port = 443, path: at } = service
@@ -106,7 +106,7 @@ export function clientFaults(faults: FieldErrors, path: string, config: WebhookC
 
 const urlParts = /^(?:([A-Za-z][A-Za-z0-9+.-]*):)?(?:\/\/([^/?#]*))?[^?#]*(?:\?([^#]*))?(?:#(.*))?$/
 
-/** Each fault has the part that is wrong, not the whole URL. */
+/** Each error quotes the invalid part rather than the whole URL. */
 function urlFaults(faults: FieldErrors, path: string, url: string): void {
   const form = '; desired format: https://host[/path]'
   const fault = urlFault(url)

@@ -1,4 +1,4 @@
-/** APIServices (apiregistration.k8s.io/v1): named after what they serve. */
+/** Validates APIServices (apiregistration.k8s.io/v1). */
 import type { APIService, APIServiceSpec } from '../../types/apiregistration-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'

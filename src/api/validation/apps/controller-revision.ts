@@ -1,4 +1,4 @@
-/** ControllerRevisions (apps/v1): what a set was once. */
+/** Validates ControllerRevisions (apps/v1). */
 import type { ControllerRevision } from '../../types/apps-v1.js'
 import { immutableField } from '../core/workload-template.js'
 import type { FieldErrors } from '../field-errors.js'

@@ -56,7 +56,7 @@ export const daemonSetRules: KindRules<DaemonSet> = {
     statusNumbers(faults, given, 'updatedNumberScheduled', 'numberAvailable', 'numberUnavailable', 'collisionCount')
     notDecremented(faults, 'status.collisionCount', given.collisionCount, old.status?.collisionCount)
   },
-  // Of a change beside its template it is not warned again.
+  // An update repeats the warnings only if the template changed.
   warnings: ({ spec }, old) =>
     old && sameJson(spec?.template, old.spec?.template) ? [] : templateWarnings('spec.template', spec?.template),
 }

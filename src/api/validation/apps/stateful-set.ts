@@ -1,4 +1,4 @@
-/** StatefulSets (apps/v1): most of what they are cannot change. */
+/** Validates StatefulSets (apps/v1). */
 import type { StatefulSet, StatefulSetSpec, StatefulSetUpdateStrategy } from '../../types/apps-v1.js'
 import { notDecremented, notMoreThan, selectedTemplateFaults, statusNumbers, templateChangeWarnings } from '../core/workload-template.js'
 import { claimSpecFaults, claimWarnings } from '../core/persistent-volume-claim-spec.js'
@@ -21,7 +21,7 @@ function statefulSetFaults(faults: FieldErrors, { spec }: StatefulSet, old?: Sta
   for (const when of ['whenDeleted', 'whenScaled'] as const)
     if (retention && !retentions.has(retention[when] ?? ''))
       faults.notSupported(`spec.persistentVolumeClaimRetentionPolicy.${when}`, retention[when] ?? '', retentions)
-  // What cannot change is judged once.
+  // Immutable fields are validated only on create.
   if (!old)
     for (const [i, claim] of (spec?.volumeClaimTemplates ?? []).entries())
       claimSpecFaults(faults, `spec.volumeClaimTemplates[${i}].spec`, claim.spec ?? {})
@@ -32,7 +32,7 @@ function statefulSetFaults(faults: FieldErrors, { spec }: StatefulSet, old?: Sta
   selectedTemplateFaults(faults, 'spec', asItsPods(spec), { owner: 'StatefulSet', ...ratchetOf(old?.spec?.template?.spec) })
 }
 
-/** The spec as its pods will be: each claim template is a volume of theirs, and the set gives them their host names. */
+/** Returns the spec as its pods will have it, with a volume for each PVC template and without the template's hostname and subdomain. */
 function asItsPods(spec: StatefulSetSpec | undefined): Partial<StatefulSetSpec> {
   if (!spec?.template?.spec) return spec ?? {}
   const { subdomain: _, hostname: __, ...pod } = spec.template.spec

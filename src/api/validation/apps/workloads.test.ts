@@ -6,7 +6,7 @@ const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image
 const workload = (spec: object = {}) => ({ metadata: { name: 'w' }, spec: { selector: { matchLabels: labels }, template, ...spec } })
 
 describe('workloads', () => {
-  it('select their own template, whose pods are kept alive', () => {
+  it('must select their template and use restartPolicy Always', () => {
     const onceTemplate = { ...template, spec: { ...template.spec, restartPolicy: 'Never' } }
     for (const key of ['apps/deployments', 'apps/replicasets', 'apps/statefulsets', 'apps/daemonsets']) {
       expect(judge(key, workload())).toEqual([])
@@ -24,7 +24,7 @@ describe('workloads', () => {
     expect(judge('apps/deployments', workload({ selector: {} }))).toEqual(['Invalid spec.selector'])
   })
 
-  it("mount the claims of a StatefulSet's templates as volumes", () => {
+  it("can mount a StatefulSet's volumeClaimTemplates", () => {
     const mounting = (name: string) => [{ name: 'c', image: 'i', volumeMounts: [{ name, mountPath: '/d' }] }]
     const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
     const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claim }]
@@ -35,7 +35,7 @@ describe('workloads', () => {
     expect(judge('apps/statefulsets', set('other'))).toEqual(['NotFound spec.template.spec.containers[0].volumeMounts[0].name'])
   })
 
-  it('roll out as they can', () => {
+  it('need a valid rollout strategy', () => {
     const rolling = (rollingUpdate: object) => workload({ strategy: { type: 'RollingUpdate', rollingUpdate } })
     expect(judge('apps/deployments', rolling({ maxSurge: 0, maxUnavailable: 0 }))).toEqual([
       'Invalid spec.strategy.rollingUpdate.maxUnavailable',
@@ -61,7 +61,7 @@ describe('workloads', () => {
     expect(judge('apps/daemonsets', workload(odd))).toEqual(['Invalid spec.selector.matchLabels'])
   })
 
-  it('judge what a StatefulSet cannot change when it is made', () => {
+  it("validate a StatefulSet's immutable fields only on create", () => {
     const odd = { serviceName: 'a.b', volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }] }
     expect(judge('apps/statefulsets', workload(odd))).toEqual([
       'Required spec.volumeClaimTemplates[0].spec.accessModes',
@@ -71,7 +71,7 @@ describe('workloads', () => {
     expect(judge('apps/statefulsets', workload({ ...odd, replicas: 2 }), workload(odd))).toEqual([])
   })
 
-  it('keep their selector; a StatefulSet keeps nearly everything', () => {
+  it("cannot change their selector or a StatefulSet's immutable fields", () => {
     const other = { selector: { matchLabels: labels, matchExpressions: [{ key: 'app', operator: 'Exists' }] } }
     expect(judge('apps/deployments', workload(other), workload())).toEqual(['Invalid spec.selector'])
     expect(judge('apps/statefulsets', workload({ serviceName: 's' }), workload())).toEqual(['Invalid spec.serviceName'])
@@ -87,7 +87,7 @@ describe('Jobs', () => {
     ...more,
   })
 
-  it('count what they have of each index (KEP-2214)', () => {
+  it('validate the settings of Indexed mode (KEP-2214)', () => {
     expect(judge('batch/jobs', job({ completionMode: 'Indexed' }))).toEqual([])
     expect(judge('batch/jobs', job({ completionMode: 'Indexed', parallelism: 2 }))).toEqual(['Required spec.completions'])
     const policy = (succeededIndexes: string) =>
@@ -97,7 +97,7 @@ describe('Jobs', () => {
       expect(judge('batch/jobs', policy(text))).toEqual(['Invalid spec.successPolicy.rules[0].succeededIndexes'])
   })
 
-  it('are moved while they are suspended, and their controller says so (KEP-2926)', () => {
+  it('can change their scheduling directives only while suspended (KEP-2926)', () => {
     const moved = { ...once, spec: { ...once.spec, nodeSelector: { zone: 'a' } } }
     const suspended = { status: { conditions: [{ type: 'Suspended', status: 'True' }] } }
     expect(judge('batch/jobs', job({ suspend: true, template: moved }), job({ suspend: true }))).toEqual([])
@@ -108,7 +108,7 @@ describe('Jobs', () => {
     expect(judge('batch/jobs', job({ suspend: true, template: moved }), job({ suspend: true }, running))).toEqual(['Invalid spec.template'])
   })
 
-  it('keep the labels by which the server selects their pods', () => {
+  it('must keep their generated labels', () => {
     const own = { 'controller-uid': 'u', 'job-name': 'j' }
     const prefixed = { 'batch.kubernetes.io/controller-uid': 'u', 'batch.kubernetes.io/job-name': 'j' }
     const made = (of: object) =>
@@ -117,7 +117,7 @@ describe('Jobs', () => {
     expect(judge('batch/jobs', made(own), made({ ...own, ...prefixed }))).toContain(
       'Required spec.template.metadata.labels[batch.kubernetes.io/job-name]',
     )
-    // As they were before 1.27.
+    // Jobs from before v1.27 have no prefixed labels.
     expect(judge('batch/jobs', made(own), made(own))).toEqual([])
   })
 
@@ -127,7 +127,7 @@ describe('Jobs', () => {
     expect(judge('batch/jobs', indexed(4, 2), indexed(5, 2))).toEqual(['Invalid spec.completions'])
   })
 
-  it('are told of by what changed: what the spec made odd since is left alone', () => {
+  it('validate only the status fields that changed', () => {
     const now = (status: object) => job({ completionMode: 'Indexed', completions: 2, parallelism: 2, backoffLimitPerIndex: 1 }, { status })
     const old = now({ completedIndexes: '0-4', succeeded: 5 })
     expect(judge('batch/jobs', now({ completedIndexes: '0-4', succeeded: 2 }), old, 'status')).toEqual([])
@@ -137,7 +137,7 @@ describe('Jobs', () => {
     ])
   })
 
-  it('end once and in one way', () => {
+  it('need consistent and permanent terminal conditions', () => {
     const ended = (...types: string[]) =>
       job({}, { status: { startTime: '2024-05-01T10:00:00Z', conditions: types.map((type) => ({ type, status: 'True' })) } })
     expect(judge('batch/jobs', ended('Complete', 'SuccessCriteriaMet'), job(), 'status')).toEqual(['Required status.completionTime'])

@@ -36,7 +36,7 @@ function autoscalerFaults(faults: FieldErrors, { spec }: HorizontalPodAutoscaler
   if (behavior?.scaleDown) scalingFaults(faults, 'spec.behavior.scaleDown', behavior.scaleDown)
 }
 
-/** What can be scaled has a group, ReplicationControllers excepted. */
+/** A scale target needs an API group, unless it is a ReplicationController. */
 type ApiVersionRule = 'any' | 'valid' | 'grouped'
 
 function referenceFaults(
@@ -83,10 +83,10 @@ function metricFaults(faults: FieldErrors, path: string, metric: MetricSpec): vo
   if (type === '') faults.required(`${path}.type`, 'must specify a metric source type')
   const own = Object.hasOwn(sources, type) ? sources[type as keyof typeof sources] : undefined
   if (!own) faults.notSupported(`${path}.type`, type, Object.keys(sources))
-  // Of several sources the first is judged, in this order.
+  // If several sources are set, only the first in this order is validated.
   const present = (['object', 'external', 'pods', 'resource', 'containerResource'] as const).filter((name) => metric[name])
   firstSourceFaults(faults, path, present[0] ? { [present[0]]: metric[present[0]] } : {})
-  // An unknown type is told again where upstream looks for its source.
+  // Upstream reports an unknown type a second time here.
   if (!own) faults.notSupported(`${path}.type`, type, Object.keys(sources))
   else if (!metric[own]) faults.required(`${path}.${own}`, 'must populate information for the given metric source')
   if (present.length > 1)

@@ -11,7 +11,7 @@ import type { KindRules } from '../kind-rules.js'
 import { jobSpecFaults, jobWarnings } from './job-spec.js'
 
 const concurrencyPolicies = new Set(['Allow', 'Forbid', 'Replace'])
-/** Jobs are named after it, with eleven characters more. */
+/** Job names append 11 characters to the CronJob's name. */
 const nameLengthMax = 52
 
 function cronJobFaults(faults: FieldErrors, { spec }: CronJob, old?: CronJob): void {
@@ -32,7 +32,7 @@ function scheduleFaults(faults: FieldErrors, path: string, schedule: string, tim
   if (schedule === '') return faults.required(path)
   const error = parseError(schedule)
   if (error) faults.invalid(path, schedule, error)
-  // Zones in schedules are of before there was a field; an old one may stay.
+  // TZ in a schedule predates spec.timeZone. It is allowed only if the old schedule had it.
   const mayNameZone = old !== undefined && namesZone(old)
   if (!namesZone(schedule)) return
   if (timeZone !== undefined) faults.invalid(path, schedule, 'cannot use both timeZone field and TZ or CRON_TZ in schedule')
@@ -66,7 +66,7 @@ export const cronJobRules: KindRules<CronJob> = {
   warnings({ metadata, spec }, old) {
     const zone = namesZone(spec?.schedule ?? '')
       ? [
-          // The path is upstream's.
+          // The doubled "spec" is in upstream's message.
           'cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details',
         ]
       : []

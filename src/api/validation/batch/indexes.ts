@@ -1,6 +1,6 @@
-/** "1,3-5": the notation of sets of indexes in Jobs (KEP-2214). */
+/** Parses the index sets of Jobs, such as "1,3-5" (KEP-2214). */
 
-/** How many there are; undefined when the text is not one: ascending, none twice, below `completions`. */
+/** Returns the number of indexes, or undefined unless they are ascending, distinct and less than `completions`. */
 export function countIndexes(text: string, completions: number): number | undefined {
   if (text === '') return 0
   let last = -1
@@ -17,7 +17,7 @@ export function countIndexes(text: string, completions: number): number | undefi
   return count
 }
 
-/** Parts that cannot be read lie nowhere. */
+/** Returns whether two index sets overlap. Malformed parts are ignored. */
 export function indexesOverlap(a: string, b: string): boolean {
   const [left, right] = [intervals(a), intervals(b)]
   let i = 0

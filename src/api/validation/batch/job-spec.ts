@@ -1,4 +1,4 @@
-/** What a Job, or a template of one, asks for (batch/v1). */
+/** Validates the spec of a Job or Job template (batch/v1). */
 import { repeatedIndexes } from '../../lists.js'
 import type { JobSpec, PodFailurePolicy, PodFailurePolicyRule, SuccessPolicy } from '../../types/batch-v1.js'
 import { templateFaults } from '../core/pod-template.js'
@@ -15,7 +15,7 @@ const failureActions = new Set(['Count', 'FailIndex', 'FailJob', 'Ignore'])
 const exitOperators = new Set(['In', 'NotIn'])
 const conditionStatuses = new Set(['False', 'True', 'Unknown'])
 const podRestartPolicies = ['Never', 'OnFailure']
-/** Above so many completions everything that is kept per index is bounded. */
+/** Above this many completions, stricter per-index limits apply. */
 const completionsSoftMax = 100_000
 const highCompletionsMax = 10_000
 const rulesMax = 20
@@ -44,7 +44,7 @@ export function jobSpecFaults(faults: FieldErrors, path: string, spec: JobSpec, 
   restartPolicyFaults(faults, `${path}.template.spec.restartPolicy`, spec)
 }
 
-/** Pods of a Job end: one that is restarted for ever is none (that is the default, so it counts as none given). */
+/** A Job's pods must terminate, so Always is invalid. Because it is the default, it is reported as missing. */
 function restartPolicyFaults(faults: FieldErrors, path: string, { template, podFailurePolicy }: JobSpec): void {
   const policy = template?.spec?.restartPolicy ?? ''
   if (policy === '' || policy === 'Always') faults.required(path, 'valid values: "OnFailure", "Never"')
@@ -192,7 +192,7 @@ function exitCodesFaults(
 const manyIndexes =
   'In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail'
 
-/** More indexes than these at once may fail faster than they can be written down. */
+/** Warns about an Indexed Job that is so large that its status may not be able to track the indexes. */
 export function jobWarnings(path: string, spec: JobSpec | undefined): string[] {
   const isTooMuch = spec && isIndexed(spec) && (spec.completions ?? 0) > completionsSoftMax && (spec.parallelism ?? 0) > highCompletionsMax
   return [...(isTooMuch ? [`${path}: ${manyIndexes}`] : []), ...templateWarnings(`${path}.template`, spec?.template)]

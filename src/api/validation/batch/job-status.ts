@@ -1,6 +1,6 @@
 /**
- * What the controller of a Job may report (batch/v1): how it ended is told once and whole (KEP-3998, KEP-4368). Of what has
- * been reported before only the changes are judged: the spec may have changed since.
+ * Validates a Job's status, including its terminal conditions (KEP-3998, KEP-4368). Only changed fields are validated, because the spec may
+ * have changed since the others were written.
  */
 import type { Job, JobStatus } from '../../types/batch-v1.js'
 import { sameJson } from '../../same-json.js'
@@ -17,7 +17,7 @@ const hasCondition = ({ status }: Job, type: string, value: string) =>
 
 const isFinished = (job: Job) => isTrue(job, 'Complete') || isTrue(job, 'Failed')
 
-/** Whether any of these is not as it was. */
+/** Returns whether any of these fields or conditions changed. */
 type Changed = (
   ...names: readonly (keyof JobStatus | 'Complete' | 'Failed' | 'FailureTarget' | 'SuccessCriteriaMet' | 'finished')[]
 ) => boolean
@@ -52,7 +52,7 @@ function uncountedFaults(faults: FieldErrors, { uncountedTerminatedPods }: JobSt
     }
 }
 
-/** A Job ends in one way, of which it has been told before. */
+/** A Job has one terminal condition, which needs the matching FailureTarget or SuccessCriteriaMet condition. */
 function outcomeFaults(faults: FieldErrors, job: Job, old: Job, changed: Changed): void {
   const { conditions } = job.status ?? {}
   const fault = (detail: string) => faults.invalid('status.conditions', conditions, detail)
@@ -72,7 +72,7 @@ function outcomeFaults(faults: FieldErrors, job: Job, old: Job, changed: Changed
     if (isTrue(old, type) && !isTrue(job, type)) fault(`cannot disable the terminal ${type}=True condition`)
 }
 
-/** Of a Job that has ended nothing is left over. */
+/** A finished Job has no active, terminating or uncounted pods. */
 function finishedFaults(faults: FieldErrors, job: Job, changed: Changed): void {
   if (!isFinished(job)) return
   const { startTime, active = 0, terminating = 0, uncountedTerminatedPods } = job.status ?? {}
@@ -105,7 +105,7 @@ function timesFaults(faults: FieldErrors, job: Job, old: Job, changed: Changed):
 }
 
 function countersFaults(faults: FieldErrors, { spec, status = {} }: Job, old: Job): void {
-  // An indexed Job that is made smaller forgets what its last indexes did.
+  // Scaling down an Indexed Job can decrease its succeeded count.
   const mayShrink = spec !== undefined && isIndexed(spec) && spec.completions === spec.parallelism
   for (const name of mayShrink ? (['failed'] as const) : (['succeeded', 'failed'] as const))
     if ((status[name] ?? 0) < (old.status?.[name] ?? 0))

@@ -22,7 +22,7 @@ function jobFaults(faults: FieldErrors, job: Job, old?: Job): void {
   wholeSpecFaults(ofSpec, job, old)
   faults.addAll(ofSpec.list)
   hostNameFaults(faults, job)
-  // Upstream judges the spec of a Job that changes twice: as that of a new one, and with what may not change.
+  // Upstream validates the spec twice on update, so it reports each error twice.
   if (old) faults.addAll(ofSpec.list)
 }
 
@@ -34,18 +34,18 @@ function wholeSpecFaults(faults: FieldErrors, { metadata, spec = empty }: Job, o
   if (!selector || !isEmptySelector(selector)) matchFaults(faults, 'spec.template', selector, spec.template)
 }
 
-/** The host name of its last pod must be one. */
+/** The hostname of an Indexed Job's last pod must be a DNS label. */
 function hostNameFaults(faults: FieldErrors, { metadata, spec = empty }: Job): void {
   const { completions = 0 } = spec
   if (isIndexed(spec) && completions > 0 && !isLabel(`${metadata.name}-${completions - 1}`))
     faults.invalid('metadata.name', metadata.name, 'will not able to create pod with invalid DNS label')
 }
 
-/** A selector that the server writes matches this Job's pods alone; one of the client's own is not what was asked for. */
+/** Without manualSelector, the selector and labels must be the generated ones, which match only this Job's pods. */
 function generatedSelectorFaults(faults: FieldErrors, { metadata, spec = empty }: Job, old: Job | undefined): void {
   const { uid = '', name = '' } = metadata
   const prefixed = { 'batch.kubernetes.io/controller-uid': uid, 'batch.kubernetes.io/job-name': name }
-  // Jobs of before 1.27 have none with the prefix.
+  // Jobs from before v1.27 have no prefixed labels.
   const had = old?.spec?.template?.metadata?.labels ?? {}
   const isOld = old !== undefined && Object.keys(prefixed).some((key) => had[key] === undefined)
   const expected = { 'controller-uid': uid, 'job-name': name, ...(isOld ? {} : prefixed) }

@@ -1,6 +1,6 @@
 /**
- * CertificateSigningRequests (certificates.k8s.io/v1). What is inside a request or a certificate is read by the server's
- * strategy: this floor knows no cryptography.
+ * Validates CertificateSigningRequests (certificates.k8s.io/v1). The API server's strategy parses the request and the certificate, because
+ * this layer has no cryptography.
  */
 import { repeatedIndexes } from '../../lists.js'
 import type { CertificateSigningRequest } from '../../types/certificates-v1.js'
@@ -69,7 +69,7 @@ function conditionsFaults(faults: FieldErrors, { status }: Request): void {
     faults.invalid('status.conditions', conditions, 'Approved and Denied conditions are mutually exclusive')
 }
 
-/** What was decided stays; who may decide is the subresource's matter. */
+/** Final conditions cannot be removed. `mayDecide` is true if the subresource may add Approved or Denied. */
 function decisionsUpdate(faults: FieldErrors, request: Request, old: Request, mayDecide: boolean): void {
   conditionsFaults(faults, request)
   const types = (of: Request) => new Set((of.status?.conditions ?? []).map(({ type }) => type))

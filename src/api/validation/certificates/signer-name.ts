@@ -2,10 +2,10 @@ import type { FieldErrors } from '../field-errors.js'
 import { isLabel, isSubdomain, utf8Length } from '../names.js'
 
 const domainLengthMax = 253
-/** A domain, "/", and the name of an object with its namespace before it. */
+/** Allows a domain, a slash, and a namespace-qualified object name. */
 const lengthMax = 571
 
-/** "example.com/signer-name": who signs (KEP-1513). Of each side the first part that is wrong is named. */
+/** Validates a name such as "example.com/signer-name" (KEP-1513). It reports the first invalid part of the domain and of the path. */
 export function signerNameFaults(faults: FieldErrors, path: string, name: string): void {
   if (name === '') return faults.required(path)
   const [domain = '', rest, ...more] = name.split('/')

@@ -7,7 +7,6 @@ import { mustBeConfigKey, utf8Length } from '../names.js'
 
 export const dataBytesMax = 1024 * 1024
 
-/** How many bytes base64 stands for. */
 export function decodedLength(base64: string): number {
   const padding = base64.endsWith('==') ? 2 : base64.endsWith('=') ? 1 : 0
   return Math.floor((base64.length * 3) / 4) - padding
@@ -24,7 +23,7 @@ function configMapFaults(faults: FieldErrors, { data = {}, binaryData = {} }: Co
     mustBeConfigKey(faults, `binaryData[${key}]`, key)
     bytes += decodedLength(binaryData[key] ?? '')
   }
-  // The fault is the whole object's, whose path upstream writes so.
+  // Upstream uses the path "[]" for the whole object.
   if (bytes > dataBytesMax) faults.tooLong('[]', dataBytesMax)
 }
 

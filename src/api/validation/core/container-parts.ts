@@ -46,7 +46,7 @@ const envFields = new Set([
   'status.podIPs',
 ])
 const containerAmounts = new Set(['cpu', 'memory', 'ephemeral-storage'].flatMap((name) => [`limits.${name}`, `requests.${name}`]))
-/** Everything that the downward API can name at all (a label or an annotation with its key in brackets besides). */
+/** All downward API fields, except for single labels and annotations. */
 const knownFields = new Set([
   ...envFields,
   'metadata.annotations',
@@ -55,7 +55,7 @@ const knownFields = new Set([
   'spec.schedulerName',
   'status.phase',
 ])
-/** Names of before v1, which are still read. */
+/** Field names from before v1 that are still accepted. */
 const formerFields: ReadonlyMap<string, string> = new Map([['spec.host', 'spec.nodeName']])
 const sizeDivisors = new Set(['1', ...['k', 'M', 'G', 'T', 'P', 'E', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'].map((unit) => `1${unit}`)])
 const cpuDivisors = new Set(['1m', '1'])
@@ -103,7 +103,7 @@ function valueFromFaults(faults: FieldErrors, path: string, source: EnvVarSource
   else if (sources > 1) faults.invalid(path, '', 'may not have more than one field specified at a time')
 }
 
-/** KEP-3721: a variable out of a file that an init container has written. */
+/** Validates a variable that is read from a file written by an init container (KEP-3721). */
 function fileRefFaults(faults: FieldErrors, path: string, { volumeName, path: file, key }: FileKeySelector): void {
   if (!key) faults.required(`${path}.key`)
   else mustBeEnvName(faults, `${path}.key`, key)
@@ -158,7 +158,7 @@ export function envFromFaults(faults: FieldErrors, path: string, sources: readon
 
 function envSourceFaults(faults: FieldErrors, path: string, { name }: { name?: string }): void {
   if (!name) faults.required(`${path}.name`)
-  // Judged as a prefix of names, which may end in a dash.
+  // This is validated as a name prefix, so it may end in a dash.
   else mustBeSubdomain(faults, `${path}.name`, name.length > 1 && name.endsWith('-') ? `${name}a` : name)
 }
 
@@ -203,7 +203,7 @@ interface Handler {
   readonly sleep?: SleepAction
 }
 
-/** Exactly one way; of several the first is judged and the others are refused. */
+/** Requires exactly one handler. If there are several, it validates the first and rejects the others. */
 function handlerFaults(faults: FieldErrors, path: string, handler: Handler, graceSeconds: number | undefined): void {
   const { exec, httpGet, tcpSocket, grpc, sleep } = handler
   let found = false

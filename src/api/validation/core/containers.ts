@@ -72,7 +72,7 @@ export function initContainersFaults(faults: FieldErrors, path: string, context:
   }
 }
 
-/** What runs once, before the others: nothing watches it, and nobody starts it again for more memory. */
+/** A non-sidecar init container cannot have probes, lifecycle hooks or a resize policy that restarts it. */
 function shortLivedFaults(faults: FieldErrors, path: string, container: Container): void {
   for (const member of ['lifecycle', 'livenessProbe', 'readinessProbe', 'startupProbe'] as const)
     if (container[member]) faults.forbidden(`${path}.${member}`, 'may not be set for init containers without restartPolicy=Always')
@@ -85,7 +85,7 @@ function shortLivedFaults(faults: FieldErrors, path: string, container: Containe
       )
 }
 
-/** What an ephemeral container must not have: pods do not rely on it (KEP-277). */
+/** The fields that an ephemeral container must not set (KEP-277). */
 const notEphemeral = [
   'ports',
   'livenessProbe',
@@ -120,14 +120,14 @@ export function ephemeralContainersFaults(faults: FieldErrors, path: string, con
   }
 }
 
-/** `resources` alone is a struct that is always there. */
+/** `resources` is not a pointer in Go, so it counts as set only if it is not empty. */
 function isSet(container: object, member: string): boolean {
   const value = (container as Readonly<Record<string, unknown>>)[member]
   if (value === undefined || value === null) return false
   return member !== 'resources' || Object.keys(value).length > 0
 }
 
-/** Images of pods (not of templates) are judged more strictly. */
+/** Rejects whitespace around image names. This applies to pods but not to templates. */
 export function paddedImagesFaults(
   faults: FieldErrors,
   path: string,
@@ -202,7 +202,7 @@ function restartRulesFaults(faults: FieldErrors, path: string, container: Contai
   }
 }
 
-/** Ports of the host that two containers would both want. */
+/** Rejects duplicate host ports. */
 function hostPortFaults(faults: FieldErrors, path: string, containers: readonly Container[]): void {
   let taken: Set<string> | undefined
   for (let i = 0; i < containers.length; i++) {

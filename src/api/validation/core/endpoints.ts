@@ -39,7 +39,7 @@ export const endpointsRules: KindRules<Endpoints> = {
     if (!sameJson(endpoints.subsets, old.subsets)) endpointsFaults(faults, endpoints)
   },
   warnings({ metadata, subsets = [] }) {
-    // Its controller has canonical addresses only.
+    // The endpoints controller writes only canonical addresses.
     if (metadata.labels?.['endpoints.kubernetes.io/managed-by'] === 'endpoint-controller') return []
     return subsets.flatMap((subset, i) =>
       (['addresses', 'notReadyAddresses'] as const).flatMap((list) =>

@@ -18,14 +18,14 @@ const full = {
   eventTime: '2026-01-01T00:00:00.000000Z',
 }
 
-it('events of the old form need to be beside their object alone, those with a time more', () => {
+it('legacy events need only a matching namespace, and events with eventTime need more fields', () => {
   expect(judge('/events', event())).toEqual([])
   expect(judge('/events', event({ involvedObject: { namespace: 'other' } }))).toEqual(['Invalid involvedObject.namespace'])
   expect(judge('/events', event({ ...full, involvedObject: { namespace: 'other' }, count: 1 }))).toEqual([])
   expect(judge('/events', event({ ...full, action: '' }))).toEqual(['Required action'])
 })
 
-it('through events.k8s.io/v1 they are of the new form, and only their series goes on', () => {
+it('events.k8s.io/v1 requires the new fields and allows only the series to change', () => {
   const faultsOf = (now: Event, old?: Event) => {
     const faults = new FieldErrors()
     if (old) newEventRules.update(faults, now, old)

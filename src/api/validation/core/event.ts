@@ -1,7 +1,4 @@
-/**
- * Events (core/v1). With an eventTime they are of the new form, which is judged more strictly, and more so when they come
- * through events.k8s.io/v1.
- */
+/** Validates Events. The rules are stricter for events with an eventTime, and strictest for those written through events.k8s.io/v1. */
 import type { Event } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
@@ -12,7 +9,7 @@ const lengthMax = 128
 const messageLengthMax = 1024
 const types = new Set(['Normal', 'Warning'])
 
-/** Events of cluster-scoped objects are in "default"; others beside their object. */
+/** An event belongs in its object's namespace, or in "default" for a cluster-scoped object. */
 function placeFaults(faults: FieldErrors, { metadata: { namespace = '' }, involvedObject, eventTime }: Event): void {
   const about = involvedObject?.namespace ?? ''
   const isRight = eventTime
@@ -45,7 +42,7 @@ function seriesFaults(faults: FieldErrors, { series }: Event): void {
   if (!series.lastObservedTime) faults.required('series.lastObservedTime')
 }
 
-/** What came of it before there was a series; the new form has no such members of its own. */
+/** Rejects the legacy fields that events.k8s.io/v1 has deprecated. */
 function oldMembersFaults(faults: FieldErrors, { firstTimestamp, lastTimestamp, count, source }: Event): void {
   const unset = (path: string, value: unknown) => value && faults.invalid(path, value, 'needs to be unset')
   unset('firstTimestamp', firstTimestamp)
@@ -54,7 +51,7 @@ function oldMembersFaults(faults: FieldErrors, { firstTimestamp, lastTimestamp, 
   unset('source', source?.component || source?.host)
 }
 
-/** A series goes on; all else of an event has happened. */
+/** The immutable fields. Only the series can change. */
 const fixed: readonly (readonly [member: keyof Event, path?: string])[] = [
   ...(['involvedObject', 'reason', 'message', 'source', 'firstTimestamp', 'lastTimestamp', 'count', 'type'] as const).map(
     (member) => [member] as const,
@@ -63,7 +60,7 @@ const fixed: readonly (readonly [member: keyof Event, path?: string])[] = [
   ['reportingComponent', 'reportingController'],
 ]
 
-/** Of events that are written through events.k8s.io/v1, in the form in which they are stored. */
+/** The rules for events written through events.k8s.io/v1. They run on the stored core/v1 form. */
 export const newEventRules: KindRules<Event> = {
   create(faults, event) {
     eventFaults(faults, event, 'reportingController')

@@ -1,4 +1,4 @@
-/** LimitRanges (core/v1): the bounds of each resource fit together. */
+/** Validates LimitRanges (core/v1), including that each resource's bounds are consistent. */
 import type { LimitRange, LimitRangeItem } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import type { FieldErrors } from '../field-errors.js'
@@ -58,7 +58,7 @@ function boundsFaults(faults: FieldErrors, path: string, name: string, item: Omi
   if (above(min, request)) fault('defaultRequest', `${mins} default request value ${text('defaultRequest')}`)
   if (above(request, max)) fault('defaultRequest', `${requests} max value ${text('max')}`)
   if (above(request, byDefault)) fault('defaultRequest', `${requests} default limit value ${text('default')}`)
-  // The value that upstream shows is the bound that is broken.
+  // Upstream reports the violated bound as the invalid value.
   if (above(min, byDefault)) fault('default', `${mins} default value ${text('default')}`, text('min'))
   if (above(byDefault, max)) fault('default', `default value ${text('default')} is greater than max value ${text('max')}`, text('max'))
   const ratioText = `ratio ${text('maxLimitRequestRatio')} is`

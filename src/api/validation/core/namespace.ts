@@ -9,7 +9,7 @@ export const namespaceRules: KindRules<Namespace> = {
   },
   update() {},
   status(faults, { metadata, status }) {
-    // Upstream spells this path so, and clients compare it.
+    // Upstream capitalizes "Phase" in the error path, and clients compare it.
     const phase = status?.phase ?? ''
     const expected = metadata.deletionTimestamp ? 'Terminating' : 'Active'
     if (phase !== expected)

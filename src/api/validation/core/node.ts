@@ -14,7 +14,7 @@ function amountsFaults(faults: FieldErrors, { status = {} }: Node): void {
 
 const declaredFeature = /^[A-Z][A-Za-z0-9]*(?:\/[A-Za-z0-9]+)*$/
 
-/** What a node says that it can do (KEP-5328): names in order, each once. */
+/** A node's declared features must be sorted and unique (KEP-5328). */
 function declaredFeaturesFaults(faults: FieldErrors, features: readonly string[] | undefined): void {
   for (const [i, feature] of (features ?? []).entries()) {
     const path = `status.declaredFeatures[${i}]`
@@ -49,7 +49,7 @@ export const nodeRules: KindRules<Node> = {
   },
   update(faults, node, old) {
     const [spec = {}, before = {}] = [node.spec, old.spec]
-    // Upstream judges the new node as one that is created, and what it has in common with the old one again.
+    // On update, upstream also runs its create validation, so some errors appear twice.
     taintsFaults(faults, 'metadata.taints', spec.taints)
     amountsFaults(faults, node)
     const [now = [], had = []] = [spec.podCIDRs, before.podCIDRs]

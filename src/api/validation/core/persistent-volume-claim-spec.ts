@@ -1,4 +1,4 @@
-/** What a PersistentVolumeClaim, or a template of one, asks for (core/v1). */
+/** Validates the spec of a PersistentVolumeClaim or PVC template (core/v1). */
 import type { PersistentVolumeClaimSpec, TypedLocalObjectReference, TypedObjectReference } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import type { FieldErrors } from '../field-errors.js'
@@ -10,9 +10,9 @@ export const accessModes: ReadonlySet<string> = new Set(['ReadOnlyMany', 'ReadWr
 export const volumeModes: ReadonlySet<string> = new Set(['Block', 'Filesystem'])
 
 export interface ClaimOptions {
-  /** The old object has a selector that would be refused today. */
+  /** Allows invalid selector values, because the old object has some. */
   readonly anySelectorValue?: boolean
-  /** The old object names an API group: whatever it is, it may stay. */
+  /** Allows any data source API group, because the old object has one. */
   readonly anyApiGroup?: boolean
 }
 

@@ -1,4 +1,4 @@
-/** PersistentVolumeClaims (core/v1): what is asked for does not change, but for the size of a bound one. */
+/** Validates PersistentVolumeClaims (core/v1). The spec is mostly immutable, but a bound PVC can be resized. */
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
@@ -30,11 +30,11 @@ function claimUpdate(faults: FieldErrors, claim: PersistentVolumeClaim, old: Per
     faults.forbidden('spec', 'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n')
   const size = amountOf(spec.resources?.requests?.['storage']).nanos
   const oldSize = amountOf(before.resources?.requests?.['storage']).nanos
-  // KEP-1790: a claim that could not grow may ask for less again, but not for less than it has.
+  // After a failed expansion, the request may shrink, but it must stay above the current capacity (KEP-1790).
   if (size < oldSize && size <= amountOf(old.status?.capacity?.['storage']).nanos)
     faults.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity')
   if (spec.volumeMode !== before.volumeMode) faults.invalid('volumeMode', spec.volumeMode ?? null, immutable)
-  // KEP-3751: until a class has been applied, the wish for it can be taken back.
+  // volumeAttributesClassName can be cleared only until a class has been applied (KEP-3751).
   const isApplied = old.status?.currentVolumeAttributesClassName !== undefined
   if (isApplied && !spec.volumeAttributesClassName && spec.volumeAttributesClassName !== before.volumeAttributesClassName)
     faults.forbidden(
@@ -43,7 +43,7 @@ function claimUpdate(faults: FieldErrors, claim: PersistentVolumeClaim, old: Per
     )
 }
 
-/** The specification without what may change: the volume once, the class when there was none, of a bound claim its size. */
+/** Returns the spec without its mutable fields, such as a previously unset volume or class, and a bound PVC's size. */
 function masked(
   spec: PersistentVolumeClaimSpec,
   old: PersistentVolumeClaimSpec,

@@ -33,7 +33,7 @@ const reclaimPolicies = new Set(['Delete', 'Recycle', 'Retain'])
 
 type Source<K extends keyof PersistentVolumeSpec> = SourceRule<NonNullable<PersistentVolumeSpec[K]>>
 
-/** In upstream's order: of several sources the first is judged, the others are one too many. */
+/** The sources, in upstream's order. If several are set, the first is validated and the others are forbidden. */
 const rules = {
   hostPath: hostPathFaults as Source<'hostPath'>,
   gcePersistentDisk: gcePersistentDiskFaults as Source<'gcePersistentDisk'>,
@@ -108,7 +108,7 @@ function volumeSpecFaults(faults: FieldErrors, path: string, spec: PersistentVol
   commonFaults(faults, path, spec, name)
 }
 
-/** A volume that lies in another object (CSI migration): it has no claim, no class and no place of its own. */
+/** Validates an inline volume spec (CSI migration), which cannot have a claimRef, a class or node affinity. */
 export function inlineVolumeFaults(faults: FieldErrors, path: string, spec: PersistentVolumeSpec): void {
   const detail = 'may not be specified in the context of inline volumes'
   for (const name of ['claimRef', 'nodeAffinity'] as const) if (spec[name]) faults.forbidden(`${path}.${name}`, detail)
@@ -163,7 +163,7 @@ function sourceFaults(faults: FieldErrors, path: string, spec: PersistentVolumeS
   if (!found) faults.required(path, 'must specify a volume type')
 }
 
-/** The source alone; a secret for expansion may be added to it once. */
+/** Returns the volume source for the immutability check. controllerExpandSecretRef may be added once. */
 function sourceOf(spec: PersistentVolumeSpec, old: PersistentVolumeSpec): unknown {
   const source: Record<string, unknown> = {}
   for (const kind of sourceNames) if (spec[kind] !== undefined) source[kind] = spec[kind]
@@ -177,7 +177,7 @@ function sourceOf(spec: PersistentVolumeSpec, old: PersistentVolumeSpec): unknow
 const none = {} as PersistentVolumeSpec
 
 const oldMountOptions = 'volume.beta.kubernetes.io/mount-options'
-/** Sources whose volumes are mounted with the options of an annotation. */
+/** The sources that support the mount-options annotation. */
 const mountedWithOptions = [
   ...(['gcePersistentDisk', 'awsElasticBlockStore', 'glusterfs', 'nfs', 'rbd', 'quobyte', 'iscsi', 'cinder', 'cephfs'] as const),
   ...(['azureFile', 'vsphereVolume', 'azureDisk', 'photonPersistentDisk'] as const),
@@ -190,7 +190,7 @@ function mountOptionsFaults(faults: FieldErrors, { metadata, spec = none }: Pers
 
 type Affinity = PersistentVolumeSpec['nodeAffinity']
 
-/** Labels of before they were stable may be named by their present names, one by one. */
+/** An update may replace a beta label key with its stable name. Returns the old affinity with those replacements. */
 function withStableLabels(old: Affinity, now: Affinity): Affinity {
   const copy = cloneJson(old)
   for (const [i, term] of (copy?.required?.nodeSelectorTerms ?? []).entries())
@@ -208,7 +208,7 @@ export const persistentVolumeRules: KindRules<PersistentVolume> = {
   },
   update(faults, volume, { spec: old = none }) {
     const { metadata, spec = none } = volume
-    // Upstream's strategy judges the whole volume, and so does its rule of updates: what is wrong is told twice.
+    // Upstream validates the volume in both its strategy and its update rule, so it reports each error twice.
     const found = new FieldErrors()
     volumeSpecFaults(found, 'spec', spec, metadata.name ?? '', old)
     mountOptionsFaults(found, volume)

@@ -1,4 +1,4 @@
-/** Annotations that mean something to a pod: AppArmor and seccomp profiles of before they were fields, deletion cost. */
+/** Validates special pod annotations, such as legacy AppArmor and seccomp profiles and the deletion cost. */
 import type { AppArmorProfile, PodSpec } from '../../types/core-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeRelativePath } from '../names.js'
@@ -7,7 +7,7 @@ import { everyContainer } from './pod-spec.js'
 export const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/'
 export const appArmorAdvice = 'deprecated since v1.30; use the "appArmorProfile" field instead'
 
-/** The field that says the same. */
+/** Converts an AppArmor annotation to the equivalent field. */
 export function appArmorProfileOf(annotation = ''): AppArmorProfile | undefined {
   if (annotation === 'unconfined') return { type: 'Unconfined' }
   if (annotation === 'runtime/default') return { type: 'RuntimeDefault' }
@@ -23,13 +23,13 @@ const int32Max = 2 ** 31 - 1
 
 type Annotations = Readonly<Record<string, string>>
 
-/** Hardly any pod does any more, and then no container need be looked up. */
+/** Returns whether any annotation sets a seccomp or AppArmor profile. Few pods have one, so callers can skip their containers. */
 export function namesProfiles(annotations: Annotations | undefined): annotations is Annotations {
   for (const key in annotations) if (key === seccompPod || key.startsWith(seccompPrefix) || key.startsWith(appArmorPrefix)) return true
   return false
 }
 
-/** `before`: what a bad deletion cost was may stay. */
+/** An invalid deletion cost is allowed if the old annotations in `before` had one. */
 export function podAnnotationFaults(
   faults: FieldErrors,
   path: string,
@@ -51,7 +51,7 @@ export function podAnnotationFaults(
   }
 }
 
-/** Annotations that decide who a pod is: they neither come nor go nor change. */
+/** The mirror pod and AppArmor annotations cannot be added, changed or removed. */
 export function podAnnotationUpdate(faults: FieldErrors, path: string, now: Annotations = {}, before: Annotations = {}): void {
   const kindOf = (key: string) => (key === mirror ? 'mirror pod annotation' : key.startsWith(appArmorPrefix) ? 'AppArmor annotations' : '')
   const refuse = (key: string, verb: string) => kindOf(key) && faults.forbidden(`${path}[${key}]`, `may not ${verb} ${kindOf(key)}`)
@@ -59,7 +59,7 @@ export function podAnnotationUpdate(faults: FieldErrors, path: string, now: Anno
   for (const key in now) if (before[key] === undefined) refuse(key, 'add')
 }
 
-/** What an annotation of old and its field say of a container must be the same, where both say something. */
+/** If both a legacy profile annotation and its field are set, they must agree. */
 export function profileMatchFaults(faults: FieldErrors, path: string, annotations: Annotations | undefined, spec: PodSpec): void {
   if (!namesProfiles(annotations)) return
   const own = spec.securityContext
@@ -102,7 +102,7 @@ function profileFaults(
     faults.forbidden(`${path}.localhostProfile`, `${what} profile in annotation and field must match`)
 }
 
-/** Written as strconv.ParseInt reads it: no plus sign, no leading zeros. */
+/** Accepts an int32 without a plus sign or leading zeros. */
 function isCost(value: string): boolean {
   return /^(?:0|-?[1-9]\d*)$/.test(value) && Number(value) <= int32Max && Number(value) >= -int32Max - 1
 }

@@ -1,4 +1,4 @@
-/** /resize (KEP-1287): cpu and memory of containers that run may change, the class of service may not. */
+/** Validates the resize subresource (KEP-1287). CPU and memory may change, but the QoS class may not. */
 import type { Container, Pod, ResourceRequirements } from '../../types/core-v1.js'
 import { qosClassOf } from '../../pods/qos.js'
 import { amountOf } from '../../resource-usage/amount.js'
@@ -33,7 +33,7 @@ export function podResizeFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
     }
 }
 
-/** KEP-5419: what the pod asks for as a whole. */
+/** Validates a resize of pod-level resources (KEP-5419). */
 function podLevelFaults(faults: FieldErrors, now: ResourceRequirements | undefined, before: ResourceRequirements | undefined): void {
   if (before && !now) return faults.forbidden('spec.resources', 'pod-level resources cannot be removed')
   removedFaults(faults, 'spec.resources', now, before)
@@ -44,7 +44,7 @@ function podLevelFaults(faults: FieldErrors, now: ResourceRequirements | undefin
 const withoutResizable = (amounts: Amounts | undefined) =>
   Object.fromEntries(Object.entries(amounts ?? {}).filter(([name]) => !resizable.includes(name as 'cpu')))
 
-/** Containers are compared one by one, so there must be the same ones. */
+/** A resize cannot add, remove, rename or reorder containers. */
 function sameOrder(faults: FieldErrors, pod: Pod, old: Pod): boolean {
   const before = faults.count
   for (const kind of ['containers', 'initContainers'] as const) {
@@ -68,7 +68,7 @@ function removedFaults(
       faults.forbidden(`${path}.${kind}`, `resource ${kind} cannot be removed`)
 }
 
-/** The container as it would be had its cpu and memory not changed. Claims count as gone: what has some is never resized. */
+/** Returns the container with its old CPU and memory. Resource claims are dropped, so a container that has any cannot be resized. */
 function withOldAmounts(now: Container, before: Container): Container {
   const merge = (given: Amounts | undefined, old: Amounts | undefined): Amounts | undefined => {
     if (!old) {

@@ -71,7 +71,7 @@ const more: readonly Row[] = [
   ],
 ]
 
-describe('pods are refused for', () => {
+describe('pods are rejected for', () => {
   for (const [what, spec, ...faults] of [...containers, ...specs, ...more])
     it(what, () => {
       expect(judge('/pods', { metadata: { name: 'p' }, spec: { ...container({}), ...spec } })).toEqual(faults)

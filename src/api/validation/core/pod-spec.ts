@@ -1,4 +1,4 @@
-/** The specification of a pod, alone or in a template (core/v1). */
+/** Validates the spec of a pod or pod template (core/v1). */
 import { groupBy, repeatedIndexes } from '../../lists.js'
 import { type AnyContainer, allContainers } from '../../pods/containers.js'
 import type { HostAlias, PodDNSConfig, PodResourceClaim, PodSpec } from '../../types/core-v1.js'
@@ -12,18 +12,18 @@ import { podSecurityFaults } from './security-context.js'
 import { volumesFaults } from './volumes.js'
 
 export interface PodSpecOptions {
-  /** The object is a pod, not something with a template in it. */
+  /** True for a pod and false for a template. */
   readonly isPod?: boolean
-  /** Of a pod: claims of ephemeral volumes are named after it. */
+  /** The pod's name, which prefixes the PVC names of its ephemeral volumes. */
   readonly podName?: string
-  /** What the old object has though it would be refused today may stay (ratcheting). */
+  /** Each `any` option relaxes a check that the old object already violates (ratcheting). */
   readonly anySelectorValue?: boolean
   readonly anyNodeValue?: boolean
   readonly anySpreadSelector?: boolean
   readonly anyImageReference?: boolean
 }
 
-// Supported values are told in upstream's order.
+// Errors list the supported values in upstream's order.
 const restartPolicies = new Set(['Always', 'OnFailure', 'Never'])
 const dnsPolicies = new Set(['ClusterFirstWithHostNet', 'ClusterFirst', 'Default', 'None'])
 const preemptionPolicies = new Set(['PreemptLowerPriority', 'Never'])
@@ -76,7 +76,7 @@ function placeFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   if (spec.subdomain) mustBeLabel(faults, `${path}.subdomain`, spec.subdomain)
 }
 
-/** KEP-4762: the override is the whole name, so nothing else may make one. */
+/** hostnameOverride sets the whole hostname, so it excludes other settings that determine one (KEP-4762). */
 function hostnameFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   const { hostnameOverride } = spec
   if (hostnameOverride === undefined) return
@@ -118,7 +118,7 @@ function resourceClaimsFaults(faults: FieldErrors, path: string, claims: readonl
   return names
 }
 
-/** KEP-2837: what the pod asks for as a whole covers what its containers ask for. */
+/** Pod-level resources must cover the containers' resources (KEP-2837). */
 function podResourcesFaults(faults: FieldErrors, path: string, spec: PodSpec, claimNames: ReadonlySet<string>): void {
   const { resources } = spec
   if (!resources) return
@@ -126,7 +126,7 @@ function podResourcesFaults(faults: FieldErrors, path: string, spec: PodSpec, cl
   if (resources.claims) faults.forbidden(`${path}.claims`, 'claims may not be set for Resources at pod-level')
   requirementsFaults(faults, path, resources, { podLevel: true, claimNames })
   for (const [name, sum] of containerAmounts(spec, 'requests')) {
-    // What the pod as a whole says nothing of is its containers' own.
+    // A resource without a pod-level request does not constrain the containers.
     const asked = resources.requests?.[name]
     if (asked !== undefined && amountOf(asked).nanos < sum.nanos)
       faults.invalid(
@@ -136,7 +136,7 @@ function podResourcesFaults(faults: FieldErrors, path: string, spec: PodSpec, cl
       )
   }
   for (const [name, sum] of containerAmounts(spec, 'limits')) {
-    // Pages cannot be overcommitted, so the containers' limits are what the pod needs.
+    // Huge pages cannot be overcommitted, so the pod's limit must cover the sum of the containers' limits.
     const most = isHugePages(name) ? resources.limits?.[name] : undefined
     if (most !== undefined && amountOf(most).nanos < sum.nanos)
       faults.invalid(`${path}.limits[${name}]`, most, `must be greater than or equal to aggregate container limits of ${formatAmount(sum)}`)
@@ -149,7 +149,7 @@ function podResourcesFaults(faults: FieldErrors, path: string, spec: PodSpec, cl
     }
 }
 
-/** What the containers have together: regular ones and sidecars at once, other init containers one by one before. */
+/** Returns the containers' aggregate resources. Regular containers and sidecars run together, and other init containers one at a time. */
 function containerAmounts(spec: PodSpec, side: 'limits' | 'requests'): Map<string, Amount> {
   const sums = new Map<string, Amount>()
   const peaks = new Map<string, Amount>()
@@ -171,7 +171,7 @@ function containerAmounts(spec: PodSpec, side: 'limits' | 'requests'): Map<strin
   return sums
 }
 
-/** In the host's network a container's port is the host's; a template may leave that to the defaults of its pods. */
+/** With hostNetwork, hostPort must equal containerPort. A template may leave it unset for pod defaulting. */
 function hostNetworkFaults(faults: FieldErrors, path: string, spec: PodSpec, isPod: boolean): void {
   if (!spec.hostNetwork) return
   for (const [i, { ports = [] }] of (spec.containers ?? []).entries())
@@ -213,19 +213,19 @@ function hostAliasesFaults(faults: FieldErrors, path: string, aliases: readonly 
   }
 }
 
-/** User namespaces go with no other namespace of the host (KEP-127). The capitals are upstream's. */
+/** A pod with a user namespace cannot share other host namespaces (KEP-127). The capitalized paths match upstream. */
 function hostUsersFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   if (spec.hostUsers !== false) return
   const detail = 'when `hostUsers` is false'
   if (spec.hostNetwork) faults.forbidden(`${path}.hostNetwork`, detail)
   if (spec.hostPID) faults.forbidden(`${path}.HostPID`, detail)
   if (spec.hostIPC) faults.forbidden(`${path}.HostIPC`, detail)
-  // Devices have no owners that could be mapped.
+  // The ownership of block devices cannot be mapped into a user namespace.
   for (const [{ volumeDevices }, at] of everyContainer(path, spec))
     if (volumeDevices?.length) faults.forbidden(`${at}.volumeDevices`, detail)
 }
 
-/** Variables out of files (KEP-3721) come from what containers share, which is an emptyDir. */
+/** A fileKeyRef must refer to an emptyDir volume (KEP-3721). */
 function fileVolumesFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   if (!allContainers(spec).some(({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef))) return
   const volumes = groupBy(spec.volumes, ({ name }) => name)
@@ -241,7 +241,7 @@ function fileVolumesFaults(faults: FieldErrors, path: string, spec: PodSpec): vo
     }
 }
 
-/** Every container with its path, regular ones last as upstream visits them. */
+/** Returns the init, regular and ephemeral containers with their paths, in upstream's order. */
 export function everyContainer(path: string, spec: PodSpec): readonly (readonly [AnyContainer, string])[] {
   const found: (readonly [AnyContainer, string])[] = []
   for (const kind of ['initContainers', 'containers', 'ephemeralContainers'] as const)
@@ -249,7 +249,7 @@ export function everyContainer(path: string, spec: PodSpec): readonly (readonly 
   return found
 }
 
-/** KEP-1981: containers in the host's own processes are all or none, and in its network. */
+/** If one container is a HostProcess container, all must be, and the pod must use hostNetwork (KEP-1981). */
 function hostProcessFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   const own = spec.securityContext?.windowsOptions?.hostProcess
   const uses = ({ securityContext }: AnyContainer) => securityContext?.windowsOptions?.hostProcess
@@ -299,7 +299,7 @@ const notInWindowsContainer = [
   'runAsGroup',
 ]
 
-/** KEP-2802: a pod that names its system has nothing of the other one. */
+/** A pod that sets spec.os cannot use the fields of the other operating system (KEP-2802). */
 function systemFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
   if (!spec.os) return
   const { name } = spec.os

@@ -1,4 +1,4 @@
-/** What a kubelet may report of a pod (core/v1). */
+/** Validates pod status updates (core/v1). */
 import { lazily } from '../../../base/lazily.js'
 import { groupBy } from '../../lists.js'
 import type { Container, ContainerStatus, Pod } from '../../types/core-v1.js'
@@ -13,7 +13,7 @@ export function podStatusFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
   const before = old.status ?? {}
   for (const [i, { type, observedGeneration }] of (status.conditions ?? []).entries()) {
     generationFaults(faults, `status.conditions[${i}].observedGeneration`, observedGeneration)
-    // The capital is upstream's.
+    // Upstream capitalizes "Type" in this path.
     if (!systemConditions.has(type)) mustBeQualified(faults, `status.conditions[${i}].Type`, type)
   }
   generationFaults(faults, 'status.observedGeneration', status.observedGeneration)
@@ -60,7 +60,7 @@ function generationFaults(faults: FieldErrors, path: string, generation: number 
   if (generation !== undefined && generation < 0) faults.invalid(path, generation, 'must be a non-negative integer')
 }
 
-/** Where a pod may go once others have made room is a question only until it is bound (KEP-5278). */
+/** nominatedNodeName can be set only until the pod is bound (KEP-5278). */
 function nominationFaults(faults: FieldErrors, nominated: string | undefined, { spec, status }: Pod): void {
   if (!nominated || nominated === status?.nominatedNodeName) return
   mustBeSubdomain(faults, 'status.nominatedNodeName', nominated)
@@ -69,7 +69,7 @@ function nominationFaults(faults: FieldErrors, nominated: string | undefined, { 
 
 const idMax = 2 ** 31 - 1
 
-/** Whom a container's first process runs as (KEP-3619). */
+/** Validates the reported user of a container's first process (KEP-3619). */
 function userFaults(faults: FieldErrors, path: string, { user }: ContainerStatus, isWindows: boolean): void {
   if (!user?.linux) return
   if (isWindows) return faults.forbidden(path, 'cannot be set for a windows pod')
@@ -92,7 +92,7 @@ function requestedNames(containers: readonly Container[] = []): Map<string, Read
   )
 }
 
-/** The health of devices that a container has (KEP-4680), by the resources that it asks for. */
+/** Validates device health, which must refer to resources that the container requests (KEP-4680). */
 function deviceFaults(
   faults: FieldErrors,
   path: string,
@@ -113,7 +113,7 @@ function deviceFaults(
   }
 }
 
-/** What has ended for good does not come back. */
+/** A terminated container must stay terminated unless it may restart. */
 function transitions(
   faults: FieldErrors,
   path: string,
@@ -141,12 +141,12 @@ function claimStatusFaults(faults: FieldErrors, { status, spec }: Pod): void {
   }
 }
 
-/** Extended resources that a claim stands for (KEP-5004): which request serves which container. */
+/** Validates the mapping from containers' extended resources to ResourceClaim requests (KEP-5004). */
 function extendedClaimFaults(faults: FieldErrors, path: string, { status, spec }: Pod): void {
   const claim = status?.extendedResourceClaimStatus
   if (!claim) return
   const { resourceClaimName } = claim
-  // A list that may not be left out is null when it is empty.
+  // A list without omitempty is null when it is empty.
   const requestMappings = claim.requestMappings ?? []
   if (requestMappings.length === 0) faults.required(`${path}.requestMappings`, 'at least one request mapping is required')
   const containers = groupBy([...(spec?.initContainers ?? []), ...(spec?.containers ?? [])], ({ name }) => name)
@@ -176,7 +176,7 @@ function extendedClaimFaults(faults: FieldErrors, path: string, { status, spec }
   else faults.required(`${path}.resourceClaimName`)
 }
 
-/** At most one of each family. */
+/** Allows at most one address of each IP family. */
 function addressesFaults(faults: FieldErrors, path: string, addresses: readonly { readonly ip?: string }[] | undefined): void {
   if (!addresses) return
   const texts = addresses.map(({ ip = '' }) => ip)

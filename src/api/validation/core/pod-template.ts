@@ -26,7 +26,7 @@ export function templateFaults(
     faults.forbidden(`${path}.spec.ephemeralContainers`, 'ephemeral containers not allowed in pod template')
 }
 
-/** What the old object has though it would be refused today may stay. */
+/** Returns options that relax the checks that the old spec already violates. */
 export function ratchetOf(old: PodSpec | undefined): PodSpecOptions {
   if (!old) return {}
   const { affinity, topologySpreadConstraints } = old

@@ -1,4 +1,4 @@
-/** What may change in a pod that exists: almost nothing (core/v1). */
+/** Validates updates to a pod's spec, which is mostly immutable. */
 import type { Affinity, Container, NodeSelectorTerm, PodSpec, Toleration } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
 import type { FieldErrors } from '../field-errors.js'
@@ -12,7 +12,7 @@ export function podUpdateFaults(faults: FieldErrors, spec: PodSpec, old: PodSpec
   if (!deadlineUpdate(faults, spec.activeDeadlineSeconds, old.activeDeadlineSeconds)) return
   tolerationsUpdate(faults, 'spec.tolerations', spec.tolerations ?? [], old.tolerations ?? [])
   const gates = new Set((old.schedulingGates ?? []).map(({ name }) => name))
-  // Of one that is there twice the last counts.
+  // If a gate is listed twice, the error names its last index.
   for (const [name, i] of new Map((spec.schedulingGates ?? []).map((gate, place) => [gate.name, place])))
     if (!gates.has(name))
       faults.forbidden(`spec.schedulingGates[${i}].name`, `only deletion is allowed, but found new scheduling gate '${name}'`)
@@ -24,7 +24,7 @@ export function podUpdateFaults(faults: FieldErrors, spec: PodSpec, old: PodSpec
     )
 }
 
-/** False: with containers more or fewer nothing else can be compared. */
+/** Returns false if the number of containers changed, which prevents the other comparisons. */
 function containersUpdate(faults: FieldErrors, path: string, now: readonly Container[], before: readonly Container[]): boolean {
   if (now.length !== before.length) {
     faults.forbidden(path, 'pod updates may not add or remove containers')
@@ -33,7 +33,7 @@ function containersUpdate(faults: FieldErrors, path: string, now: readonly Conta
   return true
 }
 
-/** A deadline may be set or brought nearer, never put off or taken away. */
+/** activeDeadlineSeconds may be set or decreased, but not increased or removed. */
 function deadlineUpdate(faults: FieldErrors, now: number | undefined, before: number | undefined): boolean {
   const path = 'spec.activeDeadlineSeconds'
   if (now === undefined) {
@@ -46,7 +46,7 @@ function deadlineUpdate(faults: FieldErrors, now: number | undefined, before: nu
   return false
 }
 
-/** Tolerations may be added; of an old one only tolerationSeconds may change. */
+/** Tolerations may be added. In an existing one, only tolerationSeconds may change. */
 function tolerationsUpdate(faults: FieldErrors, path: string, now: readonly Toleration[], before: readonly Toleration[]): void {
   const identity = ({ key, operator, value, effect }: Toleration) => JSON.stringify([key, operator, value, effect])
   const present = new Set(now.map(identity))
@@ -55,7 +55,7 @@ function tolerationsUpdate(faults: FieldErrors, path: string, now: readonly Tole
   tolerationsFaults(faults, path, now)
 }
 
-/** The new spec with every field that may change put back to what it was. */
+/** Returns the new spec with every mutable field reset to its old value. */
 function maskMutable(faults: FieldErrors, spec: PodSpec, old: PodSpec): PodSpec {
   const images = (containers: readonly Container[] | undefined, before: readonly Container[] | undefined) =>
     containers?.map((container, index) => ({ ...container, image: before?.[index]?.image }) as Container)
@@ -71,7 +71,7 @@ function maskMutable(faults: FieldErrors, spec: PodSpec, old: PodSpec): PodSpec 
   }
 }
 
-/** KEP-3838: while it is gated, where a pod may go can be narrowed. */
+/** While a pod has scheduling gates, its node selector and node affinity may be narrowed (KEP-3838). */
 function gatedMask(faults: FieldErrors, spec: PodSpec, old: PodSpec): Partial<PodSpec> {
   for (const [key, value] of Object.entries(old.nodeSelector ?? {}))
     if (spec.nodeSelector?.[key] !== value) {
@@ -95,10 +95,10 @@ function gatedMask(faults: FieldErrors, spec: PodSpec, old: PodSpec): Partial<Po
   return { nodeSelector: old.nodeSelector, affinity: isEmpty ? undefined : affinity } as Partial<PodSpec>
 }
 
-/** Terms are alternatives: each may only get more expressions. */
+/** Returns whether a term has only gained requirements. */
 function narrows(now: NodeSelectorTerm, before: NodeSelectorTerm): boolean {
   const count = ({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm) => matchExpressions.length + matchFields.length
-  // A term without requirements matches no node: with one it would match some.
+  // An empty term matches no node, so adding a requirement would widen it.
   if (count(before) === 0 && count(now) > 0) return false
   // Old requirements stay where they are; added ones come after them.
   const keeps = (all: readonly unknown[] = [], old: readonly unknown[] = []) => old.every((one, i) => sameJson(all[i], one))

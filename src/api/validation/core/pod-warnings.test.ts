@@ -6,13 +6,13 @@ import { podWarnings } from './pod-warnings.js'
 const warningsOf = (spec: object, metadata: object = { name: 'p' }) =>
   podWarnings(complete('/pods', { metadata, spec: { containers: [{ name: 'c', image: 'i' }], ...spec } }) as Pod)
 
-it('a pod whose name is no host name is told why', () => {
+it("warns if a pod's name is not a DNS label", () => {
   expect(warningsOf({}, { name: 'a.b' })).toEqual([
     "metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended: [must not contain dots]",
   ])
 })
 
-it('files that lie in each other’s place are named with what brings them', () => {
+it('warns about overlapping paths and names their sources', () => {
   const sources = [{ secret: { name: 's', items: [{ key: 'k', path: 'a' }] } }, { serviceAccountToken: { path: 'a/b' } }]
   expect(warningsOf({ volumes: [{ name: 'v', projected: { sources } }] })).toEqual([
     'volume "v" (Projected): overlapping paths: "a/b" (ServiceAccountToken) with "a" (Secret "s")',
@@ -23,14 +23,14 @@ it('files that lie in each other’s place are named with what brings them', () 
   ])
 })
 
-it('a port name that another container has is one too many', () => {
+it('warns about a port name that two containers use', () => {
   const containers = ['a', 'b'].map((name, i) => ({ name, image: 'i', ports: [{ name: 'http', containerPort: 80 + i }] }))
   expect(warningsOf({ containers })).toEqual([
     'spec.containers[1].ports[0]: duplicate port name "http" with spec.containers[0].ports[0], services and probes that select ports by name will use spec.containers[0].ports[0]',
   ])
 })
 
-it('old labels of nodes are named with what took their place', () => {
+it('warns about deprecated node labels and names their replacements', () => {
   expect(warningsOf({ nodeSelector: { 'beta.kubernetes.io/os': 'linux' } })).toEqual([
     'spec.nodeSelector[beta.kubernetes.io/os]: deprecated since v1.14; use "kubernetes.io/os" instead',
   ])

@@ -1,4 +1,4 @@
-/** What a client is warned of when it makes a pod or a template of one: it is accepted, and most likely not what was meant. */
+/** Warnings for pods and pod templates that are valid but probably contain a mistake. */
 import { warningsMax } from '../../error-limits.js'
 import { append, repeatedIndexes } from '../../lists.js'
 import type { Container, ContainerPort, EnvVar, Pod, PodSpec, PodTemplateSpec, Volume } from '../../types/core-v1.js'
@@ -11,7 +11,7 @@ import { appArmorAdvice, appArmorPrefix, appArmorProfileOf, namesProfiles } from
 import { everyContainer } from './pod-spec.js'
 import { overlapWarnings } from './volume-overlaps.js'
 
-/** Kinds of volumes whose drivers are gone. */
+/** Volume types whose drivers have been removed. */
 export const oldVolumes: Readonly<Record<string, string>> = {
   cephfs: 'deprecated in v1.28, non-functional in v1.31+',
   flocker: 'deprecated in v1.22, non-functional in v1.25+',
@@ -26,14 +26,14 @@ export const oldVolumes: Readonly<Record<string, string>> = {
 
 const bytes = ['memory', 'ephemeral-storage']
 
-/** Annotations without effect, with the field that took their place. */
+/** Annotations that no longer have an effect, and the fields that replaced them. */
 const oldAnnotations = [
   { key: 'scheduler.alpha.kubernetes.io/critical-pod', since: 'v1.16', field: 'priorityClassName' },
   { key: 'security.alpha.kubernetes.io/sysctls', since: 'v1.11', field: 'sysctls' },
   { key: 'security.alpha.kubernetes.io/unsafe-sysctls', since: 'v1.11', field: 'sysctls' },
 ]
 
-/** Of a workload: its pods are named after it. */
+/** Warns if a workload's name, which its pods inherit, is not a DNS label. */
 export const oddName = (name: string | undefined): string[] => oddNameAs('Pod names and hostnames', name)
 
 function oddNameAs(use: string, name = ''): string[] {
@@ -42,7 +42,7 @@ function oddNameAs(use: string, name = ''): string[] {
   return [`metadata.name: this is used in ${use}, which can result in surprising behavior; a DNS label is recommended: [${why}]`]
 }
 
-/** A pod is warned of once: little of it changes later. */
+/** Warns only on create, because little in a pod can change later. */
 export function podWarnings({ metadata, spec }: Pod, old?: Pod): string[] {
   if (old) return []
   return [...oddNameAs("the Pod's hostname", metadata.name), ...specWarnings('', metadata.annotations, spec)]
@@ -55,10 +55,7 @@ export function templateWarnings(path: string, template: PodTemplateSpec | undef
 type Annotations = Readonly<Record<string, string>>
 type Containers = readonly (readonly [Container, string])[]
 
-/**
- * Every pod is looked at as it is made, and most are warned of nothing: all rules add to one list, and those about a field that is not
- * there cost nothing.
- */
+/** This runs for every new pod and rarely warns, so all checks share one list and skip unset fields. */
 function specWarnings(path: string, annotations: Annotations | undefined, spec: PodSpec | undefined): string[] {
   if (!spec) return []
   const at = `${path}spec`
@@ -129,7 +126,7 @@ function annotationWarnings(warnings: string[], path: string, annotations: Annot
 
 const seccompAdvice = 'non-functional in v1.27+; use the "seccompProfile" field instead'
 
-/** Of profiles in annotations only those that no field repeats are worth a word. */
+/** Warns about a profile annotation only if the matching field is unset. */
 function podProfileWarnings(warnings: string[], path: string, annotations: Annotations, { securityContext }: PodSpec): void {
   const name = 'seccomp.security.alpha.kubernetes.io/pod'
   if (Object.hasOwn(annotations, name) && !securityContext?.seccompProfile) warnings.push(`${path}[${name}]: ${seccompAdvice}`)
@@ -144,7 +141,7 @@ function profileWarnings(
 ): void {
   const [seccomp, appArmor] = [`container.seccomp.security.alpha.kubernetes.io/${name}`, `${appArmorPrefix}${name}`]
   if (Object.hasOwn(annotations, seccomp) && !own?.seccompProfile) warnings.push(`${path}[${seccomp}]: ${seccompAdvice}`)
-  // Of a pod the server has made the field by now, and said so.
+  // For a pod, the API server has already copied the annotation to the field and warned about it.
   if (path === 'metadata.annotations' || !Object.hasOwn(annotations, appArmor) || own?.appArmorProfile) return
   const ofPod = securityContext?.appArmorProfile
   if (!ofPod || !sameJson(ofPod, appArmorProfileOf(annotations[appArmor]))) warnings.push(`${path}[${appArmor}]: ${appArmorAdvice}`)
@@ -186,7 +183,7 @@ function containerWarnings(warnings: string[], at: string, { env, resources }: C
 /** A port is compared with at most this many earlier ports of the same number. */
 const comparedPortsMax = 100
 
-/** Ports of one pod share its address, whatever container they belong to. */
+/** All containers of a pod share its IP, so their ports are compared with each other. */
 function portWarnings(warnings: string[], containers: Containers): void {
   const byNumber = new Map<number, { readonly port: ContainerPort; readonly at: string }[]>()
   for (const [{ ports = [] }, place] of containers)

@@ -8,7 +8,7 @@ const pod = (spec: object = {}, more: object = {}) => ({
 })
 
 describe('pods', () => {
-  it('are complete and say everything that is wrong at once', () => {
+  it('report all validation errors together', () => {
     expect(judge('/pods', pod())).toEqual([])
     const wrong = pod({
       restartPolicy: 'Sometimes',
@@ -34,7 +34,7 @@ describe('pods', () => {
     ])
   })
 
-  it('have one source a volume and mount what has no fault', () => {
+  it('need one source per volume and can mount only valid volumes', () => {
     const volumes = [
       { name: 'a', emptyDir: {}, hostPath: { path: '/x' } },
       { name: 'b', secret: { secretName: 's', items: [{ key: 'k', path: '../x' }] } },
@@ -87,7 +87,7 @@ describe('pods', () => {
     expect(change({ schedulingGates: [{ name: 'h' }] })).toEqual(['Forbidden spec.schedulingGates[0].name'])
   })
 
-  it('keep their class of service when they are resized (KEP-1287)', () => {
+  it('must keep their QoS class when resized (KEP-1287)', () => {
     const of = (cpu: string, more: object = {}) =>
       pod({ containers: [{ name: 'c', image: 'i', resources: { requests: { cpu, ...more }, limits: { cpu, ...more } } }] })
     const old = { ...of('1', { memory: '1Gi' }), status: { qosClass: 'Guaranteed' } }

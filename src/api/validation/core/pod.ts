@@ -1,4 +1,4 @@
-/** Pods (core/v1): complete when they are made, nearly immutable then. */
+/** Validates pods (core/v1). */
 import type { Pod, PodSpec } from '../../types/core-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
@@ -33,7 +33,7 @@ function podFaults(faults: FieldErrors, pod: Pod, old?: Pod): void {
   paddedImagesFaults(faults, 'spec.initContainers', spec.initContainers)
 }
 
-/** Existing ephemeral containers stay as they are; new ones may come (KEP-277). */
+/** Ephemeral containers can be added, but not changed or removed (KEP-277). */
 function ephemeralUpdateFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
   if (old.metadata.annotations?.[mirror] !== undefined) return faults.forbidden('[]', 'static pods do not support ephemeral containers')
   podFaults(faults, pod, old)
@@ -59,7 +59,7 @@ export const podRules: KindRules<Pod> = {
   update(faults, pod, old) {
     const [annotations, before] = [pod.metadata.annotations, old.metadata.annotations]
     podAnnotationUpdate(faults, 'metadata.annotations', annotations, before)
-    // A spec that is the very same has been judged before.
+    // An unchanged spec was validated before.
     if (sameJson(pod.spec, old.spec)) return podAnnotationFaults(faults, 'metadata.annotations', annotations, pod.spec ?? empty, before)
     podFaults(faults, pod, old)
     podUpdateFaults(faults, pod.spec ?? empty, old.spec ?? empty)

@@ -1,4 +1,4 @@
-/** ReplicationControllers (core/v1): their selector is of labels alone. */
+/** Validates ReplicationControllers (core/v1), whose selector is a plain label map. */
 import type { ReplicationController } from '../../types/core-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
@@ -29,6 +29,6 @@ export const replicationControllerRules: KindRules<ReplicationController> = {
     notMoreThan(faults, given, 'replicas', 'fullyLabeledReplicas', 'readyReplicas', 'availableReplicas')
     notMoreThan(faults, given, 'readyReplicas', 'availableReplicas')
   },
-  // Upstream warns who changes one of the template that it had.
+  // On update, upstream warns about the old template rather than the new one.
   warnings: (controller, old) => (old ? templateChangeWarnings(old, controller) : workloadWarnings(controller, old)),
 }

@@ -75,10 +75,10 @@ function conflictFaults(faults: FieldErrors, path: string, given: readonly strin
   for (const pair of exclusive) if (pair.every((scope) => given.includes(scope))) faults.invalid(path, given, 'conflicting scopes')
 }
 
-/** A quota of requests above that of limits can never be used up. */
+/** Warns if a requests quota exceeds the limits quota, because it could never be fully used. */
 function orderWarnings(hard: Amounts = {}): string[] {
   return ['cpu', 'memory', 'storage', 'ephemeral-storage'].flatMap((name) => {
-    // Requests of cpu and memory may go by the plain name.
+    // CPU and memory may omit the "requests." prefix.
     const requests = [`requests.${name}`, ...(podCompute.has(name) ? [name] : [])].find((one) => hard[one] !== undefined)
     const [request, limit] = [hard[requests ?? ''], hard[`limits.${name}`]]
     if (request === undefined || limit === undefined || compareAmounts(amountOf(request), amountOf(limit)) <= 0) return []

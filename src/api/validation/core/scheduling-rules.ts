@@ -1,4 +1,4 @@
-/** Where a pod may run: affinity, tolerations, topology spread (core/v1). */
+/** Validates a pod's affinity, tolerations and topology spread constraints (core/v1). */
 import { repeatedIndexes } from '../../lists.js'
 import type { Affinity, PodAffinity, PodAffinityTerm, Taint, Toleration, TopologySpreadConstraint } from '../../types/core-v1.js'
 import type { LabelSelector } from '../../types/meta-v1.js'
@@ -8,7 +8,7 @@ import { isLabelValue, mustBeLabel, mustBeQualified } from '../names.js'
 import { labelSelectorFaults, nodeSelectorFaults, nodeSelectorTermFaults, type SelectorOptions } from '../selectors.js'
 
 const effects = new Set(['NoSchedule', 'PreferNoSchedule', 'NoExecute'])
-/** KEP-5471: for servers with the feature TaintTolerationComparisonOperators, which is off by default. */
+/** These need the TaintTolerationComparisonOperators feature gate, which is off by default (KEP-5471). */
 const comparisons = new Set(['Gt', 'Lt'])
 const scheduleActions = new Set(['DoNotSchedule', 'ScheduleAnyway'])
 const nodePolicies = new Set(['Honor', 'Ignore'])
@@ -58,7 +58,7 @@ function affinityTermFaults(faults: FieldErrors, path: string, term: PodAffinity
   mustBeQualified(faults, `${path}.topologyKey`, topologyKey)
 }
 
-/** Of a key that the client's selector names too, upstream reports the place without the name of the list. */
+/** For a key that is also in the selector, upstream's error path omits "matchLabelKeys". */
 function matchKeysFaults(faults: FieldErrors, path: string, keys: readonly string[], selector: LabelSelector | undefined): void {
   labelKeysFaults(faults, `${path}.matchLabelKeys`, keys, selector)
   if (keys.length === 0) return
@@ -144,7 +144,7 @@ export function spreadFaults(
   }
 }
 
-/** The server has added one expression for the key itself: another one is the client's. */
+/** Returns the keys that occur twice. The API server adds one expression for each key, so a second one came from the client. */
 function repeatedKeys(selector: LabelSelector | undefined): Set<string | undefined> {
   const keys = [...Object.keys(selector?.matchLabels ?? {}), ...(selector?.matchExpressions ?? []).map(({ key }) => key)]
   return new Set([...repeatedIndexes(keys)].map((i) => keys[i]))

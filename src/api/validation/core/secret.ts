@@ -1,4 +1,4 @@
-/** Secrets (core/v1): some types want keys of their own. */
+/** Validates Secrets (core/v1), including the keys that each type requires. */
 import type { Secret } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
 import { type FieldErrors, immutable } from '../field-errors.js'

@@ -19,7 +19,7 @@ const procMounts = new Set(['Default', 'Unmasked'])
 const sysctlForm = '([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?'
 const sysctl = new RegExp(`^${sysctlForm}$`)
 
-/** `hostUsers`: whether the pod shares the users of its host. */
+/** `hostUsers` is true if the pod uses the host's user namespace. */
 export function containerSecurityFaults(faults: FieldErrors, path: string, context: SecurityContext | undefined, hostUsers: boolean): void {
   if (!context) return
   idFaults(faults, `${path}.runAsUser`, context.runAsUser)
@@ -47,7 +47,7 @@ export interface HostNamespaces {
 }
 
 export function podSecurityFaults(faults: FieldErrors, path: string, context: PodSecurityContext | undefined, host: HostNamespaces): void {
-  // Defaulting gives every pod one that says nothing.
+  // Defaulting gives every pod an empty security context.
   if (isNothing(context) && !host.shareProcessNamespace) return
   idFaults(faults, `${path}.fsGroup`, context?.fsGroup)
   idFaults(faults, `${path}.runAsUser`, context?.runAsUser)
@@ -153,7 +153,7 @@ function windowsFaults(faults: FieldErrors, path: string, options: WindowsSecuri
   if (runAsUserName !== undefined) userNameFaults(faults, `${path}.runAsUserName`, runAsUserName)
 }
 
-/** "user", or "domain\user": the rules of Windows for account names. */
+/** Validates a Windows account name of the form "user" or "domain\user". */
 function userNameFaults(faults: FieldErrors, path: string, name: string): void {
   if (name === '') return faults.invalid(path, name, 'runAsUserName cannot be an empty string')
   if (controlCharacter.test(name)) return faults.invalid(path, name, 'runAsUserName cannot contain control characters')

@@ -1,4 +1,4 @@
-/** ServiceAccounts (core/v1): nothing beyond their shape. */
+/** ServiceAccounts (core/v1) need no validation beyond their schema, but have a deprecation warning. */
 import type { ServiceAccount } from '../../types/core-v1.js'
 import type { KindRules } from '../kind-rules.js'
 

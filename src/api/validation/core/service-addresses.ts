@@ -1,4 +1,4 @@
-/** Cluster addresses and families of a Service (KEP-563): what is given fits together, and what is set stays. */
+/** Validates the consistency and immutability of a Service's cluster IPs and IP families (KEP-563). */
 import { repeatedIndexes } from '../../lists.js'
 import type { ServiceSpec } from '../../types/core-v1.js'
 import { parseIp } from '../../ip.js'
@@ -45,7 +45,7 @@ export function clusterIpsFaults(faults: FieldErrors, spec: ServiceSpec): void {
       faults.invalid(`${path}[${i}]`, clusterIPs[i], `expected an ${family} value as indicated by \`ipFamilies[${i}]\``)
 }
 
-/** A second address may come or go; the first stays, unless the type is or was another one. */
+/** A secondary cluster IP may be added or removed. The primary is immutable, unless the old or new type is ExternalName. */
 export function clusterIpsUpdate(faults: FieldErrors, spec: ServiceSpec, old: ServiceSpec): void {
   if (spec.type === 'ExternalName' || old.type === 'ExternalName') return
   const [now = [], before = []] = [spec.clusterIPs, old.clusterIPs]

@@ -1,4 +1,4 @@
-/** Services (core/v1). Addresses and node ports are allocated after this: what is absent here may be filled in yet. */
+/** Validates Services (core/v1). Cluster IPs and node ports are allocated afterward, so they may be absent. */
 import { append } from '../../lists.js'
 import type { LoadBalancerIngress, Service, ServicePort, ServiceSpec } from '../../types/core-v1.js'
 import { parseIp } from '../../ip.js'
@@ -163,7 +163,7 @@ function ingressFaults(faults: FieldErrors, path: string, { ip = '', hostname = 
   if (parseIp(hostname)) faults.invalid(`${path}.hostname`, hostname, 'must be a DNS name, not an IP address')
 }
 
-/** Addresses are judged first and alone: nothing else is looked at while they are wrong. */
+/** Validates the cluster IPs and returns whether they are valid. If they are not, the other checks are skipped. */
 function firstAddresses(faults: FieldErrors, service: Service): boolean {
   const before = faults.count
   clusterIpsFaults(faults, service.spec ?? {})

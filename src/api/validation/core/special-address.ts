@@ -1,4 +1,4 @@
-/** Addresses that only mean something to one machine or one link cannot be endpoints. */
+/** Endpoints cannot use addresses that are local to one host or link. */
 import { contains, parseCidr, parseIp } from '../../ip.js'
 import type { FieldErrors } from '../field-errors.js'
 

@@ -1,4 +1,4 @@
-/** Files of a volume that lie where others of it do: the last one written stays, and nobody chose which (core/v1). */
+/** Warns about overlapping file paths in a volume, where one file would silently replace another. */
 import { warningsMax } from '../../error-limits.js'
 import { append } from '../../lists.js'
 import { isNothing } from '../../codec/emptied.js'
@@ -6,7 +6,7 @@ import type { Volume, VolumeProjection } from '../../types/core-v1.js'
 
 interface Place {
   readonly path: string
-  /** Within a projected volume, what brings the file. */
+  /** The file's source within a projected volume. */
   readonly source: string
 }
 

@@ -1,4 +1,4 @@
-/** Sources of volumes that pods and PersistentVolumes share (core/v1): each judged under the path of its own field. */
+/** Validates the volume sources that pods and PersistentVolumes share (core/v1). */
 import type {
   AWSElasticBlockStoreVolumeSource,
   AzureDiskVolumeSource,
@@ -13,11 +13,11 @@ import type { FieldErrors } from '../field-errors.js'
 import { subdomainErrors } from '../name-errors.js'
 import { isSubdomain, mustBeLabel, mustNotStepBack } from '../names.js'
 
-/** Judges one source; `path` is that of its field. */
+/** Validates one volume source. `path` is the path of its field. */
 export type SourceRule<T> = (faults: FieldErrors, path: string, source: T, of: SourceOwner) => void
 
 export interface SourceOwner {
-  /** Of the volume. */
+  /** The name of the volume. */
   readonly name: string
   /** Allows an image volume without a reference. */
   readonly anyImageReference?: boolean
@@ -52,7 +52,7 @@ export function awsElasticBlockStoreFaults(faults: FieldErrors, path: string, so
   partitionFaults(faults, `${path}.partition`, source.partition)
 }
 
-/** 0 means the disk as a whole, of which the message says nothing. */
+/** 0 is valid and means the whole disk, although the message does not mention it. */
 function partitionFaults(faults: FieldErrors, path: string, partition: number | undefined): void {
   if (partition !== undefined && (partition < 0 || partition > 255)) faults.invalid(path, partition, 'must be between 1 and 255, inclusive')
 }
@@ -127,7 +127,7 @@ export function azureDiskFaults(faults: FieldErrors, path: string, source: Azure
   if (!diskURI.startsWith(known.slice(0, known.indexOf('{')))) faults.notSupported(`${path}.diskURI`, diskURI, [known])
 }
 
-/** Sources of which some members must be there, and a reference to a secret has a name (and in a PersistentVolume a namespace). */
+/** Returns a rule that requires the given fields to be non-empty. */
 export function textsOf<T extends object>(...members: readonly (keyof T & string)[]): SourceRule<T> {
   return (faults, path, source) => {
     for (const member of members) {

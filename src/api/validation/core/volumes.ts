@@ -1,4 +1,4 @@
-/** Volumes of a pod (core/v1): one source each, and its rules. */
+/** Validates a pod's volumes (core/v1). Each needs exactly one source. */
 import type {
   ConfigMapVolumeSource,
   CSIVolumeSource,
@@ -49,10 +49,10 @@ const pullPolicies = new Set(['Always', 'IfNotPresent', 'Never'])
 
 type Sources = Omit<Volume, 'name'>
 
-/** Of what upstream names otherwise when it is one too many. */
+/** Upstream's spelling of these fields in the "more than 1 volume type" error. */
 const extraNames: Readonly<Record<string, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' }
 
-/** In upstream's order: of several sources the first is judged, the others are one too many. */
+/** The sources, in upstream's order. If several are set, the first is validated and the others are forbidden. */
 const rules: { readonly [K in keyof Sources]-?: SourceRule<NonNullable<Sources[K]>> } = {
   emptyDir: (faults, path, { sizeLimit }) => {
     if (sizeLimit && amountOf(sizeLimit).nanos < 0n)
@@ -122,9 +122,7 @@ interface VolumeOptions {
   readonly anyImageReference?: boolean
 }
 
-/**
- * `podName`: of a pod, whose claims will be named after it. Returns the volumes without fault, by name: only these can be mounted.
- */
+/** Returns the valid volumes by name. Only those can be mounted. */
 export function volumesFaults(
   faults: FieldErrors,
   path: string,
@@ -157,7 +155,7 @@ const noVolumes: ReadonlyMap<string, Volume> = new Map()
 function sourceFaults(faults: FieldErrors, path: string, volume: Volume, { podName, anyImageReference }: VolumeOptions): void {
   let found = false
   const given = Object.keys(volume).filter((name) => Object.hasOwn(rules, name)) as typeof sourceNames
-  // Of several, the first in upstream's order counts.
+  // If several sources are set, visit them in upstream's order.
   for (const name of given.length > 1 ? sourceNames : given) {
     const source = volume[name]
     if (source === undefined) continue

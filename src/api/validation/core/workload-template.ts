@@ -1,4 +1,4 @@
-/** Templates of pods that a controller keeps alive, and the selectors that find them. */
+/** Validates the selectors and pod templates of long-running workloads. */
 import type { LabelSelector } from '../../types/meta-v1.js'
 import type { PodSpec, PodTemplateSpec } from '../../types/core-v1.js'
 import { labelSelectorOf } from '../../selectors/label.js'
@@ -10,11 +10,11 @@ import { templateFaults } from './pod-template.js'
 import { oddName, templateWarnings } from './pod-warnings.js'
 
 export interface WorkloadOptions extends PodSpecOptions {
-  /** The kind that keeps the pods, for the words of a refusal. */
+  /** The workload kind to name in error messages. */
   readonly owner: string
 }
 
-/** A selector that must be there and select something, and the template that it must select. */
+/** Requires a non-empty selector that matches the template, and validates the template. */
 export function selectedTemplateFaults(
   faults: FieldErrors,
   path: string,
@@ -28,7 +28,7 @@ export function selectedTemplateFaults(
     return
   }
   faults.invalid(`${path}.selector`, selector, 'invalid label selector')
-  // Of the others upstream judges nothing of a template that it cannot compare.
+  // With an invalid selector, upstream checks the template only for StatefulSets.
   if (options.owner === 'StatefulSet') endlessFaults(faults, `${path}.template.spec`, template?.spec, options.owner)
 }
 
@@ -39,14 +39,14 @@ function requiredSelectorFaults(faults: FieldErrors, path: string, selector: Lab
     faults.invalid(path, selector, `empty selector is invalid for ${owner === 'StatefulSet' ? 'statefulset' : 'deployment'}`)
 }
 
-/** A selector with faults selects nothing that could be compared. */
+/** Returns whether the selector is valid. */
 export function isReadable(selector: LabelSelector | undefined): boolean {
   const trial = new FieldErrors()
   labelSelectorFaults(trial, '', selector)
   return trial.count === 0
 }
 
-/** A selector with faults of its own is compared with nothing. */
+/** Checks that the selector matches the template's labels. It skips an invalid selector. */
 export function matchFaults(
   faults: FieldErrors,
   path: string,
@@ -79,7 +79,7 @@ export function immutableField(faults: FieldErrors, path: string, now: unknown, 
   if (!sameJson(now, before)) faults.invalid(path, now ?? null, immutable)
 }
 
-/** No number of a status is negative. */
+/** Requires the named status fields to be non-negative. */
 export function statusNumbers<T extends object>(faults: FieldErrors, status: T, ...names: readonly (keyof T & string)[]): void {
   for (const name of names) faults.nonNegative(`status.${name}`, status[name] as number | undefined)
 }
@@ -106,12 +106,12 @@ interface Workload {
   readonly spec?: { readonly template?: PodTemplateSpec }
 }
 
-/** A new workload is warned of its name, a changed one of its template. */
+/** Returns warnings about a new workload's name, and about the template of a new or changed workload. */
 export function workloadWarnings(workload: Workload, old: Workload | undefined): string[] {
   return [...(old ? [] : oddName(workload.metadata.name)), ...templateChangeWarnings(workload, old)]
 }
 
-/** For workloads whose name is judged, or goes into no pod's host name. */
+/** Returns only template warnings, for workloads whose name is validated or is not used in hostnames. */
 export function templateChangeWarnings({ spec }: Workload, old: Workload | undefined): string[] {
   return old && sameJson(spec, old.spec) ? [] : templateWarnings('spec.template', spec?.template)
 }

@@ -16,7 +16,7 @@ const portsMax = 20_000
 const zonesMax = 8
 const nodesMax = 8
 
-/** They write addresses as they should be. */
+/** These controllers write only canonical addresses. */
 const controllers = new Set(['endpointslice-controller.k8s.io', 'endpointslicemirroring-controller.k8s.io'])
 
 function sliceFaults(faults: FieldErrors, slice: EndpointSlice, old?: EndpointSlice): void {
@@ -25,7 +25,7 @@ function sliceFaults(faults: FieldErrors, slice: EndpointSlice, old?: EndpointSl
   const ports = slice.ports ?? []
   faults.word('addressType', addressType, addressTypes)
   if (endpoints.length > endpointsMax) faults.tooMany('endpoints', endpoints.length, endpointsMax)
-  // Endpoints that are as they were have been judged, maybe by rules of before.
+  // Unchanged endpoints were validated before, possibly by older rules.
   else if (!old || !sameJson(endpoints, old.endpoints ?? []))
     for (const [i, endpoint] of endpoints.entries()) endpointFaults(faults, `endpoints[${i}]`, endpoint, addressType)
   if (ports.length > portsMax) return faults.tooMany('ports', ports.length, portsMax)
@@ -40,7 +40,7 @@ function endpointFaults(faults: FieldErrors, path: string, endpoint: Endpoint, a
   else if (addresses.length > addressesMax) faults.tooMany(`${path}.addresses`, addresses.length, addressesMax)
   for (const [i, address] of addresses.entries()) {
     const at = `${path}.addresses[${i}]`
-    // Of an unknown type nothing is known of its addresses either.
+    // Addresses of an unknown type cannot be validated.
     if (!addressTypes.has(addressType)) continue
     if (addressType === 'FQDN') domainFaults(faults, at, address)
     else if (!isIp(address)) mustBeIp(faults, at, address)
@@ -59,13 +59,13 @@ function endpointFaults(faults: FieldErrors, path: string, endpoint: Endpoint, a
   if (hints) hintsFaults(faults, `${path}.hints`, hints)
 }
 
-/** IPv6 came with this kind, and with it the rule that an address has one text (RFC 5952). */
+/** EndpointSlices require IPv6 addresses in canonical form (RFC 5952). */
 function canonical(address: string): string | undefined {
   const ip = parseIp(address)
   return ip && formatIp(ip)
 }
 
-/** At least two labels; a dot at the end makes it no other name. */
+/** Requires at least two labels and ignores a trailing dot. */
 function domainFaults(faults: FieldErrors, path: string, domain: string): void {
   const name = domain.endsWith('.') ? domain.slice(0, -1) : domain
   if (domain === '') faults.required(path)

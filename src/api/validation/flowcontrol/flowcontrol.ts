@@ -19,7 +19,7 @@ const subjectKinds = new Set(['Group', 'ServiceAccount', 'User'])
 const verbs = new Set(['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'proxy', 'update', 'watch'])
 const precedenceMax = 10_000
 const queuesMax = 10_000_000
-/** A deck and a hand whose shuffle says more than this is refused. */
+/** The maximum number of hash bits that shuffle sharding may need. */
 const entropyBitsMax = 60
 
 function everybody(): Subject[] {
@@ -30,7 +30,7 @@ const everything: PolicyRulesWithSubjects = {
   resourceRules: [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'], clusterScope: true, namespaces: ['*'] }],
   nonResourceRules: [{ verbs: ['*'], nonResourceURLs: ['*'] }],
 }
-/** Objects that must always be there, as they are. */
+/** The mandatory objects, whose specs are fixed. */
 const mandatorySchemas: Readonly<Record<string, FlowSchemaSpec>> = {
   exempt: {
     priorityLevelConfiguration: { name: 'exempt' },
@@ -101,7 +101,7 @@ function ruleFaults(
   }
 }
 
-/** Something must be named; '*' names all there is of `others`. */
+/** Requires a non-empty list in which '*' can appear only alone. */
 function listFaults(faults: FieldErrors, path: string, list: readonly string[] | undefined, whenNone: string, others: string): void {
   if (!list?.length) faults.required(path, whenNone)
   else if (list.length > 1 && list.includes('*')) faults.invalid(path, list, `if '*' is present, must not specify other ${others}`)
@@ -155,7 +155,7 @@ function levelFaults(faults: FieldErrors, { metadata, spec }: PriorityLevelConfi
   const name = metadata.name ?? ''
   const { type, limited, exempt } = spec ?? { type: '' }
   if (name === 'catch-all' && !sameJson(spec, catchAllLevel)) faults.invalid('spec', spec, "spec of 'catch-all' must equal the fixed value")
-  // Of the exempt level only what it lends may change.
+  // In the exempt priority level, only spec.exempt may change.
   if (name === 'exempt' && (type !== 'Exempt' || limited))
     faults.invalid('spec', spec, "spec of 'exempt' except the 'spec.exempt' field must equal the fixed value")
   if ((name === 'exempt') !== (type === 'Exempt')) faults.invalid('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'")
@@ -196,7 +196,7 @@ function limitedFaults(faults: FieldErrors, path: string, limited: LimitedPriori
   faults.nonNegative(`${path}.borrowingLimitPercent`, borrowingLimitPercent)
 }
 
-/** Bits of a hash that dealing a hand uses up at most. */
+/** Returns the number of hash bits that shuffle sharding needs to deal one hand. */
 function entropyBits(deck: number, hand: number): number {
   return Math.ceil(Math.log2(deck) * hand)
 }

@@ -66,7 +66,7 @@ function pathsFaults(faults: FieldErrors, path: string, { paths }: HTTPIngressRu
   for (const [i, one] of (paths ?? []).entries()) pathFaults(faults, `${path}.paths[${i}]`, one)
 }
 
-/** Older servers did not look at the paths of wildcard hosts: an Ingress that has bad ones may keep them. */
+/** Older API servers did not validate the paths of wildcard hosts, so an Ingress that has invalid ones may keep them. */
 function hasOldWildcardPaths({ host, http }: IngressRule): boolean {
   if (!http || !host?.includes('*')) return false
   const faults = new FieldErrors()

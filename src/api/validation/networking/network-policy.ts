@@ -11,7 +11,7 @@ import { hasOddValues, labelSelectorFaults, type SelectorOptions } from '../sele
 const types = new Set(['Egress', 'Ingress'])
 
 interface PolicyOptions extends SelectorOptions {
-  /** Those of the old object may stay, however they are written. */
+  /** The old object's CIDRs, which are accepted even if they are invalid. */
   readonly ranges?: ReadonlySet<string>
 }
 

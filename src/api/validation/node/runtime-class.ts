@@ -16,7 +16,7 @@ function classFaults(faults: FieldErrors, { handler = '', overhead, scheduling }
   mustBeLabels(faults, 'scheduling.nodeSelector', scheduling.nodeSelector)
   const tolerations = scheduling.tolerations ?? []
   tolerationsFaults(faults, 'scheduling.tolerations', tolerations)
-  // How long one is tolerated does not make it another.
+  // Tolerations that differ only in tolerationSeconds are duplicates.
   const keys = tolerations.map(({ key = '', operator = '', value = '', effect = '' }) => JSON.stringify([key, operator, value, effect]))
   for (const i of repeatedIndexes(keys)) faults.duplicate(`scheduling.tolerations[${i}]`, tolerations[i])
 }

@@ -1,4 +1,4 @@
-/** What a scheduler, controllers and drivers report of a claim of devices (resource.k8s.io/v1, KEP-4381, KEP-4817). */
+/** Validates the status of ResourceClaims (KEP-4381, KEP-4817). */
 import type { AllocatedDeviceStatus, AllocationResult, ResourceClaim } from '../../types/resource-v1.js'
 import { parseCidr } from '../../ip.js'
 import { sameJson } from '../../same-json.js'
@@ -53,7 +53,7 @@ export function claimStatusFaults(faults: FieldErrors, { metadata, spec, status 
   for (const [i, device] of devices.entries()) deviceStatusFaults(faults, `status.devices[${i}]`, device, known)
   uniqueFaults(faults, 'status.devices', devices.map(idOf))
   if (reservedFor.length > 0 && !allocation) faults.forbidden('status.reservedFor', 'may not be specified when `allocated` is not set')
-  // A claim on its way out finds no new users.
+  // A ResourceClaim that is being deleted cannot get new consumers.
   else if (metadata.deletionTimestamp && reservedFor.some((one) => !old.status?.reservedFor?.some((other) => sameJson(one, other))))
     faults.forbidden('status.reservedFor', 'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set')
   if (before && allocation) {

@@ -4,7 +4,7 @@ import { utf8Length } from '../names.js'
 
 const expressionBytesMax = 10 * 1024
 
-/** An expression that selects devices must be one, and say yes or no. */
+/** A device selector must compile, return a bool and stay within the cost limit. */
 export function deviceExpressionFaults(faults: FieldErrors, path: string, expression: string): void {
   if (utf8Length(expression) > expressionBytesMax) return faults.tooLong(path, expressionBytesMax)
   const compiled = compileDeviceExpression(expression)

@@ -1,4 +1,4 @@
-/** What claims, classes and slices of devices say alike (resource.k8s.io/v1). */
+/** Validates the fields that ResourceClaims, DeviceClasses and ResourceSlices share. */
 import { repeatedIndexes } from '../../lists.js'
 import type { DeviceClaim, DeviceClassConfiguration, DeviceSelector, DeviceTaint, DeviceToleration } from '../../types/resource-v1.js'
 import { csiDriverNameFaults } from '../core/volume-sources.js'
@@ -14,7 +14,7 @@ const conditionsMax = 4
 const effects = new Set(['NoExecute', 'NoSchedule', 'None'])
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 
-/** Drivers are named as those of volumes are. */
+/** DRA driver names follow the rules for CSI driver names. */
 export const driverNameFaults = csiDriverNameFaults
 
 export function poolNameFaults(faults: FieldErrors, path: string, name = ''): void {
@@ -27,7 +27,7 @@ export function shareFaults(faults: FieldErrors, path: string, id: string | unde
   if (id !== undefined && !uuid.test(id)) faults.invalid(path, id, 'uid must be in RFC 4122 normalized form')
 }
 
-/** "name" or "domain/name": attributes and capacities. */
+/** Validates an attribute or capacity name of the form "name" or "domain/name". */
 export function attributeNameFaults(faults: FieldErrors, path: string, name: string, needsDomain = false): void {
   const parts = name.split('/')
   if (needsDomain && parts.length === 1)
@@ -43,7 +43,7 @@ export function attributeNameFaults(faults: FieldErrors, path: string, name: str
   if (!isIdentifier(identifier)) faults.invalid(path, identifier, 'must be a C identifier')
 }
 
-/** No more than so many; of more the first is not looked at either. */
+/** Validates each item of a list. If there are more than `max`, it reports only that. */
 export function boundedList<T>(
   faults: FieldErrors,
   path: string,
@@ -97,7 +97,7 @@ interface Binding {
   readonly bindingFailureConditions?: readonly string[]
 }
 
-/** KEP-5007: what a device waits for before a pod is bound, and what says that it will not come. */
+/** Validates the conditions that a device must meet before a pod is bound, and those that signal failure (KEP-5007). */
 export function bindingFaults(
   faults: FieldErrors,
   path: string,
@@ -125,9 +125,9 @@ export function deviceNameFaults(faults: FieldErrors, path: string, name = ''): 
   mustBeLabel(faults, path, name)
 }
 
-/** "request" and, where it has alternatives, "request/alternative". */
+/** Returns the valid request references, in the forms "request" and "request/subrequest". */
 export function requestNames({ requests }: DeviceClaim): ReadonlySet<string> {
-  // Of two with one name the last counts.
+  // If two requests have the same name, the last one wins.
   const alternatives = new Map((requests ?? []).map(({ name, firstAvailable = [] }) => [name, firstAvailable]))
   return new Set([...alternatives].flatMap(([name, all]) => [name, ...all.map((one) => `${name}/${one.name}`)]))
 }

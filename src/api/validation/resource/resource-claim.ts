@@ -1,4 +1,4 @@
-/** Claims of devices, their templates, and classes of devices (resource.k8s.io/v1, KEP-4381). */
+/** Validates ResourceClaims, ResourceClaimTemplates and DeviceClasses (KEP-4381). */
 import type {
   DeviceClaim,
   DeviceClass,
@@ -104,7 +104,7 @@ export const resourceClaimTemplateRules: KindRules<ResourceClaimTemplate> = {
 
 function classFaults(faults: FieldErrors, { spec }: DeviceClass, old?: DeviceClass): void {
   const { selectors, config, extendedResourceName } = spec ?? {}
-  // What is stored has been compiled before.
+  // Unchanged selectors were validated before.
   if (!old || !sameJson(selectors, old.spec?.selectors)) selectorsFaults(faults, 'spec.selectors', selectors)
   boundedList(faults, 'spec.config', config, listMax, (at, one) => configurationFaults(faults, at, one))
   if (extendedResourceName !== undefined && !isExtendedResource(extendedResourceName))

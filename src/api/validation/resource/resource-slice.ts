@@ -1,4 +1,4 @@
-/** ResourceSlices (resource.k8s.io/v1): what a driver has on offer, where it is, and what of it can be shared. */
+/** Validates ResourceSlices (resource.k8s.io/v1). */
 import type {
   CapacityRequestPolicy,
   Counter,
@@ -26,7 +26,7 @@ import {
 } from './device-parts.js'
 
 const devicesMax = 128
-/** Of devices with taints or counters, which take more room. */
+/** The lower limit if devices have taints or counters, which take more space. */
 const richDevicesMax = 64
 const propertiesMax = 32
 const taintsMax = 16
@@ -47,7 +47,7 @@ interface Placed {
   readonly allNodes?: boolean
 }
 
-/** How many ways of saying where it is were used; each is judged. */
+/** Validates nodeName, nodeSelector and allNodes, and returns how many of them are set. */
 function placeFaults(faults: FieldErrors, path: string, { nodeName, nodeSelector, allNodes }: Placed): number {
   if (nodeName === '') faults.invalid(`${path}.nodeName`, nodeName, 'must be either unset or set to a non-empty string')
   else if (nodeName !== undefined) mustBeSubdomain(faults, `${path}.nodeName`, nodeName)

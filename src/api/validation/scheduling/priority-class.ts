@@ -5,7 +5,7 @@ import type { KindRules } from '../kind-rules.js'
 
 const policies = new Set(['Never', 'PreemptLowerPriority'])
 const userValueMax = 1_000_000_000
-/** The system's own. */
+/** The built-in priority classes. */
 const system: Readonly<Record<string, number>> = { 'system-cluster-critical': 2_000_000_000, 'system-node-critical': 2_000_001_000 }
 
 function systemFault(name: string, value: number, globalDefault: boolean): string | undefined {

@@ -50,7 +50,7 @@ function tokensFaults(faults: FieldErrors, path: string, requests: readonly Toke
 
 export const csiDriverRules: KindRules<CSIDriver> = {
   create: driverFaults,
-  // KEP-5538: tokens among the volume's attributes end up in logs.
+  // Tokens that are passed in volume attributes can end up in logs (KEP-5538).
   warnings: ({ spec }, old) =>
     spec?.tokenRequests?.length &&
     spec.serviceAccountTokenInSecrets === undefined &&
@@ -62,7 +62,7 @@ export const csiDriverRules: KindRules<CSIDriver> = {
   update(faults, driver, old) {
     driverFaults(faults, driver)
     const [now, before] = [driver.spec, old.spec]
-    // The field's name is spelled so in upstream's answers.
+    // Upstream misspells the field in this error.
     if (now?.attachRequired !== before?.attachRequired) faults.invalid('spec.attachedRequired', now?.attachRequired ?? null, immutable)
     if (!sameJson(now?.volumeLifecycleModes, before?.volumeLifecycleModes))
       faults.invalid('spec.volumeLifecycleModes', now?.volumeLifecycleModes ?? null, immutable)
@@ -99,7 +99,7 @@ export const csiNodeRules: KindRules<CSINode> = {
   create: csiNodeFaults,
   update(faults, node, old) {
     csiNodeFaults(faults, node)
-    // A driver may come and go; while it is there only how much it can hold changes.
+    // Drivers may be added and removed. In an existing driver, only `allocatable` may change.
     const fixed = ({ allocatable: _, ...rest }: NodeDriver) => rest
     const oldDrivers = groupBy(old.spec?.drivers, ({ name }) => name)
     for (const driver of node.spec?.drivers ?? []) {

@@ -1,4 +1,4 @@
-/** StorageClasses and VolumeAttributesClasses (storage.k8s.io/v1): what they stand for does not change. */
+/** Validates StorageClasses and VolumeAttributesClasses (storage.k8s.io/v1), which are mostly immutable. */
 import type { StorageClass, VolumeAttributesClass } from '../../types/storage-v1.js'
 import { sameJson } from '../../same-json.js'
 import { type FieldErrors, immutable } from '../field-errors.js'

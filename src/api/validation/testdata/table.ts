@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { judge } from './judge.js'
 
-/** One rule a row: what it is about, the object, and every fault that it has. */
+/** A test case, consisting of a title, an object and all expected errors. */
 export type Row = readonly [what: string, object: object, ...faults: string[]]
 
 export function judged(key: string, rows: readonly Row[], old?: object, subresource?: string): void {
