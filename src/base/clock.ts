@@ -45,7 +45,7 @@ export function timestamp(ms: number): string {
   return lastSecond.text
 }
 
-/** Much happens in one second: its text is made once. */
+/** Caches the formatted timestamp, because many calls fall in the same second. */
 let lastSecond = { at: Number.NaN, text: '' }
 
 /** The day in UTC: "2026-01-01". */

@@ -3,7 +3,7 @@ import type { Clock } from './clock.js'
 import { Deadlines } from './deadlines.js'
 import { VirtualClock } from './virtual-clock.js'
 
-it('each deadline comes at its own time, unless it was cancelled', async () => {
+it('each deadline fires on time unless it was canceled', async () => {
   const clock = new VirtualClock()
   const deadlines = new Deadlines(clock, 1_000)
   const startMs = clock.monotonic()
@@ -20,7 +20,7 @@ it('each deadline comes at its own time, unless it was cancelled', async () => {
   expect(came).toEqual([1_300, 2_600, 6_000])
 })
 
-it('many share one timer, and once closed none is left after the last of them', () => {
+it('deadlines share one timer, which is released after close and the last cancel', () => {
   let timers = 0
   const timer: Clock['timer'] = () => {
     timers++

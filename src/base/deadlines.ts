@@ -5,7 +5,7 @@ interface Deadline {
   readonly fn: () => void
 }
 
-/** Timers of one length that are nearly all cancelled, as the time limits of requests are: one timer of the clock looks at the oldest. */
+/** Manages many timeouts of equal length that are usually canceled, such as request timeouts. One timer tracks the oldest. */
 export class Deadlines {
   readonly #clock: Pick<Clock, 'monotonic' | 'timer'>
   readonly #afterMs: number
@@ -29,7 +29,7 @@ export class Deadlines {
     }
   }
 
-  /** From now on no timer outlasts the last deadline, so that none keeps a process from ending. Open ones still hold. */
+  /** Releases the timer as soon as no deadline is pending, so that the process can exit. Pending deadlines still fire. */
   close(): void {
     this.#isClosed = true
     if (this.#open.size > 0) return

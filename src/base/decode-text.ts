@@ -31,7 +31,10 @@ export function normalizeText(text: string): string {
   return text.replace(/\r\n?/g, '\n').replace(/^\ufeff+/gm, '')
 }
 
-/** Returns whether part of a decoded text contains invalid bytes: what `decodeText` took for a comment may be inside a string. */
+/**
+ * Returns whether decoded text contains invalid bytes. `decodeText` allows them in comments, but an apparent comment may be inside a
+ * string.
+ */
 export function hasInvalidBytes(text: string): boolean {
   return /\p{Surrogate}/u.test(text)
 }

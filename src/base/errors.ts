@@ -1,8 +1,8 @@
-/** An operational error: it has a stable `code`, and says the cause and the next step. A bug is an assertion instead. */
+/** An operational error with a stable `code`, a cause and a next step. Use an assertion for bugs. */
 export class QuorateError extends Error {
   override readonly name: string = 'QuorateError'
   readonly code: string
-  /** What the reader can do about it, as a sentence. */
+  /** The next step for the user, as a sentence. */
   readonly remedy: string | undefined
 
   constructor(code: string, message: string, options: { remedy?: string; cause?: unknown } = {}) {
@@ -12,12 +12,12 @@ export class QuorateError extends Error {
   }
 }
 
-/** A bug: a state that the code itself rules out. */
+/** Throws if an invariant is violated, which indicates a bug. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: ${message}`)
 }
 
-/** The text of anything thrown. */
+/** Returns the message of any thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }

@@ -1,4 +1,4 @@
-/** 128 bits of a text as 32 hex digits: equal texts have equal ones. For caches and ETags; it keeps no secrets. */
+/** Returns a non-cryptographic 128-bit hash as 32 hex digits, for cache keys and ETags. */
 export function fingerprint(text: string): string {
   const state = [1779033703, 3144134277, 1013904242, 2773480762]
   const factors = [597399067, 2869860233, 951274213, 2716044179]

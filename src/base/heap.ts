@@ -1,4 +1,4 @@
-/** A binary min-heap: push and pop in O(log n), peek in O(1). `before` < 0 puts `a` first. */
+/** A binary min-heap. `a` comes before `b` if `compare(a, b)` is negative. */
 export class Heap<T> {
   readonly #items: T[] = []
   readonly #compare: (a: T, b: T) => number

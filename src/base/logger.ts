@@ -30,7 +30,7 @@ export function isLogLevel(text: string): text is LogLevel {
   return (logLevels as readonly string[]).includes(text)
 }
 
-/** Passes on lines of this level and graver ones. */
+/** Returns a logger that drops entries below `level`. */
 export function loggerFrom(level: LogLevel, logger: Logger): Logger {
   const passing = (each: LogLevel): Logger[LogLevel] =>
     logLevels.indexOf(each) < logLevels.indexOf(level) ? () => undefined : (message, fields) => logger[each](message, fields)

@@ -1,6 +1,6 @@
 /**
- * Counters, gauges and histograms in the Prometheus text format. Made for hot paths: with its labels looked up once, an
- * observation is an addition.
+ * Counters, gauges and histograms in the Prometheus text format. Hot paths can bind their labels once, after which an observation is only
+ * an addition.
  */
 export type LabelValues = readonly string[]
 
@@ -13,10 +13,10 @@ interface Family {
   lines(): Iterable<string>
 }
 
-/** Seconds, as Prometheus' client libraries have them where nobody chose any. */
+/** The default buckets of Prometheus' client libraries, in seconds. */
 export const defaultBuckets: readonly number[] = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 
-/** Seconds, as Kubernetes' own latency histograms have them. */
+/** The buckets of Kubernetes' latency histograms, in seconds. */
 export const latencyBuckets: readonly number[] = [
   0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,
 ]
@@ -32,12 +32,12 @@ export class Metrics {
     return this.#add(new Counter(name, 'gauge', help, labels))
   }
 
-  /** A gauge that is asked when it is read. */
+  /** Registers a gauge that calls `read` on each scrape. */
   gaugeOf(name: string, help: string, labels: readonly string[], read: Read): void {
     this.#addRead('gauge', name, help, labels, read)
   }
 
-  /** The same for a number that somebody counts anyway. */
+  /** Registers a counter that calls `read` on each scrape. */
   counterOf(name: string, help: string, labels: readonly string[], read: Read): void {
     this.#addRead('counter', name, help, labels, read)
   }
@@ -91,7 +91,7 @@ export class Counter implements Family {
     this.#cell(values).value += by
   }
 
-  /** Counts under these labels from now on without looking them up. */
+  /** Returns a function that increments this series without looking up its labels each time. */
   of(values: LabelValues): () => void {
     let cell: { value: number } | undefined
     return () => {
@@ -108,7 +108,7 @@ export class Counter implements Family {
     return this.#cell(values).value
   }
 
-  /** Forgets what was counted under labels of something that is no more; not for labels that `of` was asked for. */
+  /** Deletes the matching series. Do not use it on a series that `of` has bound. */
   forget(isGone: (values: LabelValues) => boolean): void {
     forgetCells(this.#cells, isGone)
   }
@@ -152,7 +152,7 @@ export class Histogram implements Family {
     this.#observe(this.#cell(values), value)
   }
 
-  /** Observes under these labels from now on without looking them up. */
+  /** Returns a function that observes into this series without looking up its labels each time. */
   of(values: LabelValues): (value: number) => void {
     let cell: Distribution | undefined
     return (value) => this.#observe((cell ??= this.#cell(values)), value)
@@ -203,7 +203,7 @@ function labelText(names: readonly string[], values: LabelValues): string {
   return `{${names.map((name, i) => `${name}="${escapeLabel(values[i] ?? '')}"`).join(',')}}`
 }
 
-/** Between the quotes of a label's value. */
+/** Escapes a label value for the text format. */
 export function escapeLabel(value: string): string {
   return value.replace(/\\/g, '\\\\').replace(/"/g, '\\"').replace(/\n/g, '\\n')
 }

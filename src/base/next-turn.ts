@@ -1,4 +1,4 @@
-/** Lets everything else that is ready run first: long work does it now and then, so that nobody waits for all of it. */
+/** Yields to the event loop. Long-running work calls it periodically, so that it does not block other tasks. */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }

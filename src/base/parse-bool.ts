@@ -3,7 +3,7 @@ const texts = new Map([
   ...['0', 'f', 'F', 'FALSE', 'false', 'False'].map((text) => [text, false] as const),
 ])
 
-/** As Go's strconv.ParseBool; undefined: the text is neither. */
+/** Parses like Go's strconv.ParseBool. Returns undefined for invalid input. */
 export function parseBool(text: string): boolean | undefined {
   return texts.get(text)
 }

@@ -3,7 +3,7 @@ import { pemBlocks, pemCertificates } from './pem.js'
 
 const block = (type: string, body: string) => `-----BEGIN ${type}-----\n${body}\n-----END ${type}-----\n`
 
-it('reads the blocks of a text, and leaves comments and halves alone', () => {
+it('reads PEM blocks and skips comments and incomplete blocks', () => {
   const text = `a comment\n${block('A', 'eHg=')}-----BEGIN B-----\neHg=\n${block('C', 'Key: value\n\neHg=')}`
   expect(pemBlocks(text)).toEqual([
     { type: 'A', hasHeaders: false, der: Buffer.from('xx'), text: block('A', 'eHg=').trimEnd() },

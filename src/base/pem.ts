@@ -1,7 +1,7 @@
 /** Splits PEM text (RFC 7468) into its blocks. Text between the blocks is a comment. */
 
 export interface PemBlock {
-  /** "CERTIFICATE" */
+  /** The block's label, such as "CERTIFICATE". */
   readonly type: string
   /** "Key: value" lines before the data (RFC 1421). */
   readonly hasHeaders: boolean

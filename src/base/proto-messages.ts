@@ -80,7 +80,7 @@ function accepts({ wireType }: Field<unknown>, type: number): boolean {
   return wireType === undefined ? type === wire.varint || type === wire.bytes : type === wireType
 }
 
-/** Whole numbers that fit 53 bits: revisions, versions, counts, enumerations. */
+/** An integer of up to 53 bits, such as a revision, a count or an enum. */
 export function int(number: number): Field<number> {
   return {
     number,
@@ -109,7 +109,7 @@ export function bool(number: number): Field<boolean> {
   }
 }
 
-/** 64-bit identities, as decimal text: JavaScript numbers would lose digits. '0' is none. */
+/** A 64-bit ID as a decimal string, because a JavaScript number would lose digits. '0' means unset. */
 export function id64(number: number, signedness: 'int64' | 'uint64' = 'int64'): Field<string> {
   return {
     number,
@@ -187,7 +187,7 @@ export function repeated<Out, In>(number: number, of: Message<Out, In>): Field<O
   }
 }
 
-/** A member of a oneof whose message refers to itself (a transaction inside a transaction): kept as bytes, also when empty. */
+/** A recursive oneof member, such as a nested transaction. It stays undecoded and is written even when empty. */
 export function lazily(number: number): Field<Uint8Array | undefined> {
   return {
     number,
@@ -202,7 +202,7 @@ export function lazily(number: number): Field<Uint8Array | undefined> {
   }
 }
 
-/** Packed whole numbers (an enumeration's list). */
+/** A packed list of integers or enum values. */
 export function packedInts(number: number): Field<number[], readonly number[]> {
   return {
     number,

@@ -1,8 +1,8 @@
-/** The protobuf wire format: varints, lengths, fixed 64 bits. Knows nothing of messages. */
+/** Reads and writes the protobuf wire format, without any knowledge of schemas. */
 const encoder = new TextEncoder()
-/** A text may begin with a byte order mark of its own, as files of Windows do. */
+/** Preserve a leading byte order mark, which files from Windows can have. */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
-/** Below it a text's length in ASCII fits in one byte. */
+/** A shorter ASCII string has a one-byte length prefix. */
 const shortText = 64
 
 export const wire = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const
@@ -20,7 +20,7 @@ export class ProtoWriter {
     return this.#bytes.slice(0, this.#at)
   }
 
-  /** The same, and the writer begins anew: many messages of one size need room for one. */
+  /** Like `finish`, but also resets the writer, so that its buffer can be reused. */
   take(): Uint8Array {
     const written = this.finish()
     this.#at = 0
@@ -63,14 +63,14 @@ export class ProtoWriter {
     this.raw(value)
   }
 
-  /** Bytes that have whatever belongs before them. */
+  /** Writes bytes without a length prefix. */
   raw(value: Uint8Array): void {
     this.part(value, 0, value.length)
   }
 
   string(value: string): void {
     const { length } = value
-    // In UTF-8 a character takes three bytes at most; before them stands their number.
+    // Reserve three UTF-8 bytes for each code unit, plus the length prefix.
     this.#reserve(length * 3 + 5)
     if (length < shortText && this.#ascii(value, length)) return
     const start = this.begin(1)
@@ -78,7 +78,7 @@ export class ProtoWriter {
     this.end(start, 1)
   }
 
-  /** A part of other bytes. */
+  /** Writes a range of `from` without a length prefix. */
   part(from: Uint8Array, start: number, end: number): void {
     const length = end - start
     this.#reserve(length)
@@ -95,7 +95,7 @@ export class ProtoWriter {
     this.end(start, 1)
   }
 
-  /** Begins a message, whose fields come next, and leaves `room` for its length. */
+  /** Starts a nested message and reserves `room` bytes for its length prefix. */
   begin(room: number): number {
     this.#reserve(room)
     const start = this.#at
@@ -103,7 +103,7 @@ export class ProtoWriter {
     return start
   }
 
-  /** Ends the message that began at `start`. Returns the room that its length takes: messages of one kind are mostly alike. */
+  /** Ends the message that began at `start`. Returns the size of its length prefix, which is a good `room` for the next similar message. */
   end(start: number, room: number): number {
     const from = start + room
     const length = this.#at - from
@@ -118,7 +118,7 @@ export class ProtoWriter {
     return taken
   }
 
-  /** Most text is short, and plain: a loop over it takes less than asking the encoder. False: some of it is not plain. */
+  /** Writes a short ASCII string faster than TextEncoder does. Returns false if the string is not ASCII. */
   #ascii(value: string, length: number): boolean {
     const bytes = this.#bytes
     let at = this.#at
@@ -146,17 +146,17 @@ function varintLength(value: number): number {
   return length
 }
 
-/** Thrown for bytes that are no protobuf. */
+/** The input is not valid protobuf. */
 export class ProtoError extends Error {
   override readonly name = 'ProtoError'
 }
 
-/** Throws ProtoError where a field has another type than its message says. */
+/** Throws ProtoError if a field has an unexpected wire type. */
 export function assertWireType(field: number, type: number, wanted: number): void {
   if (type !== wanted) throw new ProtoError(`proto: wrong wireType = ${type} for field ${field}`)
 }
 
-/** Messages in messages beyond this are an attack: they are read by functions that call each other. */
+/** Nested messages are decoded recursively, so their depth is limited. */
 const depthMax = 1_000
 const fieldNumberMax = 2 ** 29 - 1
 
@@ -183,12 +183,12 @@ export class ProtoReader {
     return { field, type: value % 8 }
   }
 
-  /** As a signed number; beyond 53 bits digits are lost. */
+  /** Reads a signed varint. It loses precision above 53 bits. */
   varint(): number {
     return Number(this.int64())
   }
 
-  /** As a signed number, or a bigint where a number would lose digits. */
+  /** Reads a signed varint, as a bigint if a number would lose precision. */
   int64(): number | bigint {
     let low = 0
     let shift = 0
@@ -209,7 +209,7 @@ export class ProtoReader {
     throw new ProtoError('proto: integer overflow')
   }
 
-  /** All 64 bits, unsigned. */
+  /** Reads an unsigned 64-bit varint. */
   varint64(): bigint {
     let value = 0n
     for (let shift = 0n; shift < 70n; shift += 7n) {

@@ -1,16 +1,16 @@
-/** The arithmetic of a majority (raft: every change needs the word of more than half of the members that vote). */
+/** Quorum arithmetic. In Raft, every change needs a majority of the voting members. */
 
-/** Members that must agree. */
+/** Returns the number of members that form a majority. */
 export function quorumOf(members: number): number {
   return Math.floor(members / 2) + 1
 }
 
-/** Members that may be lost before nothing can be written. */
+/** Returns how many members can fail without losing quorum. */
 export function toleratedLosses(members: number): number {
   return members === 0 ? 0 : members - quorumOf(members)
 }
 
-/** How many more healthy members may be lost; negative when the quorum is gone already. */
+/** Returns how many more members can fail. The result is negative if quorum is already lost. */
 export function remainingLosses(members: number, healthy: number): number {
   return healthy - quorumOf(members)
 }

@@ -1,4 +1,4 @@
-/** Randomness, passed in, so that a failing simulation can be replayed from its seed. Not for secrets. */
+/** An injectable source of randomness, so that a simulation can be replayed from its seed. Do not use it for secrets. */
 export interface Random {
   /** Uniform in [0, 1). */
   next(): number

@@ -8,7 +8,7 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-it('lets the regular work of a machine fall together, and that of several apart', () => {
+it('aligns periodic work on one host and staggers it across hosts', () => {
   const [one, same, other] = [realClock('cp-1'), realClock('cp-1'), realClock('cp-2')]
   const moments = (clock = one) =>
     [0, 130, 777].flatMap((atMs) => {

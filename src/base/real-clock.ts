@@ -4,8 +4,8 @@ import { fingerprint } from './fingerprint.js'
 const secondMs = 1_000
 
 /**
- * The machine's own time. `machine` is its name: what is done `roughly` every so often falls together on one machine, and apart on those of
- * a cluster, which must not all ask at once.
+ * Returns the system clock. `machine` is the host's name. `roughly` uses it to align periodic work within a host and to stagger it across
+ * hosts, so that they do not all send requests together.
  */
 export function realClock(machine = ''): Clock {
   const sharedMs = Number.parseInt(fingerprint(machine).slice(0, 8), 16) % secondMs

@@ -1,4 +1,4 @@
-/** Whether a value that came out of JSON or YAML is an object with members: no list, no null. */
+/** Returns whether a parsed JSON or YAML value is an object rather than a list, a scalar or null. */
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -1,7 +1,7 @@
 /** Quoting for POSIX shells: of commands that Quorate runs, and of commands that it suggests. */
 import { hasControls } from './terminal-text.js'
 
-/** One word for a POSIX shell, whatever is in it. */
+/** Quotes any text as one word for a POSIX shell. */
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : quotedWord(text)
 }

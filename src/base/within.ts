@@ -1,6 +1,6 @@
 import type { Clock } from './clock.js'
 
-/** Rejects when the work takes longer; the work itself goes on. */
+/** Rejects if the work takes longer than `ms`. The work itself continues. */
 export async function within<T>(clock: Clock, ms: number, work: Promise<T>): Promise<T> {
   let cancel: () => void = () => undefined
   const limit = new Promise<never>((_, reject) => {

@@ -1,6 +1,6 @@
 /**
- * The objects that kubeadm makes in a new cluster so that its credentials and nodes work: who its administrators are, and how a
- * machine joins. Names and rules are kubeadm's.
+ * The RBAC objects and ConfigMaps that kubeadm creates in a new cluster for administrators and joining nodes. The names and rules match
+ * kubeadm's.
  */
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import type { UnknownObject } from '../api/object.js'
@@ -29,14 +29,14 @@ export function bootstrapObjects({ serverUrl, caPem, kubeletConfig }: BootstrapO
   ]
 }
 
-/** Who has the certificate of `admin.conf` is an administrator. */
+/** Grants cluster-admin to the group in the certificate of `admin.conf`. */
 export function adminBinding(): UnknownObject {
   return clusterBinding('kubeadm:cluster-admins', 'cluster-admin', group('kubeadm:cluster-admins'))
 }
 
 /**
- * By these a machine with a bootstrap token joins: it finds the API, asks for its certificate, and gets it at once. The API
- * server can then call its kubelet.
+ * Returns the objects that let a node with a bootstrap token discover the cluster and get its certificate approved automatically. They also
+ * let the API server call its kubelet.
  */
 export function bootstrapTokenObjects({ serverUrl, caPem }: JoinOptions): UnknownObject[] {
   const requests = 'system:certificates.k8s.io:certificatesigningrequests'
@@ -84,7 +84,7 @@ function clusterBinding(name: string, role: string, subject: Subject): UnknownOb
   }
 }
 
-/** A ConfigMap or Secret, and the role by which its readers may get it and nothing else. */
+/** Returns a ConfigMap or Secret with a Role and RoleBinding that let the subjects get only that object. */
 export function published(role: string, { object, to }: { object: UnknownObject; to: readonly Subject[] }): UnknownObject[] {
   const { name, namespace } = object.metadata
   const resource = object.kind === 'Secret' ? 'secrets' : 'configmaps'
@@ -102,7 +102,7 @@ export function published(role: string, { object, to }: { object: UnknownObject;
   ]
 }
 
-/** What a machine that knows nothing but the address may read: where the API is and who signs for it. */
+/** Returns the public kubeconfig for cluster-info, which has only the API server's address and the CA certificate. */
 function clusterInfo(server: string, caPem: string): string {
   const cluster = { 'certificate-authority-data': Buffer.from(caPem).toString('base64'), server }
   return writeYaml({

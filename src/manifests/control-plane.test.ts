@@ -33,7 +33,7 @@ interface Command {
 
 const containerOf = (pod: StaticPod) => (pod as unknown as Command).spec.containers[0]
 
-describe('what an administrator adds to a component', () => {
+describe('extra settings of a component', () => {
   const pod = controlPlanePod('kube-scheduler', {
     ...options,
     extras: {
@@ -48,17 +48,17 @@ describe('what an administrator adds to a component', () => {
     },
   })
 
-  it('takes the place of its own flags, in the order of their names', () => {
+  it('override the default flags and are sorted by name', () => {
     expect(containerOf(pod).command.slice(-3)).toEqual(['--kubeconfig=/etc/kubernetes/scheduler.conf', '--leader-elect=false', '--v=4'])
   })
 
-  it('replaces the default authorization modes if it is an authorization configuration', () => {
+  it('replace the default authorization modes with an authorization configuration', () => {
     const extras = { 'kube-apiserver': { args: [{ name: 'authorization-config', value: '/authorization.yaml' }] } }
     const { command } = containerOf(controlPlanePod('kube-apiserver', { ...options, extras }))
     expect(command.filter((flag) => flag.startsWith('--authorization-'))).toEqual(['--authorization-config=/authorization.yaml'])
   })
 
-  it('is mounted and set beside its own', () => {
+  it('add volumes and environment variables to the defaults', () => {
     expect(containerOf(pod).env).toEqual([{ name: 'TZ', value: 'UTC' }])
     expect(containerOf(pod).volumeMounts.map(({ name }) => name)).toEqual(['kubeconfig', 'policy'])
     expect((pod as unknown as Command).spec.volumes.at(-1)).toEqual({
@@ -90,7 +90,7 @@ describe.skipIf(!process.env.QUORATE_REFERENCE || !existsSync(reference))('besid
       version: { text: '3.6.8', major: 3, minor: 6, patch: 8 },
     })
     const expected = theirs('etcd') as Command
-    // What is mounted is, in whatever order.
+    // The order of the mounts does not matter.
     const comparable = ({ volumeMounts, ...rest }: Command['spec']['containers'][0]) => ({
       ...rest,
       image: '',

@@ -1,14 +1,14 @@
-/** The static pods of a control plane: kubeadm's flags, probes and mounts. Where an address or a port differs its maker says so. */
+/** Builds the control plane's static pods with kubeadm's flags, probes and mounts. The caller can override addresses and ports. */
 import { joinHostPort } from '../base/host-port.js'
 import { type ComponentExtras, type HostPath, probes, type StaticPod, staticPod } from './static-pod.js'
 
 export interface ControlPlaneOptions {
-  /** The address of this node's API server, for others and for its own probes. */
+  /** The address at which clients and probes reach this node's API server. */
   readonly advertiseAddress: string
   /** Where the API server listens. Default: on every address. */
   readonly bindAddress?: string
   readonly apiServerPort: number
-  /** Default: the component's own port, without a flag. */
+  /** If unset, the component uses its default port and gets no flag. */
   readonly controllerManagerPort?: number
   readonly schedulerPort?: number
   readonly etcd: EtcdAccess
@@ -18,7 +18,7 @@ export interface ControlPlaneOptions {
   readonly clusterName: string
   readonly dnsDomain: string
   readonly image: (component: string) => string
-  /** Directories with the machine's own certificate authorities that there are. */
+  /** The CA certificate directories that exist on the host. */
   readonly hostAuthorities?: readonly HostPath[]
   readonly startTimeoutMs?: number | undefined
   readonly extras?: Partial<Record<ControlPlaneComponentName, ComponentExtras>>
@@ -26,7 +26,7 @@ export interface ControlPlaneOptions {
 
 export interface EtcdAccess {
   readonly servers: readonly string[]
-  /** Without it etcd is reached without certificates. */
+  /** If unset, the API server connects to etcd without certificates. */
   readonly tls?: { readonly caFile: string; readonly certFile: string; readonly keyFile: string }
 }
 

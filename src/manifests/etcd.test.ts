@@ -18,7 +18,7 @@ describe('the static pod of an etcd member', () => {
   const of = (minor: number, patch: number) =>
     manifestText(etcdPod({ ...options, version: { text: `3.${minor}.${patch}`, major: 3, minor, patch } }))
 
-  it('has TLS between members and towards clients, and every member of the cluster', () => {
+  it('enables peer and client TLS and lists every member', () => {
     const text = of(6, 8)
     for (const flag of [
       'client-cert-auth=true',
@@ -38,12 +38,12 @@ describe('the static pod of an etcd member', () => {
     expect(of(5, 21)).toContain('path: /readyz')
   })
 
-  it('has members that do not depose the leader when they come back, also where that is not the default', () => {
+  it('enables pre-vote on versions where it is not the default', () => {
     expect(of(4, 23)).toContain('--pre-vote=true')
     expect(of(5, 21)).not.toContain('--pre-vote')
   })
 
-  it('is of a version from 3.4 on', () => {
+  it('requires etcd 3.4 or later', () => {
     expect(etcdVersionOf('etcd Version: 3.5.16\nGit SHA: f20bbad\n', 'etcd', '')).toMatchObject({ major: 3, minor: 5, patch: 16 })
     expect(() => etcdVersionOf('etcd Version: 3.3.25\n', 'etcd', 'Take a newer one.')).toThrow(
       /version 3\.3\.25, but version 3\.4 or later/,

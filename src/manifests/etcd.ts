@@ -1,7 +1,4 @@
-/**
- * The static pod of an etcd member, as kubeadm makes it, and its flags. Flags that etcd has renamed or gained are chosen by the
- * version that is installed, from 3.4 on.
- */
+/** Builds an etcd member's static pod and flags as kubeadm does. The flags depend on the installed version, which must be 3.4 or later. */
 import { QuorateError } from '../base/errors.js'
 import { type ComponentExtras, probes, type StaticPod, staticPod } from './static-pod.js'
 
@@ -9,15 +6,15 @@ export interface EtcdMemberOptions {
   readonly name: string
   readonly clientUrl: string
   readonly peerUrl: string
-  /** Further URLs that clients of this machine use. */
+  /** Additional URLs for clients on the same host. */
   readonly localClientUrls?: readonly string[]
   readonly metricsPort: number
   readonly startTimeoutMs?: number | undefined
   /** Every member with its peer URL, this one among them. */
   readonly initialCluster: readonly { readonly name: string; readonly peerUrl: string }[]
-  /** `existing`: it joins a cluster that runs. Left out: the flag is too, and the cluster is new. */
+  /** `existing` joins a running cluster. If unset, the flag is omitted and etcd starts a new cluster. */
   readonly initialClusterState?: 'new' | 'existing'
-  /** Where the certificates and the data lie, as the member sees it. */
+  /** The certificate directory, as the member sees it. The same applies to `dataDir`. */
   readonly pki: string
   readonly dataDir: string
   readonly version: EtcdVersion
@@ -33,13 +30,13 @@ export interface EtcdVersion {
 
 export const oldestEtcd = '3.4'
 
-/** "3.5.16" */
+/** Returns whether a version such as "3.5.16" is supported. */
 export function isUsableEtcd(version: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number)
   return major === 3 && minor >= 4
 }
 
-/** Throws QuorateError EtcdUnusable with this advice when the output of `etcd --version` names none that can be used. */
+/** Parses the output of `etcd --version`. Throws QuorateError EtcdUnusable with `advice` if the version is not supported. */
 export function etcdVersionOf(output: string, program: string, advice: string): EtcdVersion {
   const match = /etcd Version: (\d+)\.(\d+)\.(\d+)/.exec(output)
   const [major = 0, minor = 0, patch = 0] = match?.slice(1).map(Number) ?? []
@@ -70,7 +67,7 @@ export function etcdFlags(options: EtcdMemberOptions): Record<string, string> {
     'peer-client-cert-auth': 'true',
     'peer-key-file': `${pki}/peer.key`,
     'peer-trusted-ca-file': `${pki}/ca.crt`,
-    // The default from 3.5 on: a member that comes back from a cut network does not depose the leader.
+    // Pre-vote stops a member from deposing the leader after a partition. It is the default from 3.5.
     ...(version.minor === 4 ? { 'pre-vote': 'true' } : {}),
     'snapshot-count': '10000',
     'trusted-ca-file': `${pki}/ca.crt`,

@@ -1,7 +1,7 @@
-/** Images that are components of this package: the kubelet runs them without pulling anything. */
+/** The image names of Quorate's components. The kubelet runs them without pulling anything. */
 import { gitVersion } from '../api/version.js'
 
-/** Another version of this package is another image, so that what runs it is replaced. A tag has no "+" (kubeadm's rule). */
+/** The tag changes with Quorate's version, so an upgrade replaces the pods. As in kubeadm, "_" replaces "+". */
 export const nativeTag = gitVersion.replace('+', '_')
 
 export function nativeImage(component: string): string {

@@ -1,11 +1,11 @@
-/** A static pod of a control plane as kubeadm shapes it: names, labels, probes, priority; the image is native unless told otherwise. */
+/** Builds a control plane static pod with kubeadm's names, labels, probes and priority. */
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 
 export type HostPath = readonly [name: string, path: string, type: 'DirectoryOrCreate' | 'FileOrCreate']
 
-/** What an administrator adds to a component (kubeadm: extraArgs, extraVolumes, extraEnvs). */
+/** An administrator's additions to a component (kubeadm's extraArgs, extraVolumes and extraEnvs). */
 export interface ComponentExtras {
-  /** They take the place of the component's own flags of the same name. */
+  /** These replace the default flags of the same name. */
   readonly args?: readonly { readonly name: string; readonly value: string }[]
   readonly volumes?: readonly ExtraVolume[]
   readonly env?: readonly { readonly name: string; readonly value?: string }[]
@@ -21,7 +21,7 @@ export interface ExtraVolume {
 
 export interface StaticPodOptions {
   readonly name: string
-  /** What its command begins with. Default: its name. */
+  /** The executable. Defaults to `name`. */
   readonly command?: string
   /** Default: control-plane. */
   readonly tier?: string
@@ -30,7 +30,7 @@ export interface StaticPodOptions {
   readonly flags: Readonly<Record<string, string>>
   readonly extra?: ComponentExtras
   readonly probes: Readonly<Record<string, unknown>>
-  /** Where the probes go; undefined: it listens nowhere. */
+  /** The port for probes, or undefined if the component does not listen. */
   readonly port?: number
   /** Linux capabilities in addition to the container runtime's defaults. */
   readonly capabilities?: readonly string[]
@@ -43,7 +43,7 @@ export interface StaticPod {
   readonly [field: string]: unknown
 }
 
-/** What a component writes to; everything else is mounted read-only. */
+/** The writable volumes. All others are mounted read-only. */
 const writable = new Set(['etcd-certs', 'etcd-data', 'state'])
 
 export function staticPod(options: StaticPodOptions): StaticPod {
@@ -92,7 +92,7 @@ export function staticPod(options: StaticPodOptions): StaticPod {
   }
 }
 
-/** In order of the flags' names. An extra flag takes the place of the component's own, and may come several times. */
+/** Returns the flags sorted by name. An extra flag replaces the default one and may be repeated. */
 function commandLine(flags: Readonly<Record<string, string>>, extra: ComponentExtras['args'] = []): string[] {
   const replaced = new Set(extra.map(({ name }) => name))
   const own = Object.entries(flags).filter(([name]) => !replaced.has(name))
@@ -115,7 +115,7 @@ interface Probes {
   readonly startTimeoutMs: number | undefined
 }
 
-/** Kubeadm's periods: slow liveness, readiness every second. */
+/** Returns probes with kubeadm's periods and thresholds. */
 export function probes({ live, ready, startup, startTimeoutMs = 240_000 }: Probes): Record<string, unknown> {
   const periodSeconds = 10
   const slow = { initialDelaySeconds: 10, periodSeconds, timeoutSeconds: 15 }

@@ -5,7 +5,7 @@ import { elements } from './der-reader.js'
 import { bits, sequence } from './der.js'
 import { issueForRequest, readRequest } from './signing-requests.js'
 
-it('signs leaves that its authority verifies, with the names they ask for', async () => {
+it('signs leaf certificates that have the requested names and verify against the CA', async () => {
   const nowMs = Date.now()
   const authority = await createAuthority('kubernetes', { nowMs })
   const leaf = await createLeaf(authority, {
@@ -28,7 +28,7 @@ it('signs leaves that its authority verifies, with the names they ask for', asyn
   expect(days).toBeLessThan(366)
 })
 
-it('is signed by authorities of version 1 too, which have no extensions', async () => {
+it('signs with a version 1 CA certificate, which has no extensions', async () => {
   const nowMs = Date.now()
   const { key, cert } = await createAuthority('old', { nowMs })
   const [body, algorithm] = elements(elements(new X509Certificate(cert).raw)[0]?.content ?? Buffer.of())
@@ -41,7 +41,7 @@ it('is signed by authorities of version 1 too, which have no extensions', async 
   expect(new X509Certificate(leaf.cert).checkIssued(authority)).toBe(true)
 })
 
-it('is read the same by an X.509 library of another maker', async () => {
+it('produces certificates that an independent X.509 library reads correctly', async () => {
   await import('reflect-metadata')
   const {
     AuthorityKeyIdentifierExtension,
@@ -77,7 +77,7 @@ it('is read the same by an X.509 library of another maker', async () => {
 
 describe('a request for a certificate', () => {
   it.each(['ECDSA-P256', 'ECDSA-P384', 'RSA-2048'] as const)(
-    'of %s is signed by its own key and says for whom and which names',
+    'with %s is self-signed and has the requested subject and names',
     async (algorithm) => {
       const { request, key } = await createRequest({
         commonName: 'system:node:a',

@@ -1,7 +1,6 @@
 /**
- * Certificate authorities and the certificates they sign. Keys are ECDSA P-256 unless asked otherwise; authorities live ten
- * years, leaves one (kubeadm's own terms). Certificates are written here, value by value: a cluster starts with two dozen of them,
- * and a general X.509 library takes longer for that than everything else at the start.
+ * Creates CAs and leaf certificates. Keys default to ECDSA P-256. As in kubeadm, CAs are valid for ten years and leaves for one. This
+ * module writes the DER directly, because a cluster needs two dozen certificates and a general X.509 library would dominate its start time.
  */
 import { createHash, createPrivateKey, X509Certificate as NodeCertificate, type KeyObject, randomBytes, sign } from 'node:crypto'
 import { parseOldIp } from '../api/ip.js'
@@ -29,13 +28,13 @@ export interface LeafOptions extends Subject {
   readonly keys?: KeySource
 }
 
-/** A new key of this kind, or the next of a stock. */
+/** An algorithm to generate a key with, or a pool of pregenerated keys. */
 export type KeySource = KeyAlgorithm | KeyStock
 
 const dayMs = 24 * 3600 * 1000
 const caDays = 3650
 const leafDays = 365
-/** Certificates begin a little in the past: clocks of hosts differ. */
+/** Certificates are backdated to allow for clock skew. */
 const backdateMs = 5 * 60 * 1000
 
 export const oids = {
@@ -54,7 +53,7 @@ export const oids = {
   extensionRequest: '1.2.840.113549.1.9.14',
 }
 
-/** KeyUsage: digitalSignature, keyEncipherment, and for authorities keyCertSign. */
+/** The KeyUsage bits are digitalSignature and keyEncipherment, plus keyCertSign for CAs. */
 const leafUsage = bits(Uint8Array.of(0b1010_0000), 5)
 const authorityUsage = bits(Uint8Array.of(0b1010_0100), 2)
 
@@ -83,7 +82,7 @@ export async function createLeaf(authority: KeyPair, options: LeafOptions & { no
   return { cert: signFor(authority, keys.publicKey, options), key: privatePem(keys.privateKey) }
 }
 
-/** A request (RFC 2986) for a certificate, PEM, with the new key that it is for. */
+/** Returns a new key and a certificate signing request (RFC 2986) for it, both as PEM. */
 export async function createRequest(
   options: Subject & { readonly dnsNames?: readonly string[]; readonly ipAddresses?: readonly string[]; readonly keys?: KeySource },
 ): Promise<{ readonly request: string; readonly key: string }> {
@@ -132,7 +131,7 @@ function signFor(authority: KeyPair, publicKey: KeyObject, options: LeafOptions 
   })
 }
 
-/** A certificate signed by the authority, PEM; it never outlives the authority. */
+/** Returns a PEM certificate signed by the CA. It expires no later than the CA. */
 export function issue(authority: KeyPair, certificate: Omit<Unsigned, 'issuer' | 'signingKey'>): string {
   const issuer = readIssuer(authority.cert)
   return signed({
@@ -148,8 +147,8 @@ export function issue(authority: KeyPair, certificate: Omit<Unsigned, 'issuer' |
 }
 
 /**
- * A key pair without a certificate: what signs service-account tokens. An RSA key takes longer to make than a whole cluster's
- * certificates; it is for relying parties outside of the cluster that know nothing else (OpenID Connect demands only RS256).
+ * Creates the key pair that signs ServiceAccount tokens. An RSA key is slower to generate than all of a cluster's certificates, so use it
+ * only for external relying parties that need RS256, the one algorithm that OpenID Connect requires.
  */
 export async function createSigningKey(source?: KeySource): Promise<{ key: string; publicKey: string }> {
   const keys = await newKeys(source)
@@ -170,7 +169,7 @@ export interface Unsigned {
   readonly extensions: readonly Der[]
 }
 
-/** RFC 5280, 4.1: a version 3 certificate, PEM. */
+/** Returns a version 3 certificate as PEM (RFC 5280, 4.1). */
 function signed({ issuer, subject, notBeforeMs, notAfterMs, publicKey, signingKey, extensions }: Unsigned): string {
   const algorithm = signatureAlgorithm(signingKey)
   const body = sequence(
@@ -186,7 +185,7 @@ function signed({ issuer, subject, notBeforeMs, notAfterMs, publicKey, signingKe
   return pem('CERTIFICATE', sequence(body, algorithm, bits(sign('sha256', body, signingKey))))
 }
 
-/** Organizations before the name, each a set of its own: one set of several would be one multi-valued name that Go reads differently. */
+/** Encodes the organizations and then the common name, each in its own set. Go reads a multi-valued set differently. */
 function nameOf({ commonName, organizations = [] }: Subject): Der {
   const part = (type: string, value: string) => set(sequence(oid(type), utf8(value)))
   return sequence(...organizations.map((organization) => part(oids.organization, organization)), part(oids.commonName, commonName))
@@ -211,7 +210,7 @@ function addressBytes(address: string): Uint8Array {
 }
 
 interface Issuer {
-  /** Its subject exactly as it is written there: verifiers compare bytes. */
+  /** The exact encoding of the CA's subject, because verifiers compare bytes. */
   readonly name: Der
   readonly keyIdentifier: Der | undefined
   readonly notAfterMs: number
@@ -221,7 +220,7 @@ function readIssuer(cert: string): Issuer {
   const certificate = new NodeCertificate(cert)
   const [body] = elements(elements(certificate.raw)[0]?.content ?? new Uint8Array())
   const fields = elements(body?.content ?? new Uint8Array())
-  // Certificates of version 1, as old tools make them, do not say their version.
+  // Version 1 certificates, which old tools create, have no version field.
   const name = fields[fields[0]?.tag === 0xa0 ? 5 : 4]
   if (!name) throw new TypeError('the CA certificate is invalid: it has no subject')
   return { name: name.whole, keyIdentifier: identifierIn(fields.at(-1)), notAfterMs: Date.parse(certificate.validTo) }
@@ -258,7 +257,7 @@ export function pem(label: string, der: Uint8Array): string {
   return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`
 }
 
-/** 63 random bits: positive, and never the same twice. */
+/** Returns a random, positive serial number of up to 63 bits. */
 function serialNumber(): Uint8Array {
   const bytes = randomBytes(8)
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x01

@@ -7,7 +7,7 @@ const nowMs = Date.UTC(2026, 0, 1)
 const names = { nodeName: 'cp-1', ipAddresses: ['192.168.50.11'], dnsNames: ['api.example.internal'], serviceIp: '10.96.0.1' }
 
 describe('the PKI of a cluster', () => {
-  it('has the files of kubeadm, each signed by the authority that kubeadm uses', async () => {
+  it("has kubeadm's files, each signed by the same CA as in kubeadm", async () => {
     const pki = await createClusterPki(nowMs)
     const files = {
       ...sharedFiles(pki),
@@ -39,7 +39,7 @@ describe('the PKI of a cluster', () => {
       expect(files[file.replace(/crt$/, 'key')], file).toContain('PRIVATE KEY')
   })
 
-  it('makes kubeconfigs whose certificate is the user', async () => {
+  it('creates kubeconfigs whose certificate identifies the user', async () => {
     const pki = await createClusterPki(nowMs)
     const config = await createKubeconfig({ ca: pki.ca, server: 'https://a:6443', user: 'system:node:n', groups: ['system:nodes'], nowMs })
     const data = config.users[0]?.user['client-certificate-data'] ?? ''

@@ -9,7 +9,7 @@ import { createAuthority, createLeaf, createSigningKey, type KeyPair, type LeafO
 export interface ClusterPki {
   /** Signs the API server, its clients and the kubelets: `ca.crt`. */
   readonly ca: KeyPair
-  /** Signs the API server as a proxy in front of aggregated API servers: `front-proxy-ca.crt`. */
+  /** Signs the API server's client certificate for aggregated API servers: `front-proxy-ca.crt`. */
   readonly frontProxyCa: KeyPair
   /** Signs etcd, its peers and its clients: `etcd/ca.crt`. */
   readonly etcdCa: KeyPair
@@ -17,18 +17,18 @@ export interface ClusterPki {
   readonly serviceAccount: { readonly key: string; readonly publicKey: string }
 }
 
-/** A control plane, as far as its certificates name it. */
+/** The names and addresses in a control plane node's certificates. */
 export interface ControlPlaneNames {
   readonly nodeName: string
-  /** Where its API server and its etcd member are reached. */
+  /** The addresses of the node's API server and etcd member. */
   readonly ipAddresses: readonly string[]
-  /** Further names of the API server: the load balancer's. */
+  /** Additional names of the API server, such as the load balancer's. */
   readonly dnsNames?: readonly string[]
   /** First address of the Service range: the `kubernetes` Service. */
   readonly serviceIp: string
 }
 
-/** File below etc/kubernetes/pki → PEM. */
+/** PEM contents, keyed by path relative to etc/kubernetes/pki. */
 export type PkiFiles = Readonly<Record<string, string>>
 
 export async function createClusterPki(nowMs: number): Promise<ClusterPki> {
@@ -41,7 +41,7 @@ export async function createClusterPki(nowMs: number): Promise<ClusterPki> {
   return { ca, frontProxyCa, etcdCa, serviceAccount }
 }
 
-/** What every control plane holds alike. */
+/** Returns the files that all control plane nodes share. */
 export function sharedFiles({ ca, frontProxyCa, etcdCa, serviceAccount }: ClusterPki): PkiFiles {
   return {
     ...pair('ca', ca),
@@ -52,7 +52,7 @@ export function sharedFiles({ ca, frontProxyCa, etcdCa, serviceAccount }: Cluste
   }
 }
 
-/** The leaves of one control plane's API server. */
+/** Creates the leaf certificates of one API server. */
 export async function apiServerFiles(pki: ClusterPki, names: ControlPlaneNames, nowMs: number): Promise<PkiFiles> {
   const cluster = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', 'kubernetes.default.svc.cluster.local']
   return leaves(
@@ -76,7 +76,7 @@ export async function apiServerFiles(pki: ClusterPki, names: ControlPlaneNames, 
   )
 }
 
-/** The leaf by which an API server is etcd's client; also the one of a human's health check. */
+/** Creates the etcd client certificates for the API server and for manual health checks. */
 export async function etcdClientFiles(pki: ClusterPki, nowMs: number): Promise<PkiFiles> {
   return leaves(
     {
@@ -87,7 +87,7 @@ export async function etcdClientFiles(pki: ClusterPki, nowMs: number): Promise<P
   )
 }
 
-/** The leaves of one etcd member. */
+/** Creates the server and peer certificates of one etcd member. */
 export async function etcdMemberFiles(
   pki: ClusterPki,
   { nodeName, ipAddresses }: Pick<ControlPlaneNames, 'nodeName' | 'ipAddresses'>,

@@ -1,4 +1,4 @@
-/** Writes DER (X.690), as far as certificates need it: a certificate is a few hundred bytes of nested values. */
+/** Writes the subset of DER (X.690) that certificates need. */
 
 export type Der = Uint8Array
 
@@ -34,12 +34,12 @@ export const utf8 = (text: string): Der => tagged(0x0c, encoder.encode(text))
 /** `bytes` is big-endian and its first bit is 0: a positive number. */
 export const integer = (bytes: Der): Der => tagged(0x02, bytes)
 export const bits = (bytes: Der, unused = 0): Der => tagged(0x03, Uint8Array.of(unused), bytes)
-/** [number] of the context, around whole values. */
+/** An explicit context-specific tag, which wraps complete values. */
 export const explicit = (number: number, ...parts: readonly Der[]): Der => tagged(0xa0 | number, ...parts)
-/** [number] of the context, in place of a value's own tag. */
+/** An implicit context-specific tag, which replaces the value's own tag. */
 export const implicit = (number: number, content: Der): Der => tagged(0x80 | number, content)
 
-/** "2.5.29.17" */
+/** Encodes an object identifier such as "2.5.29.17". */
 export function oid(text: string): Der {
   const [first = 0, second = 0, ...rest] = text.split('.').map(Number)
   const bytes = [first * 40 + second]

@@ -1,6 +1,6 @@
 /**
- * Certificates of a kubelet on disk, as upstream has them: each pair in a file of its own below --cert-dir, and `NAME-current.pem`
- * pointing to the one in force. Whoever reads that sees the old pair or the new one, whole.
+ * Stores the kubelet's certificates in upstream's layout. Each key pair has its own file in --cert-dir, and the symlink `NAME-current.pem`
+ * is switched atomically to the current one.
  */
 import { X509Certificate } from 'node:crypto'
 import { renameSync, rmSync, symlinkSync } from 'node:fs'
@@ -16,7 +16,7 @@ export function currentFile(certDir: string, name: StoreName): string {
   return join(certDir, `${name}-current.pem`)
 }
 
-/** `certDir`: as a path of this machine. */
+/** `certDir` is a host path. */
 export function storePair(certDir: string, name: StoreName, { cert, key }: KeyPair, nowMs: number): void {
   const stamp = new Date(nowMs).toISOString().slice(0, 19).replaceAll(':', '-').replace('T', '-')
   const file = join(certDir, `${name}-${stamp}.pem`)
@@ -28,7 +28,7 @@ export function storePair(certDir: string, name: StoreName, { cert, key }: KeyPa
   renameSync(beside, current)
 }
 
-/** The pair in force; undefined: there is none that can be read. */
+/** Returns the current key pair, or undefined if it is missing or unreadable. */
 export function storedPair(certDir: string, name: StoreName): KeyPair | undefined {
   return readPairFile(currentFile(certDir, name))
 }
@@ -59,7 +59,7 @@ export function isSignedBy(cert: string, ca: string): boolean {
   return pemCertificates(ca).some((pem) => new X509Certificate(cert).verify(new X509Certificate(pem).publicKey))
 }
 
-/** Whether a certificate that lies in the store is a later one of the same user in the same cluster, and not what an earlier one left there. */
+/** Returns whether the stored certificate is a renewal of `own`, rather than a leftover from another user or cluster. */
 export function succeeds(stored: string, own: string, ca: string | undefined): boolean {
   if (new X509Certificate(stored).subject !== new X509Certificate(own).subject) return false
   return lifetimeOf(stored).toMs > lifetimeOf(own).toMs && (ca === undefined || isSignedBy(stored, ca))

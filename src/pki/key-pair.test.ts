@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { createAuthority } from './certificates.js'
 import { keyPairFault } from './key-pair.js'
 
-it("tells a key that is another certificate's, and what is neither", async () => {
+it('reports a mismatched key and invalid input', async () => {
   const [one, other] = await Promise.all(['a', 'b'].map((name) => createAuthority(name, { nowMs: 0 })))
   if (!one || !other) throw new Error('no authorities')
   expect(keyPairFault(one.cert + other.cert, one.key)).toBeUndefined()

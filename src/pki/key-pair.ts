@@ -1,9 +1,9 @@
-/** A certificate and its private key, as servers are given them. */
+/** Validates a serving certificate and its private key. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { messageOf } from '../base/errors.js'
 import { pemBlocks } from '../base/pem.js'
 
-/** Why no server could use the two; undefined when one can. The first certificate is the server's own, others lead to its authority. */
+/** Returns the reason that the pair is unusable, if any. The first certificate is the leaf, and the others are its chain. */
 export function keyPairFault(certificates: string, key: string): string | undefined {
   const own = pemBlocks(certificates).find(({ type }) => type === 'CERTIFICATE')
   if (!own) return 'tls: failed to find any PEM data in certificate input'
@@ -18,13 +18,13 @@ export function keyPairFault(certificates: string, key: string): string | undefi
   }
 }
 
-/** What a block calls itself counts for nothing: many a tool has it wrong. */
+/** Ignores the PEM label, because many tools get it wrong. */
 function readKey(der: Buffer): KeyObject | undefined {
   for (const type of ['pkcs1', 'pkcs8', 'sec1'] as const) {
     try {
       return createPrivateKey({ key: der, format: 'der', type })
     } catch {
-      // In one of the other forms, or in none.
+      // Try the next format.
     }
   }
   return undefined

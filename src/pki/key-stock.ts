@@ -1,4 +1,4 @@
-/** Keys for certificates. One of RSA takes a quarter of a second of a processor; several are made side by side, ahead of their use. */
+/** Generates keys concurrently and ahead of use, because an RSA key takes a quarter of a second of CPU time. */
 import { generateKeyPair as generateKeyPairWithCallback, type KeyObject } from 'node:crypto'
 import { promisify } from 'node:util'
 
@@ -11,7 +11,7 @@ export interface Keys {
 }
 
 const generateKeyPair = promisify(generateKeyPairWithCallback)
-/** Threads that node has for such work. */
+/** The size of Node's thread pool. */
 const aheadMax = 4
 
 export function generateKeys(algorithm: KeyAlgorithm): Promise<Keys> {
@@ -20,7 +20,7 @@ export function generateKeys(algorithm: KeyAlgorithm): Promise<Keys> {
   return generateKeyPair('ec', { namedCurve: size === 'P384' ? 'P-384' : 'P-256' })
 }
 
-/** Begins with the first key that is taken, and makes no more than `count`; who takes more waits for each. */
+/** Pregenerates up to `count` keys, starting at the first `take`. Additional keys are generated on demand. */
 export class KeyStock {
   readonly #algorithm: KeyAlgorithm
   readonly #made: Promise<Keys>[] = []

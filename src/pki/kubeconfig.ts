@@ -27,7 +27,7 @@ export interface KubeconfigOptions {
   readonly userName?: string
   readonly nowMs: number
   readonly keys?: KeySource
-  /** Of the certificate; default a year. */
+  /** The certificate's validity in days. Defaults to one year. */
   readonly days?: number
 }
 
@@ -54,7 +54,7 @@ export async function createKubeconfig(options: KubeconfigOptions): Promise<Kube
   }
 }
 
-/** Of a pod's own account, by the files that its kubelet renews: what kube-proxy and its like reach the API with. */
+/** Returns a kubeconfig that uses a pod's ServiceAccount token files, as kube-proxy does. */
 export function accountKubeconfig(
   server: string,
   { directory = accountDirectory, namespace = 'default' } = {},

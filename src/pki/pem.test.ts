@@ -4,7 +4,7 @@ import { requireCertificates } from './pem.js'
 
 const block = (type: string, body: string) => `-----BEGIN ${type}-----\n${body}\n-----END ${type}-----\n`
 
-it('knows certificates from anything else', async () => {
+it('accepts only valid certificates', async () => {
   const { cert, key } = await createAuthority('a', { nowMs: 0 })
   requireCertificates(`# mine\n${cert}${cert}`)
   expect(() => requireCertificates('junk')).toThrow('at least one')

@@ -61,11 +61,11 @@ describe('a signing request', () => {
     expect(() => readRequest(hidden + request(sequence(...node)))).toThrow('only one CERTIFICATE REQUEST')
   })
 
-  it('gives a certificate with only the common name that was approved', () => {
+  it('yields a certificate with only the common name that was approved', () => {
     expect(issue(request(sequence(attribute(CN, utf8('admin')), ...node))).subject).toBe('O=system:nodes\nCN=system:node:n')
   })
 
-  it('gives a certificate with all names when they exceed 65,535 bytes', async () => {
+  it('yields a certificate with all names when they exceed 65,535 bytes', async () => {
     const dnsNames = Array.from({ length: 4000 }, (_, i) => `host-${i}.example.com`)
     const expected = dnsNames.map((name) => `DNS:${name}`).join(', ')
     expect(issue(request(sequence(), requested(sans(...dnsNames.map(dns))))).subjectAltName).toBe(expected)

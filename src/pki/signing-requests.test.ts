@@ -13,7 +13,7 @@ const names = [
 ] as const
 
 describe('signing requests', () => {
-  it('are read: who asks, for which names', async () => {
+  it('are parsed into a subject and names', async () => {
     const pem = await signingRequest({ commonName: 'system:node:n', organizations: ['system:nodes', 'more'], names })
     expect(readRequest(pem)).toEqual({
       commonName: 'system:node:n',
@@ -26,7 +26,7 @@ describe('signing requests', () => {
     expect(readRequest(await signingRequest({ commonName: 'x' }))).toMatchObject({ commonName: 'x', organizations: [], dnsNames: [] })
   })
 
-  it('are refused when they are something else, or not signed by their own key', async () => {
+  it('are rejected if malformed or not signed by their own key', async () => {
     expect(() => readRequest('nonsense')).toThrow(TypeError)
     const pem = await signingRequest({ commonName: 'x' })
     const bytes = Buffer.from(pem.replaceAll(/-----[^-]+-----|\s/g, ''), 'base64')
@@ -36,7 +36,7 @@ describe('signing requests', () => {
     expect(() => readRequest(forged)).toThrow('not signed by its own key')
   })
 
-  it('become certificates of the authority, with the names asked for and the usages granted', async () => {
+  it('yield certificates with the requested names and the granted usages', async () => {
     const authority = await createAuthority('kubernetes', { nowMs })
     const pem = await signingRequest({ commonName: 'system:node:n', organizations: ['system:nodes'], names })
     const usages = ['digital signature', 'key encipherment', 'server auth', 'client auth']
@@ -52,7 +52,7 @@ describe('signing requests', () => {
     expect(notAfterMsOf('nonsense')).toBeUndefined()
   })
 
-  it('get no certificate that outlives its authority, nor one for a usage that nobody knows', async () => {
+  it('yield no certificate that outlives the CA or has an unknown usage', async () => {
     const authority = await createAuthority('kubernetes', { nowMs, days: 1 })
     const pem = await signingRequest({ commonName: 'x' })
     const options = { usages: ['client auth'], notBeforeMs: nowMs, notAfterMs: nowMs + 10 * 86_400_000 }

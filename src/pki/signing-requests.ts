@@ -8,7 +8,7 @@ import { extension, issue, type KeyPair, oids } from './certificates.js'
 import { bits, type Der, oid, sequence } from './der.js'
 import { parseRequest } from './request-reader.js'
 
-/** What a request asks to have certified. */
+/** The identity that a request asks for. */
 export interface RequestContent {
   readonly commonName: string
   readonly organizations: readonly string[]
@@ -53,7 +53,7 @@ export function issueForRequest(ca: KeyPair, pem: string, { usages, notBeforeMs,
   return certificate
 }
 
-/** When the first certificate in the text (PEM) or bytes (DER) ends; undefined when there is none. */
+/** Returns the expiry of the first certificate in PEM text or DER bytes, or undefined if there is none. */
 export function notAfterMsOf(certificate: string | Uint8Array): number | undefined {
   try {
     return Date.parse(new X509Certificate(certificate).validTo)
@@ -62,7 +62,7 @@ export function notAfterMsOf(certificate: string | Uint8Array): number | undefin
   }
 }
 
-/** Bits of KeyUsage, the first one highest. */
+/** The KeyUsage bits, with bit 0 as the most significant. */
 const keyUsages: Readonly<Record<string, number>> = {
   signing: 0x8000,
   'digital signature': 0x8000,
@@ -103,7 +103,7 @@ function usagesOf(usages: readonly string[]): { flags: number; purposes: string[
   return { flags, purposes: [...purposes] }
 }
 
-/** DER: a bit string of flags ends with its last bit that is set. */
+/** DER requires a bit string of flags to end at its last set bit. */
 function usageBits(flags: number): Der {
   const bytes = flags & 0xff ? Uint8Array.of(flags >> 8, flags & 0xff) : Uint8Array.of(flags >> 8)
   const last = bytes.at(-1) ?? 0

@@ -13,7 +13,7 @@ const ecAlgorithms: Readonly<Record<string, { name: string; digest: string }>> =
 export function tokenSigner(privateKeyPem: string): SignToken {
   const key = createPrivateKey(privateKeyPem)
   const { name, digest } = algorithmOf(key)
-  // Verifiers find the key by this name (it is what Kubernetes calls a key everywhere: the hash of its public half).
+  // Verifiers select the key by this ID. As in Kubernetes, it is the hash of the public key.
   const kid = createHash('sha256')
     .update(createPublicKey(key).export({ type: 'spki', format: 'der' }))
     .digest('base64url')

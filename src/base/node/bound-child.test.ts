@@ -35,7 +35,7 @@ describe.skipIf(process.platform === 'win32')('a bound child', () => {
     expect(signal).toBe('SIGTERM')
   })
 
-  it('dies with a process that is killed', async () => {
+  it('exits when its parent is killed', async () => {
     const { code: source } = transformSync(readFileSync(moduleFile, 'utf8'), { loader: 'ts' })
     const code = `${source}\nconst child = spawnBound('sleep', ['60']); console.log(child.pid); setInterval(() => {}, 1000)`
     const parent = spawn(process.execPath, ['--input-type=module', '-e', code], { stdio: ['ignore', 'pipe', 'inherit'] })

@@ -1,6 +1,6 @@
 /**
- * Child processes that end when this process does, however it ends: killed, crashed, or in order. Windows sees to that by itself.
- * Elsewhere a shell beside the child waits for the end of a pipe that only this process holds open.
+ * Child processes that exit with this process, even if it crashes or is killed. Windows does this automatically. Elsewhere, a shell kills
+ * the child when a pipe that only this process holds is closed.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import type { Readable } from 'node:stream'
@@ -10,14 +10,14 @@ export type BoundChild = ChildProcessByStdio<null, Readable, Readable>
 export interface BoundChildOptions {
   readonly env?: Readonly<Record<string, string | undefined>>
   readonly cwd?: string
-  /** It leads a process group, which ends with this process as a whole: what it has started itself, too. */
+  /** Starts the child in its own process group, so that its descendants are killed too. */
   readonly leadsGroup?: boolean
   readonly platform?: NodeJS.Platform
 }
 
 const script = (target: string) => `(read -r _ <&3 || kill -9 ${target}) >/dev/null 2>&1 & exec "$@" 3<&-`
 
-/** The child's process id is the program's own: a signal to the child reaches the program. A program that is missing exits with 127. */
+/** The child has the program's own PID, so signals reach the program. If the program is missing, the child exits with 127. */
 export function spawnBound(command: string, args: readonly string[], options: BoundChildOptions = {}): BoundChild {
   const { env = process.env, cwd, leadsGroup = false, platform = process.platform } = options
   const place = { env, ...(cwd === undefined ? {} : { cwd }) }
@@ -29,7 +29,7 @@ export function spawnBound(command: string, args: readonly string[], options: Bo
   })
   const pipe = child.stdio[3] as NodeJS.WritableStream | undefined
   pipe?.on('error', () => undefined)
-  // A line tells the shell that the child has ended before this process: its process id is no longer its own.
+  // Writing a line stops the shell from killing the PID, which may now be reused.
   child.once('exit', () => pipe?.end('ended\n'))
   return child as unknown as BoundChild
 }

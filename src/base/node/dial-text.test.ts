@@ -5,7 +5,7 @@ import { dialText } from './dial-text.js'
 
 const failure = (options: NetConnectOpts) => new Promise<Error>((resolve) => connect(options).once('error', resolve))
 
-test('who was not reached is said in the words of Go', async () => {
+test('formats connection errors as Go does', async () => {
   const port = 1
   expect(dialText(await failure({ host: '127.0.0.1', port }), { host: '10.0.0.1', port })).toBe(
     'dial tcp 10.0.0.1:1: connect: connection refused',
@@ -22,7 +22,7 @@ test('who was not reached is said in the words of Go', async () => {
   expect(dialText(unknown, { host: 'nobody', port })).toBe('dial tcp: lookup nobody: no such host')
 })
 
-test('a server that hangs up without an answer is an end of file', async () => {
+test('reports EOF if the server closes the connection without a response', async () => {
   const server = createServer(({ socket }) => socket.destroy())
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const { port } = server.address() as { port: number }

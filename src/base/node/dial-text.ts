@@ -1,6 +1,6 @@
 import { isIP, isIPv6 } from 'node:net'
 
-/** Where somebody wanted to connect to. */
+/** The destination of a connection attempt. */
 export type DialTarget = { readonly host: string; readonly port: number } | { readonly socketPath: string }
 
 const reasons: Readonly<Record<string, string>> = {
@@ -28,17 +28,17 @@ const certificateFaults: Readonly<Record<string, string>> = {
 
 type Failure = NodeJS.ErrnoException & { readonly errors?: readonly Error[]; readonly address?: string }
 
-/** Why nobody answered, in the words of Go's network library: they are in every component's messages, and people search for them. */
+/** Formats a connection error as Go's net package does, because users search for those messages. */
 export function dialText(error: Error, target: DialTarget): string {
   const { code = '', syscall, message, errors, address } = error as Failure
-  // A name with several addresses: all of them were tried.
+  // The name had several addresses and all of them failed. Report the first.
   if (errors?.[0]) return dialText(errors[0], target)
   if (code === 'ENOTFOUND' && 'host' in target) return `dial tcp: lookup ${target.host}: no such host`
   if (code === 'ECONNRESET' && syscall === undefined) return 'EOF'
   const reason = reasons[code]
   if (reason === undefined) return certificateFaults[code] ?? message
   if (syscall !== 'connect') return `${syscall}: ${reason}`
-  // Of a name, the address that was tried. One of the cluster alone may have been looked for elsewhere: it is named as it was given.
+  // For a hostname, report the resolved address. Report an IP as given, because a cluster IP may have been dialed at another address.
   const place = 'host' in target && !isIP(target.host) && address ? { host: address, port: target.port } : target
   return `dial ${placeOf(place)}: connect: ${reason}`
 }
@@ -47,7 +47,7 @@ function placeOf(target: DialTarget): string {
   return 'socketPath' in target ? `unix ${target.socketPath}` : `tcp ${addressText(target)}`
 }
 
-/** "10.0.0.1:80", "[fd00::1]:80" */
+/** Formats an address such as "10.0.0.1:80" or "[fd00::1]:80". */
 export function addressText({ host, port }: { readonly host: string; readonly port: number }): string {
   return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`
 }

@@ -11,7 +11,7 @@ describe('directories of a cluster', () => {
   })
   afterEach(() => rmSync(home, { recursive: true, force: true }))
 
-  it('are made with their parents, for their owner alone, and may be there already', () => {
+  it('are created with their parents and mode 0700, and may already exist', () => {
     const path = join(home, 'a/b/c')
     makeDirectory(path)
     makeDirectory(path)
@@ -19,13 +19,13 @@ describe('directories of a cluster', () => {
     expect(statSync(join(home, 'a')).mode & 0o777).toBe(0o700)
   })
 
-  it('are refused below a file', () => {
+  it('cannot be created under a file', () => {
     writeFileSync(join(home, 'file'), '')
     expect(() => makeDirectory(join(home, 'file/a'))).toThrow(/file\/a/)
     expect(() => makeDirectory(join(home, 'file'))).toThrow(/file/)
   })
 
-  it.skipIf(!existsSync('/proc/self'))('are refused, in finite time, where nothing can be made (skipped where there is no /proc)', () => {
+  it.skipIf(!existsSync('/proc/self'))('fail without hanging under /proc (skipped where there is no /proc)', () => {
     expect(() => makeDirectory('/proc/quorate/a')).toThrow(/\/proc\/quorate\/a/)
   })
 })

@@ -1,7 +1,4 @@
-/**
- * Files of a cluster: directories only their owner may enter (0700), files only their owner may read (0600), and every file either
- * the old one or the new one, whole: written beside and renamed.
- */
+/** File helpers for cluster state. Directories have mode 0700 and files 0600. Writes are atomic, through a temporary file and a rename. */
 import {
   closeSync,
   existsSync,
@@ -26,7 +23,7 @@ export function makeDirectory(path: string): void {
   }
 }
 
-/** Node's own recursive mkdir never returns where a directory says of its children that they do not exist (Linux: /proc). */
+/** Node's recursive mkdir hangs if an existing parent keeps returning ENOENT, as /proc does on Linux. */
 function makeWithParents(path: string): void {
   const parent = dirname(path)
   try {
@@ -40,14 +37,14 @@ function makeWithParents(path: string): void {
   }
 }
 
-/** `durable`: on disk, not only in the system's cache, before it returns. */
+/** Replaces a file atomically. `durable` also syncs its contents to disk. */
 export function writeFileWhole(path: string, text: string | Uint8Array, options: { mode?: number; durable?: boolean } = {}): void {
   makeDirectory(dirname(path))
   const beside = `${path}.${process.pid}.new`
   try {
     const file = openSync(beside, 'w', options.mode ?? 0o600)
     try {
-      // One write(2) may take only a part: of a disk that is all but full, for instance.
+      // A single write(2) can be partial, for example on a nearly full disk.
       writeFileSync(file, text)
       if (options.durable) fsyncSync(file)
     } finally {
@@ -60,7 +57,7 @@ export function writeFileWhole(path: string, text: string | Uint8Array, options:
   }
 }
 
-/** A name is as durable as its directory. Windows refuses to sync one: names are in its file system's journal. */
+/** Makes a directory's entries durable. Windows cannot sync a directory, but its file system journals the entries. */
 export function syncDirectory(path: string): void {
   if (process.platform === 'win32') return
   const descriptor = openSync(path, 'r')
@@ -71,7 +68,7 @@ export function syncDirectory(path: string): void {
   }
 }
 
-/** False when there is such a file already: of several that try only one succeeds, and it appears with its text in it. */
+/** Creates a file atomically with its contents. Returns false if it already exists. */
 export function createExclusively(path: string, text: string): boolean {
   const beside = `${path}.${process.pid}.new`
   try {
@@ -86,7 +83,7 @@ export function createExclusively(path: string, text: string): boolean {
   }
 }
 
-/** undefined when there is no such file. */
+/** Returns undefined if the file does not exist. */
 export function readIfPresent(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8')

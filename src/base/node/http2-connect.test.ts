@@ -5,7 +5,7 @@ import { connectHttp2 } from './http2-connect.js'
 let server: Server | undefined
 afterEach(() => void server?.close())
 
-it('a connection that nobody answers ends when it is given up, and says why', async () => {
+it('aborting a pending connection closes the session with the given cause', async () => {
   const silent = createServer((socket) => socket.on('error', () => undefined))
   server = silent
   await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve))

@@ -1,6 +1,6 @@
 /**
- * HTTP/2 connections that can be given up while they are made. Node's own cannot: a session that is destroyed before its socket has
- * connected never closes, and who waits for it waits until the kernel loses its patience with a dead host, minutes later.
+ * HTTP/2 connections that can be aborted while connecting. If Node's session is destroyed before its socket connects, it does not close
+ * until the kernel times out, minutes later.
  */
 import { type ClientHttp2Session, connect, type SecureClientSessionOptions } from 'node:http2'
 import { connect as connectTcp, isIP, type Socket } from 'node:net'
@@ -9,11 +9,11 @@ import { socketPath } from '../local-socket.js'
 
 export interface Connecting {
   readonly session: ClientHttp2Session
-  /** Ends it, connected or not: the session closes, with this cause as its error when it was not connected yet. */
+  /** Closes the session. If it has not connected yet, it fails with `cause`. */
   giveUp(cause: string): void
 }
 
-/** `url`: http://host:port or https://host:port, or a local socket (local-socket.ts). */
+/** `target` is http://host:port, https://host:port or a local socket (local-socket.ts). */
 export function connectHttp2(target: string, options: SecureClientSessionOptions): Connecting {
   const path = socketPath(target)
   const url = path ? 'http://localhost' : target

@@ -1,10 +1,10 @@
-/** A peer that does not answer a ping is gone, however open its socket looks. */
+/** Uses HTTP/2 pings to detect a dead peer whose socket is still open. */
 import type { ClientHttp2Session } from 'node:http2'
 import type { Cancel, Clock } from '../clock.js'
 
 export interface KeepAlive {
   readonly pingEveryMs: number
-  /** After so long without an answer the session is destroyed. */
+  /** The session is destroyed if a ping gets no response in this time. */
   readonly pingTimeoutMs: number
 }
 
@@ -12,11 +12,11 @@ export function keepAlive(session: ClientHttp2Session, clock: Clock, { pingEvery
   let cancel: Cancel
   const next = () => {
     cancel = clock.timer(clock.roughly(pingEveryMs), () => {
-      // A destroyed session closes only when its socket has, which a peer that hangs can put off: it may not be pinged.
+      // A hung peer can delay the close of a destroyed session, which must not be pinged.
       if (session.destroyed) return
       let answered = false
       cancel = clock.timer(pingTimeoutMs, () =>
-        // When it was this process that was busy for so long, the answer is there already: let it be read first.
+        // If this process was busy for that long, the response may have arrived already. Read it first.
         setImmediate(() => {
           if (!answered) session.destroy(new Error(`no response to an HTTP/2 ping within ${pingTimeoutMs} ms`))
         }),

@@ -1,4 +1,4 @@
-/** Log lines as Kubernetes components write them (structured klog): what people know from `kubectl logs`. */
+/** Writes logs in the structured klog format of Kubernetes components. */
 import type { Clock } from '../clock.js'
 import type { LogFields, Logger, LogLevel, LogSettings } from '../logger.js'
 import { escapeText } from '../terminal-text.js'

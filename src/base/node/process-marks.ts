@@ -1,7 +1,7 @@
 /**
- * How processes of this package are known again on Windows. That tells the start of a process only through PowerShell, which is slow to
- * start and which companies may forbid. So each process holds a file open that is named after its id and has a word of its own in it:
- * the system knows whether anybody holds a file, and removes it when nobody does any more.
+ * Identifies Quorate's processes on Windows. A process's start time is available there only through PowerShell, which is slow and may be
+ * blocked. Instead, each process holds open a file that is named after its PID and contains a random ID. Windows reports whether the file
+ * is open, and deletes it when it is closed.
  */
 import { closeSync, constants, mkdirSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -14,9 +14,9 @@ const sharedWithNobody = 0x1000_0000
 const markFile = (name: string | number = '') => join(homedir(), 'AppData', 'Local', 'quorate', 'processes', String(name))
 
 export interface ProcessMark {
-  /** For a child to inherit as its standard input, where it finds nothing to read. */
+  /** The child inherits this descriptor as its standard input, which reads as empty. */
   readonly descriptor: number
-  /** Names it after the process that holds it; undefined: none came to be. */
+  /** Renames the file after its holder's PID, which is undefined if the spawn failed. */
   giveTo(pid: number | undefined): void
 }
 
@@ -34,14 +34,14 @@ export function newMark(): ProcessMark {
   }
 }
 
-/** The word of the process with this id; undefined when it has ended, or is none of ours. This process gets one by asking. */
+/** Returns a process's random ID, or undefined if it has exited or is not Quorate's. The current process gets its ID on the first call. */
 export function markOf(pid: number): string | undefined {
   const file = markFile(pid)
   if (pid === process.pid && !isHeld(file)) newMark().giveTo(pid)
   return isHeld(file) ? readFileSync(file, 'utf8') : undefined
 }
 
-/** After a power cut the file is still there, and its id may be anybody's. */
+/** The file survives a power failure, after which its PID may belong to another process. */
 function isHeld(file: string): boolean {
   try {
     closeSync(openSync(file, constants.O_RDONLY | sharedWithNobody))

@@ -1,34 +1,31 @@
-/**
- * What tells a process from a later one with the same id: when it started, in the system's own words. A process that has ended but
- * that its parent has not looked at yet (a zombie) is none.
- */
+/** Reads a process's start time, which distinguishes it from a later process with the same PID. A zombie counts as exited. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { markOf } from './process-marks.js'
 
-/** The parts of a machine that are asked; a test gives its own. */
+/** The host operations that this module uses. Tests supply their own. */
 export interface ProcessMachine {
   readonly os: NodeJS.Platform
   readFile(path: string): string
-  /** Standard output of a program; throws when it fails. */
+  /** Runs a program and returns its standard output. Throws if it fails. */
   run(program: string, args: readonly string[]): string
   /** On Windows: see process-marks.ts. */
   markOf(pid: number): string | undefined
-  /** As process.kill: throws with a code when it cannot. */
+  /** Works like process.kill, including its error codes. */
   signal(pid: number, signal: NodeJS.Signals | 0): void
 }
 
 export const thisMachine: ProcessMachine = {
   os: process.platform,
   readFile: (path) => readFileSync(path, 'utf8'),
-  // A start is spelled alike in every terminal, and after a journey to another time zone.
+  // A fixed locale and time zone keep start times comparable.
   run: (program, args) =>
     execFileSync(program, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'], env: { ...process.env, LC_ALL: 'C', TZ: 'UTC' } }),
   markOf,
   signal: (pid, signal) => void process.kill(pid, signal),
 }
 
-/** undefined when no process has this id. */
+/** Returns undefined if no process has this PID. */
 export function processStart(pid: number, machine: ProcessMachine = thisMachine): string | undefined {
   if (machine.os === 'linux') return linuxStart(machine, pid)
   return exists(machine, pid) ? askedStart(machine, pid) : undefined
@@ -39,12 +36,12 @@ function exists(machine: ProcessMachine, pid: number): boolean {
     machine.signal(pid, 0)
     return true
   } catch (error) {
-    // Someone else's process with this id is still a process.
+    // EPERM means that the process exists but belongs to another user.
     return (error as NodeJS.ErrnoException).code === 'EPERM'
   }
 }
 
-/** Field 22 of /proc/PID/stat, in ticks since the machine's start. The name before it may hold spaces and brackets. */
+/** Reads field 22 of /proc/PID/stat, in ticks since boot. The command name before it may contain spaces and parentheses. */
 function linuxStart(machine: ProcessMachine, pid: number): string | undefined {
   let stat: string
   try {

@@ -5,7 +5,7 @@ import { identityCheck } from './server-identity.js'
 const judge = (name: string, commonName: string, subjectaltname?: string) =>
   identityCheck(name)('', { subject: { CN: commonName }, subjectaltname } as unknown as PeerCertificate)?.message
 
-it('a server is known by the alternative names of its certificate', () => {
+it('accepts a server by the subject alternative names of its certificate', () => {
   expect(judge('hook.ns.svc', 'hook', 'DNS:hook.ns, DNS:hook.ns.svc')).toBeUndefined()
   expect(judge('127.0.0.1', 'hook', 'IP Address:127.0.0.1')).toBeUndefined()
 })
@@ -16,6 +16,6 @@ it.each([
   ['hook.ns.svc', 'hook', undefined, 'certificate is not valid for any names, but wanted to match hook.ns.svc'],
   ['127.0.0.1', 'hook', 'DNS:localhost', "cannot validate certificate for 127.0.0.1 because it doesn't contain any IP SANs"],
   ['127.0.0.1', 'hook', 'IP Address:10.0.0.1', 'certificate is valid for 10.0.0.1, not 127.0.0.1'],
-])('%s is refused with the certificate of %s (%s)', (name, commonName, names, why) => {
+])('rejects %s with the certificate of %s (%s)', (name, commonName, names, why) => {
   expect(judge(name, commonName, names)).toBe(`tls: failed to verify certificate: x509: ${why}`)
 })

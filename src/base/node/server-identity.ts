@@ -2,8 +2,8 @@ import { isIP } from 'node:net'
 import { checkServerIdentity, type PeerCertificate } from 'node:tls'
 
 /**
- * Judges by which names a server may be known, as Go does: the alternative names count, never the common name. So a certificate that
- * works here works with upstream's components, and what is wrong with one is said in their words.
+ * Verifies a server's name as Go does, by subject alternative names and never by common name. A certificate that works here therefore works
+ * with upstream components, and the error messages match.
  */
 export function identityCheck(name: string): (_: string, certificate: PeerCertificate) => Error | undefined {
   return (_, certificate) => {

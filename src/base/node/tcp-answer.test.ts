@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest'
 import { VirtualClock } from '../virtual-clock.js'
 import { answersTcp } from './tcp-answer.js'
 
-/** Silence itself needs a machine that is gone: see test/system/endpoint.test.ts. */
-describe('a machine is there', () => {
-  it('when it takes a connection, though this process was too busy to see it in time, and when it refuses one', async () => {
+/** Testing a timeout needs an unreachable host. See test/system/endpoint.test.ts. */
+describe('a host is reachable', () => {
+  it('if it accepts or refuses a connection, even when this process notices late', async () => {
     const clock = new VirtualClock()
     const ask = async () => {
       const asked = answersTcp(address, 1_000, clock)

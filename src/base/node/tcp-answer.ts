@@ -2,8 +2,8 @@ import { connect } from 'node:net'
 import type { Clock } from '../clock.js'
 
 /**
- * Whether a machine is there. Its kernel answers a connection attempt however busy its programs are, so silence means that the machine is
- * gone, or the way to it; a refusal is an answer. A lost packet is sent again after a second: `timeoutMs` should be more.
+ * Returns whether a host is reachable. Its kernel accepts or refuses a connection however busy its programs are, so a timeout means that
+ * the host or the network is down. `timeoutMs` should exceed the one-second retransmission delay.
  */
 export function answersTcp({ host, port }: { host: string; port: number }, timeoutMs: number, clock: Clock): Promise<boolean> {
   return new Promise((resolve) => {
@@ -13,7 +13,7 @@ export function answersTcp({ host, port }: { host: string; port: number }, timeo
       socket.destroy()
       resolve(isThere)
     }
-    // When it was this process that was busy for so long, the answer is there already: let it be read first.
+    // If this process was busy for that long, the response may have arrived already. Read it first.
     const cancel = clock.timer(timeoutMs, () => setImmediate(() => finish(false)))
     socket.once('connect', () => finish(true))
     socket.on('error', ({ code }: NodeJS.ErrnoException) => finish(code === 'ECONNREFUSED' || code === 'ECONNRESET'))

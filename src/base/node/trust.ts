@@ -4,8 +4,8 @@ import tls from 'node:tls'
 import { pemCertificates } from '../pem.js'
 
 /**
- * For every TLS client that is given whom to trust: each certificate of a CA file counts as it stands there, an intermediate authority
- * too, or the server's own. So Go's programs read these files; OpenSSL by itself wants a root at the end.
+ * TLS client options that trust every certificate in a CA file, including intermediates and leaves, as Go does. By default, OpenSSL
+ * requires a chain to end in a root.
  */
 export const trustingEach = { allowPartialTrustChain: true } as const
 

@@ -16,13 +16,13 @@ export interface WatchedFile {
   readonly reloads?: Counter
   /** Treats `path` as a directory, and returns its contents as one text. */
   readonly readDirectory?: () => string
-  /** Takes the new text; what it throws leaves the old one in force. */
+  /** Applies the new contents. If it throws, the previous configuration stays in effect. */
   apply(text: string): Promise<void> | void
 }
 
-/** Looked at when the system tells of a change, and in any case so often: some file systems tell nothing. */
+/** The polling interval, for file systems that send no change events. */
 const lookEveryMs = 60_000
-/** A file that is being written is read once it is at rest. */
+/** The delay after the last change event, which lets a write finish. */
 const settleMs = 50
 
 /** Applies each new text of a file, one after the other, until the returned function is called. */
@@ -51,7 +51,7 @@ export function watchFile({ path, flag, clock, logger, reloads, readDirectory, a
       looking = looking.then(look).then(() => lookIn(lookEveryMs))
     })
   }
-  // The folder, since files are replaced and not written over.
+  // Watch the directory, because files are replaced rather than overwritten.
   const watcher = watch(readDirectory ? path : dirname(path), { persistent: false }, () => lookIn(settleMs))
   watcher.on('error', () => undefined)
   lookIn(lookEveryMs)

@@ -1,13 +1,10 @@
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:net'
 
-/**
- * Below the ports that Linux gives to connections (32768 and more): a port of those may be somebody's the moment after, and whoever was to
- * listen on it a second later would not start.
- */
+/** This range is below Linux's ephemeral ports (32768 and up), which an outgoing connection could take before the test listens. */
 const [from, to] = [20_000, 32_000]
 
-/** Ports that nobody uses just now. Held until all are known, so that they differ. */
+/** Returns unused ports. Each is held until all are found, so that they are distinct. */
 export async function freePorts(count: number): Promise<number[]> {
   const held = await Promise.all(Array.from({ length: count }, hold))
   await Promise.all(held.map(({ server }) => new Promise((resolve) => server.close(resolve))))

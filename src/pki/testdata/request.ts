@@ -1,4 +1,4 @@
-/** Signing requests for tests, made by a general X.509 library: an independent opinion of what one looks like. */
+/** Creates test signing requests with an independent X.509 library. */
 import { webcrypto } from 'node:crypto'
 import 'reflect-metadata'
 import { cryptoProvider, type JsonName, Pkcs10CertificateRequestGenerator, SubjectAlternativeNameExtension } from '@peculiar/x509'
@@ -11,7 +11,7 @@ export interface TestRequest {
   readonly names?: readonly { readonly type: 'dns' | 'ip' | 'email' | 'url'; readonly value: string }[]
 }
 
-/** PEM. */
+/** Returns the request as PEM. */
 export async function signingRequest({ commonName, organizations = [], names = [] }: TestRequest): Promise<string> {
   const keys = await webcrypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, true, ['sign', 'verify'])
   const name: JsonName = [...organizations.map((organization) => ({ O: [organization] })), { CN: [commonName] }]

@@ -169,7 +169,7 @@ function openSession(
     session.on('error', (error) => {
       cause = error.message
     })
-    // A peer that goes away finishes what it has accepted; new calls need a new connection.
+    // After GOAWAY, the peer finishes the calls in flight, but new calls need a new connection.
     session.once('goaway', onClose)
     session.once('close', () => {
       cancelConnect()
@@ -197,7 +197,7 @@ function openStream(
       ...metadata,
     })
   } catch (error) {
-    // The session has ended, or was told to end, since it was handed out.
+    // The session has closed, or started to close, since the caller got it.
     throw new RpcError(grpcCode.unavailable, messageOf(error), false)
   }
   const reader = new MessageReader()

@@ -32,7 +32,7 @@ test('a deadline goes out in whole milliseconds of at most eight digits, as "gRP
   rmSync(dir, { recursive: true })
 })
 
-test('a server that is not there is named as gRPC does', async () => {
+test("reports a missing server with gRPC's message", async () => {
   const client = new GrpcClient({ clock: realClock(), socketPath: '/no/such.sock' })
   await expect(client.call('/s/m', new Uint8Array(), 1_000)).rejects.toThrow(
     'rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial unix /no/such.sock: connect: no such file or directory"',

@@ -1,4 +1,4 @@
-/** gRPC's length-prefixed messages: a flag byte (1: compressed, which neither side asks for), four bytes of length, the message. */
+/** gRPC message framing. Each message follows a compression flag, which must be 0 here, and a four-byte length. */
 const headBytes = 5
 
 export function frameMessage(bytes: Uint8Array): Buffer {
@@ -9,7 +9,7 @@ export function frameMessage(bytes: Uint8Array): Buffer {
   return framed
 }
 
-/** Puts messages together from chunks as they come. */
+/** Reassembles messages from chunks. */
 export class MessageReader {
   readonly #bytesMax: number
   #held: Buffer[] = []
@@ -25,7 +25,7 @@ export class MessageReader {
     return this.#heldBytes > 0
   }
 
-  /** The messages that this chunk completes. Throws for a compressed or too large one. */
+  /** Returns the messages that this chunk completes. Throws for a compressed or oversized message. */
   push(chunk: Buffer): Buffer[] {
     this.#held.push(chunk)
     this.#heldBytes += chunk.length
