@@ -52,7 +52,7 @@ describe('YAML files', () => {
     expect(parseYamlFile(text, 'f', { isVerbatim: isText })).toMatchObject({ y: ['no', '1_000', 'true', '1.10'], flag: true })
   })
 
-  it('give an alias its own copy', () => {
+  it('copy the value of an alias', () => {
     const { a, b } = parseYamlFile('a: &x {k: v}\nb: *x', 'f') as Record<string, unknown>
     expect(b).toEqual(a)
     expect(b).not.toBe(a)
@@ -68,7 +68,7 @@ describe('YAML files', () => {
     )
   })
 
-  it('give a value or an error with a line, whatever they contain', () => {
+  it('yield a value or an error with a line, whatever they contain', () => {
     const token = fc.constantFrom(
       ...'ab1 \t\n\r:-?[]{},"\'#|>%!\\'.split(''),
       ': ',

@@ -12,14 +12,14 @@ const policy = (messageExpression: string) => ({
 })
 
 judged('admissionregistration.k8s.io/validatingadmissionpolicies', [
-  ['messages have the variables', policy('variables.who')],
+  ['messageExpression can use variables', policy('variables.who')],
   [
-    'but ask no authorizer',
+    'messageExpression cannot use the authorizer',
     policy("string(authorizer.path('/a').check('get').allowed())"),
     'Invalid spec.validations[0].messageExpression',
   ],
   [
-    'a refusal has one of three reasons',
+    'the reason must be supported',
     { spec: { matchConstraints, validations: [{ expression: 'true', reason: 'Unauthorized' }] } },
     'NotSupported spec.validations[0].reason',
   ],
@@ -27,7 +27,7 @@ judged('admissionregistration.k8s.io/validatingadmissionpolicies', [
 
 judged('admissionregistration.k8s.io/validatingadmissionpolicies', [
   [
-    'a bad variable is told of once',
+    'an invalid variable is reported once',
     { spec: { matchConstraints, variables: [{ name: 'a', expression: 'b' }], validations: [{ expression: 'variables.a == 1' }] } },
     'Invalid spec.variables[0].expression',
   ],
@@ -36,7 +36,7 @@ judged('admissionregistration.k8s.io/validatingadmissionpolicies', [
 const mutation = { patchType: 'ApplyConfiguration', applyConfiguration: { expression: 'Object{}' } }
 judged('admissionregistration.k8s.io/mutatingadmissionpolicies', [
   [
-    'mutations alone make objects',
+    'only mutations can construct objects',
     { spec: { reinvocationPolicy: 'Never', matchConstraints, variables: [{ name: 'a', expression: 'Object{}' }], mutations: [mutation] } },
     'Invalid spec.variables[0].expression',
   ],
@@ -44,7 +44,7 @@ judged('admissionregistration.k8s.io/mutatingadmissionpolicies', [
 
 judged('admissionregistration.k8s.io/mutatingadmissionpolicybindings', [
   [
-    'what is deleted cannot be changed',
+    'DELETE cannot be mutated',
     { spec: { policyName: 'a', matchResources: { resourceRules: [{ ...matchConstraints.resourceRules[0], operations: ['DELETE'] }] } } },
     'NotSupported spec.matchResources.resourceRules.operations',
   ],

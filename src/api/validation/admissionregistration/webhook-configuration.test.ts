@@ -10,7 +10,7 @@ describe('webhook configurations', () => {
   judged('admissionregistration.k8s.io/validatingwebhookconfigurations', [
     ['an address', webhook({ url: 'https://a.io:8443/path' })],
     ['an address without a scheme', webhook({ url: 'a.io/path' }), `Invalid ${url}`, `Invalid ${url}`],
-    ['what is no URL at all', webhook({ url: '10.0.0.1:80' }), `Required ${url}`],
+    ['an unparsable URL', webhook({ url: '10.0.0.1:80' }), `Required ${url}`],
     ['an address with parameters', webhook({ url: 'https://a.io?b' }), `Invalid ${url}`],
   ])
 })

@@ -6,9 +6,9 @@ const named = (more: object) => ({ metadata: { name: 'v1.a.example.com' }, spec:
 
 describe('apiregistration.k8s.io', () => {
   judged('apiregistration.k8s.io/apiservices', [
-    ['one is named after what it serves', { spec }, 'Invalid metadata.name'],
+    ['the name must match the version and group', { spec }, 'Invalid metadata.name'],
     ['its service has a port by default', named({ service: { namespace: 'n', name: 's' } })],
-    ['what is served here needs no certificate', named({ caBundle: 'YQ==' }), 'Invalid spec.caBundle'],
+    ['a local APIService cannot have a caBundle', named({ caBundle: 'YQ==' }), 'Invalid spec.caBundle'],
     [
       'priorities are bounded',
       named({ versionPriority: 1001, groupPriorityMinimum: 0 }),

@@ -8,18 +8,21 @@ const scaling = (spec: object) => ({
 describe('autoscaling', () => {
   judged('autoscaling/horizontalpodautoscalers', [
     [
-      'what is scaled has a group',
+      'the scale target needs an API group',
       scaling({ scaleTargetRef: { apiVersion: 'v1', kind: 'Deployment', name: 'a' } }),
       'Invalid spec.scaleTargetRef.apiVersion',
     ],
-    ['but for ReplicationControllers', scaling({ scaleTargetRef: { apiVersion: 'v1', kind: 'ReplicationController', name: 'a' } })],
+    [
+      'a ReplicationController target needs no group',
+      scaling({ scaleTargetRef: { apiVersion: 'v1', kind: 'ReplicationController', name: 'a' } }),
+    ],
     [
       'an empty list of policies is a mistake',
       scaling({ behavior: { scaleUp: { policies: [] } } }),
       'Required spec.behavior.scaleUp.policies',
     ],
     [
-      'a missing most is told of once',
+      'a missing maxReplicas is reported once',
       { spec: { minReplicas: -1, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' } } },
       'Invalid spec.minReplicas',
       'Required spec.maxReplicas',

@@ -10,7 +10,7 @@ const signer = (signerName: string) => request({ signerName })
 
 judged(key, [
   ['usages are named', request({ usages: [] }), 'Required spec.usages'],
-  ['they have no default', request({ usages: undefined }), 'Required spec.usages'],
+  ['usages have no default', request({ usages: undefined }), 'Required spec.usages'],
   [
     'usages are known and named once',
     request({ usages: ['any', 'dancing', 'any'] }),
@@ -19,11 +19,11 @@ judged(key, [
   ],
   ['the signer is a domain and a name', signer('example.com/a.b-c')],
   ['the signer is needed', signer(''), 'Required spec.signerName'],
-  ['a name alone is no signer', signer('sign'), 'Invalid spec.signerName'],
+  ['a signer name needs a domain', signer('sign'), 'Invalid spec.signerName'],
   ['a signer has one slash', signer('example.com/a/b'), 'Invalid spec.signerName'],
   ['both sides of a signer are lower case', signer('Example.com/A_b'), 'Invalid spec.signerName', 'Invalid spec.signerName'],
   ['the domain has a dot', signer('example/a'), 'Invalid spec.signerName'],
-  ['ten minutes at least', request({ expirationSeconds: 599 }), 'Invalid spec.expirationSeconds'],
+  ['the minimum expiration is ten minutes', request({ expirationSeconds: 599 }), 'Invalid spec.expirationSeconds'],
 ])
 
 const approved = request({}, { conditions: [condition('Approved')], certificate: 'eA==' })
@@ -31,14 +31,14 @@ judged(
   key,
   [
     [
-      'decisions are not added to a status',
+      'a status update cannot add a decision',
       request({}, { ...approved.status, conditions: [condition('Approved'), condition('Denied')] }),
       'Invalid status.conditions',
       'Forbidden status.conditions',
     ],
-    ['nor taken from it', request({}, { ...approved.status, conditions: [] }), 'Forbidden status.conditions'],
-    ['a certificate stays', request({}, { ...approved.status, certificate: 'eQ==' }), 'Forbidden status.certificate'],
-    ['other conditions are free', request({}, { ...approved.status, conditions: [condition('Approved'), condition('Seen', 'Unknown')] })],
+    ['a status update cannot remove a decision', request({}, { ...approved.status, conditions: [] }), 'Forbidden status.conditions'],
+    ['the certificate is immutable', request({}, { ...approved.status, certificate: 'eQ==' }), 'Forbidden status.certificate'],
+    ['other conditions may change', request({}, { ...approved.status, conditions: [condition('Approved'), condition('Seen', 'Unknown')] })],
   ],
   approved,
   'status',

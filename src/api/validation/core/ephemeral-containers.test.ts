@@ -7,10 +7,10 @@ const hostProcess = { securityContext: { windowsOptions: { hostProcess: true } }
 judged(
   '/pods',
   [
-    ['a container to look around with', debugged({})],
+    ['a valid debug container', debugged({})],
     ['a restart policy, though it is empty', debugged({ restartPolicy: '' }), 'Forbidden spec.ephemeralContainers[0].restartPolicy'],
     ['a list of ports, though it is empty', debugged({ ports: [] }), 'Forbidden spec.ephemeralContainers[0].ports'],
-    ['one process of the host among containers', debugged(hostProcess), 'Invalid spec', 'Invalid spec.hostNetwork'],
+    ['a HostProcess container among regular containers', debugged(hostProcess), 'Invalid spec', 'Invalid spec.hostNetwork'],
   ],
   { spec: { containers } },
   'ephemeralcontainers',

@@ -6,12 +6,12 @@ const bound = (volumeAttributesClassName?: string, current?: string) => ({
   status: { phase: 'Bound', currentVolumeAttributesClassName: current },
 })
 
-judged('/persistentvolumeclaims', [['a class of attributes that was never applied may be given up', bound()]], bound('gold'))
+judged('/persistentvolumeclaims', [['an unapplied VolumeAttributesClass may be cleared', bound()]], bound('gold'))
 judged(
   '/persistentvolumeclaims',
   [
-    ['one that is applied may be changed', bound('silver', 'gold')],
-    ['but not taken away', bound(undefined, 'gold'), 'Forbidden spec.volumeAttributesClassName'],
+    ['an applied VolumeAttributesClass may be changed', bound('silver', 'gold')],
+    ['an applied VolumeAttributesClass may not be cleared', bound(undefined, 'gold'), 'Forbidden spec.volumeAttributesClassName'],
   ],
   bound('gold', 'gold'),
 )
@@ -19,9 +19,9 @@ judged(
 judged(
   '/persistentvolumeclaims',
   [
-    ['a bound one may ask for more', { ...bound(), spec: { ...spec, resources: { requests: { storage: '2Gi' } } } }],
+    ['a bound PVC may grow', { ...bound(), spec: { ...spec, resources: { requests: { storage: '2Gi' } } } }],
     [
-      'but not for nothing',
+      'a bound PVC must still request storage',
       { ...bound(), spec: { ...spec, resources: {} } },
       'Forbidden spec',
       'Forbidden spec.resources.requests.storage',

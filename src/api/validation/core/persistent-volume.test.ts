@@ -8,9 +8,9 @@ const volume = (source: object) => ({
 
 describe('persistent volumes', () => {
   judged('/persistentvolumes', [
-    ['the old annotation has options for what is mounted with some', volume({ nfs: { server: 'a', path: '/x' } })],
+    ['NFS allows the mount-options annotation', volume({ nfs: { server: 'a', path: '/x' } })],
     [
-      'and for nothing else',
+      'hostPath forbids the mount-options annotation',
       volume({ hostPath: { path: '/x' } }),
       'Forbidden metadata.annotations.volume.beta.kubernetes.io/mount-options',
     ],

@@ -10,12 +10,12 @@ const containers: readonly Row[] = [
   ['a field with a subscript', from({ fieldRef: { fieldPath: "metadata.labels['a/b']" } })],
   ['a field that containers do not see', from({ fieldRef: { fieldPath: 'spec.volumes' } }), `Invalid ${env}.fieldRef.fieldPath`],
   [
-    'variables of a file without a volume',
+    'a fileKeyRef without a volume',
     from({ fileKeyRef: { volumeName: 'v', path: 'f', key: 'K' } }),
     `NotFound ${env}.fileKeyRef.volumeName`,
   ],
   [
-    'a rule of restart without codes',
+    'a restart rule without exit codes',
     container({ restartPolicy: 'Never', restartPolicyRules: [{ action: 'Restart' }] }),
     'Required spec.containers[0].restartPolicyRules[0].exitCodes',
   ],
@@ -31,11 +31,7 @@ const specs: readonly Row[] = [
     },
     'Forbidden spec.containers[0].volumeDevices',
   ],
-  [
-    'an address of IPv4 in the clothes of IPv6',
-    { hostAliases: [{ ip: '::ffff:1.2.3.4', hostnames: ['a'] }] },
-    'Invalid spec.hostAliases[0].ip',
-  ],
+  ['an IPv4-mapped IPv6 address', { hostAliases: [{ ip: '::ffff:1.2.3.4', hostnames: ['a'] }] }, 'Invalid spec.hostAliases[0].ip'],
   [
     'an address with leading zeros',
     { dnsPolicy: 'None', dnsConfig: { nameservers: ['010.0.0.1'] } },
@@ -58,9 +54,9 @@ const more: readonly Row[] = [
     },
     'Invalid spec.topologySpreadConstraints[0][0]',
   ],
-  ['resources of a Windows pod as a whole', { os: { name: 'windows' }, resources: { limits: { cpu: '1' } } }, 'Forbidden spec.resources'],
+  ['pod-level resources on Windows', { os: { name: 'windows' }, resources: { limits: { cpu: '1' } } }, 'Forbidden spec.resources'],
   [
-    'fewer pages than its containers have',
+    'fewer huge pages than their containers have',
     {
       ...container({ resources: { limits: { 'hugepages-2Mi': '4Mi', cpu: '1' } } }),
       resources: { limits: { 'hugepages-2Mi': '2Mi', cpu: '1' }, requests: { 'hugepages-2Mi': '2Mi', cpu: '1' } },

@@ -11,16 +11,16 @@ const at = 'status.containerStatuses[0]'
 judged(
   '/pods',
   [
-    ['devices that a container asks for', devices('example.com/gpu', healthy)],
-    ['no others', devices('example.com/nic', healthy), `Invalid ${at}.allocatedResourcesStatus[0].name`],
+    ['health of requested devices', devices('example.com/gpu', healthy)],
+    ['health of devices that were not requested', devices('example.com/nic', healthy), `Invalid ${at}.allocatedResourcesStatus[0].name`],
     [
-      'each once, in a known state',
+      'devices must be unique and have a known health',
       devices('example.com/gpu', healthy, { resourceID: 'a', health: 'Fine' }),
       `NotSupported ${at}.allocatedResourcesStatus[0].resources[1].health`,
       `Duplicate ${at}.allocatedResourcesStatus[0].resources[1].resourceID`,
     ],
     [
-      'none that an ephemeral container has',
+      'ephemeral containers cannot have devices',
       { spec, status: { ephemeralContainerStatuses: [{ name: 'e', allocatedResourcesStatus: [{ name: 'x', resources: [] }] }] } },
       'Forbidden status.ephemeralContainerStatuses[0].allocatedResourcesStatus',
     ],
@@ -31,7 +31,7 @@ judged(
       'InternalError status.podIPs',
       'Invalid status.podIPs',
     ],
-    ['users by their numbers', reported({ user: { linux: { uid: -1, gid: 0 } } }), `Invalid ${at}.user.linux.uid`],
+    ['user and group IDs must be in range', reported({ user: { linux: { uid: -1, gid: 0 } } }), `Invalid ${at}.user.linux.uid`],
   ],
   { spec },
   'status',
@@ -46,9 +46,9 @@ const rule = (action: string) => ({
 })
 const reanimated: readonly (readonly [what: string, spec: object, exitCode: number, ...faults: string[]])[] = [
   ['a container that never restarts', restarting({}), 1, 'Forbidden status.containerStatuses[0].state'],
-  ['one whose rule restarts it', restarting(rule('Restart')), 42],
-  ['one with another exit code', restarting(rule('Restart')), 1, 'Forbidden status.containerStatuses[0].state'],
-  ['one of those that may all restart', restarting(rule('RestartAllContainers')), 1],
+  ['a container that a rule restarts', restarting(rule('Restart')), 42],
+  ['a container whose exit code matches no rule', restarting(rule('Restart')), 1, 'Forbidden status.containerStatuses[0].state'],
+  ['a pod that may restart all containers', restarting(rule('RestartAllContainers')), 1],
 ]
 for (const [what, spec, exitCode, ...faults] of reanimated)
   judged('/pods', [[what, { spec, status: running }, ...faults]], { spec, status: ended(exitCode) }, 'status')
@@ -57,8 +57,12 @@ judged(
   '/pods',
   [
     ['no nomination once it is bound', { status: { nominatedNodeName: 'b' } }, 'Forbidden status.nominatedNodeName'],
-    ['conditions by name', { status: { conditions: [{ type: 'not good', status: 'True' }] } }, 'Invalid status.conditions[0].Type'],
-    ['generations from 0 on', { status: { observedGeneration: -1 } }, 'Invalid status.observedGeneration'],
+    [
+      'condition types must be valid names',
+      { status: { conditions: [{ type: 'not good', status: 'True' }] } },
+      'Invalid status.conditions[0].Type',
+    ],
+    ['observedGeneration must not be negative', { status: { observedGeneration: -1 } }, 'Invalid status.observedGeneration'],
   ].map(([what, object, ...faults]) => [
     what as string,
     { spec: { ...spec, nodeName: 'a' }, ...(object as object) },

@@ -15,15 +15,15 @@ const at = 'spec.rules[0].resourceRules[0]'
 
 describe('flowcontrol.apiserver.k8s.io', () => {
   judged('flowcontrol.apiserver.k8s.io/flowschemas', [
-    ['verbs are judged together', rule({ verbs: ['get', 'take', 'give'] }), `NotSupported ${at}.verbs`],
-    ['they are those of requests, not methods', rule({ verbs: ['post'] }), `NotSupported ${at}.verbs`],
-    ['every verb or some', rule({ verbs: ['*', 'take'] }), `Invalid ${at}.verbs`],
-    ['every namespace or some', rule({ namespaces: ['*', 'A'] }), `Invalid ${at}.namespaces`],
+    ['verbs are validated as one list', rule({ verbs: ['get', 'take', 'give'] }), `NotSupported ${at}.verbs`],
+    ['verbs are API verbs, not HTTP methods', rule({ verbs: ['post'] }), `NotSupported ${at}.verbs`],
+    ['a wildcard verb must stand alone', rule({ verbs: ['*', 'take'] }), `Invalid ${at}.verbs`],
+    ['a wildcard namespace must stand alone', rule({ namespaces: ['*', 'A'] }), `Invalid ${at}.namespaces`],
   ])
   judged('flowcontrol.apiserver.k8s.io/prioritylevelconfigurations', [
-    ['a type that is missing is none of those there are', { spec: { type: '' } }, 'NotSupported spec.type'],
+    ['a missing type is unsupported', { spec: { type: '' } }, 'NotSupported spec.type'],
     [
-      'and so is that of an answer',
+      'a missing limitResponse type is unsupported',
       { spec: { type: 'Limited', limited: { limitResponse: {} } } },
       'NotSupported spec.limited.limitResponse.type',
     ],

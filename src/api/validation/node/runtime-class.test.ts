@@ -3,8 +3,8 @@ import { judged } from '../testdata/table.js'
 judged(
   'node.k8s.io/runtimeclasses',
   [
-    ['its handler is for ever', { handler: 'b' }, 'Invalid handler'],
-    ['its overhead may change to a good one', { handler: 'a', overhead: { podFixed: { cpu: '-1' } } }, 'Invalid overhead.limits[cpu]'],
+    ['the handler is immutable', { handler: 'b' }, 'Invalid handler'],
+    ['a changed overhead must be valid', { handler: 'a', overhead: { podFixed: { cpu: '-1' } } }, 'Invalid overhead.limits[cpu]'],
   ],
   { handler: 'a' },
 )

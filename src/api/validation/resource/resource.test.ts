@@ -18,7 +18,7 @@ const allocated = (result: object, more: object = {}) => ({
 describe('resource.k8s.io', () => {
   judged('resource.k8s.io/deviceclasses', [
     [
-      'expressions see a device',
+      'a selector can use the device variable',
       selecting('device.attributes["gpu.example.com"].memory > 5 && device.capacity["a.b"].c.isGreaterThan(quantity("1"))'),
     ],
     [
@@ -26,8 +26,8 @@ describe('resource.k8s.io', () => {
       selecting('device.attributes.exists(d, device.attributes[d].exists(n, device.attributes[d][n].matches("^a+$") && n.contains(d)))'),
     ],
     ['a selector can bind a variable', selecting('cel.bind(gpu, device.attributes["a.b"], gpu.model.contains("a100") && gpu.count > 1)')],
-    ['and nothing else', selecting('object.spec'), 'Invalid spec.selectors[0].cel.expression'],
-    ['they say yes or no', selecting('1 + 1'), 'Invalid spec.selectors[0].cel.expression'],
+    ['a selector cannot use other variables', selecting('object.spec'), 'Invalid spec.selectors[0].cel.expression'],
+    ['a selector must return a bool', selecting('1 + 1'), 'Invalid spec.selectors[0].cel.expression'],
   ])
   judged('resource.k8s.io/resourceclaims', [
     [
@@ -44,21 +44,28 @@ describe('resource.k8s.io', () => {
   ])
   judged(
     'resource.k8s.io/resourceclaimtemplates',
-    [['a template is for ever, and judged all the same', template({ labels: { a: '-' } }), 'Invalid spec', 'Invalid spec.metadata.labels']],
+    [
+      [
+        'a template is immutable and is validated on update',
+        template({ labels: { a: '-' } }),
+        'Invalid spec',
+        'Invalid spec.metadata.labels',
+      ],
+    ],
     template({}),
   )
   judged(
     'resource.k8s.io/resourceclaims',
     [
-      ['what is asked for can be given', allocated({})],
+      ['an allocation can refer to a request', allocated({})],
       [
-        'nothing else',
+        'an allocation cannot refer to an unknown request',
         allocated({ request: 'cpu', pool: '' }),
         'Invalid status.allocation.devices.results[0].request',
         'Required status.allocation.devices.results[0].pool',
       ],
       [
-        'devices report when they are given',
+        'only allocated devices can have a status',
         allocated({}, { devices: [{ driver: 'gpu.example.com', pool: 'p', device: 'e' }] }),
         'Invalid status.devices[0]',
       ],
@@ -67,8 +74,8 @@ describe('resource.k8s.io', () => {
     'status',
   )
   judged('resource.k8s.io/resourceslices', [
-    ['devices are somewhere', slice({ nodeName: undefined }), 'Required spec'],
-    ['in one way', slice({ allNodes: true }), 'Invalid spec'],
+    ['a node selection is required', slice({ nodeName: undefined }), 'Required spec'],
+    ['only one node selection is allowed', slice({ allNodes: true }), 'Invalid spec'],
     [
       'an attribute has one value',
       slice({ devices: [{ name: 'd', attributes: { a: { int: 1, version: '1' } } }] }),
@@ -76,12 +83,12 @@ describe('resource.k8s.io', () => {
       'Invalid spec.devices[0].attributes[a].version',
     ],
     [
-      'only what is shared has a policy',
+      'only shared devices can have a request policy',
       slice({ devices: [{ name: 'd', capacity: { m: { value: '8', requestPolicy: {} } } }] }),
       'Forbidden spec.devices[0].capacity[m].requestPolicy',
     ],
     [
-      'what is asked for by default is in the range',
+      'the default request must be in the valid range',
       slice({
         devices: [
           {

@@ -5,19 +5,27 @@ const source = (more: object) => ({ spec: { attacher: 'csi.example.com', nodeNam
 
 describe('storage.k8s.io', () => {
   judged('storage.k8s.io/csidrivers', [
-    ['secrets for tokens need tokens', { spec: { serviceAccountTokenInSecrets: true } }, 'Invalid spec.serviceAccountTokenInSecrets'],
+    [
+      'serviceAccountTokenInSecrets needs tokenRequests',
+      { spec: { serviceAccountTokenInSecrets: true } },
+      'Invalid spec.serviceAccountTokenInSecrets',
+    ],
   ])
-  judged('storage.k8s.io/csidrivers', [['attaching is for ever', { spec: { attachRequired: false } }, 'Invalid spec.attachedRequired']], {
-    spec: {},
-  })
+  judged(
+    'storage.k8s.io/csidrivers',
+    [['attachRequired is immutable', { spec: { attachRequired: false } }, 'Invalid spec.attachedRequired']],
+    {
+      spec: {},
+    },
+  )
   judged(
     'storage.k8s.io/volumeattributesclasses',
-    [['what it stands for is for ever', { driverName: 'b', parameters: { a: 'c' } }, 'Forbidden driverName', 'Forbidden parameters']],
+    [['immutable fields cannot change', { driverName: 'b', parameters: { a: 'c' } }, 'Forbidden driverName', 'Forbidden parameters']],
     { driverName: 'a', parameters: { a: 'b' } },
   )
   judged('storage.k8s.io/storageclasses', [
     [
-      'a topology asks for something',
+      'a topology term must not be empty',
       { provisioner: 'a/b', allowedTopologies: [{}] },
       'Duplicate allowedTopologies[0].matchLabelExpressions',
     ],
@@ -26,7 +34,7 @@ describe('storage.k8s.io', () => {
     'storage.k8s.io/storageclasses',
     [
       [
-        'its topologies may change to good ones',
+        'changed topologies must be valid',
         { provisioner: 'a/b', allowedTopologies: [{}] },
         'Duplicate allowedTopologies[0].matchLabelExpressions',
       ],

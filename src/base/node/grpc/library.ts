@@ -25,7 +25,7 @@ class FixedResolver implements grpc.experimental.Resolver {
     this.#report = () => listener(grpc.experimental.statusOrFromValue([{ addresses }]), {}, null, '')
   }
 
-  /** Go plugins expect this `:authority` on a Unix socket. */
+  /** Go plugins expect this host name in the requests on a Unix socket. */
   static getDefaultAuthority(): string {
     return 'localhost'
   }
