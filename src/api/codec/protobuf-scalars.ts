@@ -3,7 +3,13 @@ import { messageOf } from '../../base/errors.js'
 import { parseJsonBody } from './exact-json.js'
 import { assertWireType, ProtoError, type ProtoReader, wire } from '../../base/protowire.js'
 import { typeSchema, type Scalar } from '../schema/schema.js'
-import type { MessageCodec } from './protobuf.js'
+
+export interface MessageCodec {
+  /** Reads the fields into `into`. */
+  read(reader: ProtoReader, into: Record<string, unknown>): void
+  /** Reads the next length-prefixed message. */
+  readNext(reader: ProtoReader): Record<string, unknown>
+}
 
 export interface ScalarCodec {
   readonly wireType: number

@@ -9,19 +9,12 @@ import { stringifyJson } from './exact-json.js'
 import { writeMessage } from './json-to-protobuf/messages.js'
 import { depthMax, isTooDeep } from './nesting.js'
 import { fieldsByTag } from './protobuf-fields.js'
-import { type ScalarCodec, scalarCodecs } from './protobuf-scalars.js'
+import { type MessageCodec, type ScalarCodec, scalarCodecs } from './protobuf-scalars.js'
 
 export const protobufType = 'application/vnd.kubernetes.protobuf'
 
 /** "k8s" and a zero byte come before every object. */
 const magic = Uint8Array.of(0x6b, 0x38, 0x73, 0)
-
-export interface MessageCodec {
-  /** Reads the fields into `into`. */
-  read(reader: ProtoReader, into: Record<string, unknown>): void
-  /** Reads the next length-prefixed message. */
-  readNext(reader: ProtoReader): Record<string, unknown>
-}
 
 const encoder = new TextEncoder()
 const codecs = new WeakMap<StructSchema, MessageCodec>()

@@ -2,18 +2,12 @@
  * Reads the text of a cron schedule as Kubernetes does (CronJob API, spec.schedule): five fields, or a descriptor such as
  * "@daily" or "@every 90m", optionally after "TZ=zone" or "CRON_TZ=zone".
  */
-import { type Schedule, everySchedule, fieldSchedule } from './schedule.js'
+import { everySchedule, type Field, fieldSchedule, type Schedule } from './schedule.js'
 import { zoneNamed } from './zone.js'
 
 /** A schedule that cannot be read; the message says why. */
 export class CronError extends Error {
   override readonly name = 'CronError'
-}
-
-/** The values of one field that match, and whether the field was left open ("*", "?"). */
-export interface Field {
-  readonly matches: readonly boolean[]
-  readonly open: boolean
 }
 
 interface Bounds {

@@ -2,7 +2,6 @@
  * Computes the next run of a cron schedule. As in the cron library that Kubernetes uses, a time that daylight saving time skips does not
  * fire, and a repeated time fires twice.
  */
-import type { Field } from './parse.js'
 import type { Zone } from './zone.js'
 
 export interface Schedule {
@@ -14,6 +13,12 @@ export interface Schedule {
 export function everySchedule(intervalMs: number): Schedule {
   const everyMs = Math.max(1, Math.floor(intervalMs / 1000)) * 1000
   return { next: (afterMs) => Math.floor(afterMs / 1000) * 1000 + everyMs }
+}
+
+/** The values of one field that match, and whether the field was left open ("*", "?"). */
+export interface Field {
+  readonly matches: readonly boolean[]
+  readonly open: boolean
 }
 
 export interface Fields {
