@@ -4,6 +4,7 @@
  */
 import { createHash, createPrivateKey, X509Certificate as NodeCertificate, type KeyObject, randomBytes, sign } from 'node:crypto'
 import { parseOldIp } from '../api/ip.js'
+import { dayMs } from '../base/duration.js'
 import { bits, boolean, type Der, explicit, implicit, integer, nothing, octets, oid, sequence, set, time, utf8 } from './der.js'
 import { elements } from './der-reader.js'
 import { generateKeys, type KeyAlgorithm, KeyStock, type Keys } from './key-stock.js'
@@ -31,7 +32,6 @@ export interface LeafOptions extends Subject {
 /** An algorithm to generate a key with, or a pool of pregenerated keys. */
 export type KeySource = KeyAlgorithm | KeyStock
 
-const dayMs = 24 * 3600 * 1000
 const caDays = 3650
 const leafDays = 365
 /** Certificates are backdated to allow for clock skew. */

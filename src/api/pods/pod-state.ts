@@ -1,4 +1,4 @@
-import { findCondition } from '../conditions.js'
+import { findCondition, isReady } from '../conditions.js'
 import type { Pod } from '../types/core-v1.js'
 
 /** A pod that is neither finished nor being deleted. */
@@ -32,7 +32,7 @@ export function readySinceMs(pod: Pod): number | undefined {
 
 /** Ready for at least `minReadySeconds`. */
 export function isPodAvailable(pod: Pod, minReadySeconds: number, nowMs: number): boolean {
-  if (minReadySeconds === 0) return isPodReady(pod)
+  if (minReadySeconds === 0) return isReady(pod)
   const since = readySinceMs(pod)
   return since !== undefined && since + minReadySeconds * 1000 <= nowMs
 }

@@ -1,6 +1,7 @@
 import type { KubeObject } from '../object.js'
 import type { PersistentVolumeClaim, Pod, ResourceQuota, Service } from '../types/core-v1.js'
 import type { ResourceClaim } from '../types/resource-v1.js'
+import { betaStorageClassAnnotation } from '../well-known.js'
 import { addAmounts, type Amount, amountOf, countAmount, wholeAmount } from './amount.js'
 import { alone, claimUsage } from './claim.js'
 import { podUsage } from './pod.js'
@@ -77,7 +78,7 @@ function addClaim(usage: Map<string, Amount>, claim: PersistentVolumeClaim): voi
   const granted = amountOf(claim.status?.allocatedResources?.['storage'])
   const storage = wholeAmount(granted.nanos > asked.nanos ? granted : asked)
   usage.set('requests.storage', storage)
-  const name = claim.metadata.annotations?.['volume.beta.kubernetes.io/storage-class'] ?? claim.spec?.storageClassName
+  const name = claim.metadata.annotations?.[betaStorageClassAnnotation] ?? claim.spec?.storageClassName
   if (!name) return
   usage.set(`${name}${classSuffix}requests.storage`, storage)
   usage.set(`${name}${classSuffix}persistentvolumeclaims`, one)

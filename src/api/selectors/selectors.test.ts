@@ -105,8 +105,7 @@ describe('field selector text', () => {
       { field: 'status.phase', value: 'Running', equal: false },
     ])
   })
-  it('ignores empty terms', () =>
-    expect(parseFieldSelector('=,,a=,!=')).toEqual([{ field: 'a', value: '', equal: true }]))
+  it('ignores empty terms', () => expect(parseFieldSelector('=,,a=,!=')).toEqual([{ field: 'a', value: '', equal: true }]))
   it.each(['spec.nodeName', 'a=\\x'])('rejects %s', (text) => {
     expect(() => parseFieldSelector(text)).toThrow(StatusError)
   })

@@ -1,4 +1,5 @@
 /** Prunes, defaults and validates custom resources by their structural schema (KEP-95). Each schema is compiled to closures once. */
+import { lazily } from '../../base/lazily.js'
 import { errorsMax } from '../error-limits.js'
 import { decode, DecodeError } from '../codec/decode.js'
 import type { JsonObject, JsonValue, UnknownObject } from '../object.js'
@@ -33,28 +34,22 @@ export interface StructuralSchema {
 
 const objectMeta = () => typeSchema('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta')
 
-/** Defers compilation, because most of an operator's CRDs are never used. */
-function whenUsed<T>(make: () => T): () => T {
-  let made: { readonly value: T } | undefined
-  return () => (made ??= { value: make() }).value
-}
-
-/** `source` returns the schema. It is called whenever a part is compiled. */
+/** `source` returns the schema. Each part calls it on first use, because most of an operator's CRDs are never used. */
 export function compileStructural(source: () => JSONSchemaProps, patterns: PatternCompiler): StructuralSchema {
-  const prune = whenUsed(() => compilePruner(source(), 'root'))
-  const pruneUnknown = whenUsed(() => compilePruner(source(), 'root', true))
-  const applyDefaults = whenUsed(() => compileDefaults(source()))
+  const prune = lazily(() => compilePruner(source(), 'root'))
+  const pruneUnknown = lazily(() => compilePruner(source(), 'root', true))
+  const applyDefaults = lazily(() => compileDefaults(source()))
   // Caching the schema costs little, because the validator retains most of it anyway.
-  const held = whenUsed(source)
-  const validator = whenUsed(() => compileValidator(held(), patterns))
-  const embedded = whenUsed(() => compileEmbedded(source()))
-  const repair = whenUsed(() => compileRepair(source()))
-  const status = whenUsed(() => {
+  const held = lazily(source)
+  const validator = lazily(() => compileValidator(held(), patterns))
+  const embedded = lazily(() => compileEmbedded(source()))
+  const repair = lazily(() => compileRepair(source()))
+  const status = lazily(() => {
     const schema = held().properties?.status
     return schema && compileValidator(schema, patterns)
   })
-  const doubles = whenUsed(() => compileUniqueness(source()))
-  const rules = whenUsed(() => compileRules(source(), true))
+  const doubles = lazily(() => compileUniqueness(source()))
+  const rules = lazily(() => compileRules(source(), true))
   /** Duplicates are allowed if the old object already had some. */
   const doublesOf = (object: UnknownObject, old: UnknownObject | undefined) => {
     const find = doubles()

@@ -1,4 +1,6 @@
 /** The table cells of most core/v1 kinds and of the networking kinds. */
+import { joinHostPort } from '../../base/host-port.js'
+import { findCondition } from '../conditions.js'
 import type {
   ComponentStatus,
   ConfigMap,
@@ -16,6 +18,7 @@ import type {
 import type { EndpointSlice } from '../types/discovery-v1.js'
 import type { Ingress, NetworkPolicy } from '../types/networking-v1.js'
 import type { ObjectMeta } from '../types/meta-v1.js'
+import { betaStorageClassAnnotation } from '../well-known.js'
 import { ageOf } from './human-duration.js'
 import { labelsText, selectorText } from './workloads.js'
 
@@ -41,7 +44,7 @@ export function secretCells({ metadata, type, data }: Secret): unknown[] {
 
 const rolePrefix = 'node-role.kubernetes.io/'
 export function nodeCells({ metadata, spec, status }: Node): unknown[] {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready')?.status
+  const ready = findCondition({ status }, 'Ready')?.status
   const words = [
     ready === 'True' ? 'Ready' : ready === undefined ? 'Unknown' : 'NotReady',
     ...(spec?.unschedulable ? ['SchedulingDisabled'] : []),
@@ -105,7 +108,7 @@ function firstThree(all: readonly string[]): string {
 export function endpointsCells({ metadata, subsets }: Endpoints): unknown[] {
   const all = (subsets ?? []).flatMap(({ addresses, ports }) =>
     ports?.length
-      ? ports.flatMap(({ port }) => (addresses ?? []).map(({ ip }) => `${ip.includes(':') ? `[${ip}]` : ip}:${port}`))
+      ? ports.flatMap(({ port }) => (addresses ?? []).map(({ ip }) => joinHostPort(ip, port)))
       : (addresses ?? []).map(({ ip }) => ip),
   )
   return [metadata.name ?? '', subsets?.length ? firstThree(all) : '<none>', ageOf(metadata.creationTimestamp)]
@@ -137,7 +140,7 @@ const modesText = (list: readonly string[] = []) =>
     .join(',')
 /** The legacy annotation takes precedence over the field. */
 const classOf = ({ annotations }: ObjectMeta, spec: { storageClassName?: string } | undefined) =>
-  annotations?.['volume.beta.kubernetes.io/storage-class'] ?? spec?.storageClassName ?? ''
+  annotations?.[betaStorageClassAnnotation] ?? spec?.storageClassName ?? ''
 
 export function volumeCells({ metadata, spec, status }: PersistentVolume): unknown[] {
   const { claimRef } = spec ?? {}

@@ -1,3 +1,4 @@
+import { isConditionTrue } from '../conditions.js'
 import type { ContainerStatus, Pod } from '../types/core-v1.js'
 import { ageOf, humanDuration, type TimedCell } from './human-duration.js'
 
@@ -8,7 +9,7 @@ export function podCells(pod: Pod): unknown[] {
   const { text, ready, restarts } = progressOf(pod, sidecars)
   const total = (spec?.containers?.length ?? 0) + sidecars.size
   const gates = spec?.readinessGates ?? []
-  const passed = gates.filter((gate) => hasCondition(pod, gate.conditionType))
+  const passed = gates.filter((gate) => isConditionTrue(pod, gate.conditionType))
   return [
     metadata.name ?? '',
     `${ready}/${total}`,
@@ -24,8 +25,6 @@ export function podCells(pod: Pod): unknown[] {
 
 const sidecarsOf = ({ spec }: Pod) =>
   new Set((spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always').map(({ name }) => name))
-
-const hasCondition = ({ status }: Pod, wanted: string) => status?.conditions?.find(({ type }) => type === wanted)?.status === 'True'
 
 /** Returns the status of a pod that is being deleted, which overrides its containers' states. */
 function endOf({ metadata, status }: Pod): string | undefined {
@@ -47,7 +46,7 @@ function progressOf(pod: Pod, sidecars: ReadonlySet<string>): Progress {
   const isGated = status?.conditions?.some(({ type, reason }) => type === 'PodScheduled' && reason === 'SchedulingGated')
   const start = isGated ? 'SchedulingGated' : status?.reason || status?.phase || ''
   const { text, seen, ready } = initProgress(pod, sidecars)
-  if (text !== undefined && !hasCondition(pod, 'Initialized')) return { text, ready, restarts: seen }
+  if (text !== undefined && !isConditionTrue(pod, 'Initialized')) return { text, ready, restarts: seen }
   const containers = status?.containerStatuses ?? []
   return {
     text: runningText(pod, text ?? start),
@@ -91,7 +90,7 @@ function runningText(pod: Pod, start: string): string {
   }
   if (text !== 'Completed') return text
   const isUp = containers.some(isRunning)
-  if (isUp && hasCondition(pod, 'Ready')) return 'Running'
+  if (isUp && isConditionTrue(pod, 'Ready')) return 'Running'
   return failure || (isUp ? 'NotReady' : text)
 }
 

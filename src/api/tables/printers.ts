@@ -1,4 +1,5 @@
 /** The cells of each kind, in column order. Kinds without an entry show their name and age. */
+import { findCondition } from '../conditions.js'
 import { newestDefault } from '../newest.js'
 import type { KubeObject } from '../object.js'
 import type { LabelSelector } from '../types/meta-v1.js'
@@ -86,7 +87,7 @@ type ApiService = KubeObject & {
 }
 function apiServiceCells(object: ApiService): unknown[] {
   const { service } = object.spec ?? {}
-  const available = object.status?.conditions?.find(({ type }) => type === 'Available')
+  const available = findCondition(object, 'Available')
   const why = available?.status !== 'True' && available?.reason ? ` (${available.reason})` : ''
   const text = available ? available.status + why : 'Unknown'
   return [name(object), service ? `${service.namespace}/${service.name}` : 'Local', text, age(object)]
@@ -263,8 +264,8 @@ export const printers: Readonly<Record<string, Printer>> = {
   'admissionregistration.k8s.io/validatingadmissionpolicybindings': policyBindingCells,
   'admissionregistration.k8s.io/mutatingadmissionpolicybindings': policyBindingCells,
   'flowcontrol.apiserver.k8s.io/flowschemas': (object: Schema) => {
-    const { spec, status } = object
-    const dangling = status?.conditions?.find(({ type }) => type === 'Dangling')?.status ?? '?'
+    const { spec } = object
+    const dangling = findCondition(object, 'Dangling')?.status ?? '?'
     return [
       name(object),
       spec?.priorityLevelConfiguration?.name ?? '',

@@ -9,7 +9,6 @@ const underscoredSubdomainForm = `${underscoredForm}(\\.${underscoredForm})*`
 const label1035Form = '[a-z]([-a-z0-9]*[a-z0-9])?'
 const keyForm = '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]'
 const configKeyForm = '[-._a-zA-Z0-9]+'
-const identifierForm = '[A-Za-z_][A-Za-z0-9_]*'
 const headerForm = '[-A-Za-z0-9]+'
 const pathForm = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+"
 
@@ -117,11 +116,6 @@ export function configKeyErrors(text: string): string[] {
 }
 
 export const envNameDetail = "a valid environment variable name must consist only of printable ASCII characters other than '='"
-export const identifierDetail = formDetail(
-  "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_'",
-  identifierForm,
-  ['my_name', 'MY_NAME', 'MyName'],
-)
 export const headerNameDetail = formDetail("a valid HTTP header must consist of alphanumeric characters or '-'", headerForm, [
   'X-Header-Name',
 ])

@@ -5,6 +5,7 @@
 import { type ClientHttp2Session, connect, type SecureClientSessionOptions } from 'node:http2'
 import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
+import { withoutBrackets } from '../host-port.js'
 import { socketPath } from '../local-socket.js'
 
 export interface Connecting {
@@ -18,7 +19,7 @@ export function connectHttp2(target: string, options: SecureClientSessionOptions
   const path = socketPath(target)
   const url = path ? 'http://localhost' : target
   const { protocol, hostname, port } = new URL(url)
-  const host = hostname.replace(/^\[|\]$/g, '')
+  const host = withoutBrackets(hostname)
   const address = { host, port: Number(port || (protocol === 'https:' ? 443 : 80)) }
   const socket: Socket =
     protocol === 'https:'

@@ -1,4 +1,5 @@
 /** Accessors for timestamps and durations, such as getHours(). */
+import { dayMs } from '../../../base/duration.js'
 import { fn, type FunctionDeclaration, member } from '../functions.js'
 import { wallTime } from '../time.js'
 import { durationType, intType, stringType, timestampType } from '../types.js'
@@ -20,8 +21,6 @@ function part(name: string, id: string, read: (date: Date, milliseconds: number)
       : [member(`duration_to_${id}`, [durationType], intType, ({ nanos }: CelDuration) => normalInt(nanos / divisor))]),
   )
 }
-
-const dayMs = 86_400_000
 
 export const moments = [
   part('getFullYear', 'year', (date) => date.getUTCFullYear()),

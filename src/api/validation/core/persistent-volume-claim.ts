@@ -2,6 +2,7 @@
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
+import { betaStorageClassAnnotation } from '../../well-known.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isQualifiedName, mustBeQualified } from '../names.js'
@@ -9,7 +10,6 @@ import { isNativeResource, nonNegativeAmount } from '../resources.js'
 import { hasOddValues } from '../selectors.js'
 import { claimSpecFaults, claimWarnings } from './persistent-volume-claim-spec.js'
 
-const betaClass = 'volume.beta.kubernetes.io/storage-class'
 const resizeStates = new Set([
   'ControllerResizeInProgress',
   'ControllerResizeInfeasible',
@@ -22,9 +22,12 @@ function claimUpdate(faults: FieldErrors, claim: PersistentVolumeClaim, old: Per
   const [spec = {}, before = {}] = [claim.spec, old.spec]
   const anyApiGroup = [before.dataSource, before.dataSourceRef].some((source) => typeof source?.apiGroup === 'string')
   claimSpecFaults(faults, 'spec', spec, { anySelectorValue: hasOddValues(before.selector), anyApiGroup })
-  const [annotation, had] = [claim.metadata.annotations?.[betaClass], old.metadata.annotations?.[betaClass]]
+  const [annotation, had] = [
+    claim.metadata.annotations?.[betaStorageClassAnnotation],
+    old.metadata.annotations?.[betaStorageClassAnnotation],
+  ]
   const upgraded = had !== undefined && before.storageClassName === undefined && spec.storageClassName === had
-  if (!upgraded && annotation !== had) faults.invalid(`metadata.annotations.${betaClass}`, annotation ?? '', immutable)
+  if (!upgraded && annotation !== had) faults.invalid(`metadata.annotations.${betaStorageClassAnnotation}`, annotation ?? '', immutable)
   const bound = claim.status?.phase === 'Bound'
   if (!sameJson(masked(spec, before, { bound, had }), masked(before, before, { bound, had })))
     faults.forbidden('spec', 'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n')
@@ -83,8 +86,8 @@ export const persistentVolumeClaimRules: KindRules<PersistentVolumeClaim> = {
   status: statusFaults,
   warnings({ metadata, spec = {} }) {
     const warnings: string[] = []
-    if (metadata.annotations?.[betaClass] !== undefined)
-      warnings.push(`metadata.annotations[${betaClass}]: deprecated since v1.8; use "storageClassName" attribute instead`)
+    if (metadata.annotations?.[betaStorageClassAnnotation] !== undefined)
+      warnings.push(`metadata.annotations[${betaStorageClassAnnotation}]: deprecated since v1.8; use "storageClassName" attribute instead`)
     warnings.push(...claimWarnings('spec', spec))
     return warnings
   },

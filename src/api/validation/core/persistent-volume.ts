@@ -3,6 +3,7 @@ import { append } from '../../lists.js'
 import { cloneJson } from '../../clone-json.js'
 import type { PersistentVolume, PersistentVolumeSpec, SecretReference } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
+import { betaStorageClassAnnotation } from '../../well-known.js'
 import { FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBeSubdomain, mustNotStepBack } from '../names.js'
@@ -224,7 +225,7 @@ export const persistentVolumeRules: KindRules<PersistentVolume> = {
   status() {},
   warnings({ metadata, spec = none }) {
     const warnings: string[] = []
-    if (metadata.annotations?.['volume.beta.kubernetes.io/storage-class'] !== undefined)
+    if (metadata.annotations?.[betaStorageClassAnnotation] !== undefined)
       warnings.push(
         'metadata.annotations[volume.beta.kubernetes.io/storage-class]: deprecated since v1.8; use "storageClassName" attribute instead',
       )

@@ -1,5 +1,6 @@
 /** Validates special pod annotations, such as legacy AppArmor and seccomp profiles and the deletion cost. */
 import type { AppArmorProfile, PodSpec } from '../../types/core-v1.js'
+import { configMirrorAnnotation, deletionCostAnnotation, seccompContainerPrefix, seccompPodAnnotation } from '../../well-known.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeRelativePath } from '../names.js'
 import { everyContainer } from './pod-spec.js'
@@ -14,18 +15,15 @@ export function appArmorProfileOf(annotation = ''): AppArmorProfile | undefined 
   const [, localhostProfile] = /^localhost\/(.+)$/.exec(annotation) ?? []
   return localhostProfile ? { type: 'Localhost', localhostProfile } : undefined
 }
-const seccompPod = 'seccomp.security.alpha.kubernetes.io/pod'
-const seccompPrefix = 'container.seccomp.security.alpha.kubernetes.io/'
-const deletionCost = 'controller.kubernetes.io/pod-deletion-cost'
 const local = 'localhost/'
-export const mirror = 'kubernetes.io/config.mirror'
 const int32Max = 2 ** 31 - 1
 
 type Annotations = Readonly<Record<string, string>>
 
 /** Returns whether any annotation sets a seccomp or AppArmor profile. Few pods have one, so callers can skip their containers. */
 export function namesProfiles(annotations: Annotations | undefined): annotations is Annotations {
-  for (const key in annotations) if (key === seccompPod || key.startsWith(seccompPrefix) || key.startsWith(appArmorPrefix)) return true
+  for (const key in annotations)
+    if (key === seccompPodAnnotation || key.startsWith(seccompContainerPrefix) || key.startsWith(appArmorPrefix)) return true
   return false
 }
 
@@ -41,19 +39,21 @@ export function podAnnotationFaults(
   let containers: ReadonlySet<string> | undefined
   for (const key in annotations) {
     const value = annotations[key] ?? ''
-    if (key === mirror && !spec.nodeName) faults.invalid(`${path}[${key}]`, value, 'must set spec.nodeName if mirror pod annotation is set')
-    else if (key === deletionCost) {
+    if (key === configMirrorAnnotation && !spec.nodeName)
+      faults.invalid(`${path}[${key}]`, value, 'must set spec.nodeName if mirror pod annotation is set')
+    else if (key === deletionCostAnnotation) {
       if (isCost(before?.[key] ?? '0') && !isCost(value)) faults.invalid(`${path}[${key}]`, value, 'must be a 32bit integer')
     } else if (key.startsWith(appArmorPrefix)) {
       containers ??= new Set(everyContainer('', spec).map(([{ name }]) => name))
       appArmorFaults(faults, `${path}[${key}]`, key.slice(appArmorPrefix.length), value, containers)
-    } else if (key === seccompPod || key.startsWith(seccompPrefix)) seccompFaults(faults, `${path}.${key}`, value)
+    } else if (key === seccompPodAnnotation || key.startsWith(seccompContainerPrefix)) seccompFaults(faults, `${path}.${key}`, value)
   }
 }
 
 /** The mirror pod and AppArmor annotations cannot be added, changed or removed. */
 export function podAnnotationUpdate(faults: FieldErrors, path: string, now: Annotations = {}, before: Annotations = {}): void {
-  const kindOf = (key: string) => (key === mirror ? 'mirror pod annotation' : key.startsWith(appArmorPrefix) ? 'AppArmor annotations' : '')
+  const kindOf = (key: string) =>
+    key === configMirrorAnnotation ? 'mirror pod annotation' : key.startsWith(appArmorPrefix) ? 'AppArmor annotations' : ''
   const refuse = (key: string, verb: string) => kindOf(key) && faults.forbidden(`${path}[${key}]`, `may not ${verb} ${kindOf(key)}`)
   for (const key in before) if (now[key] !== before[key]) refuse(key, 'remove or update')
   for (const key in now) if (before[key] === undefined) refuse(key, 'add')
@@ -65,10 +65,10 @@ export function profileMatchFaults(faults: FieldErrors, path: string, annotation
   const own = spec.securityContext
   const seccomp = (at: string, key: string, profile: Profile | undefined) =>
     profileFaults(faults, `${at}.seccompProfile`, annotations[key], profile, ['runtime/default', 'docker/default'])
-  seccomp(`${path}.securityContext`, seccompPod, own?.seccompProfile)
+  seccomp(`${path}.securityContext`, seccompPodAnnotation, own?.seccompProfile)
   for (const [{ name, securityContext }, place] of everyContainer(path, spec)) {
     const at = `${place}.securityContext`
-    seccomp(at, seccompPrefix + name, securityContext?.seccompProfile)
+    seccomp(at, seccompContainerPrefix + name, securityContext?.seccompProfile)
     const appArmor = securityContext?.appArmorProfile ?? own?.appArmorProfile
     if (spec.os?.name !== 'windows')
       profileFaults(faults, `${at}.appArmorProfile`, annotations[appArmorPrefix + name], appArmor, ['runtime/default'])

@@ -3,15 +3,15 @@ import type { Container, Pod, ResourceRequirements } from '../../types/core-v1.j
 import { qosClassOf } from '../../pods/qos.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
+import { configMirrorAnnotation } from '../../well-known.js'
 import type { FieldErrors } from '../field-errors.js'
-import { mirror } from './pod-annotations.js'
 
 type Amounts = Readonly<Record<string, string>>
 const resizable = ['cpu', 'memory'] as const
 const whole = '[]'
 
 export function podResizeFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
-  if (old.metadata.annotations?.[mirror] !== undefined) return faults.forbidden(whole, 'static pods cannot be resized')
+  if (old.metadata.annotations?.[configMirrorAnnotation] !== undefined) return faults.forbidden(whole, 'static pods cannot be resized')
   if (old.spec?.os?.name === 'windows') return faults.forbidden(whole, 'windows pods cannot be resized')
   if (qosClassOf(pod) !== (old.status?.qosClass ?? qosClassOf(old)))
     faults.invalid('spec', pod.status?.qosClass ?? '', 'Pod QOS Class may not change as a result of resizing')

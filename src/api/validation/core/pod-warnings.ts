@@ -3,6 +3,7 @@ import { warningsMax } from '../../error-limits.js'
 import { append, repeatedIndexes } from '../../lists.js'
 import type { Container, ContainerPort, EnvVar, Pod, PodSpec, PodTemplateSpec, Volume } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
+import { seccompContainerPrefix, seccompPodAnnotation } from '../../well-known.js'
 import { labelErrors } from '../name-errors.js'
 import { isLabel } from '../names.js'
 import { addressWarnings, fractionWarnings, isFraction, nodeTermWarnings, labelAdvice, oldLabelWarnings } from '../warnings.js'
@@ -128,7 +129,7 @@ const seccompAdvice = 'non-functional in v1.27+; use the "seccompProfile" field 
 
 /** Warns about a profile annotation only if the matching field is unset. */
 function podProfileWarnings(warnings: string[], path: string, annotations: Annotations, { securityContext }: PodSpec): void {
-  const name = 'seccomp.security.alpha.kubernetes.io/pod'
+  const name = seccompPodAnnotation
   if (Object.hasOwn(annotations, name) && !securityContext?.seccompProfile) warnings.push(`${path}[${name}]: ${seccompAdvice}`)
 }
 
@@ -139,7 +140,7 @@ function profileWarnings(
   { securityContext }: PodSpec,
   { name, securityContext: own }: Container,
 ): void {
-  const [seccomp, appArmor] = [`container.seccomp.security.alpha.kubernetes.io/${name}`, `${appArmorPrefix}${name}`]
+  const [seccomp, appArmor] = [seccompContainerPrefix + name, `${appArmorPrefix}${name}`]
   if (Object.hasOwn(annotations, seccomp) && !own?.seccompProfile) warnings.push(`${path}[${seccomp}]: ${seccompAdvice}`)
   // For a pod, the API server has already copied the annotation to the field and warned about it.
   if (path === 'metadata.annotations' || !Object.hasOwn(annotations, appArmor) || own?.appArmorProfile) return

@@ -1,9 +1,10 @@
 /** Validates pods (core/v1). */
 import type { Pod, PodSpec } from '../../types/core-v1.js'
+import { configMirrorAnnotation } from '../../well-known.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { paddedImagesFaults } from './containers.js'
-import { mirror, podAnnotationFaults, podAnnotationUpdate, profileMatchFaults } from './pod-annotations.js'
+import { podAnnotationFaults, podAnnotationUpdate, profileMatchFaults } from './pod-annotations.js'
 import { podResizeFaults } from './pod-resize.js'
 import { podSpecFaults } from './pod-spec.js'
 import { podStatusFaults } from './pod-status.js'
@@ -19,7 +20,7 @@ function podFaults(faults: FieldErrors, pod: Pod, old?: Pod): void {
   const { metadata, spec = empty } = pod
   podAnnotationFaults(faults, 'metadata.annotations', metadata.annotations, spec, old?.metadata.annotations)
   podSpecFaults(faults, 'spec', spec, { isPod: true, ...(metadata.name ? { podName: metadata.name } : {}), ...ratchetOf(old?.spec) })
-  if (metadata.annotations?.[mirror] !== undefined && spec.resourceClaims?.length)
+  if (metadata.annotations?.[configMirrorAnnotation] !== undefined && spec.resourceClaims?.length)
     faults.forbidden('[]', 'static pods do not support resource claims')
   if (!spec.serviceAccountName)
     for (const [i, { projected }] of (spec.volumes ?? []).entries())
@@ -35,7 +36,8 @@ function podFaults(faults: FieldErrors, pod: Pod, old?: Pod): void {
 
 /** Ephemeral containers can be added, but not changed or removed (KEP-277). */
 function ephemeralUpdateFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
-  if (old.metadata.annotations?.[mirror] !== undefined) return faults.forbidden('[]', 'static pods do not support ephemeral containers')
+  if (old.metadata.annotations?.[configMirrorAnnotation] !== undefined)
+    return faults.forbidden('[]', 'static pods do not support ephemeral containers')
   podFaults(faults, pod, old)
   podAnnotationUpdate(faults, 'metadata.annotations', pod.metadata.annotations, old.metadata.annotations)
   const byName = new Map((pod.spec?.ephemeralContainers ?? []).map((container) => [container.name, container]))

@@ -1,12 +1,11 @@
 /** Validates Secrets (core/v1), including the keys that each type requires. */
 import type { Secret } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
+import { serviceAccountNameAnnotation } from '../../well-known.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeConfigKey } from '../names.js'
 import { dataBytesMax, decodedLength } from './config-map.js'
-
-const accountName = 'kubernetes.io/service-account.name'
 
 function secretFaults(faults: FieldErrors, secret: Secret): void {
   const { data = {} } = secret
@@ -23,7 +22,7 @@ function typeFaults(faults: FieldErrors, { type, metadata }: Secret, data: Reado
   const has = (key: string) => Object.hasOwn(data, key)
   switch (type) {
     case 'kubernetes.io/service-account-token':
-      if (!metadata.annotations?.[accountName]) faults.required(`metadata.annotations[${accountName}]`)
+      if (!metadata.annotations?.[serviceAccountNameAnnotation]) faults.required(`metadata.annotations[${serviceAccountNameAnnotation}]`)
       return
     case 'kubernetes.io/dockercfg':
       return jsonFaults(faults, '.dockercfg', data)

@@ -10,6 +10,7 @@ import type {
 } from '../../types/networking-v1.js'
 import { parseIp } from '../../ip.js'
 import { sameJson } from '../../same-json.js'
+import { ingressClassAnnotation } from '../../well-known.js'
 import { FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import {
@@ -29,7 +30,6 @@ import { balancerWarnings } from '../warnings.js'
 const pathTypes = new Set(['Exact', 'ImplementationSpecific', 'Prefix'])
 const oddSequences = ['//', '/./', '/../', '%2f', '%2F']
 const oddEndings = ['/..', '/.']
-const classAnnotation = 'kubernetes.io/ingress.class'
 const controllerLengthMax = 250
 
 function hostFaults(faults: FieldErrors, path: string, host: string, mayBeIp = false): void {
@@ -56,9 +56,9 @@ function ingressFaults(faults: FieldErrors, { metadata, spec = {} }: Ingress, ol
     if (secretName && !anySecretName) mustBeSubdomain(faults, `spec.tls[${i}].secretName`, secretName)
   }
   if (ingressClassName !== undefined) mustBeSubdomain(faults, 'spec.ingressClassName', ingressClassName)
-  const annotation = metadata.annotations?.[classAnnotation]
+  const annotation = metadata.annotations?.[ingressClassAnnotation]
   if (!old && annotation !== undefined && ingressClassName !== undefined && annotation !== ingressClassName)
-    faults.invalid(`annotations.${classAnnotation}`, annotation, 'must match `ingressClassName` when both are specified')
+    faults.invalid(`annotations.${ingressClassAnnotation}`, annotation, 'must match `ingressClassName` when both are specified')
 }
 
 function pathsFaults(faults: FieldErrors, path: string, { paths }: HTTPIngressRuleValue): void {
@@ -129,8 +129,8 @@ export const ingressRules: KindRules<Ingress> = {
   },
   statusWarnings: ({ status }) => balancerWarnings(status),
   warnings({ metadata, spec }, old) {
-    const isOldForm = metadata.annotations?.[classAnnotation] !== undefined && spec?.ingressClassName === undefined
-    return isOldForm && !old ? [`annotation "${classAnnotation}" is deprecated, please use 'spec.ingressClassName' instead`] : []
+    const isOldForm = metadata.annotations?.[ingressClassAnnotation] !== undefined && spec?.ingressClassName === undefined
+    return isOldForm && !old ? [`annotation "${ingressClassAnnotation}" is deprecated, please use 'spec.ingressClassName' instead`] : []
   },
 }
 
