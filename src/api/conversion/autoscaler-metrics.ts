@@ -1,5 +1,11 @@
 /** The metrics annotations of autoscaling/v1. They use the format from before v2, with one field for each target type. */
-import type { HorizontalPodAutoscalerCondition, MetricSpec, MetricStatus, MetricTarget } from '../types/autoscaling-v2.js'
+import type {
+  HorizontalPodAutoscalerCondition,
+  MetricSpec,
+  MetricStatus,
+  MetricTarget,
+  ResourceMetricStatus,
+} from '../types/autoscaling-v2.js'
 
 interface Annotated {
   readonly type: MetricSpec['type']
@@ -111,9 +117,31 @@ export function annotatedCondition(condition: HorizontalPodAutoscalerCondition):
   return { type, status, lastTransitionTime: lastTransitionTime ?? null, ...(reason ? { reason } : {}), ...(message ? { message } : {}) }
 }
 
+interface AnnotatedUsage {
+  readonly name: string
+  readonly currentAverageUtilization?: number
+  readonly currentAverageValue: string
+}
+
+function annotatedUsage({ name, current }: ResourceMetricStatus): AnnotatedUsage {
+  return present({ name, currentAverageUtilization: current.averageUtilization, currentAverageValue: current.averageValue ?? '0' })
+}
+
+function usageOf({ name, currentAverageUtilization, currentAverageValue }: AnnotatedUsage): ResourceMetricStatus {
+  return { name, current: present({ averageUtilization: currentAverageUtilization, averageValue: currentAverageValue }) }
+}
+
 interface AnnotatedStatus {
   readonly type: MetricStatus['type']
-  readonly resource?: { readonly name: string; readonly currentAverageUtilization?: number; readonly currentAverageValue: string }
+  readonly object?: {
+    readonly target: object
+    readonly metricName: string
+    readonly currentValue: string
+    readonly selector?: object
+    readonly averageValue?: string
+  }
+  readonly resource?: AnnotatedUsage
+  readonly containerResource?: AnnotatedUsage & { readonly container: string }
   readonly pods?: { readonly metricName: string; readonly currentAverageValue: string; readonly selector?: object }
   readonly external?: {
     readonly metricName: string
@@ -123,19 +151,23 @@ interface AnnotatedStatus {
   }
 }
 
-export function annotatedStatus({ type, resource, pods, external }: MetricStatus): AnnotatedStatus {
+export function annotatedStatus({ type, object, resource, containerResource, pods, external }: MetricStatus): AnnotatedStatus {
   return present({
     type,
+    object:
+      object &&
+      present({
+        target: object.describedObject,
+        metricName: object.metric.name,
+        currentValue: object.current.value ?? '0',
+        selector: object.metric.selector,
+        averageValue: object.current.averageValue,
+      }),
     pods:
       pods &&
       present({ metricName: pods.metric.name, currentAverageValue: pods.current.averageValue ?? '0', selector: pods.metric.selector }),
-    resource:
-      resource &&
-      present({
-        name: resource.name,
-        currentAverageUtilization: resource.current.averageUtilization,
-        currentAverageValue: resource.current.averageValue ?? '0',
-      }),
+    resource: resource && annotatedUsage(resource),
+    containerResource: containerResource && { ...annotatedUsage(containerResource), container: containerResource.container },
     external:
       external &&
       present({
@@ -148,17 +180,20 @@ export function annotatedStatus({ type, resource, pods, external }: MetricStatus
 }
 
 export function statusOf(value: unknown): MetricStatus {
-  const { type, resource, pods, external } = value as AnnotatedStatus
+  const { type, object, resource, containerResource, pods, external } = value as AnnotatedStatus
   return present({
     type,
+    object: object && {
+      metric: present({ name: object.metricName, selector: object.selector }),
+      current: present({ value: object.currentValue, averageValue: object.averageValue }),
+      describedObject: object.target,
+    },
     pods: pods && {
       metric: present({ name: pods.metricName, selector: pods.selector }),
       current: { averageValue: pods.currentAverageValue },
     },
-    resource: resource && {
-      name: resource.name,
-      current: present({ averageUtilization: resource.currentAverageUtilization, averageValue: resource.currentAverageValue }),
-    },
+    resource: resource && usageOf(resource),
+    containerResource: containerResource && { ...usageOf(containerResource), container: containerResource.container },
     external: external && {
       metric: present({ name: external.metricName, selector: external.metricSelector }),
       current: present({ value: external.currentValue, averageValue: external.currentAverageValue }),

@@ -16,6 +16,15 @@ describe('an autoscaler of autoscaling/v1', () => {
     expect(autoscalerFromV2(stored)['status']).toEqual(status)
   })
 
+  it('round-trips the current metrics of objects and containers', () => {
+    const currentMetrics = [
+      { type: 'Object', object: { describedObject: target.scaleTargetRef, metric: { name: 'hits' }, current: { value: '7' } } },
+      { type: 'ContainerResource', containerResource: { name: 'cpu', container: 'app', current: { averageValue: '5m' } } },
+    ]
+    const stored = { metadata: { name: 'web' }, spec: target, status: { desiredReplicas: 1, currentMetrics } }
+    expect(autoscalerToV2(autoscalerFromV2(structuredClone(stored)))).toMatchObject({ status: { currentMetrics } })
+  })
+
   it('has no behavior if its annotation is empty', () => {
     const behavior = (text: string) =>
       (autoscalerToV2(v1({}, { 'autoscaling.alpha.kubernetes.io/behavior': text }))['spec'] as object) ?? {}
