@@ -13,7 +13,8 @@ function find(value: CelValue, field: string): CelValue | undefined {
 
 export function fieldOf(value: CelValue, field: string): CelValue {
   if (value instanceof CelOptional) return optionalField(value, field)
-  return find(value, field) ?? noSuchKey(field)
+  const found = find(value, field)
+  return found === undefined ? noSuchKey(field) : found
 }
 
 export function hasField(value: CelValue, field: string): CelValue {

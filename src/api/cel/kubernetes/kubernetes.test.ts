@@ -23,6 +23,7 @@ const holding: Readonly<Record<string, readonly string[]>> = {
     "[{'n': 2}, {'n': 1}].sortBy(e, e.n) == [{'n': 1}, {'n': 2}] && [1, 1, 2].distinct() == [1, 2]",
     '[1, 2].reverse() == [2, 1] && lists.range(3) == [0, 1, 2]',
   ],
+  nulls: ["{'a': null}.a == null", 'optional.of(null).value() == null'],
   sets: [
     'sets.contains([1, 2, 3], [2]) && sets.equivalent([1, 2, 2], [2, 1]) && sets.intersects([1], [1, 2]) && !sets.intersects([1], [])',
   ],

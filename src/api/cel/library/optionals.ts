@@ -67,7 +67,9 @@ export const optionalLibrary: Library = {
     ),
     fn(
       'value',
-      member('optional_value', [of], T, ({ value }: CelOptional) => value ?? new CelError('optional.none() dereference')),
+      member('optional_value', [of], T, ({ value }: CelOptional) =>
+        value === undefined ? new CelError('optional.none() dereference') : value,
+      ),
     ),
     fn(
       'hasValue',
