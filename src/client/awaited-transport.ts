@@ -1,12 +1,12 @@
-/** The way to a cluster before there is one: requests wait for it, each no longer than it would for its answer. */
+/** A transport for a connection that does not exist yet. Each request waits for the connection, up to its own timeout. */
 import type { Clock } from '../base/clock.js'
 import { ConnectionError, type Transport, type TransportRequest } from './client.js'
 
-/** As long as a transport that is there waits for an answer. */
+/** Matches the response timeout of the HTTPS transport. */
 const waitMsDefault = 70_000
 
 export function awaitedTransport(coming: Promise<Transport>, clock: Clock): Transport {
-  // Requests say why it does not come.
+  // Each request reports the failure.
   coming.catch(() => undefined)
   const arrival = ({ signal, timeoutMs = waitMsDefault }: TransportRequest) =>
     new Promise<Transport>((resolve, reject) => {

@@ -4,10 +4,10 @@ import type { Counter, Histogram, Metrics } from '../base/metrics.js'
 import type { Transport, TransportRequest } from './client.js'
 import type { QueueObserver } from './work-queue/work-queue.js'
 
-/** Seconds of requests to the API server (client-go's buckets). */
+/** client-go's buckets for request latency, in seconds. */
 const requestBuckets = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60]
 
-/** Counts what goes over a transport. Made once for all transports of a component. */
+/** Returns a function that adds metrics to a transport. Call this once for each component. */
 export function requestMetrics(metrics: Metrics, clock: Clock): (transport: Transport, host: string) => Transport {
   const total = metrics.counter('rest_client_requests_total', 'Number of requests to the API server, by status code, host and method.', [
     'code',
@@ -28,7 +28,7 @@ export function requestMetrics(metrics: Metrics, clock: Clock): (transport: Tran
         total.inc([String(result.status), host, request.method])
         return result
       } catch (error) {
-        // client-go's word for no answer at all.
+        // client-go uses this code when no response arrives.
         total.inc(['<error>', host, request.method])
         throw error
       } finally {
@@ -43,7 +43,7 @@ export function requestMetrics(metrics: Metrics, clock: Clock): (transport: Tran
   }
 }
 
-/** From 10 ns to 1000 s by tens, as client-go has them; what is below a millisecond cannot be told apart here anyway. */
+/** client-go's buckets: powers of ten from 10 ns to 1000 s. */
 const queueBuckets = [1e-8, 1e-7, 1e-6, 1e-5, 1e-4, 1e-3, 1e-2, 0.1, 1, 10, 100, 1000]
 
 interface QueueFamilies {
@@ -54,7 +54,7 @@ interface QueueFamilies {
   readonly worked: Histogram
 }
 
-/** Metrics of work queues by the controller's name. */
+/** Returns a function that creates the metrics observer for a named work queue. */
 export function queueMetrics(metrics: Metrics, clock: Clock) {
   const labels = ['name']
   const queues = new Map<string, { working(): Iterable<number> }>()

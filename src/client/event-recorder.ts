@@ -2,18 +2,18 @@ import type { KubeObject } from '../api/object.js'
 
 export type EventObject = KubeObject & { apiVersion?: string; kind?: string }
 
-/** Writes Events about objects (core/v1), folding repeats into one event with a count as client-go does. Never throws, never waits. */
+/** Writes core/v1 Events and counts repeats in one event, as client-go does. It never throws or blocks. */
 export interface EventRecorder {
-  /** `fieldPath`: which part of the object it is about, as "spec.containers{web}". */
+  /** `fieldPath` identifies a part of the object, such as "spec.containers{web}". */
   event(about: EventObject, type: 'Normal' | 'Warning', reason: string, message: string, fieldPath?: string): void
 }
 
-/** Writes Events that say what was being done, and repeats as a series, as those of the events.k8s.io API (KEP-383). */
+/** Writes Events in the style of events.k8s.io, which have an action and record repeats as a series (KEP-383). */
 export interface ActionRecorder {
   event(about: EventObject, type: 'Normal' | 'Warning', reason: string, message: string, doing: EventAction): void
 }
 
 export interface EventAction {
-  /** What was being done: "Binding". */
+  /** The operation that the event is about, such as "Binding". */
   readonly action: string
 }

@@ -2,16 +2,16 @@ import type { KubeObject } from '../api/object.js'
 
 /** Reads from an informer's cache. Objects are shared: never change one, copy it first. */
 export interface Lister<T extends KubeObject> {
-  /** By "namespace/name" (or "name"). */
+  /** Returns the object with the key "namespace/name", or "name" if it is cluster-scoped. */
   get(key: string): T | undefined
-  /** All, or those of one namespace (an index, not a scan). */
+  /** Returns all objects, or uses an index to return those of one namespace. */
   list(namespace?: string): readonly T[]
-  /** Objects whose index function gave `value`. Throws when no such index was added. */
+  /** Returns the objects indexed under `value`. Throws if the index does not exist. */
   by(index: string, value: string): readonly T[]
 }
 
 export interface InformerHandler<T extends KubeObject> {
-  /** `initial`: from the first list. */
+  /** `initial` is true for objects from the first list. */
   onAdd?(object: T, initial: boolean): void
   onUpdate?(object: T, old: T): void
   onDelete?(object: T): void
@@ -34,14 +34,14 @@ export interface Relist {
 /** A local copy of one resource, kept current by list and watch, shared by everyone in the process. */
 export interface Informer<T extends KubeObject> {
   readonly lister: Lister<T>
-  /** Must be called before the factory starts, or it indexes what is there at once. */
+  /** Adds an index, which also covers the objects that are already cached. */
   addIndex(name: string, values: (object: T) => readonly string[]): void
-  /** A handler added late is told of every object that is already there. The returned function removes it. */
+  /** Adds a handler and calls its `onAdd` for every cached object. Returns a function that removes it. */
   addHandler(handler: InformerHandler<T>): () => void
   /** True once the first list has been delivered to the handlers. */
   readonly synced: boolean
-  /** Calls back once `synced` is true; at once when it is already. */
+  /** Calls `fn` when the informer has synced, or immediately if it already has. */
   whenSynced(fn: () => void): void
-  /** Of the last event or bookmark. */
+  /** The version of the last event or bookmark. */
   readonly resourceVersion: string
 }

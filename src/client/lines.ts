@@ -1,9 +1,6 @@
 const newline = 10
 
-/**
- * The lines of a byte stream as text, all lines of a chunk together: a busy watch brings many in one read. A line that is cut
- * by the end of the stream is dropped: it was not sent whole.
- */
+/** Splits a byte stream into lines and yields them in one array per chunk. An incomplete last line is dropped. */
 export async function* splitLines(chunks: AsyncIterable<Uint8Array>): AsyncIterable<readonly string[]> {
   const decoder = new TextDecoder()
   let held: Uint8Array[] = []

@@ -6,7 +6,7 @@ import { patientTransport } from './patient-transport.js'
 const get = (path: string, signal?: AbortSignal): TransportRequest => ({ method: 'GET', path, ...(signal ? { signal } : {}) })
 const respond = (status: number, headers: Record<string, string> = {}): TransportResponse => ({ status, headers, body: new Uint8Array() })
 
-/** Answers when the test says so. */
+/** Returns a transport whose responses the test supplies. */
 function held() {
   const open: { path: string; answer: (response: TransportResponse) => void }[] = []
   const inner: Transport = {
@@ -17,8 +17,8 @@ function held() {
   return { open, inner, paths: () => open.map(({ path }) => path) }
 }
 
-describe('patient transport', () => {
-  it('lets so many requests through at once, the others in order', async () => {
+describe('retrying transport', () => {
+  it('limits concurrent requests and queues the others in order', async () => {
     const clock = new VirtualClock()
     const { open, inner, paths } = held()
     const transport = patientTransport(inner, { clock, inFlightMax: 2 })
@@ -35,7 +35,7 @@ describe('patient transport', () => {
     expect((await Promise.all(answers)).map(({ status }) => status)).toEqual([200, 200, 200, 200])
   })
 
-  it('leaves the queue when aborted, and takes nobody else along', async () => {
+  it('removes an aborted request from the queue without affecting the others', async () => {
     const clock = new VirtualClock()
     const { open, inner, paths } = held()
     const transport = patientTransport(inner, { clock, inFlightMax: 1 })
@@ -50,7 +50,7 @@ describe('patient transport', () => {
     expect(paths()).toEqual(['a', 'c'])
   })
 
-  it('comes again when the server says when, without keeping its place meanwhile', async () => {
+  it('retries after Retry-After and frees its slot while it waits', async () => {
     const clock = new VirtualClock()
     const { open, inner, paths } = held()
     const transport = patientTransport(inner, { clock, inFlightMax: 1 })
@@ -66,7 +66,7 @@ describe('patient transport', () => {
     expect((await first).status).toBe(200)
   })
 
-  it('gives the refusal back when it names no time, and after ten more tries', async () => {
+  it('returns the error response if it has no Retry-After, or after ten retries', async () => {
     const clock = new VirtualClock()
     let tries = 0
     const answering = (response: TransportResponse): Transport => ({

@@ -1,20 +1,19 @@
 /**
- * Keeps a component from flooding its API server: so many requests at once, the others wait in order; and one that the server
- * turns away with "come again in N seconds" comes again (client-go's rule: 429 and 5xx with Retry-After, ten times at most).
- * Streams do not count: a watch goes on for as long as it likes.
+ * Limits concurrent requests and queues the rest in order. As in client-go, a 429 or 5xx response with Retry-After is retried up to ten
+ * times. Streams are exempt, because watches are long-running.
  */
 import type { Clock } from '../base/clock.js'
 import type { Transport, TransportRequest, TransportResponse } from './client.js'
 
 export interface PatientTransportOptions {
   readonly clock: Clock
-  /** Requests under way at once. */
+  /** The maximum number of concurrent requests. */
   readonly inFlightMax?: number | undefined
   /** The longest total wait between the attempts of one request. A response that asks for more is returned. Defaults to a minute. */
   readonly waitMsMax?: number
 }
 
-/** A third of the writes that an API server takes at once by default: several components share it. */
+/** A third of the API server's default limit on concurrent writes, which several components share. */
 const inFlightDefault = 64
 const triesMax = 10
 
@@ -61,7 +60,7 @@ class Places {
     this.#free = count
   }
 
-  /** undefined: there is a place. Else resolves when there is; rejects when aborted first. */
+  /** Returns undefined if a slot is free. Otherwise returns a promise for a slot, which rejects on abort. */
   enter(signal: AbortSignal | undefined): Promise<void> | undefined {
     if (this.#free > 0) {
       this.#free--
@@ -77,7 +76,7 @@ class Places {
       signal?.addEventListener('abort', onAbort, { once: true })
       this.#queue.push(() => {
         signal?.removeEventListener('abort', onAbort)
-        // The place of one that left meanwhile is the next one's.
+        // An aborted waiter passes its slot to the next one.
         if (isGone) this.leave()
         else resolve()
       })

@@ -1,4 +1,4 @@
-/** The client over any transport: paths and JSON, nothing else. */
+/** Implements Client on any transport by building paths and encoding JSON. */
 import { stringifyJson } from '../api/codec/exact-json.js'
 import { apiVersionOf, type GroupVersionResource, type KubeObject } from '../api/object.js'
 import { StatusError } from '../api/status.js'
@@ -55,7 +55,7 @@ class RestResource<T extends KubeObject> implements ResourceClient<T> {
   readonly #base: string
   readonly #userAgent: string
   readonly #sharedEvents: SharedEvents | undefined
-  /** What to accept in answer to a list, and to anything else. */
+  /** The Accept headers for lists and for all other requests. */
   readonly #accept: { readonly list: string; readonly object: string }
 
   constructor(
@@ -203,14 +203,14 @@ function withNamespaceHint(error: unknown, { resource }: GroupVersionResource): 
 
 type Query = Readonly<Record<string, string | number | boolean | undefined>>
 
-/** The object of a successful response; else throws the StatusError that the server sent (or one made of what it sent). */
+/** Returns the parsed body of a successful response. Throws StatusError otherwise. */
 export function parseResponse<R>({ status, body }: TransportResponse): R {
   const text = decoder.decode(body)
   if (status < 200 || status > 299) throw statusErrorOf(status, text)
   return JSON.parse(text) as R
 }
 
-/** What a code means when no Status says it (client-go's generic server response). */
+/** client-go's reasons for error responses that contain no Status. */
 const reasonsByCode: Readonly<Record<number, string>> = {
   400: 'BadRequest',
   401: 'Unauthorized',
@@ -223,7 +223,7 @@ const reasonsByCode: Readonly<Record<number, string>> = {
   504: 'Timeout',
 }
 
-/** In client-go's words, which end up in events and conditions. */
+/** client-go's messages, which appear in events and conditions. */
 const messagesByCode: Readonly<Record<number, string>> = {
   400: 'the server rejected our request for an unknown reason',
   401: 'the server has asked for the client to provide credentials',
@@ -241,7 +241,7 @@ export function statusErrorOf(code: number, text: string): Error {
     const status = JSON.parse(text) as Status
     if (status.kind === 'Status') return new StatusError(status)
   } catch {
-    // Not from an API server: a proxy's page, a cut answer.
+    // The body is not JSON. It may be a proxy's error page or a truncated response.
   }
   if (code === 0) return new ConnectionError(text)
   return new StatusError({

@@ -4,7 +4,7 @@ import type { Client, TransportRequest } from './client.js'
 import { type TestApiServer, testApiServer } from './testdata/api-server.js'
 import { type Discovery, discover, supports } from './served-resources.js'
 
-/** A client that answers paths with these documents, and 503 to the rest. */
+/** Returns a client that serves these documents by path, and 503 for other paths. */
 function clientOf(documents: Readonly<Record<string, unknown>>): Client {
   const raw = async ({ path }: TransportRequest) => {
     const found = documents[path]
@@ -30,7 +30,7 @@ describe('discovery for controllers', () => {
     expect(discovery.failures.size).toBe(0)
   })
 
-  it('goes group by group where a server does not aggregate, and names the groups that do not answer', async () => {
+  it('falls back to legacy discovery and reports the groups that fail', async () => {
     const verbs = ['delete', 'list']
     const group = (name: string) => ({ name, versions: [{ groupVersion: `${name}/v1`, version: 'v1' }] })
     const discovery = await discover(
@@ -50,7 +50,7 @@ describe('discovery for controllers', () => {
     expect([...discovery.failures.keys()]).toEqual(['metrics.k8s.io/v1'])
   })
 
-  it('takes a stale answer of an aggregated group for a failure', async () => {
+  it('reports a stale group version as a failure', async () => {
     const resource = { resource: 'nodes', responseKind: { kind: 'NodeMetrics' }, scope: 'Cluster', verbs: ['get'] }
     const items = [{ metadata: { name: 'metrics.k8s.io' }, versions: [{ version: 'v1beta1', freshness: 'Stale', resources: [resource] }] }]
     const discovery = await discover(

@@ -1,6 +1,6 @@
 /**
- * What an API server serves, for controllers that act on every kind of object: read from aggregated discovery (KEP-3352), two
- * requests for everything. Where a server does not aggregate, group by group.
+ * Discovers the served resources for controllers that act on every kind. It uses aggregated discovery (KEP-3352), and falls back to one
+ * request per group version.
  */
 import { apiVersionOf, type GroupVersionKind, type GroupVersionResource, parseApiVersion } from '../api/object.js'
 import type { APIGroupList, APIResourceList } from '../api/types/meta-v1.js'
@@ -19,7 +19,7 @@ export interface Discovery {
   readonly all: readonly DiscoveredResource[]
   /** Each resource once, in its preferred version. */
   readonly preferred: readonly DiscoveredResource[]
-  /** What could not be asked ("metrics.k8s.io/v1beta1": why). Resources of these are missing, not gone. */
+  /** The error for each group version that failed. Its resources may still exist. */
   readonly failures: ReadonlyMap<string, string>
 }
 
@@ -89,7 +89,7 @@ function listedResources(apiVersion: string, { resources }: APIResourceList): Di
     .map(({ name, kind, namespaced, verbs }) => ({ group, version, resource: name, kind, namespaced, verbs }))
 }
 
-/** Versions come preferred first, so the first that has a resource is the one. */
+/** Keeps the first version of each resource, because discovery lists preferred versions first. */
 function preferredOf(all: readonly DiscoveredResource[]): DiscoveredResource[] {
   const seen = new Map<string, DiscoveredResource>()
   for (const found of all) {

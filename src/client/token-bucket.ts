@@ -1,4 +1,4 @@
-/** Tokens that refill at a steady rate up to a burst (golang.org/x/time/rate's rule). Time is passed in. */
+/** A token bucket rate limiter, like golang.org/x/time/rate. The caller supplies the time. */
 export interface TokenBucketOptions {
   readonly perSecond: number
   readonly burst: number
@@ -25,7 +25,7 @@ export class TokenBucket {
     return true
   }
 
-  /** Takes a token, of the future if need be, and says how long to wait for it. */
+  /** Reserves a token and returns the milliseconds until it is available. */
   reserve(nowMs: number): number {
     this.#refill(nowMs)
     this.#tokens--

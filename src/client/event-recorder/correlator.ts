@@ -1,7 +1,6 @@
 /**
- * What is written of the events that a component reports (client-go's event correlator): the same event again raises a count,
- * many alike within ten minutes become one combined event, and an object about which too much is said is not heard for a
- * while. State is bounded: of the objects beyond the bound the longest unheard are forgotten.
+ * Deduplicates, aggregates and rate-limits events, like client-go's EventCorrelator. A repeated event increments a count, and many similar
+ * events within ten minutes become one combined event. LRU caches bound the state.
  */
 import { LRUCache } from 'lru-cache'
 import { timestamp } from '../../base/clock.js'
@@ -9,14 +8,14 @@ import type { Event } from '../../api/types/core-v1.js'
 import { TokenBucket } from '../token-bucket.js'
 
 const keysMax = 4096
-/** So many different messages of one kind within the interval are combined from then on. */
+/** Similar events are combined once this many different messages occur within the interval. */
 const similarMax = 10
 const similarIntervalMs = 600_000
-/** Per object and source: 25 at once, then one in five minutes. */
+/** Each object and source may send a burst of 25 events, then one every five minutes. */
 const spamBurst = 25
 const spamPerSecond = 1 / 300
 
-/** An event with its count as it is to be written: `patch` changes the one of this name, else it is created. */
+/** An event to write. If `patch` is set, it updates the existing event. Otherwise the event is created. */
 export interface Correlated {
   readonly event: Event
   readonly patch?: Pick<Event, 'count' | 'lastTimestamp' | 'message' | 'series'>
@@ -25,9 +24,9 @@ export interface Correlated {
 }
 
 export interface Correlator {
-  /** undefined: say nothing. */
+  /** Returns undefined if the event must not be written. */
   correlate(event: Event, nowMs: number): Correlated | undefined
-  /** The server has the event under this name; its next occurrence is a patch. */
+  /** Records the name of the stored event, so that its next occurrence is a patch. */
   written(key: string, name: string): void
 }
 
@@ -50,7 +49,7 @@ export class EventCorrelator implements Correlator {
   correlate(event: Event, nowMs: number): Correlated | undefined {
     const { message, key } = this.#aggregate(event, nowMs)
     const isCombined = message !== (event.message ?? '')
-    // client-go's combined events do not say who reports, only where from.
+    // In client-go, a combined event has a source but no reporting component.
     const reporting = isCombined ? { reportingComponent: '', reportingInstance: '' } : {}
     const correlated = this.#count({ ...event, ...reporting, message }, key, nowMs)
     return this.#mayPass(event, nowMs) ? correlated : undefined

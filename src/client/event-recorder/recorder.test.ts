@@ -39,7 +39,7 @@ describe('event recorder', () => {
     return (await api.client.resource<Event>(resources.events).list({ namespace: 'default' })).items
   }
 
-  it('writes who said what about which object, named after the object and the time', async () => {
+  it('records the source, message and object, and names the event after the object and the time', async () => {
     recorder().event(about('web'), 'Normal', 'SuccessfulCreate', 'Created pod: web-1')
     const [event] = await written()
     expect(event).toMatchObject({
@@ -61,7 +61,7 @@ describe('event recorder', () => {
     expect(event?.metadata.name).toMatch(/^web\.[0-9a-f]{16}$/)
   })
 
-  it('says what was being done, and repeats as a series with the first message', async () => {
+  it('records the action, and records repeats as a series with the first message', async () => {
     const base = { clock, random: seededRandom(1), logger: silentLogger, component: 'default-scheduler', host: 'cp-1' }
     const events = actionRecorder({ client: restClient(transport), ...base })
     for (const message of ['first', 'second', 'third'])
@@ -78,7 +78,7 @@ describe('event recorder', () => {
     expect(event?.count).toBeUndefined()
   })
 
-  it('raises the count of an event that is said again', async () => {
+  it('increments the count of a repeated event', async () => {
     const events = recorder()
     events.event(about('web'), 'Warning', 'FailedCreate', 'quota')
     await clock.advance(5_000)
@@ -90,7 +90,7 @@ describe('event recorder', () => {
     expect(all[0]).toMatchObject({ count: 3, firstTimestamp: '2026-01-01T00:00:00Z', lastTimestamp: '2026-01-01T00:00:10Z' })
   })
 
-  it('combines ten different messages of one kind into one event that counts on', async () => {
+  it('combines similar events from the tenth different message', async () => {
     const events = recorder()
     for (let i = 1; i <= 12; i++) events.event(about('web'), 'Normal', 'SuccessfulCreate', `Created pod: web-${i}`)
     const all = await written()
@@ -99,7 +99,7 @@ describe('event recorder', () => {
     expect(combined).toMatchObject({ count: 3, message: '(combined from similar events): Created pod: web-12' })
   })
 
-  it('lets 25 events about one object through, then one in five minutes; other objects are not held back', async () => {
+  it('limits each object to a burst of 25 events, then one every five minutes', async () => {
     const events = recorder()
     for (let i = 0; i < 40; i++) events.event(about('web'), 'Normal', `Reason${i}`, 'x')
     events.event(about('other'), 'Normal', 'Reason', 'x')
@@ -110,7 +110,7 @@ describe('event recorder', () => {
     expect((await written()).filter((event) => event.reason === 'Late' || event.reason === 'TooSoon')).toHaveLength(1)
   })
 
-  it('creates an event anew with its count when the server has forgotten it', async () => {
+  it('recreates a deleted event with its count', async () => {
     const events = recorder()
     events.event(about('web'), 'Normal', 'Said', 'x')
     const [first] = await written()
@@ -119,7 +119,7 @@ describe('event recorder', () => {
     expect(await written()).toMatchObject([{ count: 2 }])
   })
 
-  it('keeps what it has to say while the server is away, and never throws', async () => {
+  it('retries while the server is down, and never throws', async () => {
     const events = recorder()
     transport.down = true
     events.event(about('web'), 'Normal', 'Said', 'x')
@@ -129,7 +129,7 @@ describe('event recorder', () => {
     expect(await written()).toMatchObject([{ reason: 'Said', count: 1 }])
   })
 
-  it('drops what exceeds its queue instead of growing', async () => {
+  it('drops events when its queue is full', async () => {
     const events = recorder()
     for (let i = 0; i < 1_500; i++) events.event(about(`web-${i}`), 'Normal', 'Said', 'x')
     expect(await written()).toHaveLength(1_000)

@@ -1,6 +1,6 @@
 /**
- * Recorders that write core/v1 Events through a client in the background, from bounded queues: those about one object in order,
- * those about different objects a few at once.
+ * Writes core/v1 Events in the background from bounded queues. Events about one object are written in order. Events about different objects
+ * can be written concurrently.
  */
 import type { KubeObject } from '../../api/object.js'
 import { hasReason, StatusError } from '../../api/status.js'
@@ -14,7 +14,7 @@ import { resources } from '../resources.js'
 import { type Correlated, type Correlator, EventCorrelator } from './correlator.js'
 import { SeriesCorrelator } from './series.js'
 
-/** Events that wait to be written; more are dropped (client-go's figures). */
+/** Events beyond this queue length are dropped, as in client-go. */
 const queueMax = 1000
 const lanesCount = 8
 const triesMax = 12
@@ -22,11 +22,11 @@ const retryMs = 10_000
 
 export interface EventRecorderOptions extends ComponentDeps {
   readonly client: Client
-  /** Who reports: "deployment-controller", "kubelet". */
+  /** The reporting component, such as "deployment-controller" or "kubelet". */
   readonly component: string
-  /** The machine it reports from; for those that run on each node. */
+  /** The reporting host, for components that run on every node. */
   readonly host?: string
-  /** Aborted: what still waits is dropped. */
+  /** Aborting it drops the queued events. */
   readonly signal?: AbortSignal
 }
 
@@ -34,7 +34,7 @@ export function eventRecorder(options: EventRecorderOptions): EventRecorder {
   return new BackgroundRecorder(options, () => new EventCorrelator())
 }
 
-/** `host` is needed: it is a part of who reports. */
+/** Requires `host`, which is part of `reportingInstance`. */
 export function actionRecorder(options: EventRecorderOptions & { readonly host: string }): ActionRecorder {
   return new BackgroundRecorder(options, () => new SeriesCorrelator())
 }
@@ -44,7 +44,7 @@ interface Lane {
   isWriting: boolean
 }
 
-/** Which lane an object's events go through. */
+/** Returns the index of the queue for an object's events. */
 function laneOf({ metadata }: KubeObject): number {
   const text = metadata.uid ?? metadata.name ?? ''
   let hash = 0
@@ -54,13 +54,13 @@ function laneOf({ metadata }: KubeObject): number {
 
 class BackgroundRecorder implements EventRecorder {
   readonly #options: EventRecorderOptions
-  /** Made for the first event: most of a controller manager's forty recorders never see one, and its tables are big. */
+  /** Created on first use, because its caches are large and most recorders never receive an event. */
   #correlatorOnUse: Correlator | undefined
   readonly #makeCorrelator: () => Correlator
   readonly #lanes = Array.from({ length: lanesCount }, (): Lane => ({ queue: [], isWriting: false }))
   #waiting = 0
   #dropped = 0
-  /** Makes the names of events of one instant differ. */
+  /** Keeps the names of simultaneous events unique. */
   #serial = 0
 
   constructor(options: EventRecorderOptions, makeCorrelator: () => Correlator) {
@@ -68,7 +68,7 @@ class BackgroundRecorder implements EventRecorder {
     this.#makeCorrelator = makeCorrelator
   }
 
-  /** `more`: the part of the object that it is about, or what was being done. */
+  /** `more` is a field path or an action. */
   event(about: KubeObject, type: 'Normal' | 'Warning', reason: string, message: string, more?: string | EventAction): void {
     const { signal, clock } = this.#options
     if (signal?.aborted) return
@@ -76,7 +76,7 @@ class BackgroundRecorder implements EventRecorder {
       this.#dropped++
       return
     }
-    // Before it waits: of thousands that a big controller says at once only the few that will be written take a place.
+    // Correlating first keeps rate-limited events from filling the queue.
     const correlated = this.#correlator().correlate(this.#make(about, { type, reason, message }, more), clock.now())
     if (!correlated) return
     const lane = this.#lanes[laneOf(about)] as Lane
@@ -116,7 +116,7 @@ class BackgroundRecorder implements EventRecorder {
     }
   }
 
-  /** Never throws: nobody waits for an event. */
+  /** Never throws, because no caller awaits it. */
   async #run(lane: Lane): Promise<void> {
     const { logger, signal } = this.#options
     while (lane.queue.length > 0 && !signal?.aborted) {
@@ -148,13 +148,13 @@ class BackgroundRecorder implements EventRecorder {
         return
       } catch (error) {
         if (error instanceof StatusError) {
-          // Said already, or of a namespace that goes: not worth a line of the log.
+          // A duplicate event or a terminating namespace is not worth logging.
           if (hasReason(error, 'AlreadyExists') || isOfGoingNamespace(error)) return
           throw error
         }
         if (tries >= triesMax || signal?.aborted) throw error
         logger.debug('Failed to write an event; retrying', { error: messageOf(error) })
-        // The first wait is spread, so that components that lost one server do not come back together.
+        // Jitter on the first delay keeps components from all retrying at the same time.
         await clock.sleep(tries === 1 ? retryMs * random.next() : retryMs, signal)
       }
     }
@@ -167,7 +167,7 @@ class BackgroundRecorder implements EventRecorder {
       try {
         return await events.patch(namespace, name, { type: 'strategic', body: patch }, this.#writeOptions())
       } catch (error) {
-        // It has expired: told anew, with its count.
+        // If the event has expired, recreate it with its count.
         if (!hasReason(error, 'NotFound')) throw error
       }
     }

@@ -1,6 +1,6 @@
 /**
- * What is written of events that have an action (the events.k8s.io API, KEP-383): one event for the first time, a series from the
- * second on. Its count is kept here and written again after a while, not with every repeat.
+ * Correlates events that have an action (events.k8s.io, KEP-383). The second occurrence starts a series. Its count is written periodically
+ * instead of on every repeat.
  */
 import { LRUCache } from 'lru-cache'
 import type { Event } from '../../api/types/core-v1.js'
@@ -8,7 +8,7 @@ import { microTimestamp } from '../../base/clock.js'
 import type { Correlated, Correlator } from './correlator.js'
 
 const keysMax = 4096
-/** A series that nobody added to for so long has ended: the next time is a new event. Also how often its count is written. */
+/** A series ends after this long without a repeat. This is also the interval at which its count is written. */
 const finishMs = 6 * 60_000
 
 interface Series {
@@ -37,11 +37,11 @@ export class SeriesCorrelator implements Correlator {
   }
 
   written(): void {
-    // The name was ours from the beginning.
+    // The series already has the event's name.
   }
 }
 
-/** The same about the same version of an object. The message may differ: the first one stays. */
+/** The key includes the object's version but not the message, so a series keeps its first message. */
 function keyOf({ type, action, reason, involvedObject: about }: Event): string {
   return [type, action, reason, about.kind, about.namespace, about.name, about.uid, about.resourceVersion].join('\0')
 }

@@ -39,7 +39,7 @@ export class ProxyError extends Error {
   }
 }
 
-/** Until the host has responded at all. Its server, which may be busy, then has as long as Go's clients give it. */
+/** Limits only the TCP connection. A busy server then gets the same handshake timeout as in Go's clients. */
 const connectTimeoutMs = 5_000
 const handshakeTimeoutMs = 10_000
 

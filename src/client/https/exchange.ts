@@ -1,15 +1,15 @@
-/** One request and its answer on an HTTP/2 stream. */
+/** Sends one request and reads its response on an HTTP/2 stream. */
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2'
 import type { Clock } from '../../base/clock.js'
 import { ConnectionError, NotSent, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
 import { plainHeaders, responseTimeoutMs } from './session.js'
 
 interface Connection {
-  /** Why it closed, once it has. */
+  /** Returns the reason that the connection closed. */
   cause(): string
 }
 
-/** The answer with its whole body. */
+/** Resolves to the response with its whole body. */
 export function readBody(
   stream: ClientHttp2Stream,
   session: Connection,
@@ -34,7 +34,7 @@ export function readBody(
   })
 }
 
-/** The answer as soon as its head is there; the body is read as it comes, no faster than the caller takes it. */
+/** Resolves when the response headers arrive. The body is streamed with backpressure. */
 export function readHead(
   stream: ClientHttp2Stream,
   session: Connection,
@@ -53,7 +53,7 @@ export function readHead(
   })
 }
 
-/** Settles once: by the returned function, by the abort of the request, or by its timeout. */
+/** Returns a function that settles the request, unless an abort or the timeout has settled it first. */
 function once(
   stream: ClientHttp2Stream,
   { signal, timeoutMs = responseTimeoutMs }: TransportRequest,
@@ -84,7 +84,7 @@ function once(
   return done
 }
 
-/** Every stream closes: what was lost is only worked out for those that had not been answered. */
+/** Every stream closes, so the error is built lazily, only for requests without a response. */
 function onLoss(stream: ClientHttp2Stream, session: Connection, lost: (loss: () => ConnectionError) => void): void {
   stream.on('error', (error) => lost(() => lossOf(stream, session, error)))
   stream.once('close', () => lost(() => lossOf(stream, session)))
@@ -102,7 +102,7 @@ async function* bodyOf(stream: ClientHttp2Stream, session: Connection, signal: A
   else signal?.addEventListener('abort', cancel, { once: true })
   try {
     for await (const chunk of stream) yield chunk as Buffer
-    // A stream that is cut ends like one that has been ended; only its code tells.
+    // Only the code distinguishes a reset stream from one that ended normally.
     if (!signal?.aborted && stream.rstCode !== constants.NGHTTP2_NO_ERROR) throw lossOf(stream, session)
   } catch (error) {
     if (signal?.aborted) return

@@ -1,7 +1,4 @@
-/**
- * An HTTP/2 session that is pinged, so that a dead peer is noticed within a few seconds however open its socket looks. It never
- * reconnects.
- */
+/** An HTTP/2 session that uses pings to detect a dead peer within a few seconds. It never reconnects. */
 import type { OutgoingHttpHeaders } from 'node:http'
 import { type ClientHttp2Stream, connect } from 'node:http2'
 import type { Socket } from 'node:net'
@@ -14,7 +11,7 @@ import { readBody, readHead } from './exchange.js'
 import { pathPrefix, type Session } from './session.js'
 
 const pings = { pingEveryMs: 2_000, pingTimeoutMs: 3_000 }
-/** For one stream, and for all together: a list of thousands of objects must not wait for a window update every 64 KiB. */
+/** The flow control windows are large, so that a long list does not wait for a window update every 64 KiB. */
 const streamWindowBytes = 2 ** 20
 const sessionWindowBytes = 16 * 2 ** 20
 

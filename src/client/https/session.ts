@@ -1,4 +1,4 @@
-/** What carries requests to one server: an HTTP/2 connection, or a pool of HTTP/1.1 connections. */
+/** A session carries requests to one server over an HTTP/2 connection or a pool of HTTP/1.1 connections. */
 import type { OutgoingHttpHeaders } from 'node:http'
 import type { TransportRequest, TransportResponse, TransportStream } from '../client.js'
 
@@ -16,7 +16,7 @@ export interface Session {
   destroy(): void
 }
 
-/** Longer than an API server lets a request take (60 s): the server reports that itself, and this is for one that stays silent. */
+/** Exceeds the API server's own request timeout of 60 s, so it fires only if the server does not respond at all. */
 export const responseTimeoutMs = 70_000
 
 /** Returns the response headers without pseudo-headers, and with repeated ones joined. */

@@ -50,7 +50,7 @@ describe('HTTPS transport', () => {
     server.close()
   })
 
-  it('ends a handshake with a server that hangs when it is closed', async () => {
+  it('aborts a hung handshake when it is closed', async () => {
     const server = createServer().listen(0, '127.0.0.1')
     await once(server, 'listening')
     const transport = transportOf({ url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, clock: new VirtualClock() })
@@ -63,7 +63,7 @@ describe('HTTPS transport', () => {
     server.close()
   })
 
-  it('carries requests, refusals and watches over one connection, as the holder of the client certificate', async () => {
+  it('carries requests, errors and watches over one connection with a client certificate', async () => {
     const maps = mapsOf(transportOf())
     const before = served.connections()
     await maps.create(map('one', 'é'))
@@ -77,14 +77,14 @@ describe('HTTPS transport', () => {
     expect(served.connections()).toBe(before + 1)
   })
 
-  it("checks the server's certificate for the host of the URL, whatever address is dialled", async () => {
+  it("verifies the certificate against the URL's host instead of the dialed address", async () => {
     const there = transportOf({ url: `https://172.18.0.2:${served.port}`, dialHost: '127.0.0.1' })
     expect((await there.request({ method: 'GET', path: '/version' })).status).toBe(200)
     const elsewhere = transportOf({ url: `https://172.18.0.9:${served.port}`, dialHost: '127.0.0.1' })
     await expect(elsewhere.request({ method: 'GET', path: '/version' })).rejects.toThrow(/172\.18\.0\.9/)
   })
 
-  it('refuses a server that another authority signed, unless told not to look', async () => {
+  it('rejects a server certificate from another CA unless verification is disabled', async () => {
     const other = await createAuthority('other', { nowMs: Date.now() })
     const strict = transportOf({ tls: { ca: other.cert } })
     await expect(strict.request({ method: 'GET', path: '/version' })).rejects.toBeInstanceOf(ConnectionError)
@@ -97,7 +97,7 @@ describe('HTTPS transport', () => {
     expect((await transport.request({ method: 'GET', path: '/api/v1/nodes' })).status).toBe(401)
   })
 
-  it('takes up renewed credentials with the next request, and lets a watch of the old ones go on', async () => {
+  it('uses renewed credentials for the next request and keeps existing watches running', async () => {
     const { ca, admin } = served
     let tls = { ca: ca.cert, cert: admin.cert, key: admin.key }
     const transport = transportOf({ tls: () => tls })
@@ -113,7 +113,7 @@ describe('HTTPS transport', () => {
     await events.return?.()
   })
 
-  it('reads a GET anew on a fresh session when the connection breaks under it', async () => {
+  it('retries a GET on a new session when the connection breaks', async () => {
     const transport = transportOf()
     await transport.request({ method: 'GET', path: '/version' })
     const before = served.connections()
@@ -123,7 +123,7 @@ describe('HTTPS transport', () => {
     expect(served.connections()).toBe(before + 1)
   })
 
-  it('does not repeat a write whose fate is unknown', async () => {
+  it('does not retry a write whose outcome is unknown', async () => {
     const transport = transportOf()
     await transport.request({ method: 'GET', path: '/version' })
     served.freeze()
@@ -155,12 +155,12 @@ describe('HTTPS transport', () => {
     )
   })
 
-  it('says that nothing listens', async () => {
+  it('throws a ConnectionError when the connection is refused', async () => {
     served.accept(false)
     await expect(transportOf().request({ method: 'GET', path: '/version' })).rejects.toBeInstanceOf(ConnectionError)
   })
 
-  it('gives a server that is busy longer to agree on a connection than a machine that is silent to answer', async () => {
+  it('allows more time for the TLS handshake than for the TCP connection', async () => {
     const clock = new VirtualClock()
     const before = served.connections()
     served.delay(true)
@@ -171,7 +171,7 @@ describe('HTTPS transport', () => {
     expect((await answer).status).toBe(405)
   })
 
-  it('notices within five seconds that a peer no longer answers', async () => {
+  it('detects an unresponsive peer within five seconds', async () => {
     const clock = new VirtualClock()
     const transport = transportOf({ clock })
     await transport.request({ method: 'GET', path: '/version' })
@@ -183,7 +183,7 @@ describe('HTTPS transport', () => {
     await failed
   })
 
-  it('gives a request up at its own deadline', async () => {
+  it('fails a request at its own timeout', async () => {
     const clock = new VirtualClock()
     const transport = transportOf({ clock })
     await transport.request({ method: 'GET', path: '/version' })

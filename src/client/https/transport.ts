@@ -1,8 +1,9 @@
 /**
- * The connection to an API server: HTTP/2 where the server offers it, else HTTP/1.1. One session carries all requests and watches. It is
- * opened when it is first needed and again after it was lost.
- * What is under way on a session that is lost ends with a ConnectionError. A request is sent a second time, on
- * a fresh session, only when that cannot do harm: a GET, or one that the server is known not to have taken up.
+ * Connects to an API server over HTTP/2 if the server offers it, and HTTP/1.1 otherwise. One session, opened on demand, carries all
+ * requests and watches.
+ *
+ * When the session is lost, requests in flight fail with a ConnectionError. A request is retried once if it is a GET or is known not to
+ * have been processed.
  */
 import { setMaxListeners } from 'node:events'
 import type { OutgoingHttpHeaders } from 'node:http'
@@ -17,17 +18,17 @@ import type { Session } from './session.js'
 export type { TlsOptions } from './dial.js'
 
 export interface HttpsTransportOptions {
-  /** https://HOST:PORT or http://HOST:PORT, perhaps with a path in front of the API's. */
+  /** https://HOST:PORT or http://HOST:PORT, with an optional path prefix. */
   readonly url: string
-  /** A function is asked for each request: when it gives another object, new requests go over a new session, and the old one ends when it is idle. */
+  /** A function is called for each request. If it returns a different object, a new session opens and the old one closes when idle. */
   readonly tls?: TlsOptions | (() => TlsOptions)
   /** The host to dial instead of the URL's. */
   readonly dialHost?: string
   /** An http, https or socks5 proxy. The environment's proxy variables are never consulted here. */
   readonly proxy?: URL
-  /** Asked for each request. */
+  /** Returns the bearer token. It is called for each request. */
   token?(): string | undefined
-  /** Sent with each request (impersonation); those of a list one by one. */
+  /** Headers for every request, such as impersonation headers. An array is sent as repeated headers. */
   readonly headers?: Readonly<Record<string, string | readonly string[]>>
   readonly clock: Clock
 }
@@ -45,7 +46,7 @@ class HttpsTransport implements Transport {
   #session: Promise<Session> | undefined
   /** Sessions that get no new requests, but may still have a connection. */
   readonly #abandoned = new Set<Session>()
-  /** What the session was opened with. */
+  /** The TLS options of the current session. */
   #tls: TlsOptions | undefined
   readonly #closing = new AbortController()
 
@@ -126,7 +127,7 @@ class HttpsTransport implements Transport {
     return opening
   }
 
-  /** The credentials are others now. */
+  /** Closes the session gracefully after the credentials have changed. */
   #retire(tls: TlsOptions): void {
     const session = this.#session
     this.#tls = tls
@@ -145,7 +146,7 @@ class HttpsTransport implements Transport {
     session.close()
   }
 
-  /** No new request goes to this session; what is under way on it goes on. */
+  /** Stops using the session for new requests. Requests in flight continue. */
   #drop(session: Session): void {
     const current = this.#session
     void current?.then(

@@ -1,11 +1,11 @@
 import type { Random } from '../../base/random.js'
 
-/** A component and its server often start together: the first tries come quickly. client-go begins at 0.8 s. */
+/** Shorter than client-go's 0.8 s, because a component often starts together with its API server. */
 const delayMsMin = 100
 const delayMsMax = 30_000
-/** A reflector that went well for so long starts from the shortest delay again. */
+/** The backoff resets after this long without a failure. */
 const resetAfterMs = 120_000
-/** The first retry after a watch that worked: enough to spread the watches of a process that lost its server. */
+/** The first retry after a working watch waits just long enough to spread out the reconnects. */
 const firstDelayMsMax = 100
 
 /** How long a reflector waits between tries: 0.1 s to 30 s, doubling, with jitter. */
@@ -18,7 +18,7 @@ export class ReflectorBackoff {
     this.#random = random
   }
 
-  /** `worked`: the connection that failed now had been of use before. */
+  /** Returns the next delay. `worked` is true if the failed attempt had received data. */
   next(nowMs: number, worked: boolean): number {
     if (nowMs - this.#lastAtMs > resetAfterMs) this.#failures = 0
     this.#lastAtMs = nowMs
@@ -31,7 +31,7 @@ export class ReflectorBackoff {
     return Math.min(delayMsMax, base * (1 + this.#random.next()))
   }
 
-  /** A list or watch was answered: the server is well. */
+  /** Resets the backoff after a successful list or watch. */
   succeeded(): void {
     this.#failures = 0
   }

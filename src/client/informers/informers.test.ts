@@ -43,7 +43,7 @@ describe('informers', () => {
   }
   const heard = (...events: string[]) => vi.waitFor(() => expect(told).toEqual(events), { interval: 2, timeout: 5_000 })
 
-  it('delivers the state, then every change, and shows it in the cache first', async () => {
+  it('delivers the initial list and every change, and updates the cache first', async () => {
     await maps().create(map('a', '1'))
     const informer = listen()
     expect(informer.synced).toBe(false)
@@ -60,7 +60,7 @@ describe('informers', () => {
     expect(Number(informer.resourceVersion)).toBeGreaterThan(0)
   })
 
-  it('tells a late handler of everything, and a removed one of nothing', async () => {
+  it('replays the cache to a late handler, and does not call a removed one', async () => {
     await maps().create(map('a'))
     const informer = listen()
     factory.start()
@@ -91,7 +91,7 @@ describe('informers', () => {
     expect(() => informer.lister.by('none', '')).toThrow('no index')
   })
 
-  it('goes on after the watch died, without reading the state anew', async () => {
+  it('resumes a broken watch without relisting', async () => {
     listen()
     factory.start()
     await factory.synced()
@@ -116,7 +116,7 @@ describe('informers', () => {
     expect(onRelist).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ isRestore: false }))
   })
 
-  it('reads the state anew when its past is gone (410), and tells of what was deleted meanwhile', async () => {
+  it('relists after 410 Gone and reports missed deletions', async () => {
     await maps().create(map('stays', '1'))
     await maps().create(map('goes'))
     const informer = listen()
@@ -137,7 +137,7 @@ describe('informers', () => {
     expect(informer.lister.list()).toHaveLength(2)
   })
 
-  it('takes an object that was deleted and made again during a gap for two objects', async () => {
+  it('reports a delete and an add for an object that was recreated during an outage', async () => {
     await maps().create(map('a', '1'))
     listen()
     factory.start()
@@ -152,7 +152,7 @@ describe('informers', () => {
     await heard('+a!', '-a', '+a')
   })
 
-  it.each([422, 500])('lists in pages where the server refuses a watch that starts with the state (%d)', async (code) => {
+  it.each([422, 500])('falls back to a paged list if the server rejects a streaming list (%d)', async (code) => {
     for (let i = 0; i < 3; i++) await maps().create(map(`m${i}`))
     transport.intercept = ({ path }) => (path.includes('sendInitialEvents') ? answer(code, refusal(code, 'Invalid')) : undefined)
     const informer = listen()
@@ -163,7 +163,7 @@ describe('informers', () => {
     await vi.waitFor(() => expect(told).toContain('+later'), { interval: 2 })
   })
 
-  it('backs off from a server that refuses, with jitter, up to half a minute', async () => {
+  it('backs off with jitter for up to 30 seconds while the server is down', async () => {
     const clock = new VirtualClock()
     transport.down = true
     const slow = informerFactory({ client, clock, random: seededRandom(7), logger: silentLogger })
@@ -197,7 +197,7 @@ describe('informers', () => {
     waiting.stop()
   })
 
-  it('survives a handler that throws, and shares one watch among all who ask', async () => {
+  it('survives a handler that throws, and shares one watch among all callers', async () => {
     const informer = factory.informer<ConfigMap>(resources.configMaps, { namespace: 'default' })
     informer.addHandler({
       onAdd() {
@@ -212,7 +212,7 @@ describe('informers', () => {
     expect(transport.paths.filter((path) => path.includes('watch=true'))).toHaveLength(1)
   })
 
-  it('hears nothing more after stop', async () => {
+  it('delivers no events after stop', async () => {
     listen()
     factory.start()
     await factory.synced()
@@ -224,6 +224,6 @@ describe('informers', () => {
 })
 
 const refusal = (code: number, reason: string) => ({ kind: 'Status', apiVersion: 'v1', status: 'Failure', reason, code, message: reason })
-/** Refuses to go on with a watch, but starts a new one. */
+/** Rejects a resumed watch with 410 Gone, but allows a new one. */
 const pastIsGone = ({ path }: { path: string }) =>
   path.includes('watch=true') && !path.includes('sendInitialEvents') ? answer(410, refusal(410, 'Expired')) : undefined

@@ -1,4 +1,4 @@
-/** Informers of one process: each resource is listed and watched once, however many want it. */
+/** The shared informer factory, which lists and watches each resource once for all of its users. */
 import { apiVersionOf, type GroupVersionResource, type KubeObject } from '../../api/object.js'
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
@@ -14,11 +14,11 @@ export interface InformerFactoryOptions {
   readonly client: Client
   readonly clock: Clock
   readonly logger: Logger
-  /** Aborting it is `stop`. */
+  /** Aborting it stops the factory. */
   readonly signal?: AbortSignal
-  /** Of the jitter of retries. */
+  /** The source of retry jitter. */
   readonly random?: Random
-  /** Makes what the caches keep of an object smaller; it may change the object that it is given. */
+  /** Trims an object in place before it is cached. */
   readonly transform?: (object: KubeObject) => void
   /** Receives each error of a list or watch. The informer then retries with a back-off. */
   readonly onError?: (error: unknown) => void
@@ -27,10 +27,10 @@ export interface InformerFactoryOptions {
 }
 
 export interface InformerFactory {
-  /** The informer of a resource (and selection): the same one for every caller. One asked for after `start` starts at once. */
+  /** Returns the shared informer for a resource and selection. After `start`, a new informer starts immediately. */
   informer<T extends KubeObject>(of: GroupVersionResource, selection?: Selection): Informer<T>
   start(): void
-  /** Resolves once every informer asked for so far has delivered its first list. Rejects when stopped before. */
+  /** Resolves when every existing informer has synced. Rejects if the factory stops first. */
   synced(): Promise<void>
   /** Makes the informers that are backing off retry immediately. Call it when the API server is known to be back. */
   retryNow(): void
@@ -56,7 +56,7 @@ export function informerFactory({
 }: InformerFactoryOptions): InformerFactory {
   const entries = new Map<string, Entry>()
   const ending = new AbortController()
-  // Each reflector has a signal of its own: a signal with dozens of listeners is taken for a leak.
+  // Each reflector has its own signal, because Node warns of a leak when one signal has dozens of listeners.
   const stop = () => {
     ending.abort(new Error('the informers have been stopped'))
     for (const entry of entries.values()) entry.ending.abort(ending.signal.reason)

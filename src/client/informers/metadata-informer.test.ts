@@ -13,7 +13,7 @@ describe('a metadata informer', () => {
   let api: TestApiServer | undefined
   afterEach(() => api?.stop())
 
-  it('keeps who an object is and what holds it, and nothing else of it', async () => {
+  it('caches only the identity, owners, finalizers and deletion time', async () => {
     const clock = new VirtualClock()
     api = await testApiServer(clock)
     const { client } = api
@@ -34,7 +34,7 @@ describe('a metadata informer', () => {
     ending.abort(new Error('the test has ended'))
   })
 
-  it('is what a client for metadata alone gives: lists and objects without spec, data and status', async () => {
+  it('uses a metadata-only client, which omits spec, data and status', async () => {
     api = await testApiServer(new VirtualClock())
     const metadataOnly = api.client.resource<ConfigMap>(resources.configMaps, { metadataOnly: true })
     await api.client.resource<ConfigMap>(resources.configMaps).create({ metadata: { namespace: 'default', name: 'a' }, data: { k: 'v' } })

@@ -1,6 +1,6 @@
 /**
- * An informer for whoever asks only which objects there are and what holds them: it watches metadata alone and keeps of it
- * name, uid, version, owners, finalizers and deletion. A tenth of what whole objects would take in memory, or less.
+ * An informer that watches only metadata. It caches the name, UID, version, owners, finalizers and deletion time, which take at most a
+ * tenth of the memory of whole objects.
  */
 import type { GroupVersionResource, KubeObject } from '../../api/object.js'
 import type { Clock } from '../../base/clock.js'
@@ -20,7 +20,7 @@ export interface MetadataInformerOptions {
   readonly signal: AbortSignal
 }
 
-/** Starts at once. */
+/** Returns an informer that is already running. */
 export function metadataInformer(of: GroupVersionResource, options: MetadataInformerOptions): Informer<KubeObject> {
   const { client, ...rest } = options
   const informer = new SharedInformer<KubeObject>(options.logger)

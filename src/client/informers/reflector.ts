@@ -1,7 +1,7 @@
 /**
- * Keeps a shared informer equal to the server: the state by a watch that starts with it (KEP-3157) or, where a server does not
- * offer that, by a list in pages; then every change by watch. A watch that ends is resumed where it stood. The reflector relists
- * if the server no longer has that history (410), and after an outage, during which the store may have been restored.
+ * Keeps a shared informer in sync with the server. It loads the initial state with a streaming list (KEP-3157), or a paged list as a
+ * fallback, and then watches. A watch that ends resumes from its last version. The reflector relists after 410 Gone, and after an outage,
+ * during which the store may have been restored.
  */
 import type { KubeObject } from '../../api/object.js'
 import { StatusError } from '../../api/status.js'
@@ -32,19 +32,19 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly onError?: ((error: unknown) => void) | undefined
 }
 
-/** A watch is asked to end after five to ten minutes, so that load spreads over the servers anew. */
+/** Each watch times out after five to ten minutes, which rebalances load across the API servers. */
 const watchSecondsMin = 300
-/** Refusals that a list would meet too: who asks, and that he asks too much. */
+/** A plain list would fail with these codes too, so falling back to one would not help. */
 const saysNothingOfLists: ReadonlySet<number> = new Set([401, 403, 429])
 const initialEventsEnd = 'k8s.io/initial-events-end'
 
 export class Reflector<T extends KubeObject> {
   readonly #options: ReflectorOptions<T>
   readonly #backoff: ReflectorBackoff
-  /** Whether the cache stands at a revision that a watch can go on from. */
+  /** Whether a watch can resume from the cache's resource version. */
   #current = false
   #watchList = true
-  /** Whether the present try has brought anything. */
+  /** Whether the current attempt has received data. */
   #worked = false
   /** True if a connection was lost and no data has arrived since. */
   #wasLost = false
@@ -64,7 +64,7 @@ export class Reflector<T extends KubeObject> {
       this.#attemptAtMs = clock.monotonic()
       try {
         await this.#once()
-        // A server that ends watches at once must not be asked in a tight loop.
+        // Back off after an empty watch, so that a server that closes watches immediately causes no tight loop.
         if (this.#worked) continue
       } catch (error) {
         if (signal.aborted) return
@@ -98,7 +98,7 @@ export class Reflector<T extends KubeObject> {
       await this.#follow(this.#watch({ sendInitialEvents: true, resourceVersionMatch: 'NotOlderThan' }), [])
     } catch (error) {
       if (this.#current || !(error instanceof StatusError) || saysNothingOfLists.has(error.code)) throw error
-      // A server that does not know the parameter is not asked again; one that cannot (its etcd is before 3.4.25) may be able later.
+      // These codes mean that the server lacks streaming lists. Other failures, such as an etcd older than 3.4.25, can be temporary.
       if ([400, 415, 422].includes(error.code)) this.#watchList = false
       return this.#list()
     }
@@ -110,7 +110,7 @@ export class Reflector<T extends KubeObject> {
     return resource.watchBatches({ ...selection, ...options, allowWatchBookmarks: true, timeoutSeconds, signal })
   }
 
-  /** `state`: gathers the initial events until the bookmark that ends them. */
+  /** If `state` is given, it collects the initial events up to the bookmark that ends them. */
   async #follow(batches: AsyncIterable<readonly WatchEvent<T>[]>, state?: T[]): Promise<void> {
     const { informer, signal } = this.#options
     let gathering = state
@@ -160,8 +160,8 @@ export class Reflector<T extends KubeObject> {
     const { resource, logger } = this.#options
     const wasCurrent = this.#current
     const isRefusal = error instanceof StatusError
-    // A restored store reuses versions, so a server would resume the watch in a different history. That takes an outage, which one lost
-    // connection or a busy server is not.
+    // A restored store reuses versions, so a resumed watch could follow a different history. A restore needs an outage, so resuming is safe
+    // after a single lost connection or a 429.
     const isLost = error instanceof ConnectionError
     this.#current &&= (isLost && !this.#wasLost) || (isRefusal && error.code === 429)
     this.#wasLost = isLost

@@ -8,8 +8,8 @@ const maps = (count: number, version: string): ConfigMap[] =>
     metadata: { namespace: 'default', name: `m${at}`, uid: `u${at}`, resourceVersion: version },
   }))
 
-describe('a state of many objects', () => {
-  it('is taken in steps, between which others run; few objects are one', () => {
+describe('replacing many objects', () => {
+  it('yields between batches, but not for a small list', () => {
     const informer = new SharedInformer<ConfigMap>(silentLogger)
     const steps = [...informer.replace(maps(2_000, '1'), '1')].length
     expect(steps).toBeGreaterThan(4)
@@ -17,7 +17,7 @@ describe('a state of many objects', () => {
     expect([...new SharedInformer<ConfigMap>(silentLogger).replace(maps(100, '1'), '1')]).toHaveLength(0)
   })
 
-  it('is told once to each handler, whenever it came', () => {
+  it('notifies each handler once, whenever it was added', () => {
     const informer = new SharedInformer<ConfigMap>(silentLogger)
     const counts: { added: number; updated: number }[] = []
     const listen = () => {
@@ -35,7 +35,7 @@ describe('a state of many objects', () => {
     for (const count of counts.slice(before)) expect(count).toEqual({ added: 2_000, updated: 0 })
   })
 
-  it('is shown whole to whoever hears of its first object', () => {
+  it('fills the whole cache before the first notification', () => {
     const informer = new SharedInformer<ConfigMap>(silentLogger)
     const seen = new Set<number>()
     informer.addHandler({ onAdd: () => void seen.add(informer.lister.list().length) })

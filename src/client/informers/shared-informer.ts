@@ -1,6 +1,6 @@
 /**
- * A cache of one resource and those who want to hear of its changes. Changes come from a reflector; every handler hears of
- * every change in one order, at once, after the cache shows it. A handler that throws is logged and stays.
+ * Holds the cache of one resource and its event handlers. A reflector supplies the changes. Handlers are called synchronously and in order,
+ * after the cache is updated. A handler that throws is logged and stays registered.
  */
 import { keyOf, type KubeObject } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
@@ -10,7 +10,7 @@ import type { WatchEvent } from '../client.js'
 import type { Informer, InformerHandler, Lister } from '../informer.js'
 import { ObjectStore } from './store.js'
 
-/** Some milliseconds of work. */
+/** A batch of this size takes a few milliseconds. */
 const objectsPerStep = 500
 
 export class SharedInformer<T extends KubeObject> implements Informer<T> {
@@ -19,7 +19,7 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
   readonly #logger: Logger
   readonly #transform: ((object: KubeObject) => void) | undefined
   readonly #waiting: (() => void)[] = []
-  /** Handlers that came while the state is being replaced: they are told of it when it is whole. */
+  /** Handlers that were added during `replace`. They are notified when the cache is complete. */
   #late: Set<InformerHandler<T>> | undefined
   #synced = false
   #resourceVersion = ''
@@ -46,7 +46,7 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
   }
 
   addHandler(handler: InformerHandler<T>): () => void {
-    // Its own entry, so that one handler value added twice is two handlers.
+    // The wrapper lets the same handler be added twice.
     const entry: InformerHandler<T> = {
       onAdd: (object, initial) => handler.onAdd?.(object, initial),
       onUpdate: (object, old) => handler.onUpdate?.(object, old),
@@ -73,8 +73,8 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
   }
 
   /**
-   * The whole state anew (a first list, or one after a gap): what is missing in it was deleted unseen. A step at a time, between which
-   * others may run; few objects are one. Handlers hear of it once all of it is in the cache.
+   * Replaces the cache with the result of a list, and treats missing objects as deleted. It yields between batches so that other work can
+   * run. Handlers are notified after the cache is complete.
    */
   *replace(objects: Iterable<T>, resourceVersion: string, requestedAtMs = 0): Generator<void, void> {
     const initial = !this.#synced
@@ -115,11 +115,11 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
     if (type === 'BOOKMARK') return
     this.#transform?.(object)
     if (type !== 'DELETED') return this.#tell(object, this.#store.set(object), { initial: false, to: this.#handlers })
-    // As it was last, with the version of its deletion.
+    // The event carries the object's final state, with the version of its deletion.
     if (this.#store.delete(keyOf(object))) this.#tell(undefined, object, { initial: false, to: this.#handlers })
   }
 
-  /** Another object under an old name is the end of one and the beginning of another: the watch missed its deletion. */
+  /** A changed UID means that the watch missed a deletion, so handlers get a delete and an add. */
   #tell(object: T | undefined, old: T | undefined, { initial, to }: { initial: boolean; to: Iterable<InformerHandler<T>> }): void {
     const isUpdate = object && old && old.metadata.uid === object.metadata.uid
     for (const handler of to) {

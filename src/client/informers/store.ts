@@ -1,11 +1,8 @@
-/**
- * The objects of one informer with their indexes. Reading costs no copy: the arrays that `list` and `by` give are kept until
- * the next change of what they hold.
- */
+/** An informer's indexed cache. The arrays that `list` and `by` return are reused until their contents change. */
 import { keyOf, type KubeObject } from '../../api/object.js'
 import type { Lister } from '../informer.js'
 
-/** A set of objects by key, and as the array that readers get. */
+/** A map of objects that caches the array of its values. */
 class Bucket<T> {
   readonly objects = new Map<string, T>()
   #array: readonly T[] | undefined
@@ -75,7 +72,7 @@ export class ObjectStore<T extends KubeObject> implements Lister<T> {
     return found.by(value)
   }
 
-  /** The first function under a name stays: several users of a shared informer add the same index. */
+  /** Ignores a duplicate name, because several users of a shared informer add the same index. */
   addIndex(name: string, values: Values<T>): void {
     if (this.#indexes.has(name)) return
     const index = new Index<T>(values)
@@ -83,7 +80,7 @@ export class ObjectStore<T extends KubeObject> implements Lister<T> {
     this.#indexes.set(name, index)
   }
 
-  /** Gives back what was there before. */
+  /** Returns the previous object with the same key. */
   set(object: T): T | undefined {
     const key = keyOf(object)
     const old = this.#all.objects.get(key)

@@ -1,6 +1,6 @@
 /**
- * The client certificate of a kubeconfig as it is now. One that lies in files may be renewed there while the component runs: new
- * connections use the new one, and what is under way goes on.
+ * Reloads a kubeconfig's client certificate when its files change. New connections use the new certificate, and requests in flight
+ * continue.
  */
 import { statSync } from 'node:fs'
 import type { Clock } from '../../base/clock.js'
@@ -9,22 +9,22 @@ import type { Logger } from '../../base/logger.js'
 import type { KeyPair } from '../../pki/certificates.js'
 import { readPairFile, succeeds } from '../../pki/key-pair-store.js'
 
-/** How old what is known of the files may be. */
+/** The minimum interval between checks of the files. */
 const lookMs = 10_000
 
 export interface PairSource {
-  /** Of the kubeconfig, as first read. */
+  /** The pair that the kubeconfig had when it was loaded. */
   readonly pair: KeyPair | undefined
-  /** Where that came from, when it did not come from the kubeconfig's own text. */
+  /** Reads the pair from its files again. It is absent for an inline pair. */
   read?(): KeyPair | undefined
   readonly files: readonly string[]
-  /** Where newer ones of the same user are put (the kubelet's kubelet-client-current.pem). */
+  /** The file that holds the same user's rotated pair, such as kubelet-client-current.pem. */
   readonly store?: string
-  /** PEM bundle that those have to be signed by. */
+  /** The PEM bundle of the CAs that may sign a rotated certificate. */
   readonly ca?: string | undefined
 }
 
-/** The same object for as long as nothing has changed. */
+/** Returns a getter for the current pair. The getter returns the same object until the files change. */
 export function currentPair(source: PairSource, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
   const files = [...source.files, ...(source.store ? [source.store] : [])]
   const latest = (own: KeyPair | undefined) => {
@@ -44,7 +44,7 @@ export function currentPair(source: PairSource, { clock, logger }: { readonly cl
     try {
       current = latest(source.read ? source.read() : source.pair) ?? current
     } catch (error) {
-      // The last one may still be good.
+      // Keep the previous certificate, which may still be valid.
       logger.error('Failed to read the renewed client certificate', { files: files.join(','), error: messageOf(error) })
     }
     return current

@@ -52,13 +52,13 @@ describe('connectKubeconfig', () => {
     return client
   }
 
-  it("goes to the routed address as the kubeconfig's user", async () => {
+  it("connects to the routed address as the kubeconfig's user", async () => {
     const client = connect(await adminFile())
     const answer = await client.raw({ method: 'GET', path: '/api/v1/nodes' })
     expect(answer.status).toBe(200)
   })
 
-  it('acts as whom the kubeconfig names, groups with commas and several values of a key included', async () => {
+  it('sends impersonation headers, including groups with commas and repeated extra values', async () => {
     const config = parse(readFileSync(join(folder, await adminFile()), 'utf8')) as { users: { user: object }[] }
     const extra = { 'acme.com/teams': ['a', 'b,c'] }
     Object.assign(config.users[0]?.user ?? {}, { as: 'jane', 'as-groups': ['devs', ',,ops'], 'as-user-extra': extra })
@@ -86,7 +86,7 @@ describe('connectKubeconfig', () => {
     expect((await connect(file).raw({ method: 'GET', path: '/api/v1/nodes' })).status).toBe(401)
   })
 
-  it('prefers an API server of this process, and goes over the wire once that has ended', async () => {
+  it('prefers an in-process API server, and uses HTTPS after it stops', async () => {
     const file = await adminFile()
     const ending = new AbortController()
     let hosted: HostedApiServer | undefined = { transport: () => served.api.transport, gone: ending.signal }
@@ -112,7 +112,7 @@ describe('connectKubeconfig', () => {
     expect(served.connections()).toBe(before + 1)
   })
 
-  it('goes over the wire when the hosted server does not accept the certificate', async () => {
+  it('uses HTTPS if the in-process server rejects the certificate', async () => {
     const file = await adminFile()
     const before = served.connections()
     const client = connect(file, { hostedApiServers: { add: () => () => undefined, find: () => ({ transport: () => undefined }) } })

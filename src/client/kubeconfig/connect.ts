@@ -1,7 +1,4 @@
-/**
- * A client from a kubeconfig. An API server of this very process is reached without the wire, as the same user; when it stops, or
- * is another process's, over HTTPS.
- */
+/** Creates a client from a kubeconfig. It calls an API server in the same process directly, as the same user, and uses HTTPS otherwise. */
 import { setMaxListeners } from 'node:events'
 import { readFileSync } from 'node:fs'
 import type { OutgoingHttpHeaders } from 'node:http'
@@ -24,23 +21,23 @@ import { currentPair } from './client-pair.js'
 const tokenFileMs = 60_000
 
 export interface KubeconfigClientOptions {
-  /** The component's name; the rest of the user agent is added. It is the field manager of what the client writes. */
+  /** The component's name, which starts the user agent and is the default field manager. */
   readonly userAgent: string
-  /** Takes the place of the kubeconfig's own server: https://HOST:PORT. */
+  /** Overrides the kubeconfig's server, as https://HOST:PORT. */
   readonly server?: string
   /** Defaults to the current context. */
   readonly context?: string
-  /** A file of this machine where newer certificates of the same user are put; it need not be there. */
+  /** The path on disk of the same user's rotated certificate. The file need not exist. */
   readonly renewedPair?: string
   /** The maximum number of requests in flight. Watches do not count. */
   readonly inFlightMax?: number
   /** Parses watch events together with other clients. Only for a client whose watches feed informers that ignore managedFields. */
   readonly sharedEvents?: SharedEvents | undefined
-  /** Counts the requests (serving/metrics.ts). */
+  /** Wraps the transport to record request metrics. */
   observe?(transport: Transport, host: string): Transport
 }
 
-/** Throws QuorateError when the file cannot be used. Connects when it is first asked for something. */
+/** Returns a client that connects on its first request. Throws QuorateError if the file is unusable. */
 export function connectKubeconfig(file: string, deps: HostedDeps, options: KubeconfigClientOptions): Client {
   return restClient(kubeconfigTransport(file, deps, options), {
     userAgent: userAgentOf(options.userAgent),
@@ -48,7 +45,7 @@ export function connectKubeconfig(file: string, deps: HostedDeps, options: Kubec
   })
 }
 
-/** The wire below `connectKubeconfig`. */
+/** Returns the transport that `connectKubeconfig` uses. */
 export function kubeconfigTransport(file: string, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'> = {}): Transport {
   return patientAccess(readKubeconfig(deps.resolvePath(file), deps.resolvePath, options.context), deps, options)
 }
@@ -71,7 +68,7 @@ export function userAgentOf(component: string): string {
   return `${component}/${gitVersion} (${platformName}) kubernetes/quorate`
 }
 
-/** A transport to the kubeconfig's cluster without its user: each request proves itself by its own token. */
+/** Returns a transport without the kubeconfig's credentials. Each request must carry its own token. */
 export function bareTransport(file: string, deps: HostedDeps): Transport {
   const { server, proxy, ca, serverName, insecureSkipVerify } = readKubeconfig(deps.resolvePath(file), deps.resolvePath)
   return patientAccess({ server, proxy, ca, serverName, insecureSkipVerify, headers: {} }, deps, {})
@@ -108,7 +105,7 @@ export function accessWebSockets(access: ClusterAccess, deps: HostedDeps): ReadW
   }
 }
 
-/** Follows the client certificate where it may be renewed. */
+/** Returns a getter for TLS options with the current client certificate. */
 function tlsOf(access: ClusterAccess, deps: HostedDeps, store: string | undefined): () => TlsOptions {
   const { cert, key, pairFiles } = access
   const pair = currentPair(
@@ -152,7 +149,7 @@ function tokenOf({ token, tokenFile, credentials }: ClusterAccess, { clock, logg
   }
 }
 
-/** Goes to the API server of this process while there is one, else over the wire. */
+/** Sends requests to the in-process API server while it runs, and over HTTPS otherwise. */
 class HostedTransport implements Transport {
   readonly #find: () => HostedApiServer | undefined
   readonly #certificate: string | undefined
@@ -177,7 +174,7 @@ class HostedTransport implements Transport {
     if (!hosted) return this.#wire.stream(request)
     const { gone } = hosted.server
     if (!gone) return hosted.transport.stream(request)
-    // The reader's own end and the server's end one stream alike; the reader must be able to tell them apart.
+    // Either signal ends the stream silently, so `untilGone` throws if the server stopped.
     const signal = request.signal ? AbortSignal.any([request.signal, gone]) : gone
     const stream = await orGone(hosted.transport.stream({ ...request, signal }), gone)
     return { ...stream, body: untilGone(stream.body, gone) }
@@ -193,7 +190,7 @@ class HostedTransport implements Transport {
     if (!server) return undefined
     if (this.#known?.server !== server) {
       this.#known = { server, transport: server.transport(this.#certificate) }
-      // Every request and watch under way listens to it: many listeners are no leak here.
+      // Every request and watch in flight listens to this signal, so many listeners are expected.
       if (server.gone) setMaxListeners(0, server.gone)
     }
     const { transport } = this.#known

@@ -10,7 +10,7 @@ import { type TestApiServer, testApiServer } from '../testdata/api-server.js'
 import { answer, FaultyTransport } from '../testdata/faulty-transport.js'
 import { electLeader, type LeaderElection } from './leader-election.js'
 
-/** The same passing of time, another hour on the wall and another start of the monotonic clock. */
+/** Returns a clock that runs at the same rate, with offset wall and monotonic times. */
 function skewed(clock: Clock, byMs: number): Clock {
   return {
     now: () => clock.now() + byMs,
@@ -25,7 +25,7 @@ describe('leader election', () => {
   let clock: VirtualClock
   let api: TestApiServer
   let elections: LeaderElection[]
-  /** Who may think to lead, with the time: never two at once. */
+  /** The candidates that consider themselves the leader. There must never be two. */
   let leading: Set<string>
   let history: string[]
   beforeEach(async () => {
@@ -67,7 +67,7 @@ describe('leader election', () => {
     return { election, transport }
   }
   const lease = () => api.client.resource<Lease>(resources.leases).get('kube-system', 'test')
-  /** Advances until the history has so many entries; says how long that took. */
+  /** Advances the clock until the history has `entries` entries, and returns the elapsed time. */
   const until = async (entries: number, limitMs: number) => {
     const from = clock.monotonic()
     while (history.length < entries && clock.monotonic() - from < limitMs) await clock.advance(100)
@@ -79,7 +79,7 @@ describe('leader election', () => {
     await stopped
   }
 
-  it('takes a free lease at once and renews it every two seconds', async () => {
+  it('acquires a free Lease immediately and renews it every two seconds', async () => {
     const { election } = candidate('a')
     await clock.advance(0)
     expect(election.isLeader).toBe(true)
@@ -103,7 +103,7 @@ describe('leader election', () => {
     expect(election.leader).toBe('a')
   })
 
-  it('goes to another candidate within the longest retry after an orderly stop', async () => {
+  it('fails over within the longest retry period after a graceful stop', async () => {
     const { election } = candidate('a')
     await clock.advance(0)
     candidate('b')
@@ -114,7 +114,7 @@ describe('leader election', () => {
     expect((await lease()).spec).toMatchObject({ holderIdentity: 'b', leaseTransitions: 1, leaseDurationSeconds: 15 })
   })
 
-  it('is given back also when the answer to its last renewal was lost', async () => {
+  it('releases the Lease even if the response to the last renewal was lost', async () => {
     const { election, transport } = candidate('a')
     await clock.advance(0)
     candidate('b')
@@ -131,7 +131,7 @@ describe('leader election', () => {
     expect(await until(3, 30_000)).toBeLessThanOrEqual(2_000 * 2.2)
   })
 
-  it('goes to another candidate once the lease has run out after a crash, and not before', async () => {
+  it('fails over after a crash only when the Lease has expired', async () => {
     const { election } = candidate('a')
     await clock.advance(0)
     candidate('b')
@@ -155,7 +155,7 @@ describe('leader election', () => {
     expect(election.isLeader).toBe(false)
   })
 
-  it('a lease that was lost for want of a renewal is given back when the server answers again', async () => {
+  it('releases a Lease that it failed to renew once the server is back', async () => {
     const { transport, election } = candidate('a')
     await clock.advance(0)
     transport.down = true
@@ -186,7 +186,7 @@ describe('leader election', () => {
     expect(history).toEqual(['a leads'])
   })
 
-  it('asks another server when one does not answer in half the deadline', async () => {
+  it('retries a request that gets no response within half the renew deadline', async () => {
     const { transport } = candidate('a')
     await clock.advance(0)
     const through = transport.request.bind(transport)
@@ -210,7 +210,7 @@ describe('leader election', () => {
       expect(took).toBeLessThan(17_500)
     })
 
-  it('stops at once when somebody else holds the lease', async () => {
+  it('stops leading immediately when another candidate holds the Lease', async () => {
     candidate('a')
     await clock.advance(0)
     const taken = await lease()
@@ -219,14 +219,14 @@ describe('leader election', () => {
     expect(history).toEqual(['a leads', 'a lost'])
   })
 
-  it('of two that race for a free lease one wins', async () => {
+  it('elects one of two candidates that race for a free Lease', async () => {
     candidate('a', { seed: 1 })
     candidate('b', { seed: 2 })
     await clock.advance(30_000)
     expect(history).toHaveLength(1)
   })
 
-  it('keeps trying while the server is away', async () => {
+  it('keeps trying while the server is unavailable', async () => {
     const { transport } = candidate('a')
     transport.intercept = () => answer(503, { kind: 'Status', code: 503, status: 'Failure', reason: 'ServiceUnavailable' })
     await clock.advance(20_000)

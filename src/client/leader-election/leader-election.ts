@@ -1,8 +1,9 @@
 /**
- * One leader among candidates, by a Lease (client-go's rules). It guarantees: a candidate takes the lease only when it was free,
- * or when this candidate itself has seen it unchanged for its whole duration; a leader that could not renew within the renew
- * deadline (shorter than the lease) has stopped leading before another can begin, provided that clocks run at about the same
- * speed. What clocks show does not matter. An election ends when leadership is lost: its component must end with it.
+ * Elects a leader with a Lease, by client-go's rules:
+ * - A candidate acquires the Lease only if it is free, or if the candidate has seen it unchanged for its whole duration.
+ * - A leader that misses the renew deadline stops before another can start. Clocks must run at about the same rate, but may be offset.
+ *
+ * The election ends when leadership is lost, and the component must then stop.
  */
 import { hasReason } from '../../api/status.js'
 import type { Lease, LeaseSpec } from '../../api/types/coordination-v1.js'
@@ -15,50 +16,50 @@ import { freeAtMs, heldSpec, holderOf, isHeld, type Observed, observe, releasedS
 
 export interface LeaderElectionOptions extends ComponentDeps {
   readonly client: Client
-  /** Of the Lease. */
+  /** The namespace and name of the Lease. */
   readonly namespace: string
   readonly name: string
   /** Unique among the candidates; upstream's form is HOSTNAME_UUID. */
   readonly identity: string
-  /** Defaults: 15 s, 10 s, 2 s, as --leader-elect-* have them. */
+  /** These three default to 15 s, 10 s and 2 s, like the --leader-elect-* flags. */
   readonly leaseDurationMs?: number
   readonly renewDeadlineMs?: number
   readonly retryPeriodMs?: number
   readonly events?: EventRecorder
-  /** Leadership was won. The signal is aborted when it is lost or given up. */
+  /** Called when this candidate becomes the leader. The signal is aborted when leadership ends. */
   onLeading(signal: AbortSignal): void
-  /** Another (or this) candidate was seen to lead. */
+  /** Called when a new leader is observed, including this candidate. */
   onNewLeader?(identity: string): void
 }
 
 export interface LeaderElection {
   readonly isLeader: boolean
-  /** Identity of the leader as last seen; '' when none. */
+  /** The identity of the last observed leader, or '' if there is none. */
   readonly leader: string
-  /** False when this candidate leads by a lease that ran out unrenewed: it should have ended (upstream's /healthz check). */
+  /** Returns false if this candidate still leads long after its Lease expired, like upstream's /healthz check. */
   isHealthy(): boolean
   /** Resolves when the election has ended; never rejects. */
   readonly ended: Promise<'lost' | 'stopped'>
   /**
-   * Ends it. `release` lets others lead at once; do it when the work has stopped. Without, the lease runs out. One that was lost because it
-   * could not be renewed can be released, too.
+   * Ends the election. With `release`, another candidate can lead without waiting for the Lease to expire, so stop all work first. A Lease
+   * can also be released after a failed renewal.
    */
   stop(how: { release: boolean }): Promise<void>
 }
 
-/** Candidates wait up to so many times longer than their period, so that they do not meet. */
+/** The maximum jitter, as a multiple of the polling period. It keeps candidates from colliding. */
 const jitterFactor = 1.2
 /**
- * Candidates look twice as often as the leader renews. A lease counts from when its last change was seen, so what they see late
- * they also take over late: in client-go, which looks half as often, up to 4.4 s later.
+ * Candidates poll twice per retry period. Expiry counts from when a change is observed, so slow polling delays failover. In client-go,
+ * which polls half as often, the delay is up to 4.4 s.
  */
 const looksPerRetry = 2
-/** The first wait after an attempt that failed (the server does not answer yet, or not yet to this candidate); it grows by a quarter. */
+/** The first delay after a failed request. It grows by 25% with each failure. */
 const failureWaitMs = 100
 const failureWaitGrowth = 1.25
-/** Candidates that wait for one lease to run out come at most about so far apart. */
+/** Candidates that wait for a Lease to expire spread their attempts over about this time. */
 const takeoverSpreadMs = 200
-/** A leader that has not renewed for so long beyond its lease is unhealthy. */
+/** A leader is unhealthy once its Lease has been expired for this long. */
 const unhealthyAfterMs = 20_000
 
 export function electLeader(options: LeaderElectionOptions): LeaderElection {
@@ -75,9 +76,9 @@ class Election implements LeaderElection {
   readonly ended: Promise<'lost' | 'stopped'>
   #observed: Observed | undefined
   #told = ''
-  /** Ends the attempt under way. */
+  /** Aborts the current attempt. */
   #current: AbortController | undefined
-  /** Attempts since the last one that was answered. */
+  /** The number of consecutive failed attempts. */
   #failures = 0
   #leads = false
 
@@ -135,7 +136,7 @@ class Election implements LeaderElection {
     return 'lost'
   }
 
-  /** A lease that runs out before the next retry is asked for then: a crashed leader is followed a retry sooner than in client-go. */
+  /** Returns the time until the Lease expires. Retrying at that moment replaces a crashed leader one retry sooner than client-go does. */
   #untilFreeMs(jitter: number): number {
     const nowMs = this.#options.clock.monotonic()
     if (!this.#observed || !isHeld(this.#observed, nowMs)) return Number.POSITIVE_INFINITY
@@ -163,18 +164,18 @@ class Election implements LeaderElection {
       if (leftMs <= 0) return
       const startedAtMs = clock.monotonic()
       if (await this.#try(leftMs)) renewedAtMs = startedAtMs
-      // Somebody else holds it: there is nothing to wait for.
+      // Another candidate holds the Lease, so retrying is pointless.
       else if (this.leader !== '' && this.leader !== this.#options.identity) return
     }
   }
 
-  /** One attempt to take or renew the lease, of at most `limitMs`. */
+  /** Makes one attempt to acquire or renew the Lease within `limitMs`. */
   async #try(limitMs: number): Promise<boolean> {
     const { clock, logger } = this.#options
     const attempt = new AbortController()
     this.#current = attempt
     const { signal } = attempt
-    // Half the deadline: a server that hangs leaves time to ask another one.
+    // Using half the deadline leaves time to try another server if this one hangs.
     const cancel = clock.timer(Math.min(limitMs, this.#renewDeadlineMs / 2), () => attempt.abort(new Error('the Lease request timed out')))
     try {
       const held = await orAborted(this.#attempt(signal), signal)
@@ -182,7 +183,7 @@ class Election implements LeaderElection {
       return held
     } catch (error) {
       this.#failures++
-      // Of two that create the lease at once one is late: it looks again and sees who leads.
+      // Another candidate created the Lease first. The next attempt observes it.
       if (hasReason(error, 'AlreadyExists')) return false
       if (!this.#stopping.signal.aborted)
         logger.warn('Failed to acquire or renew the Lease', { lease: this.#leaseName, error: messageOf(error) })
@@ -198,7 +199,7 @@ class Election implements LeaderElection {
       try {
         return await this.#write(this.#observed.lease, signal)
       } catch (error) {
-        // Somebody has written to it: see who.
+        // If another client changed the Lease, read it again below.
         if (!hasReason(error, 'Conflict') && !hasReason(error, 'NotFound')) throw error
       }
     }
@@ -212,7 +213,7 @@ class Election implements LeaderElection {
   async #read(signal: AbortSignal): Promise<Lease | undefined> {
     const { namespace, name } = this.#options
     try {
-      // From the server's cache: candidates look often, and what they write is refused when they saw an older state.
+      // Candidates poll often, so they read from the watch cache. A stale read only makes the update conflict.
       return await this.#leases().get(namespace, name, { signal, resourceVersion: '0' })
     } catch (error) {
       if (hasReason(error, 'NotFound')) return undefined
@@ -222,7 +223,7 @@ class Election implements LeaderElection {
 
   async #write(before: Lease | undefined, signal: AbortSignal): Promise<boolean> {
     const { clock, identity, namespace, name } = this.#options
-    // Counted from before the request: the lease must not be thought to last longer here than others see it.
+    // Take the time before the request, so that the Lease never expires later for the leader than for other candidates.
     const atMs = clock.monotonic()
     const spec: LeaseSpec = heldSpec({ identity, leaseDurationMs: this.#leaseDurationMs }, before?.spec, clock.now())
     const lease = before
@@ -248,7 +249,7 @@ class Election implements LeaderElection {
     }
   }
 
-  /** A renewal whose answer was lost, or no more waited for, may have changed the lease since it was seen. */
+  /** Retries on conflict, because a renewal that timed out or lost its response may have changed the Lease. */
   async #giveBack(seen: Lease, signal: AbortSignal): Promise<void> {
     const { clock, identity, namespace, name } = this.#options
     for (let lease = seen; holderOf(lease) === identity; lease = await this.#leases().get(namespace, name, { signal }))
@@ -277,7 +278,7 @@ class Election implements LeaderElection {
   }
 }
 
-/** A transport may leave a request hanging that was aborted; an election must not. */
+/** Rejects on abort even if the transport ignores the signal. */
 function orAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = () => reject(signal.reason as Error)

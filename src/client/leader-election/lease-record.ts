@@ -1,8 +1,8 @@
-/** Who leads, as a Lease says it, and the next thing that a candidate should write. Pure. */
+/** Pure functions that interpret a Lease and build its next spec. */
 import type { Lease, LeaseSpec } from '../../api/types/coordination-v1.js'
 import { microTimestamp } from '../../base/clock.js'
 
-/** A lease as it was last seen to change, on the candidate's own monotonic clock: the times inside come from others' clocks. */
+/** A Lease with the local monotonic time of its last observed change. Its own timestamps come from other clocks. */
 export interface Observed {
   readonly lease: Lease
   readonly atMs: number
@@ -13,7 +13,7 @@ export interface Candidate {
   readonly leaseDurationMs: number
 }
 
-/** The observation after reading `lease`: its time moves only when the lease does. */
+/** Returns the observation after reading `lease`. The time advances only if the spec changed. */
 export function observe(before: Observed | undefined, lease: Lease, monotonicMs: number): Observed {
   const isSame = before !== undefined && JSON.stringify(before.lease.spec ?? {}) === JSON.stringify(lease.spec ?? {})
   return { lease, atMs: isSame ? before.atMs : monotonicMs }
@@ -23,17 +23,17 @@ export function holderOf(lease: Lease | undefined): string {
   return lease?.spec?.holderIdentity ?? ''
 }
 
-/** Its holder may still count on it: it was seen to change within the duration that it names. */
+/** Returns whether the Lease has a holder and has not expired. */
 export function isHeld(observed: Observed, monotonicMs: number): boolean {
   return holderOf(observed.lease) !== '' && monotonicMs < freeAtMs(observed)
 }
 
-/** When the lease runs out if it is not seen to change. */
+/** Returns the time at which the Lease expires unless it changes. */
 export function freeAtMs({ lease, atMs }: Observed): number {
   return atMs + (lease.spec?.leaseDurationSeconds ?? 0) * 1000
 }
 
-/** The spec by which the candidate takes the lease, or keeps it. */
+/** Returns the spec that acquires or renews the Lease. */
 export function heldSpec(candidate: Candidate, before: LeaseSpec | undefined, nowMs: number): LeaseSpec {
   const now = microTimestamp(nowMs)
   const isRenewal = before?.holderIdentity === candidate.identity
@@ -48,7 +48,7 @@ export function heldSpec(candidate: Candidate, before: LeaseSpec | undefined, no
   }
 }
 
-/** The spec by which the holder lets go: free at once, and with a duration so short that nobody waits for it. */
+/** Returns the spec that releases the Lease, which has no holder and a minimal duration. */
 export function releasedSpec(before: LeaseSpec | undefined, nowMs: number): LeaseSpec {
   const now = microTimestamp(nowMs)
   return { ...before, holderIdentity: '', leaseDurationSeconds: 1, acquireTime: now, renewTime: now }

@@ -1,4 +1,4 @@
-/** An API server in this process over a store in memory, for tests of what is built on a client. */
+/** An in-process API server with an in-memory store, for tests that need a client. */
 import { silentLogger } from '../../base/logger.js'
 import type { Clock } from '../../base/clock.js'
 import { seededRandom } from '../../base/random.js'
@@ -10,13 +10,13 @@ import { restClient } from '../rest-client.js'
 
 export interface TestApiServer {
   readonly server: ApiServer
-  /** As a member of system:masters. */
+  /** Authenticates as a member of system:masters. */
   readonly transport: Transport
   readonly client: Client
   stop(): Promise<void>
 }
 
-/** Not started yet. `more`: what is to be otherwise. */
+/** Returns a server that has not been started. `more` overrides the default options. */
 export function makeApiServer(more: Partial<ApiServerOptions> = {}): ApiServer {
   const { clock = realClock() } = more
   return new ApiServer({

@@ -1,9 +1,9 @@
-/** A transport whose streams can be cut and whose answers can be replaced: what a network and a restarted server do. */
+/** A transport that simulates network failures and server restarts by breaking streams and replacing responses. */
 import { ConnectionError, type Transport, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
 
 const encoder = new TextEncoder()
 
-/** What a server says to a write of an object that has changed since it was read. */
+/** The response to a write with a stale resource version. */
 export const conflict: TransportResponse = {
   status: 409,
   headers: {},
@@ -13,11 +13,11 @@ export const conflict: TransportResponse = {
 export class FaultyTransport implements Transport {
   readonly #inner: Transport
   readonly #cuts = new Set<() => void>()
-  /** Every path asked for. */
+  /** The path of every request. */
   readonly paths: string[] = []
   /** While true nothing gets through. */
   down = false
-  /** Answers a request in the server's place; undefined lets it through. */
+  /** Returns a response in place of the server's, or undefined to forward the request. */
   intercept: (request: TransportRequest) => TransportResponse | undefined = () => undefined
 
   constructor(inner: Transport) {
@@ -56,7 +56,7 @@ export class FaultyTransport implements Transport {
   }
 }
 
-/** A JSON answer for `intercept`. */
+/** Returns a JSON response for `intercept`. */
 export function answer(status: number, body: unknown): TransportResponse {
   return { status, headers: { 'content-type': 'application/json' }, body: encoder.encode(`${JSON.stringify(body)}\n`) }
 }

@@ -1,4 +1,4 @@
-/** Keys that become due later, one timer for all. A key waits once: of two times the earlier holds. */
+/** Delays keys with a single timer. If a key is added twice, the earlier time wins. */
 import type { Cancel, Clock } from '../../base/clock.js'
 import { Heap } from '../../base/heap.js'
 
@@ -30,7 +30,7 @@ export class Delays {
     const waiting = this.#byKey.get(key)
     if (waiting && waiting.dueMs <= dueMs) return
     const entry = { key, dueMs, order: this.#order++ }
-    // An entry that was replaced stays in the heap and is passed over when it comes up.
+    // A replaced entry stays in the heap and is skipped when it is popped.
     this.#byKey.set(key, entry)
     this.#heap.push(entry)
     this.#arm()
@@ -50,7 +50,7 @@ export class Delays {
       if (this.#timer.atMs <= first.dueMs) return
       this.#timer.cancel()
     }
-    // Whole milliseconds: a timer that fired a rounding error too early would be set again for no time at all, without end.
+    // Round up. A timer that fires slightly early would otherwise be rearmed with no delay forever.
     const cancel = this.#clock.timer(Math.max(0, Math.ceil(first.dueMs - this.#clock.monotonic())), () => this.#fire())
     this.#timer = { atMs: first.dueMs, cancel }
   }

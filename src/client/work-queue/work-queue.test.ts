@@ -18,7 +18,7 @@ function drain(queue: WorkQueue): string[] {
 }
 
 describe('work queue', () => {
-  it('hands a key out once however often it was added, in the order of the first adds', () => {
+  it('deduplicates keys and keeps the order in which they were first added', () => {
     const { queue } = queueOf()
     for (const key of ['a', 'b', 'a', 'c', 'b']) queue.add(key)
     expect(queue.depth).toBe(3)
@@ -26,7 +26,7 @@ describe('work queue', () => {
     expect(queue.take()).toBeUndefined()
   })
 
-  it('never hands a key out twice at once, and once more after done when it was added meanwhile', () => {
+  it('holds back a key that is added during processing until done is called', () => {
     const { queue, wakes } = queueOf()
     queue.add('a')
     expect(queue.take()).toBe('a')
@@ -53,7 +53,7 @@ describe('work queue', () => {
     expect(drain(queue)).toEqual(['b'])
   })
 
-  it('doubles the delay of a key that keeps failing from 5 ms up to 1000 s, and starts anew after success', async () => {
+  it('doubles the retry delay from 5 ms up to 1000 s, and resets it after success', async () => {
     const { queue, clock } = queueOf()
     const delays: number[] = []
     for (let failure = 0; failure < 20; failure++) {
@@ -71,7 +71,7 @@ describe('work queue', () => {
     expect(drain(queue)).toEqual(['a'])
   })
 
-  it('keeps to delays of its own', async () => {
+  it('uses custom retry delays', async () => {
     const { queue, clock } = queueOf(new VirtualClock(), { firstMs: 1_000, longestMs: 1_500 })
     for (const delayMs of [1_000, 1_500, 1_500]) {
       queue.retry('a')
@@ -101,7 +101,7 @@ describe('work queue', () => {
     expect(queue.depth).toBe(0)
   })
 
-  it('gives out and accepts nothing once closed, and leaves no timer', async () => {
+  it('ignores keys and leaves no timer after close', async () => {
     const { queue, clock } = queueOf()
     queue.add('a')
     queue.addAfter('b', 10)
@@ -113,7 +113,7 @@ describe('work queue', () => {
     expect(clock.nextDue()).toBeUndefined()
   })
 
-  it('tells its observer how long keys waited and were worked on', async () => {
+  it('reports waiting and processing times to its observer', async () => {
     const clock = new VirtualClock()
     const seen: string[] = []
     const queue = new WorkQueue({

@@ -1,18 +1,17 @@
 /**
- * Keys to work on (client-go's rate-limited work queue). It guarantees: a key waits at most once however often it is added;
- * it is never handed out again before `done`; one added while it is worked on is handed out once more after `done`; nothing
- * that was added is forgotten. Order is first come, first served.
+ * A FIFO queue of keys, like client-go's rate-limited work queue. A key is queued at most once and is never processed concurrently. A key
+ * that is added during processing is queued again after `done`.
  */
 import type { Clock } from '../../base/clock.js'
 import { TokenBucket } from '../token-bucket.js'
 import { Delays } from './delays.js'
 
-/** client-go's default limits of a controller's retries: per key 5 ms doubling to 1000 s, and 10 a second over all with a burst of 100. */
+/** client-go's default retry limits: 5 ms doubling to 1000 s per key, and 10 per second overall with a burst of 100. */
 const retriesDefault: RetryDelays = { firstMs: 5, longestMs: 1_000_000 }
 const retriesPerSecond = 10
 const retriesBurst = 100
 
-/** Told of what a queue does; for its metrics. */
+/** Receives queue events for metrics. */
 export interface QueueObserver {
   added(depth: number): void
   taken(waitedMs: number, depth: number): void
@@ -20,7 +19,7 @@ export interface QueueObserver {
   retried(): void
 }
 
-/** How long a key that failed waits: doubled with each failure in a row. */
+/** The bounds of the retry delay, which doubles with each consecutive failure. */
 export interface RetryDelays {
   readonly firstMs: number
   readonly longestMs: number
@@ -29,7 +28,7 @@ export interface RetryDelays {
 export interface WorkQueueOptions {
   readonly clock: Clock
   readonly retries?: RetryDelays
-  /** Called when a key has become ready. Must not call back into the queue synchronously for long: it runs within `add`. */
+  /** Called when a key becomes ready. It runs inside `add`, so it must return quickly. */
   onReady?(): void
   readonly observer?: QueueObserver
 }
@@ -42,12 +41,12 @@ export class WorkQueue {
   readonly #retryDelays: RetryDelays
   readonly #retries: TokenBucket
   readonly #failures = new Map<string, number>()
-  /** Keys that are to be worked on, with the time they were added. */
+  /** The keys that need processing, with the time they were added. */
   readonly #dirty = new Map<string, number>()
-  /** Keys that are worked on, with the time they were taken. */
+  /** The keys being processed, with the time they were taken. */
   readonly #working = new Map<string, number>()
   #ready: string[] = []
-  /** Where in `ready` the first key is: shifting a long array would cost its length each time. */
+  /** The index of the first key in `ready`. It avoids `shift`, which takes linear time. */
   #head = 0
   #closed = false
 
@@ -60,17 +59,17 @@ export class WorkQueue {
     this.#retries = new TokenBucket({ perSecond: retriesPerSecond, burst: retriesBurst }, clock.monotonic())
   }
 
-  /** Keys that are ready to be taken. */
+  /** The number of keys that are ready. */
   get depth(): number {
     return this.#ready.length - this.#head
   }
 
-  /** Keys that will become ready by themselves. */
+  /** The number of keys that wait for a delay. */
   get delayed(): number {
     return this.#delays.size
   }
 
-  /** Since when each key that is worked on has been, on the monotonic clock. */
+  /** Returns the monotonic start time of each key being processed. */
   working(): Iterable<number> {
     return this.#working.values()
   }
@@ -82,14 +81,14 @@ export class WorkQueue {
     this.#push(key)
   }
 
-  /** Adds the key after a while; of several such times the earliest holds. */
+  /** Adds the key after a delay. If the key is already delayed, the earlier time wins. */
   addAfter(key: string, ms: number): void {
     if (this.#closed) return
     if (ms <= 0) this.add(key)
     else this.#delays.add(key, ms)
   }
 
-  /** Adds a key that failed, the later the more often it did. */
+  /** Requeues a failed key with exponential backoff. */
   retry(key: string): void {
     if (this.#closed) return
     const failures = this.#failures.get(key) ?? 0
@@ -99,7 +98,7 @@ export class WorkQueue {
     this.addAfter(key, Math.max(own, this.#retries.reserve(this.#clock.monotonic())))
   }
 
-  /** The key went well: its next failure starts from the shortest delay. */
+  /** Resets the key's backoff. */
   forget(key: string): void {
     this.#failures.delete(key)
   }
@@ -108,7 +107,7 @@ export class WorkQueue {
     return this.#failures.get(key) ?? 0
   }
 
-  /** The next key, which the caller must give back by `done`; undefined when none is ready. */
+  /** Returns the next key, or undefined if none is ready. The caller must then call `done`. */
   take(): string | undefined {
     if (this.#closed || this.#head === this.#ready.length) return undefined
     const key = this.#ready[this.#head++] as string
@@ -131,7 +130,7 @@ export class WorkQueue {
     if (this.#dirty.has(key) && !this.#closed) this.#push(key)
   }
 
-  /** Nothing is handed out or accepted any more. */
+  /** Drops all keys and ignores new ones. */
   close(): void {
     this.#closed = true
     this.#delays.clear()

@@ -1,4 +1,4 @@
-/** An API server on a loopback port behind a wire that can be cut or held still, with certificates for it and its clients. */
+/** A test API server with certificates, behind a loopback proxy that can break or stall connections. */
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { ClientCertificates } from '../../../apiserver/http/certificate.js'
 import { listen } from '../../../apiserver/http/listen.js'
@@ -12,20 +12,20 @@ export interface ServedApi {
   /** A client certificate of system:masters. */
   readonly admin: KeyPair
   readonly port: number
-  /** Connections made so far. */
+  /** Returns the number of connections accepted so far. */
   connections(): number
   /** Breaks every connection. */
   cut(): void
-  /** Nothing passes any more on the present connections, which stay open. */
+  /** Stops forwarding on the current connections, which stay open. */
   freeze(): void
-  /** While true, new connections are taken, and nothing passes on them yet. */
+  /** While true, new connections are accepted but not forwarded. */
   delay(yes: boolean): void
   /** While false, new connections are refused. */
   accept(yes: boolean): void
   stop(): Promise<void>
 }
 
-/** `ip`: an address besides 127.0.0.1 that the server's certificate is for. */
+/** The serving certificate is valid for `ip` and 127.0.0.1. */
 export async function serveTestApi(ip = '172.18.0.2'): Promise<ServedApi> {
   const clock = realClock()
   const nowMs = clock.now()
