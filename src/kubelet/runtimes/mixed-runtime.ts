@@ -18,8 +18,8 @@ import {
 } from '../runtime.js'
 
 /**
- * Two runtimes on one node: each pod is run by the one that its images are for, and stays with it. A control plane of `quorate up`
- * runs its own components for real, and pretends to run what else is sent to it (the pods of a DaemonSet).
+ * Routes each pod to one of two runtimes. For example, a control plane node of `quorate up` really runs its components but simulates other
+ * pods, such as those of a DaemonSet.
  */
 export class MixedRuntime implements Runtime {
   readonly name: string
@@ -138,7 +138,7 @@ export class MixedRuntime implements Runtime {
 
   execSync(uid: string, container: string, command: readonly string[], timeoutMs: number): Promise<CommandResult> {
     const runtime = this.#of(uid)
-    // A runtime without commands is one whose probes of that kind always pass.
+    // Exec probes always pass in a runtime that cannot run commands.
     const nothing: CommandResult = { exitCode: 0, stdout: new Uint8Array(), stderr: new Uint8Array() }
     return runtime.execSync ? runtime.execSync(uid, container, command, timeoutMs) : Promise.resolve(nothing)
   }

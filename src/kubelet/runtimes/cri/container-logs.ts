@@ -1,4 +1,4 @@
-/** Log files that the runtime writes: followed, linked to, rotated (containerLogMaxSize and containerLogMaxFiles) and removed. */
+/** Follows, links, rotates (containerLogMaxSize, containerLogMaxFiles) and removes container log files. */
 import {
   createReadStream,
   createWriteStream,
@@ -17,7 +17,7 @@ import { createGzip } from 'node:zlib'
 import type { LiveLog } from '../native/log-reader.js'
 import { logLinkName } from './names.js'
 
-/** A log as it grows: inotify tells of it. `isOver`: its container writes no more. */
+/** Watches a growing log with inotify. `isOver` returns true once the container has exited. */
 export class FollowedLog implements LiveLog {
   readonly #isOver: () => boolean
   readonly #listeners = new Set<() => void>()
@@ -25,7 +25,7 @@ export class FollowedLog implements LiveLog {
 
   constructor(path: string, isOver: () => boolean) {
     this.#isOver = isOver
-    // The directory: the file itself is another one after a rotation.
+    // Watch the directory, because rotation replaces the file.
     this.#watcher = watch(dirname(path), { persistent: false }, () => this.wake())
     this.#watcher.on('error', () => this.close())
   }
@@ -68,7 +68,7 @@ export function unlinkLog(linksDir: string, link: LogLink): void {
   rmSync(join(linksDir, logLinkName(link.pod, link.namespace, link.container, link.id)), { force: true })
 }
 
-/** The log of an attempt, and what was rotated out of it. */
+/** Removes an attempt's log and its rotated files. */
 export function removeLog(path: string): void {
   for (const name of namesIn(dirname(path))) if (name.startsWith(basename(path))) rmSync(join(dirname(path), name), { force: true })
 }
@@ -83,14 +83,14 @@ export function logSize(path: string): number {
 }
 
 /**
- * Sets a log aside and lets the runtime open a new one. Of the old ones the newest stays as it is, for who still reads it; the others
- * are compressed, and the oldest removed.
+ * Renames a log and makes the runtime open a new one. The newest rotated file stays uncompressed for its readers. Older files are
+ * compressed, and the oldest are removed.
  */
 export async function rotateLog(path: string, { filesMax }: Rotation, nowMs: number, reopen: () => Promise<void>): Promise<void> {
   const dir = dirname(path)
   const prefix = `${basename(path)}.`
   for (const name of namesIn(dir)) if (name.startsWith(prefix) && name.endsWith('.tmp')) rmSync(join(dir, name), { force: true })
-  // One is about to be added, and the one that is written counts.
+  // The limit also counts the file being rotated and the new one.
   const old = namesIn(dir)
     .filter((name) => name.startsWith(prefix))
     .sort()
@@ -105,7 +105,7 @@ export async function rotateLog(path: string, { filesMax }: Rotation, nowMs: num
   try {
     await reopen()
   } catch (error) {
-    // The runtime still writes to the old file: give it back its name.
+    // Undo the rename, because the runtime still writes to the old file.
     renameSync(aside, path)
     throw error
   }

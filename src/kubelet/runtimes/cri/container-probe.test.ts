@@ -8,7 +8,7 @@ const probe = containerProbe({ clock: realClock(), runtime: {}, network: async (
 const ask = (port: number) =>
   probe({ kind: 'Liveness', uid: 'u', podIp: '127.0.0.1', timeoutMs: 1_000, container: { name: 'main' }, probe: { grpc: { port } } })
 
-test('commands know the variables of the container’s spec', async () => {
+test('exec probes expand the variables in the container spec', async () => {
   const ran: string[] = []
   const runtime = {
     execSync: async (_: string, __: string, command: readonly string[]) => {
@@ -23,7 +23,7 @@ test('commands know the variables of the container’s spec', async () => {
   expect(ran).toEqual(['check', '80', '$(OTHER)'])
 })
 
-test('a gRPC probe says in upstream’s words why it failed', async () => {
+test("a gRPC probe fails with upstream's messages", async () => {
   const statuses = [{ 'grpc-status': '12', 'grpc-message': 'unknown service grpc.health.v1.Health' }]
   const server = createServer().on('stream', (stream) => {
     const status = statuses.shift()

@@ -1,4 +1,4 @@
-/** Probes that need the runtime or gRPC: exec and grpc (KEP-2727). Others are asked over the network. */
+/** Runs exec probes and gRPC probes (KEP-2727), and delegates the others. */
 import type { Container } from '../../../api/types/core-v1.js'
 import type { Clock } from '../../../base/clock.js'
 import { goDuration } from '../../../base/duration.js'
@@ -13,11 +13,11 @@ import type { Runtime } from '../../runtime.js'
 export interface ContainerProbeOptions {
   readonly clock: Clock
   readonly runtime: Pick<Runtime, 'execSync'>
-  /** HTTP and TCP. */
+  /** Runs an HTTP or TCP probe. */
   network(target: ProbeTarget): Promise<string | void>
 }
 
-/** Upstream shows no more of what a probe printed. */
+/** Upstream truncates probe output to this size. */
 const outputMax = 10 * 1024
 const serving = 1
 
@@ -30,7 +30,7 @@ export function containerProbe({ clock, runtime, network }: ContainerProbeOption
   }
 }
 
-/** References to variables of the container's spec; what comes from elsewhere is empty (upstream's ExpandContainerCommandOnlyStatic). */
+/** Expands only literal `env` values, like ExpandContainerCommandOnlyStatic. Variables with `valueFrom` are empty. */
 function commandOf({ env = [] }: Container, command: readonly string[]): string[] {
   const known = new Map(env.map(({ name, value = '' }) => [name, value]))
   return command.map((word) => expand(word, (name) => known.get(name)))
@@ -65,7 +65,7 @@ async function askByGrpc(clock: Clock, { podIp, timeoutMs }: ProbeTarget, port: 
   }
 }
 
-/** Upstream tries to connect until the time is over, and names that and not the last refusal. */
+/** Returns upstream's message. Upstream retries a connection until the deadline, so it reports a refused one as a timeout. */
 function grpcFailure({ code, description, message }: GrpcError, address: string, timeout: string): string {
   if (code === grpcCode.unimplemented)
     return `error: this server does not implement the grpc health protocol (grpc.health.v1.Health): ${description}`

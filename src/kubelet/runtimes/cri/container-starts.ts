@@ -26,7 +26,7 @@ import type { Poller } from './poller.js'
 import type { NodeResources } from './resources.js'
 import type { Sandboxes } from './sandboxes.js'
 
-/** Starts containers in a pod's sandbox: image, configuration, start, postStart hook. Clears attempts that nobody asks for any more. */
+/** Pulls the image, creates and starts the container, and runs its postStart hook. It also removes old attempts. */
 export interface ContainerStartsOptions {
   readonly client: CriClient
   readonly clock: Clock
@@ -42,7 +42,7 @@ export interface ContainerStartsOptions {
   /** How `quorate/NAME` images run. If absent, they are pulled like other images. */
   readonly components?: ComponentOptions
   hostIps(): readonly string[]
-  /** What a container is to be given for its devices. Throws RuntimeError. */
+  /** Returns the container settings for its devices. Throws RuntimeError. */
   grantsOf?(pod: Pod, container: AnyContainer): Promise<readonly DeviceGrant[]>
 }
 
@@ -55,13 +55,13 @@ interface Surroundings {
 
 type Tell = (reason: string, message: string, warning: boolean) => void
 
-/** What the runtime says, without the frame of the call: as upstream tells it of containers. */
+/** Returns the runtime's message without the gRPC prefix, as upstream reports it. */
 function wordsOf(error: unknown): string {
   return error instanceof GrpcError ? error.description : messageOf(error)
 }
 
 const defaultGraceSeconds = 30
-/** A hook that never ends holds its container's start as long as upstream's exec may last. */
+/** Limits how long a hung postStart hook can block the start. */
 const hookMsMax = 600_000
 
 export class ContainerStarts {
@@ -164,7 +164,7 @@ export class ContainerStarts {
     }
   }
 
-  /** Every attempt has a new one, which anybody in the container may write. */
+  /** Creates a new termination message file that any user in the container can write. */
   #messageFile(uid: string, { name, terminationMessagePath }: AnyContainer): string {
     if (!terminationMessagePath) return ''
     const path = join(this.#options.rootDir, 'pods', uid, 'containers', name, randomBytes(4).toString('hex'))
@@ -202,7 +202,7 @@ export class ContainerStarts {
     try {
       await runHook(hook, { pod: podText(pod), container, podIp: entry.ips[0] ?? '', exec }, clock, hookMsMax)
     } catch (error) {
-      // What it said may be secret: the container's own status has it, events have not.
+      // The hook's output may contain secrets, so it goes in the container status but not in events.
       tell('FailedPostStartHook', 'PostStartHook failed', true)
       tell('Killing', 'FailedPostStartHook', false)
       await client.stopContainer(criId, pod.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds).catch(() => undefined)
@@ -210,7 +210,7 @@ export class ContainerStarts {
     }
   }
 
-  /** Of the attempts before the last two nothing is kept, and of sandboxes only those that still have some. */
+  /** Removes all but the last two attempts, and stopped sandboxes that have no containers left. */
   async #dropOld(entry: PodEntry, name: string): Promise<void> {
     for (const old of outdated(entry.containers, name)) await this.#remove(entry, old)
     const used = new Set(entry.containers.map(({ sandboxId }) => sandboxId))

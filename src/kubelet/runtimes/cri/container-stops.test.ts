@@ -9,7 +9,7 @@ import type { ContainerEntry } from './pod-cache.js'
 let clock: VirtualClock
 let told: string[]
 
-/** A container whose preStop hook takes so long; `told`: what the runtime was asked for, and when, in seconds. */
+/** Sets up a container whose preStop hook takes `hookMs`. Runtime calls are recorded with their time in seconds. */
 function stopsOf(hookMs: number): ContainerStops {
   const entry = { criId: 'c', view: { name: 'main', state: 'running' } } as ContainerEntry
   const seconds = () => clock.monotonic() / 1000
@@ -46,13 +46,13 @@ test('the time of a preStop hook comes out of the grace period', async () => {
   expect(told).toEqual(['0: hook for 12', '4: stop in 6'])
 })
 
-test('a hook that outlasts the grace period may go on for two seconds more, and its container has as long to end', async () => {
+test('a hook that outlasts the grace period gets a two-second extension', async () => {
   stopsOf(60_000).stop('u', 'main', 3_000)
   await clock.advance(20_000)
   expect(told).toEqual(['0: hook for 5', '3: stop in 2'])
 })
 
-test('a shorter grace period that is asked for meanwhile ends the wait for the hook', async () => {
+test('a later, shorter grace period stops the wait for the hook', async () => {
   const stops = stopsOf(60_000)
   stops.stop('u', 'main', 30_000)
   await clock.advance(1_000)

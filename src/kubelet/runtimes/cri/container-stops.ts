@@ -8,8 +8,8 @@ import { runHook } from './lifecycle-hooks.js'
 import type { ContainerEntry } from './pod-cache.js'
 
 /**
- * Ends containers: their preStop hook, then the runtime's stop signal, then a kill, all within the grace period (docs: Pod Lifecycle,
- * Termination). A shorter grace period that is asked for later counts; a runtime that does not answer is asked again.
+ * Stops a container within its grace period by running the preStop hook, sending the stop signal and then killing it. A later request can
+ * shorten the grace period. Failed runtime calls are retried.
  */
 export interface ContainerStopsOptions {
   readonly client: CriClient
@@ -19,7 +19,7 @@ export interface ContainerStopsOptions {
   specOf(uid: string, name: string): AnyContainer | undefined
   podIp(uid: string): string
   tell(uid: string, notice: Notice): void
-  /** The runtime says that it has ended. */
+  /** Called after the runtime has stopped the container. */
   stopped(uid: string, entry: ContainerEntry): Promise<void>
 }
 
@@ -32,13 +32,13 @@ interface Stop {
   readonly hurry: AbortController
 }
 
-/** Between the signal and the kill, also where a hook has used the grace period up: it may go on for as long (docs: Container Hooks). */
+/** The minimum time between the signal and the kill, even if the hook used up the grace period. The hook gets the same extension. */
 const leastGraceMs = 2_000
 const retryMs = 2_000
 
 export class ContainerStops {
   readonly #options: ContainerStopsOptions
-  /** By the runtime's id of the container. */
+  /** The pending stops by container ID. */
   readonly #stops = new Map<string, Stop>()
 
   constructor(options: ContainerStopsOptions) {
@@ -63,7 +63,7 @@ export class ContainerStops {
     void this.#carryOut(stop, name)
   }
 
-  /** A container of the pod has changed: what has ended needs no more. */
+  /** Drops the pod's pending stops whose containers have exited. */
   changed(uid: string): void {
     for (const [id, stop] of this.#stops)
       if (stop.uid === uid && this.#options.find(uid, stop.entry.view.name)?.view.state === 'exited') this.#stops.delete(id)
@@ -79,7 +79,7 @@ export class ContainerStops {
     if (hook && stop.deadlineMs > clock.monotonic()) {
       stop.hook = 'runs'
       await Promise.race([this.#preStop(stop, name), hurried(stop)]).catch((error: unknown) => {
-        // What it said may be secret: events must not have it.
+        // The hook's output may contain secrets, so it must not appear in events.
         logger.error('PreStop hook failed', { container: name, error: messageOf(error) })
         tell(stop.uid, { container: name, reason: 'FailedPreStopHook', message: 'PreStopHook failed', warning: true })
       })

@@ -11,10 +11,10 @@ export interface Credential {
   readonly secret?: PullSecret
 }
 
-/** What a pod's imagePullSecrets give. */
+/** The resolved imagePullSecrets of a pod. */
 export interface PullSecrets {
   readonly credentials: readonly Credential[]
-  /** Names of those that cannot be had. */
+  /** The names of the Secrets that could not be read. */
   readonly missing: readonly string[]
 }
 
@@ -26,7 +26,7 @@ interface DockerEntry {
   readonly registrytoken?: string
 }
 
-/** A kubernetes.io/dockerconfigjson Secret's document ("auths"), or a kubernetes.io/dockercfg one. */
+/** Parses the data of a kubernetes.io/dockerconfigjson or kubernetes.io/dockercfg Secret. */
 export function credentialsOf(document: unknown): Credential[] {
   const auths = ((document as { auths?: unknown })?.auths ?? document) as Readonly<Record<string, DockerEntry>>
   return Object.entries(auths ?? {}).flatMap(([server, entry]) => {

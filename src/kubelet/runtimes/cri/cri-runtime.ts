@@ -1,7 +1,6 @@
 /**
- * Runs pods in a container runtime (containerd, CRI-O) by the CRI v1 API. Names, labels, log files and numbers are upstream's, so that
- * crictl, log collectors and another kubelet understand what they find. What it knows of pods comes from the runtime itself: a restart
- * of this process, or of the runtime, touches no container.
+ * Runs pods through CRI v1 in a runtime such as containerd or CRI-O. Names, labels and log files follow upstream, for crictl, log
+ * collectors and other kubelets. Pod state comes from the runtime, so containers survive a restart of the kubelet or the runtime.
  */
 import type { AnyContainer } from '../../../api/pods/containers.js'
 import { join } from 'node:path'
@@ -49,7 +48,7 @@ export interface CriRuntimeOptions extends Omit<SandboxesOptions, 'cache'>, Omit
   readonly clock: Clock
   readonly logger: Logger
   readonly client: CriClient
-  /** As the runtime named itself when it was first asked. */
+  /** The name that the runtime reported at startup. */
   readonly name: string
   readonly version: string
   readonly rotation: Rotation
@@ -57,9 +56,9 @@ export interface CriRuntimeOptions extends Omit<SandboxesOptions, 'cache'>, Omit
   pullSecrets?(pod: Pod): Promise<PullSecrets>
   /** Returns the node's own registry credentials. */
   nodeCredentials?(): readonly Credential[]
-  /** Who may use which image. Left out: every pod every one. */
+  /** Restricts cached images to pods with credentials for them. Without it, any pod can use any image. */
   readonly pullRecords?: PullRecords
-  /** Lets the pod's cgroup have what either state of a pod may have, while it goes from one to the other. */
+  /** Raises the limits of the pod's cgroup to cover both specs during a resize. */
   widen?(before: Pod, after: Pod): Promise<void>
   readonly relisted?: PollerOptions['relisted']
   readonly onPulled?: PullObserver
@@ -80,7 +79,7 @@ export class CriRuntime implements Runtime {
   readonly #stats: StatsCollector
   readonly #housekeeping: Housekeeping
   readonly #logs = new PodLogs(this.#cache)
-  /** Pods as last seen: what is done for a container later needs its spec. */
+  /** The latest version of each pod, for later operations such as preStop hooks. */
   readonly #specs = new Map<string, Pod>()
   readonly #starting = new Set<Promise<void>>()
   #handler: (uid: string) => void = () => undefined
@@ -145,12 +144,12 @@ export class CriRuntime implements Runtime {
       rotation,
       pullRecords,
       stats: this.#stats,
-      // The node's status names them.
+      // The Node status lists the images.
       onImages: () => this.#healthHandler(),
     })
   }
 
-  /** Learns what runs, and begins to watch it. Throws when the runtime does not answer. */
+  /** Lists the existing pods and starts polling. Throws if the runtime does not respond. */
   async open(): Promise<void> {
     await this.#poller.relist()
     await this.#health.run()
@@ -158,7 +157,7 @@ export class CriRuntime implements Runtime {
     await this.#housekeeping.run()
   }
 
-  /** Stops watching. What runs goes on. */
+  /** Stops polling. Containers keep running. */
   stop(): void {
     this.#poller.stop()
     this.#health.stop()
@@ -189,7 +188,7 @@ export class CriRuntime implements Runtime {
     return this.#health.now()
   }
 
-  /** What it and its handlers can do, for the Node's status. */
+  /** Returns the runtime's handlers and features for the Node status. */
   abilities(): Pick<NodeStatus, 'runtimeHandlers' | 'features'> {
     const { runtimeHandlers = [], features } = this.#health.status ?? {}
     return {
@@ -218,7 +217,7 @@ export class CriRuntime implements Runtime {
     const { resources, logger } = this.#options
     const first = !this.#specs.has(uid)
     this.#specs.set(uid, pod)
-    // Files of a pod that ran before this process are kept up to date from now on.
+    // Resume updating the volumes of a pod that was running before a kubelet restart.
     if (first && this.#cache.get(uid)?.view.containers.some(({ state }) => state !== 'exited') && !resources.mounted(uid))
       resources.setUp(pod).catch((error: unknown) => {
         logger.warn('Failed to set up the volumes of a pod that was already running', { pod: pod.metadata.name, error: messageOf(error) })
@@ -271,7 +270,7 @@ export class CriRuntime implements Runtime {
     return credentials
   }
 
-  /** Sees to it that an image is here that no container of the pod runs; its id. Throws RuntimeError. */
+  /** Ensures that the image of an image volume is present, and returns its ID. Throws RuntimeError. */
   async ensureImage(pod: Pod, image: string, imagePullPolicy: AnyContainer['imagePullPolicy']): Promise<string> {
     const tell = (reason: string, message: string, warning: boolean) => this.#notice(pod.metadata.uid ?? '', { reason, message, warning })
     const wanted = { name: '', image, ...(imagePullPolicy ? { imagePullPolicy } : {}) }
@@ -326,7 +325,7 @@ export class CriRuntime implements Runtime {
     this.#changed(uid)
   }
 
-  /** What became of a container is known sooner than the next list. */
+  /** Refreshes a container's status without waiting for the next relist. */
   async #lookAgain(uid: string, { criId, sandboxId }: ContainerEntry): Promise<void> {
     const entry = this.#cache.get(uid)
     if (!entry) return

@@ -1,17 +1,17 @@
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { DnsConfig } from './api/types.js'
 
-/** The resolver of a pod by its dnsPolicy and dnsConfig (docs: DNS for Services and Pods). Pure. */
+/** Builds a pod's resolver configuration from its dnsPolicy and dnsConfig. */
 export interface ClusterDns {
   /** --cluster-dns */
   readonly servers: readonly string[]
   /** --cluster-domain */
   readonly domain: string
-  /** What --resolv-conf names. */
+  /** The contents of the --resolv-conf file. */
   readonly host: DnsConfig
 }
 
-/** Upstream's validation limits, beyond which resolvers ignore what follows. */
+/** Upstream's limits. Resolvers ignore entries beyond them. */
 const serversMax = 3
 const searchesMax = 32
 const searchLengthMax = 2048
@@ -59,7 +59,7 @@ function unique(items: readonly string[]): string[] {
   return [...new Set(items)]
 }
 
-/** resolv.conf(5) */
+/** Parses resolv.conf(5). */
 export function parseResolvConf(text: string): DnsConfig {
   const servers: string[] = []
   let [searches, options]: [string[], string[]] = [[], []]

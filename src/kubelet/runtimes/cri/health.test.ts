@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { VirtualClock } from '../../../base/virtual-clock.js'
 import { HealthWatch } from './health.js'
 
-test('a network that comes is seen at once on a new node, and one that never comes is not asked for all the time', async () => {
+test('polls quickly when the network first fails, and slows down if it stays unready', async () => {
   const clock = new VirtualClock()
   let hasNetwork = false
   let asked = 0

@@ -5,8 +5,8 @@ import type { CriClient } from './api/client.js'
 import type { RuntimeCondition, RuntimeStatus } from './api/types.js'
 
 /**
- * Whether the runtime and its network can run pods, in the words of upstream's Ready condition. Asked every five seconds; silence counts
- * after thirty. What is amiss is asked for sooner, the more so the newer it is: a new node's pods wait for nothing but its network.
+ * Monitors the runtime and its network for the Ready condition, with upstream's messages. It polls every five seconds, and reports the
+ * runtime down after 30 seconds without a response. A new problem is polled faster, because a new node's pods wait only for the network.
  */
 const askMs = 5_000
 const amissAskMs = 200
@@ -17,7 +17,7 @@ const relistSilenceMs = 180_000
 export interface HealthOptions {
   readonly clock: Clock
   readonly client: Pick<CriClient, 'status'>
-  /** When the lists of pods were last seen. */
+  /** Returns the time of the last successful relist. */
   relistedMs(): number
   onChange(): void
 }
@@ -30,9 +30,9 @@ export class HealthWatch {
   #runtime: string | undefined
   #network: string | undefined = 'container runtime status check may not have completed yet'
   #shown = ''
-  /** Since when something is; undefined: all is well. */
+  /** The time at which the runtime became unhealthy, or undefined if it is healthy. */
   #amissSinceMs: number | undefined
-  /** What the runtime said last. */
+  /** The runtime's last reported status. */
   status: RuntimeStatus | undefined
 
   constructor(options: HealthOptions) {
@@ -48,7 +48,7 @@ export class HealthWatch {
       this.#runtime = faultOf('container runtime not ready', 'RuntimeReady', conditions)
       this.#network = faultOf('container runtime network not ready', 'NetworkReady', conditions)
     } catch {
-      // Silence: what was last known counts until it has lasted.
+      // The last status applies until `silenceMs` has passed.
     }
     this.#compare()
   }

@@ -8,7 +8,7 @@ import type { PodCache } from './pod-cache.js'
 import type { PullRecords } from './pull-records/pull-records.js'
 import type { StatsCollector } from './stats.js'
 
-/** What is done every ten seconds: images are listed, what containers use is measured, logs that are too long are rotated. */
+/** Lists images, collects container statistics and rotates logs every ten seconds. */
 export interface HousekeepingOptions {
   readonly client: CriClient
   readonly clock: Clock
@@ -17,7 +17,7 @@ export interface HousekeepingOptions {
   readonly stats: StatsCollector
   readonly rotation: Rotation
   readonly pullRecords?: PullRecords | undefined
-  /** The node has other images now. */
+  /** Called when the set of images changes. */
   onImages(): void
 }
 

@@ -4,7 +4,7 @@ import { RuntimeError } from '../../runtime.js'
 import type { ImageFiles } from '../../volumes/image/image.js'
 import type { CriRuntime } from './cri-runtime.js'
 
-/** Images as directories. The CRI can mount them only since containerd 2.1; `ctr`, a part of containerd, has always been able to. */
+/** Mounts images with containerd's `ctr`, because the CRI supports image volumes only from containerd 2.1. */
 const run = promisify(execFile)
 const timeoutMs = 120_000
 

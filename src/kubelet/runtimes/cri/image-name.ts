@@ -1,12 +1,12 @@
 import { RuntimeError } from '../../runtime.js'
 
-/** Names of images (distribution's reference grammar). Pure. */
+/** Parses image references by the grammar of distribution/reference. */
 export interface ImageName {
-  /** With its tag or digest; "latest" where neither is given. */
+  /** The reference with its tag or digest. The tag defaults to "latest". */
   readonly full: string
-  /** The registry's host: docker.io when none is named. */
+  /** The registry host. Defaults to docker.io. */
   readonly registry: string
-  /** Registry and repository, as credentials are matched. */
+  /** The registry and repository path, which credentials are matched against. */
   readonly repository: string
 }
 
@@ -43,7 +43,7 @@ export function parseImageName(image: string): ImageName {
   }
 }
 
-/** Why a container of this image cannot be made; undefined when its name is right. */
+/** Returns the error for an invalid image name, or undefined if it is valid. */
 export function imageNameFault(image: string): RuntimeError | undefined {
   try {
     parseImageName(image)
@@ -53,7 +53,7 @@ export function imageNameFault(image: string): RuntimeError | undefined {
   }
 }
 
-/** The name by which runtimes list an image: with its registry, and the tag that is meant where none is given. */
+/** Returns the normalized name that runtimes list, with the default registry and tag. */
 export function listedName(image: string): string {
   const { registry, path } = split(image)
   return `${registry}/${path}${/[:@]/.test(path) ? '' : ':latest'}`
@@ -61,7 +61,7 @@ export function listedName(image: string): string {
 
 const identifier = /^[a-f0-9]{64}$/
 
-/** What comes before the first slash is a registry only when it looks like one. */
+/** The first path component is a registry only if it looks like a host name. */
 function split(name: string): { registry: string; path: string } {
   const slash = name.indexOf('/')
   const first = name.slice(0, Math.max(slash, 0))

@@ -2,7 +2,7 @@ import { demoImage } from '../../../manifests/images.js'
 import type { ImageStore } from '../../garbage/image-gc.js'
 import type { CriClient } from './api/client.js'
 
-/** The images of a container runtime, as their garbage collection sees them. */
+/** Adapts a CRI runtime for image garbage collection. */
 export interface CriImageStoreOptions {
   readonly client: Pick<CriClient, 'listImages' | 'listContainers' | 'removeImage' | 'sandboxImage'>
   fileSystem: ImageStore['fileSystem']
@@ -14,7 +14,7 @@ export function criImageStore({ client, fileSystem }: CriImageStoreOptions): Ima
     images: async () => (await client.listImages()).map(({ id, size = 0, pinned = false }) => ({ id, sizeBytes: size, pinned })),
     async inUse() {
       const [containers, images, sandboxImage] = await Promise.all([client.listContainers(), client.listImages(), client.sandboxImage()])
-      // A container says what it was made of in one way or another: by id, by digest or by name.
+      // A container can refer to its image by ID, digest or tag.
       const ids = new Map(
         images.flatMap(({ id, repoTags = [], repoDigests = [] }) => [id, ...repoTags, ...repoDigests].map((name) => [name, id])),
       )

@@ -9,8 +9,8 @@ import { type ImageName, parseImageName } from './image-name.js'
 import type { PullRecords, PullSecret } from './pull-records/pull-records.js'
 
 /**
- * Sees to it that a container's image is on the node, by its pull policy; pulls one after another (upstream's serializeImagePulls).
- * Failures are RuntimeErrors: InvalidImageName, ErrImageNeverPull, ErrImagePull.
+ * Ensures that an image is present according to its pull policy. Pulls are serialized by default (serializeImagePulls). Throws RuntimeError
+ * InvalidImageName, ErrImageNeverPull or ErrImagePull.
  */
 export interface ImageService {
   imageStatus(image: string): Promise<CriImage | undefined>
@@ -24,19 +24,19 @@ export interface ImagesOptions {
   pullSecrets?(pod: Pod): Promise<readonly Credential[]>
   /** Returns the node's own credentials, which are tried after those of the pod. */
   nodeCredentials?(): readonly Credential[]
-  /** Who may use what was pulled. Left out: every pod. */
+  /** Restricts cached images to pods with credentials for them. Without it, any pod can use any image. */
   readonly records?: PullRecords
   /** --serialize-image-pulls */
   readonly serialize?: boolean
   readonly onPulled?: PullObserver
 }
 
-/** Hears of pulls that went well; times are those of the monotonic clock, waiting included. */
+/** Receives each successful pull. The times are monotonic and include the wait in the queue. */
 export type PullObserver = (uid: string, pull: { readonly sizeBytes: number; readonly fromMs: number; readonly toMs: number }) => void
 
 export interface EnsuredImage {
   readonly image: CriImage
-  /** What to say of it: upstream's event. */
+  /** The message for the Pulled event. */
   readonly message: string
 }
 
@@ -62,7 +62,7 @@ export class Images {
     if (present && !(await this.#mustPull(pod, name, present)))
       return { image: present, message: `Container image "${asked}" already present on machine and can be accessed by the pod` }
     if (policy === 'Never') {
-      // Also of one that is there and not his to use: nobody is told of it.
+      // An image that the pod may not use gets the same message, which hides that it is present.
       const message = `Container image "${asked}" is not present with pull policy of Never`
       tell('ErrImageNeverPull', message, true)
       throw new RuntimeError('ErrImageNeverPull', message)
@@ -122,7 +122,7 @@ export class Images {
     return { image, message }
   }
 
-  /** With each of the credentials that fit, without any when there are none: the last failure counts. */
+  /** Tries each matching credential, or an anonymous pull if there is none. Throws the last error. */
   async #tryEach(
     name: ImageName,
     credentials: readonly Credential[],
@@ -141,7 +141,7 @@ export class Images {
   }
 }
 
-/** As Go prints a duration that was truncated to milliseconds. */
+/** Formats a duration like Go, truncated to milliseconds. */
 function seconds(ms: number): string {
   return ms < 1000 ? `${Math.floor(ms)}ms` : `${Math.floor(ms) / 1000}s`
 }

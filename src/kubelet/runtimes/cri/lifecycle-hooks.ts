@@ -1,4 +1,4 @@
-/** What a container's lifecycle asks for: commands in it, requests to it, or a pause (KEP-3960). */
+/** Runs exec, httpGet and sleep (KEP-3960) lifecycle hooks. */
 import type { AnyContainer } from '../../../api/pods/containers.js'
 import { request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'
@@ -8,7 +8,7 @@ import type { HTTPGetAction, LifecycleHandler } from '../../../api/types/core-v1
 import { kubernetesMinor } from '../../../api/version.js'
 
 export interface HookTarget {
-  /** As messages name it. */
+  /** The pod's name for error messages. */
   readonly pod?: string
   readonly container: Pick<AnyContainer, 'name' | 'ports'>
   readonly podIp: string
@@ -18,12 +18,12 @@ export interface HookTarget {
   ): Promise<{ readonly stdout: Uint8Array; readonly stderr: Uint8Array; readonly exitCode: number }>
 }
 
-/** Of what a hook printed no more is told. */
+/** A hook's output is truncated to this length in errors. */
 const outputMax = 1024
-/** Upstream's client has this bound for a hook's request. */
+/** Upstream's timeout for an HTTP hook. */
 const httpTimeoutMs = 30_000
 
-/** Rejects with what went wrong, in upstream's words. */
+/** Runs a hook, and rejects with upstream's message if it fails. */
 export async function runHook(handler: LifecycleHandler, target: HookTarget, clock: Clock, timeoutMs: number): Promise<void> {
   const { exec, httpGet, sleep } = handler
   const failed = (what: string) => (error: unknown) => {

@@ -1,7 +1,7 @@
 import type { AnyContainer } from '../../../api/pods/containers.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 
-/** How things of a pod are named in a container runtime: upstream's labels and annotations, which crictl and log collectors read. Pure. */
+/** Upstream's CRI labels, annotations and log names, which crictl and log collectors read. */
 export const label = {
   podName: 'io.kubernetes.pod.name',
   podNamespace: 'io.kubernetes.pod.namespace',
@@ -45,12 +45,12 @@ export function containerAnnotations(pod: Pod, container: AnyContainer, attempt:
 
 export const defaultMessagePath = '/dev/termination-log'
 
-/** Below the directory of all pods' logs. */
+/** Returns the name of a pod's directory in /var/log/pods. */
 export function podLogDirectory(namespace: string, name: string, uid: string): string {
   return `${namespace}_${name}_${uid}`
 }
 
-/** The name in /var/log/containers by which collectors find a log; a file name cannot be longer. */
+/** Returns the name of a log's link in /var/log/containers, truncated to fit in a file name. */
 export function logLinkName(pod: string, namespace: string, container: string, id: string): string {
   const tail = `-${id}.log`
   return `${`${pod}_${namespace}_${container}`.slice(0, 251 - tail.length)}${tail}`

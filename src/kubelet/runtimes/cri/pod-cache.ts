@@ -3,9 +3,8 @@ import { type CriContainer, containerState, type PodSandbox, sandboxState } from
 import { label } from './names.js'
 
 /**
- * What is known of the pods in the runtime: sandboxes and attempts of containers, by pod. Filled from lists that are polled and from the
- * answers to what was done here. Guarantees: a container never goes back to an earlier state; a list that was asked for before a change
- * that was made here does not undo it. Pure.
+ * Caches each pod's sandboxes and containers from relists and from the responses to the kubelet's own calls. A container never returns to
+ * an earlier state, and a stale list never undoes a newer local change.
  */
 export interface SandboxEntry {
   readonly id: string
@@ -18,7 +17,7 @@ export interface ContainerEntry {
   readonly criId: string
   readonly sandboxId: string
   readonly logPath: string
-  /** Why it was killed may not be known yet: the runtime hears of an exit and of a lack of memory by two ways. */
+  /** True if the reason may still become OOMKilled. The runtime receives the exit and the OOM event separately. */
   readonly isUnexplained?: boolean
   readonly view: RuntimeContainer
 }
@@ -32,7 +31,7 @@ export interface PodEntry {
   sandboxes: readonly SandboxEntry[]
   /** Oldest attempt first. */
   containers: readonly ContainerEntry[]
-  /** When it was last changed from here, in this cache's own count. */
+  /** The cache's change counter at the last local change. */
   changedAt: number
   view: RuntimePod
 }
@@ -49,7 +48,7 @@ const ranks = { created: 0, running: 1, exited: 2 } as const
 
 export class PodCache {
   readonly #pods = new Map<string, PodEntry>()
-  /** Pods that are being made or removed: lists say nothing of them. */
+  /** The pods being created or removed. Relists skip them. */
   readonly #held = new Set<string>()
   #count = 0
 
@@ -61,7 +60,7 @@ export class PodCache {
     return this.#pods.values()
   }
 
-  /** To compare with `changedAt`. */
+  /** The current change counter, for comparison with `changedAt`. */
   get now(): number {
     return this.#count
   }
@@ -75,7 +74,7 @@ export class PodCache {
     }
   }
 
-  /** Whether a list that was asked for at `since` may be believed of this pod. */
+  /** Returns whether a list requested at `since` is still current for this pod. */
   believes(uid: string, since: number): boolean {
     return !this.#held.has(uid) && (this.#pods.get(uid)?.changedAt ?? 0) <= since
   }
@@ -93,7 +92,7 @@ export class PodCache {
     this.#pods.delete(uid)
   }
 
-  /** Called after every change: shows it. `own`: it was made here, and is newer than lists under way. */
+  /** Rebuilds the pod's view after a change. `own` marks a local change, which takes precedence over lists in flight. */
   show(entry: PodEntry, own = true): void {
     if (own) entry.changedAt = ++this.#count
     const current = entry.sandboxes[0]
@@ -110,7 +109,7 @@ export class PodCache {
     }
   }
 
-  /** Takes the state of a container; false when it says nothing new. */
+  /** Stores a container's state. Returns false if the cache already has a later state. */
   put(entry: PodEntry, next: ContainerEntry): boolean {
     const at = entry.containers.findIndex(({ criId }) => criId === next.criId)
     const known = entry.containers[at]
@@ -134,13 +133,13 @@ function lastTwo(containers: readonly ContainerEntry[]): ContainerEntry[] {
     .reverse()
 }
 
-/** Attempts of which nothing is asked any more: all but the last two of each container that have ended. */
+/** Returns a container's exited attempts other than the last two. */
 export function outdated(containers: readonly ContainerEntry[], name: string): ContainerEntry[] {
   const kept = new Set(lastTwo(containers))
   return containers.filter((entry) => entry.view.name === name && !kept.has(entry) && entry.view.state === 'exited')
 }
 
-/** Puts the runtime's lists together by pod. What was not made by a kubelet has no labels, and is nobody's. */
+/** Groups the runtime's lists by pod. Entries without a pod UID label were not created by a kubelet and are ignored. */
 export function listedPods(sandboxes: readonly PodSandbox[], containers: readonly CriContainer[]): Map<string, ListedPod> {
   const pods = new Map<string, { uid: string; namespace: string; name: string; sandboxes: SandboxEntry[]; containers: CriContainer[] }>()
   const of = (labels: Readonly<Record<string, string>> = {}) => {
@@ -164,6 +163,6 @@ export function sandboxEntry({ id, state = sandboxState.ready, metadata, created
 
 export function stateName(state: number | undefined): RuntimeContainer['state'] {
   if (state === containerState.running) return 'running'
-  // What the runtime does not know of any more has ended.
+  // A container in the unknown state counts as exited.
   return state === undefined || state === containerState.created ? 'created' : 'exited'
 }

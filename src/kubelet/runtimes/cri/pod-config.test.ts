@@ -1,4 +1,4 @@
-/** What the runtime is asked for: upstream's rules of names, resolvers, numbers and rights, as values. */
+/** Tests the DNS, resource, image and security settings that the runtime receives. */
 import { describe, expect, it } from 'vitest'
 import type { Pod } from '../../../api/types/core-v1.js'
 import * as cri from './api/messages.js'
@@ -21,18 +21,18 @@ describe('the resolver of a pod (dnsPolicy)', () => {
   it('drops the lone dot that systemd-resolved writes as its search path', () => {
     expect(parseResolvConf('nameserver 192.0.2.1\nsearch .\n').searches).toEqual([])
   })
-  it("ClusterFirst asks the cluster, with its search path before the node's", () => {
+  it("ClusterFirst uses the cluster DNS, with its search domains before the node's", () => {
     expect(dnsConfigOf(podWith({}), cluster)).toEqual({
       servers: ['10.96.0.10'],
       searches: ['shop.svc.cluster.local', 'svc.cluster.local', 'cluster.local', 'corp.example'],
       options: ['ndots:5'],
     })
   })
-  it("in the host's network it is the node's, unless asked otherwise", () => {
+  it("a hostNetwork pod uses the node's resolver unless it has ClusterFirstWithHostNet", () => {
     expect(dnsConfigOf(podWith({ hostNetwork: true }), cluster)).toEqual(host)
     expect(dnsConfigOf(podWith({ hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' }), cluster).servers).toEqual(['10.96.0.10'])
   })
-  it('dnsConfig adds servers and wins over options', () => {
+  it('dnsConfig adds servers and overrides options', () => {
     const dnsConfig = { nameservers: ['192.0.2.9'], options: [{ name: 'ndots', value: '2' }, { name: 'edns0' }] }
     expect(dnsConfigOf(podWith({ dnsPolicy: 'None', dnsConfig }), cluster)).toEqual({
       servers: ['192.0.2.9'],
@@ -44,7 +44,7 @@ describe('the resolver of a pod (dnsPolicy)', () => {
 
 describe('resources of a container', () => {
   const node = { memoryBytes: 10 * 2 ** 30, cgroupVersion: 1 as const }
-  it('a limit alone asks for as much; quota is in periods of 100 ms', () => {
+  it('a request defaults to the limit, and the quota period is 100 ms', () => {
     const limited = { ...container, resources: { limits: { cpu: '500m', memory: '1Gi' } } }
     expect(resourcesOf(podWith({ containers: [limited] }), limited, node)).toMatchObject({
       cpuShares: 512,
@@ -60,7 +60,7 @@ describe('resources of a container', () => {
     expect(scoreOf('system-node-critical', 2_000_001_000)).toBe(-997)
     expect(scoreOf('system-cluster-critical', 2_000_000_000)).toBe(1000)
   })
-  it('who asks for nothing goes first, then who asked for little', () => {
+  it('BestEffort pods get the highest OOM score, and memory requests lower it', () => {
     const asks = { ...container, resources: { requests: { memory: '1Gi' } } }
     expect(oomScoreOf(podWith({}), container, node.memoryBytes)).toBe(1000)
     expect(oomScoreOf(podWith({ containers: [asks] }), asks, node.memoryBytes)).toBe(900)
@@ -72,7 +72,7 @@ describe('names of images', () => {
     expect(parseImageName('nginx')).toEqual({ full: 'nginx:latest', registry: 'docker.io', repository: 'docker.io/library/nginx' })
     expect(parseImageName('localhost:5000/a/b:1').repository).toBe('localhost:5000/a/b')
   })
-  it('that are none are InvalidImageName', () => {
+  it('that are malformed cause InvalidImageName', () => {
     expect(() => parseImageName('Not/Valid')).toThrow('invalid reference format: repository name (Valid) must be lowercase')
     expect(() => parseImageName('Nginx:1')).toThrow('repository name (library/Nginx) must be lowercase')
     expect(() => parseImageName('a b')).toThrow('invalid reference format')
@@ -91,18 +91,18 @@ describe('names of images', () => {
 describe('security contexts', () => {
   const users = { mode: namespaceMode.node }
   const input = { container, users, image: { uid: { value: 0 } }, seccompDefault: false, seccompDir: '/s' }
-  it('runAsNonRoot refuses an image that runs as root', () => {
+  it('runAsNonRoot rejects an image that runs as root', () => {
     const pod = podWith({ securityContext: { runAsNonRoot: true } })
     expect(() => containerSecurity({ ...input, pod })).toThrow('container has runAsNonRoot and image will run as root')
   })
-  it('a container has the users of its sandbox (KEP-127)', () => {
+  it("a container shares its sandbox's user namespace (KEP-127)", () => {
     const mapping = [{ hostId: 65_536, containerId: 0, length: 65_536 }]
     const own = { mode: namespaceMode.pod, uids: mapping, gids: mapping }
     const pod = podWith({ hostUsers: false })
     expect(sandboxSecurity(pod, own)).toMatchObject({ namespaceOptions: { usernsOptions: own } })
     expect(containerSecurity({ ...input, pod, users: own })).toMatchObject({ namespaceOptions: { usernsOptions: own } })
   })
-  it('a container wins over its pod; fsGroup is one of its groups', () => {
+  it('container settings override pod settings, and fsGroup is a supplemental group', () => {
     const pod = podWith({ securityContext: { runAsUser: 1, fsGroup: 7 } })
     const own = { ...container, securityContext: { runAsUser: 2, allowPrivilegeEscalation: false } }
     expect(containerSecurity({ ...input, pod, container: own })).toMatchObject({
@@ -113,7 +113,7 @@ describe('security contexts', () => {
   })
 })
 
-it('messages survive the wire', () => {
+it('messages round-trip through protobuf', () => {
   const config = {
     metadata: { name: 'a', attempt: 3 },
     labels: { k: 'v' },

@@ -11,11 +11,11 @@ import { containerAnnotations, containerLabels, podLabels, podLogDirectory } fro
 import { type NodeResources, podResourcesOf, resourcesOf } from './resources.js'
 import { containerSecurity, sandboxSecurity, type SecurityContextInput } from './security-context.js'
 
-/** What the runtime is asked to make of a pod and of its containers. Pure. */
+/** Builds the CRI configurations of sandboxes and containers. */
 export interface SandboxFacts {
   /** /var/log/pods */
   readonly logsDir: string
-  /** As the runtime is told of it, by the cgroup driver. */
+  /** Returns the parent cgroup in the format of the cgroup driver. */
   cgroupParent(pod: Pod): string
   readonly dns: ClusterDns
 }
@@ -42,7 +42,7 @@ export function sandboxConfigOf(pod: Pod, attempt: number, facts: SandboxFacts, 
   }
 }
 
-/** With setHostnameAsFQDN the kernel's host name is the whole one (KEP-1797). */
+/** With setHostnameAsFQDN, the kernel's host name is the FQDN (KEP-1797). */
 function sandboxHostname(pod: Pod, domain: string): string {
   const short = hostnameOf(pod)
   const own = domainOf(pod, domain)
@@ -69,15 +69,15 @@ export interface ContainerFacts {
   readonly pod: Pod
   readonly container: AnyContainer
   readonly attempt: number
-  /** The image as the runtime has it, and as it is to be started from. */
+  /** The image's user as the runtime reports it. */
   readonly image: SecurityContextInput['image']
   readonly imageRef: string
   readonly environment: readonly EnvironmentVariable[]
   readonly mounts: readonly Mount[]
   readonly devices: readonly Device[]
-  /** As its sandbox has them. */
+  /** The sandbox's user namespace. */
   readonly users: UserNamespace
-  /** Of device plugins. */
+  /** The settings for the container's devices. */
   readonly grants?: readonly DeviceGrant[]
   /** The file that becomes its termination message. */
   readonly messageFile: string
@@ -87,7 +87,7 @@ export interface ContainerFacts {
 
 export function containerConfigOf(facts: ContainerFacts): ContainerConfig {
   const { pod, container, attempt, users, grants = [] } = facts
-  // What a pod says itself wins over what a plugin says.
+  // The container's own variables override those of a device plugin.
   const own = new Set(facts.environment.map(({ name }) => name))
   const granted = grants.flatMap(({ envs }) => Object.entries(envs)).map(([name, value]) => ({ name, value }))
   const environment = [...granted.filter(({ name }) => !own.has(name)), ...facts.environment]
@@ -104,7 +104,7 @@ export function containerConfigOf(facts: ContainerFacts): ContainerConfig {
       ...facts.mounts.map(criMount),
       ...grants.flatMap(({ mounts }) => mounts.map(grantedMount)),
       ...messageMount(container, facts.messageFile),
-      // Files belong to whom they belong, whatever he is called in the pod.
+      // ID-mapped mounts preserve file ownership inside a user namespace.
     ].map((mount) => ({ ...mount, uidMappings: users.uids ?? [], gidMappings: users.gids ?? [] })),
     devices: [...facts.devices, ...grants.flatMap(({ devices }) => devices)],
     cdiDevices: grants.flatMap(({ cdiDevices }) => cdiDevices.map((name) => ({ name }))),

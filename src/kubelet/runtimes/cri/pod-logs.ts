@@ -3,7 +3,7 @@ import { readLog } from '../native/log-reader.js'
 import { FollowedLog } from './container-logs.js'
 import type { ContainerEntry, PodCache } from './pod-cache.js'
 
-/** Reads the logs of containers; one that is followed ends with its container, or with this. */
+/** Reads container logs. A followed log ends when its container exits or `close` is called. */
 export class PodLogs {
   readonly #cache: PodCache
   readonly #followed = new Set<FollowedLog>()
@@ -13,7 +13,7 @@ export class PodLogs {
     this.#cache = cache
   }
 
-  /** Throws RuntimeError for an attempt that there is not. */
+  /** Throws RuntimeError if the attempt does not exist. */
   read(uid: string, name: string, options: LogOptions): AsyncIterable<Uint8Array> {
     const { containers = [], name: podName = uid } = this.#cache.get(uid) ?? {}
     const attempts = containers.filter(({ view }) => view.name === name)
@@ -37,7 +37,7 @@ export class PodLogs {
     }
   }
 
-  /** A container has changed: who follows it looks whether it is over. */
+  /** Wakes the followers, so that they check whether their container has exited. */
   wake(): void {
     for (const log of this.#followed) log.wake()
   }

@@ -7,7 +7,7 @@ import { annotation, label } from './names.js'
 import { PodCache } from './pod-cache.js'
 import { Poller } from './poller.js'
 
-test('a container that was killed says OOMKilled also when the runtime finds that out after its end', async () => {
+test('the reason becomes OOMKilled if the runtime reports the OOM after the exit', async () => {
   const clock = new VirtualClock()
   const labels = { [label.podUid]: 'u', [label.podName]: 'hungry', [label.podNamespace]: 'default', [label.containerName]: 'main' }
   const times = { createdAt: 1, startedAt: clock.now() * 1e6, finishedAt: clock.now() * 1e6 }

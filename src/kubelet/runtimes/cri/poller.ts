@@ -10,8 +10,8 @@ import { type ContainerEntry, type ListedPod, listedPods, type PodCache, type Po
 import { terminationMessage } from './termination-message.js'
 
 /**
- * Keeps the cache of pods true to the runtime by looking at its lists (upstream's generic PLEG): every second, and sooner when asked. Only
- * what has changed is looked at closely.
+ * Relists the runtime's pods into the cache every second, like upstream's generic PLEG. It fetches statuses only for sandboxes and
+ * containers that changed.
  */
 export interface PollerOptions {
   readonly client: CriClient
@@ -20,10 +20,10 @@ export interface PollerOptions {
   readonly cache: PodCache
   readonly runtimeName: string
   readonly logsDir: string
-  /** Of pods in the host's network, which have no address of their own. */
+  /** Returns the addresses for hostNetwork pods. */
   hostIps(): readonly string[]
   onChange(uid: string): void
-  /** Times a look at the lists. */
+  /** Records metrics for a relist. */
   readonly relisted?: (list: Promise<void>) => Promise<void>
 }
 
@@ -33,7 +33,7 @@ export class Poller {
   readonly #options: PollerOptions
   #cancel: Cancel = () => undefined
   #stopped = false
-  /** When the runtime last answered. */
+  /** The time of the last successful list. */
   lastSeenMs = Number.NEGATIVE_INFINITY
   #failing = false
 
@@ -116,7 +116,7 @@ export class Poller {
         changed.map((container) =>
           client.containerStatus(container.id).then(
             (status) => this.entryOf(pod, status, container.podSandboxId ?? ''),
-            // Removed since the list was made: the next one says so.
+            // The container was removed after the list. The next relist drops it.
             () => undefined,
           ),
         ),
@@ -130,7 +130,7 @@ export class Poller {
     return own.length > 0 ? own : this.#options.hostIps()
   }
 
-  /** A container as the runtime tells of it. */
+  /** Converts a CRI container status to a cache entry. */
   entryOf(pod: Pick<PodEntry, 'uid' | 'namespace' | 'name'>, status: CriContainerStatus, sandboxId: string): ContainerEntry {
     const { runtimeName, logsDir } = this.#options
     const { labels = {}, annotations = {}, metadata, id, exitCode = 0 } = status
@@ -157,7 +157,7 @@ export class Poller {
   }
 }
 
-/** 128 and SIGKILL. */
+/** 128 + SIGKILL. */
 const killedCode = 137
 
 function ended(status: CriContainerStatus, exitCode: number, logPath: string) {
@@ -185,7 +185,7 @@ function isSame(known: PodEntry, listed: ListedPod): boolean {
   )
 }
 
-/** Whether there is more to learn of a container than is known. */
+/** Returns whether the container's status must be fetched again. */
 function isNews({ view, isUnexplained }: ContainerEntry, state: number | undefined): boolean {
   return view.state !== stateName(state) || isUnexplained === true
 }

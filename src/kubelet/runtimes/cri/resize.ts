@@ -5,17 +5,19 @@ import { RuntimeError } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
 import { type NodeResources, resourcesOf } from './resources.js'
 
-/** In-place resize of containers that run (KEP-1287): the pod's group is wide enough for both states until its containers have the new one. */
+/**
+ * Resizes running containers in place (KEP-1287). The pod's cgroup covers both the old and the new limits until the containers are updated.
+ */
 export interface ResizeOptions {
   readonly client: Pick<CriClient, 'updateContainerResources'>
   readonly node: NodeResources
-  /** The id of a container that runs. */
+  /** Returns the container's ID if it is running. */
   running(name: string): string | undefined
-  /** What a container uses now; undefined: it is not known. */
+  /** Returns the container's memory usage, if it is known. */
   memoryOf(id: string): number | undefined
-  /** Lets the pod's group have what either of these may have. */
+  /** Raises the limits of the pod's cgroup to cover both specs. */
   widen?(before: Pod, after: Pod): Promise<void>
-  /** Holds the pod's group to what the pod may have. */
+  /** Sets the pod's cgroup to its final limits. */
   settle?(pod: Pod): Promise<void>
 }
 
@@ -23,7 +25,7 @@ export async function resizeContainers(pod: Pod, had: ReadonlyMap<string, Resour
   const { client, node, running, memoryOf, widen, settle } = options
   const podBefore = withGiven(pod, had, new Map())
   const before = new Map(resizableContainers(podBefore).map((container) => [container.name, resourcesOf(podBefore, container, node)]))
-  // What the pod itself has is a limit of containers without one.
+  // Compare the effective limits, because pod-level limits apply to containers without their own.
   const changed = resizableContainers(pod).flatMap((container) => {
     const linux = resourcesOf(pod, container, node)
     const id = sameJson(linux, before.get(container.name)) ? undefined : running(container.name)
@@ -35,7 +37,7 @@ export async function resizeContainers(pod: Pod, had: ReadonlyMap<string, Resour
   await settle?.(pod)
 }
 
-/** The kernel would end what uses more, or refuse half of the way. */
+/** A limit below the usage would cause an OOM kill or a partly applied resize. */
 function refuseTooLittle({ name }: Container, limit: number | undefined, used: number | undefined): void {
   if (limit !== undefined && used !== undefined && used >= limit)
     throw new RuntimeError('ResizeError', `attempting to set container "${name}" memory limit (${limit}) below current usage (${used})`)

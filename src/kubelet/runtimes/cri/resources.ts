@@ -8,7 +8,7 @@ import { unitsOf } from '../../pods/node-usage.js'
 import { qosClassOf } from '../../pods/qos.js'
 import type { Resources } from './api/types.js'
 
-/** What a container's requests and limits mean to the kernel: the numbers that upstream's kubelet gives a runtime. Pure. */
+/** Converts a container's requests and limits to CRI resources, with upstream's formulas. */
 export interface NodeResources {
   readonly memoryBytes: number
   readonly cgroupVersion: 1 | 2
@@ -18,17 +18,17 @@ const sharesPerCpu = 1024
 const sharesMin = 2
 const sharesMax = 262_144
 const periodUs = 100_000
-/** The kernel takes no less. */
+/** The kernel's minimum quota. */
 const quotaMinUs = 1000
 const guaranteedScore = -997
 const bestEffortScore = 1000
 
 export function resourcesOf(pod: Pod, container: AnyContainer, node: NodeResources): Resources {
   const { requests = {}, limits = {} } = ('resources' in container ? container.resources : undefined) ?? {}
-  // A container without a limit may use what its pod may (KEP-2837).
+  // A container without a limit inherits the pod-level limit (KEP-2837).
   const whole = pod.spec?.resources?.limits ?? {}
   const cpuLimit = quantityMilliValue(limits.cpu) || quantityMilliValue(whole.cpu)
-  // Only what is asked for counts; a limit alone asks for as much.
+  // Shares come from the request, which defaults to the limit.
   const cpu = requests.cpu === undefined ? cpuLimit : quantityMilliValue(requests.cpu)
   const memoryLimit = quantityValue(limits.memory) || quantityValue(whole.memory)
   const hugepages = Object.entries(limits).filter(([name]) => name.startsWith('hugepages-'))
@@ -37,9 +37,8 @@ export function resourcesOf(pod: Pod, container: AnyContainer, node: NodeResourc
     ...(cpuLimit > 0 ? { cpuPeriod: periodUs, cpuQuota: Math.max(Math.floor((cpuLimit * periodUs) / 1000), quotaMinUs) } : {}),
     ...(memoryLimit > 0 ? { memoryLimitInBytes: memoryLimit, memorySwapLimitInBytes: memoryLimit } : {}),
     oomScoreAdj: oomScoreOf(pod, container, node.memoryBytes),
-    // Without a limit nothing of a page size may be had.
     hugepageLimits: hugepages.map(([name, value]) => ({ pageSize: pageSizeOf(name), limit: quantityValue(value) })),
-    // As upstream: the pod's processes die together (cgroup v2).
+    // As upstream, an OOM kill on cgroup v2 kills all of the container's processes.
     ...(node.cgroupVersion === 2 ? { unified: { 'memory.oom.group': '1' } } : {}),
   }
 }
@@ -50,8 +49,8 @@ export function sharesOf(milliCpu: number): number {
 }
 
 /**
- * Who is killed first when memory runs out (node-pressure eviction docs): those that use more than they asked for. What the pod asks for
- * beyond its containers is theirs in equal parts (KEP-2837), and a sidecar is not killed before those it serves (KEP-753).
+ * Returns oom_score_adj, which makes the kernel first kill containers that exceed their requests. Pod-level requests beyond those of the
+ * containers are split equally (KEP-2837). A sidecar is not killed before the app containers (KEP-753).
  */
 export function oomScoreOf(pod: Pod, container: AnyContainer, memoryBytes: number): number {
   if (isNodeCritical(pod)) return guaranteedScore
@@ -83,12 +82,12 @@ function isNodeCritical(pod: Pod): boolean {
   return pod.spec?.priorityClassName === 'system-node-critical' && isCritical(pod)
 }
 
-/** "hugepages-2Mi" → "2MB", as cgroups name it. */
+/** Converts "hugepages-2Mi" to the cgroup name "2MB". */
 function pageSizeOf(resource: string): string {
   return resource.slice('hugepages-'.length).replace(/^(\d+)([KMG])i$/, '$1$2B')
 }
 
-/** What a whole pod asks for and may use, for its sandbox (KEP-1972): the sum of its main containers. */
+/** Returns the sandbox's resources, which are the sum over the app containers (KEP-1972). */
 export function podResourcesOf(pod: Pod): Resources {
   const containers: readonly Container[] = pod.spec?.containers ?? []
   const sum = (value: (container: Container) => number) => containers.reduce((total, container) => total + value(container), 0)

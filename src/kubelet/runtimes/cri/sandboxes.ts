@@ -17,8 +17,8 @@ import type { Poller } from './poller.js'
 import type { UserNamespaces } from './user-namespaces/user-namespaces.js'
 
 /**
- * Makes, ends and removes the sandboxes of pods, with what the node has for each: volumes, a cgroup, ids of its own. One thing after
- * another for a pod: network plugins do not bear two deletions at once.
+ * Creates, stops and removes pod sandboxes with their volumes, cgroups and user namespaces. A pod's operations are serialized, because CNI
+ * plugins do not tolerate concurrent deletions.
  */
 export interface SandboxesOptions {
   readonly client: CriClient
@@ -30,11 +30,11 @@ export interface SandboxesOptions {
   /** /var/log/containers */
   readonly logLinksDir: string
   hostIps(): readonly string[]
-  /** The handler of a pod's RuntimeClass; "" is the runtime's own choice. */
+  /** Returns the handler of the pod's RuntimeClass, or "" for the default handler. */
   runtimeHandler?(pod: Pod): Promise<string>
-  /** What the node does for a pod before its sandbox runs, and when it has ended (its cgroup). */
+  /** Creates the pod's cgroup before the sandbox starts. `release` removes it. */
   prepare?(pod: Pod): Promise<void>
-  /** Makes the devices of the pod's claims ready. Throws RuntimeError. */
+  /** Prepares the pod's ResourceClaims. Throws RuntimeError. */
   claim?(pod: Pod): Promise<void>
   release?(uid: string): Promise<void>
   /** Imports the built-in pause image under a name, so that Quorate's components start without a registry. */
@@ -43,7 +43,7 @@ export interface SandboxesOptions {
 
 interface Surroundings {
   readonly poller: Pick<Poller, 'ipsOf'>
-  /** What the runtime's handlers can do. */
+  /** Returns the runtime's handlers and their features. */
   handlers(): RuntimeStatus['runtimeHandlers'] | undefined
   tell(uid: string, notice: Notice): void
   changed(uid: string): void
@@ -52,9 +52,9 @@ interface Surroundings {
 export class Sandboxes {
   readonly #options: SandboxesOptions
   readonly #around: Surroundings
-  /** By pod: the last of what is done for its sandbox. */
+  /** The last queued operation, by pod UID. */
   readonly #turns = new Map<string, Promise<void>>()
-  /** By pod: the handler that its sandbox was made by. */
+  /** The runtime handler of each sandbox, by pod UID. */
   readonly #handlers = new Map<string, string>()
 
   constructor(options: SandboxesOptions, around: Surroundings) {
@@ -74,7 +74,7 @@ export class Sandboxes {
     return this.#inTurn(uid, () => this.#remove(uid))
   }
 
-  /** What the runtime is told of a pod, also with each of its containers. Throws RuntimeError. */
+  /** Returns the sandbox configuration, which is also sent with each container. Throws RuntimeError. */
   async configOf(pod: Pod, attempt: number): Promise<PodSandboxConfig> {
     const { sandbox, userNamespaces } = this.#options
     return sandboxConfigOf(pod, attempt, sandbox, userNamespaces.of(pod, await this.#handlerOf(pod), this.#around.handlers()))
@@ -114,7 +114,7 @@ export class Sandboxes {
           message: 'Pod sandbox changed, it will be killed and re-created.',
           warning: false,
         })
-      // Its network is given back before the next one asks for the same.
+      // Release the old sandbox's network before the new one is set up.
       for (const { id } of before) await client.stopPodSandbox(id)
       const attempt = Math.max(-1, ...before.map((sandbox) => sandbox.attempt)) + 1
       const config = await this.configOf(pod, attempt)

@@ -21,19 +21,19 @@ import {
   type UserNamespace,
 } from './api/types.js'
 
-/** Users, groups, capabilities, profiles and namespaces: what a container's security context says wins over its pod's. Pure. */
+/** Builds CRI security contexts. A container's settings override those of its pod. */
 export interface SecurityContextInput {
   readonly pod: Pod
   readonly container: AnyContainer
-  /** Who its users are on the node. */
+  /** The pod's user namespace. */
   readonly users: UserNamespace
-  /** Whose user applies where none is asked for. */
+  /** The image, whose user applies if runAsUser is not set. */
   readonly image: Pick<CriImage, 'uid' | 'username'>
   /** --seccomp-default */
   readonly seccompDefault: boolean
-  /** Where Localhost profiles lie. */
+  /** The directory of Localhost seccomp profiles. */
   readonly seccompDir: string
-  /** The container whose processes an ephemeral one shall see. */
+  /** The container whose PID namespace an ephemeral container joins. */
   readonly targetId?: string
 }
 
@@ -92,7 +92,7 @@ export function sandboxSecurity(pod: Pod, users: UserNamespace): SandboxSecurity
     ...(shared.runAsGroup === undefined || shared.runAsUser === undefined ? {} : { runAsGroup: { value: shared.runAsGroup } }),
     supplementalGroups: groupsOf(shared),
     privileged: all.some(({ securityContext }) => securityContext?.privileged === true),
-    // What holds the sandbox needs no more than the runtime's own profile allows, whatever its containers need.
+    // The pause container always works with the default profile, regardless of the pod's containers.
     seccomp: { profileType: profileType.RuntimeDefault },
   }
 }
@@ -154,7 +154,7 @@ function profileOf({ type, localhostProfile = '' }: SeccompProfile | AppArmorPro
   return { profileType: known, localhostRef: dir === '' ? localhostProfile : `${dir}/${localhostProfile}` }
 }
 
-/** Whether a container may be given the name of what it is: an ordinary one of the pod. */
+/** Returns true unless the container is ephemeral. */
 export function isOrdinary(pod: Pod, container: AnyContainer): container is Container {
   return !(pod.spec?.ephemeralContainers ?? []).some(({ name }) => name === container.name)
 }

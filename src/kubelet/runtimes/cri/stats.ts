@@ -3,11 +3,11 @@ import type { CriClient } from './api/client.js'
 import type { ProgramUsage } from '../native/program.js'
 import { sharesCgroups, usageMeter } from '../native/process-usage.js'
 
-/** What containers use, sampled; the CPU rate is that between the last two samples. */
+/** Samples container usage. The CPU rate is computed from the last two samples. */
 type Usage = Pick<ContainerStats, 'cpuNanoCores' | 'cpuCoreNanoSeconds' | 'memoryBytes' | 'writableBytes' | 'writableInodes'>
 
 interface Sample extends Usage {
-  /** The runtime's own time of it, in nanoseconds. */
+  /** The runtime's timestamp of the sample, in nanoseconds. */
   readonly at: number
   /** Set if the container has no cgroup of its own. The runtime then reports the usage of the kubelet's whole cgroup. */
   readonly meter: (() => ProgramUsage) | undefined

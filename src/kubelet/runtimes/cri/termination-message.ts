@@ -1,4 +1,4 @@
-/** The last words of a container (docs: Determine the Reason for Pod Failure): a file of its own, or the end of its log. */
+/** Reads a container's termination message from its file or from the end of its log. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import type { CriContainerStatus } from './api/types.js'
 import { annotation, defaultMessagePath } from './names.js'
@@ -6,7 +6,7 @@ import { annotation, defaultMessagePath } from './names.js'
 const messageBytesMax = 4096
 const logLinesMax = 80
 const logBytesMax = 2048
-/** How much of a log's file can hold that many bytes of text. */
+/** Reads more than `logBytesMax`, to allow for the prefix of each log line. */
 const logReadMax = 16 * 1024
 
 export function terminationMessage(status: CriContainerStatus, logPath: string): string | undefined {

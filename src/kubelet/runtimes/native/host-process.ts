@@ -1,14 +1,14 @@
-/** A program of the machine as a container: a child process without a shell, which does not outlive this one. */
+/** Runs a host binary as a container. The child process has no shell and does not outlive this process. */
 import { type BoundChildOptions, spawnBound } from '../../../base/node/bound-child.js'
 import type { Program, RunningProgram, WriteLog } from './program.js'
 import { usageMeter } from './process-usage.js'
 
 export interface HostProcessOptions {
-  /** What a manifest's command begins with. */
+  /** The first word of the manifest's command. */
   readonly command: string
   /** The program to run; looked up in $PATH when it is a bare name. */
   readonly binary: string
-  /** Turns an argument of the manifest into that of the process (paths of a node that has its own root). */
+  /** Rewrites a manifest argument, for example to resolve a path under the node's own root. */
   mapArgument?(argument: string): string
 }
 
@@ -24,14 +24,14 @@ export function hostProcess({ command, binary, mapArgument = (argument) => argum
   }
 }
 
-/** A child process as a running program. One that leads a group is stopped alone, and takes the others with it when it ends. */
+/** Starts a child process. With `leadsGroup`, only the leader gets SIGTERM, and its process group is killed when it exits. */
 export function run(file: string, args: readonly string[], write: WriteLog, options: BoundChildOptions = {}): RunningProgram {
   const child = spawnBound(file, args, options)
   const killGroup = () => {
     try {
       if (options.leadsGroup && process.platform !== 'win32' && child.pid) process.kill(-child.pid, 'SIGKILL')
     } catch {
-      // Nothing is left of it.
+      // The process group no longer exists.
     }
   }
   child.once('exit', killGroup)

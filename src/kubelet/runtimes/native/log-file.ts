@@ -1,8 +1,7 @@
 /**
- * The log of one attempt of a container, in the CRI's format: "TIME STREAM TAG TEXT". Lines are written through at once, so that
- * what a component said before it was killed is on disk. Past its size the file is set aside, as the kubelet rotates logs; a few
- * old ones are kept. Readers of this process are told of each line and need not look. Lines that the disk does not take are dropped
- * and counted.
+ * Writes one container attempt's log in the CRI format, "TIME STREAM TAG TEXT". Writes are unbuffered, so that a killed component loses no
+ * output. The file is rotated by size, and readers in this process are notified of each write. Lines that cannot be written are dropped and
+ * counted.
  */
 import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -14,7 +13,7 @@ export interface LogFileOptions {
   readonly clock: Clock
   /** containerLogMaxSize */
   readonly sizeMax?: number
-  /** containerLogMaxFiles, with the one that is written. */
+  /** containerLogMaxFiles, which includes the current file. */
   readonly filesMax?: number
 }
 
@@ -29,7 +28,7 @@ export class LogFile {
   readonly #sizeMax: number
   readonly #filesMax: number
   readonly #listeners = new Set<() => void>()
-  /** The beginning of a line whose end has not come. */
+  /** The unfinished line of each stream. */
   readonly #open: Record<LogStream, string> = { stdout: '', stderr: '' }
   readonly #appender = new LineAppender()
   readonly #write: LossyWrite
@@ -70,11 +69,11 @@ export class LogFile {
     return isLong ? this.#writeLines(stream, 'P', [rest]) && isWritten : isWritten
   }
 
-  /** Nothing more is written; an unfinished line is finished. */
+  /** Flushes unfinished lines and closes the file. */
   close(): void {
     if (this.#closed) return
     for (const stream of ['stdout', 'stderr'] as const) if (this.#open[stream] !== '') this.#writeLines(stream, 'F', [this.#open[stream]])
-    // Reports the dropped lines, if the disk takes that.
+    // Tries to report the dropped lines.
     this.#write('')
     this.#closed = true
     this.#closeFile()
@@ -112,7 +111,7 @@ export class LogFile {
   #rotate(): void {
     this.#closeFile()
     const [dir, name] = [dirname(this.path), basename(this.path)]
-    // Somebody may have deleted the file to free the disk.
+    // An administrator may have deleted the file to free disk space.
     if (existsSync(this.path)) {
       renameSync(this.path, join(dir, `${name}.${new Date(this.#clock.now()).toISOString().replace(/[-:T]|\..*/g, '')}`))
       const old = readdirSync(dir).filter((file) => file.startsWith(`${name}.`))

@@ -1,11 +1,11 @@
-/** Reads logs in the CRI's format, as `kubectl logs` asks for them: the end of it, since a time, on and on. */
+/** Reads CRI-format logs with the options of `kubectl logs`, such as --tail, --since and --follow. */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import type { LogOptions } from '../../runtime.js'
 
 const blockBytes = 64 * 1024
 const newline = 10
 
-/** Where a log that is still written tells of its changes. */
+/** Notifies readers when a log that is still open changes. */
 export interface LiveLog {
   readonly closed: boolean
   onChange(fn: () => void): () => void
@@ -18,7 +18,7 @@ export async function* readLog(path: string, options: LogOptions, live: LiveLog 
     let at = options.tailLines === undefined ? 0 : startOfTail(file, options.tailLines)
     let rest: Buffer = Buffer.alloc(0)
     while (budget > 0 && !options.signal?.aborted) {
-      // Asked before the read: what is written after the end of the read is seen by the next one.
+      // Check and subscribe before reading, so that no write is missed.
       const closed = !live || live.closed
       const changed = live && options.follow && !closed ? nextChange(live, options.signal) : undefined
       const block = readBlock(file, at)
@@ -51,7 +51,7 @@ function readBlock(file: number, at: number): Buffer {
   return block.subarray(0, readSync(file, block, 0, blockBytes, at))
 }
 
-/** A log that was rotated goes on in a new file of the same name. */
+/** Returns whether rotation has replaced the open file. */
 function isReplaced(file: number, path: string): boolean {
   const now = statSync(path, { throwIfNoEntry: false })
   return now !== undefined && now.ino !== fstatSync(file).ino
@@ -69,7 +69,7 @@ function nextChange(live: LiveLog, signal: AbortSignal | undefined): Promise<voi
   })
 }
 
-/** Where the last `lines` lines begin; read from the end. */
+/** Returns the offset of the last `lines` lines, scanning backward. */
 function startOfTail(file: number, lines: number): number {
   const { size } = fstatSync(file)
   if (lines <= 0) return size
@@ -86,7 +86,7 @@ function startOfTail(file: number, lines: number): number {
   return 0
 }
 
-/** Whole lines of the file as the reader gets them. */
+/** Filters complete log lines and formats them for the client. */
 function textOf(bytes: Buffer, { sinceMs, timestamps, stream = 'All' }: LogOptions): string {
   let text = ''
   for (const line of bytes.toString('utf8').split('\n')) {
@@ -99,7 +99,7 @@ function textOf(bytes: Buffer, { sinceMs, timestamps, stream = 'All' }: LogOptio
   return text
 }
 
-/** Always nine digits of a second: runtimes leave out zeros at the end. */
+/** Pads the fraction to nine digits, because runtimes drop trailing zeros. */
 function fixedTime(time: string): string {
   const [, whole, fraction = '', zone] = /^([^.Z+]*)(?:\.(\d+))?(.*)$/.exec(time) ?? []
   return `${whole}.${fraction.padEnd(9, '0')}${zone}`

@@ -18,7 +18,7 @@ const podOf = (image: string): Pod => ({
   spec: { containers: [{ name: 'main', image: `quorate/${image}:v1`, command: [image] }] },
 })
 
-/** Says two lines, and ends when it is told to or after a moment. */
+/** Returns a program that prints two lines, and exits when stopped or after a delay. */
 function fakeProgram(clock: VirtualClock, command: string, exit?: number): Program {
   return {
     command,
@@ -68,7 +68,7 @@ function inDirectory<T>(run: (dir: string) => Promise<T>): Promise<T> {
   return run(dir).finally(() => rmSync(dir, { recursive: true, force: true }))
 }
 
-test('logs are in the CRI format; past its size a file is set aside and its reader goes on', () =>
+test('a reader follows a CRI-format log across rotation', () =>
   inDirectory(async (dir) => {
     const clock = new VirtualClock()
     const log = new LogFile({ path: join(dir, '0.log'), clock, sizeMax: 100 })
@@ -84,7 +84,7 @@ test('logs are in the CRI format; past its size a file is set aside and its read
     expect(await textOf(readLog(log.path, { stream: 'Stdout' }, undefined))).toBe('')
   }))
 
-test.skipIf(process.platform === 'win32')("a program of the machine: its words are the log, its exit code the container's", async () => {
+test.skipIf(process.platform === 'win32')("a host process supplies the container's log and exit code", async () => {
   const program = hostProcess({ command: 'node', binary: process.execPath })
   const lines: string[] = []
   const code = "console.error('bad flag'); process.exit(2)"
@@ -93,7 +93,7 @@ test.skipIf(process.platform === 'win32')("a program of the machine: its words a
   expect(lines).toEqual(['stderr: bad flag\n'])
 })
 
-test.skipIf(process.platform === 'win32')('a program of the machine is told to end, and killed when it does not', async () => {
+test.skipIf(process.platform === 'win32')('a host process that ignores SIGTERM can be killed', async () => {
   const program = hostProcess({ command: 'node', binary: process.execPath })
   const code = "process.on('SIGTERM', () => {}); console.log('up'); setInterval(() => {}, 1000)"
   let up = false

@@ -1,8 +1,9 @@
 /**
- * Runs components of this package as containers, in this process: image `quorate/COMPONENT:TAG` is the component of that name, with
- * the flags of the manifest's command. Some images are programs of the machine (host processes) and run as child processes.
- * A component that fails or is stopped ends as a container does, with an exit code and its words in its log; the process and the
- * other components go on. Logs are where a kubelet has them: LOGS/NAMESPACE_POD_UID/CONTAINER/ATTEMPT.log.
+ * Runs Quorate's components as containers in this process. The image `quorate/COMPONENT:TAG` selects the component, and the manifest's
+ * command supplies its flags. Some images are host binaries, which run as child processes.
+ *
+ * A component that fails gets an exit code and a log entry, and the others keep running. Logs are in upstream's location,
+ * LOGS/NAMESPACE_POD_UID/CONTAINER/ATTEMPT.log.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -30,17 +31,17 @@ import type { Program, RunningProgram } from './program.js'
 
 export interface NativeRuntimeOptions extends ComponentDeps {
   readonly version: string
-  /** Where logs of pods lie (/var/log/pods of the node). */
+  /** The node's /var/log/pods. */
   readonly logsDir: string
   /** Default: "native". */
   readonly name?: string
-  /** What an image runs, by its component's name; undefined: there is no such image. */
+  /** Returns the program for a component name, or undefined if there is none. */
   program(name: string, of: { readonly pod: Pod; readonly container: Container }): Promise<Program> | undefined
-  /** What an image is called when `program` is asked; undefined: it is none of this runtime's. Default: components of this package. */
+  /** Maps an image to the name for `program`, or to undefined if it is unsupported. Defaults to `componentOf`. */
   imageName?(image: string): string | undefined
 }
 
-/** What others need to end in order: controllers give their leases back to the API server, and that finishes its writes to etcd. */
+/** These stop last, in this order. Controllers need the API server to release their Leases, and it needs etcd to finish its writes. */
 const servers = ['kube-apiserver', 'etcd']
 
 interface NativeContainer extends RuntimeContainer {
@@ -57,9 +58,9 @@ interface NativeContainer extends RuntimeContainer {
   ready: boolean
   started: boolean
   program?: RunningProgram
-  /** It was killed, however its program says that it ended. */
+  /** True if the container was killed, which overrides the program's exit code. */
   killed: boolean
-  /** The error that ended it from outside. */
+  /** The uncaught error that terminated the container. */
   panic?: string
 }
 
@@ -68,7 +69,7 @@ interface NativePod extends RuntimePod {
   containers: NativeContainer[]
 }
 
-/** Whether every image of a pod is one that this runtime is for. */
+/** Returns whether all of a pod's images are Quorate components. */
 export function isNativePod({ spec }: Pod): boolean {
   return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].every(({ image }) => imagePattern.test(image ?? ''))
 }
@@ -79,9 +80,9 @@ export function componentOf(image: string): string | undefined {
 }
 
 const imagePattern = /^(?:docker\.io\/)?quorate\/([a-z0-9-]+)(?::[\w.+-]+)?$/
-/** What a kill does to an exit code: 128 + SIGKILL. */
+/** 128 + SIGKILL. */
 const killedCode = 137
-/** As a Go program's. */
+/** The exit code of a Go panic. */
 const panicCode = 2
 const messageMax = 4096
 
@@ -128,7 +129,7 @@ export class NativeRuntime implements Runtime {
     return join(this.#options.logsDir, `${namespace}_${name}_${uid}`)
   }
 
-  /** Pods that had this one's name before it, in an earlier process of this node. */
+  /** Removes the logs that earlier pods with the same name left before a restart. */
   #dropLogsOfOthers(prefix: string, own: string): void {
     const { logsDir } = this.#options
     for (const name of filesOf(logsDir)) {
@@ -177,7 +178,7 @@ export class NativeRuntime implements Runtime {
 
   #make(owner: NativePod, { name }: Container, image: string, attempt: number): NativeContainer {
     const { clock, random } = this.#options
-    // A number that an earlier process of this node used already has its log: it is the previous one, and stays.
+    // Each attempt has its own file, so a log from before a restart remains as the previous log.
     const logPath = join(owner.logDir, name, `${attempt}.log`)
     return {
       name,
@@ -195,7 +196,7 @@ export class NativeRuntime implements Runtime {
     }
   }
 
-  /** Of the attempts before the new one only the last is kept. */
+  /** Removes all attempts except the new one and its predecessor. */
   #dropOld(owner: NativePod, next: NativeContainer): void {
     const attempts = owner.containers.filter((known) => known.name === next.name)
     for (const old of attempts.slice(0, -1)) owner.containers.splice(owner.containers.indexOf(old), 1)
@@ -212,7 +213,7 @@ export class NativeRuntime implements Runtime {
     try {
       made.program = program.start(argv, (stream, text) => made.log.write(stream, text))
     } catch (error) {
-      // As a command prints what is wrong with its flags before it exits.
+      // Log the error as a real command prints a flag error before it exits.
       made.log.write('stderr', `Error: ${messageOf(error)}\n`)
       this.#exited(made, 1, messageOf(error))
       return
@@ -260,7 +261,7 @@ export class NativeRuntime implements Runtime {
     container.program.exited.then(cancel, cancel)
   }
 
-  /** What SIGKILL would do to a container of a running pod: it ends at once, and its kubelet starts it again. False: none runs. */
+  /** Kills a container as SIGKILL would, after which the kubelet restarts it. Returns false if it is not running. */
   crash(namespace: string, pod: string, name: string): boolean {
     for (const { uid, ...known } of this.#pods.values()) {
       if (known.namespace !== namespace || known.name !== pod) continue
@@ -280,9 +281,8 @@ export class NativeRuntime implements Runtime {
   }
 
   /**
-   * An error that nothing caught. Which component it came from cannot be told without a price on every promise of the process, so
-   * every one of them ends as a program that panics does, and its kubelet starts it again: nothing goes on in a state that it did
-   * not expect.
+   * Terminates every component after an uncaught error, so that none continues in an inconsistent state. The kubelet restarts them.
+   * Tracking which component threw the error would slow down every promise in the process.
    */
   panic(error: unknown): void {
     for (const { containers } of this.#pods.values())
@@ -307,8 +307,8 @@ export class NativeRuntime implements Runtime {
   }
 
   /**
-   * Ends every container: in order, those first that need the others, or as a power cut would. Each round has
-   * `graceMs`, which it takes when the store no longer answers: whoever restarts the kubelet waits for all of them.
+   * Stops all containers in dependency order, or kills them together with `crash`. If the store is down, each round takes the full
+   * `graceMs`, and a kubelet restart waits for all rounds.
    */
   async stopAll({ crash = false, graceMs = 5_000 }: { crash?: boolean; graceMs?: number } = {}): Promise<void> {
     const running = [...this.#pods.values()].flatMap(({ containers }) => containers.filter(({ state }) => state === 'running'))
@@ -363,7 +363,7 @@ export class NativeRuntime implements Runtime {
     const current = attempts.at(-1)
     const container = options.previous ? attempts.at(-2) : current
     if (options.previous && !container) {
-      // What ran before this process has left its log.
+      // An attempt from before a kubelet restart may have left a log.
       const path = current && join(dirname(current.logPath), `${current.attempt - 1}.log`)
       if (path && existsSync(path)) return readLog(path, options, undefined)
       throw new RuntimeError('NoPreviousContainer', `previous terminated container "${name}" in pod "${podName}" not found`)

@@ -38,20 +38,20 @@ describe('probes over the network', () => {
     await expect(failed).rejects.toThrow('HTTP probe failed with statuscode: 503')
   })
 
-  it('go where the server sends them on the same host, and no further', async () => {
+  it('follow redirects only on the same host', async () => {
     const to = async (location: string) => prober().probe(target('Readiness', await serverAnswering(302, { location })))
     await expect(to('/broken')).rejects.toThrow('HTTP probe failed with statuscode: 500')
     await expect(to('/readyz')).rejects.toThrow('stopped after 10 redirects')
     await expect(to('http://elsewhere.example/broken')).resolves.toBe('Probe terminated redirects, Response body: ')
   })
 
-  it('say why nobody answers in the words that users know', async () => {
+  it("report connection errors with upstream's messages", async () => {
     const refused = 'dial tcp 127.0.0.1:1: connect: connection refused'
     await expect(prober().probe(target('Readiness', 1))).rejects.toThrow(`Get "http://127.0.0.1:1/readyz": ${refused}`)
     await expect(prober().probe({ ...target('Readiness', 1), probe: { tcpSocket: { port: 1 } } })).rejects.toThrow(refused)
   })
 
-  it('ask the readiness of a server of this process without the wire, and its liveness over it', async () => {
+  it("check an in-process server's readiness directly, and its liveness over the network", async () => {
     const port = await serverAnswering(500)
     const asked: string[] = []
     const check = async (path: string) => {
@@ -64,7 +64,7 @@ describe('probes over the network', () => {
     await expect(probe.probe(target('Liveness', port))).rejects.toThrow('500')
   })
 
-  it('do not wait longer than their timeout for a server of this process', async () => {
+  it('time out for an in-process server', async () => {
     const probe = prober({ hosted: () => () => new Promise<number>(() => undefined) })
     await expect(probe.probe(target('Readiness', 1, 10))).rejects.toThrow('context deadline exceeded')
   })

@@ -1,6 +1,6 @@
 /**
- * HTTP and TCP probes over the network of this machine, on connections that are kept. What is served by this process itself is
- * asked for its readiness without the wire, as that is asked every second; whether it can be reached shows its liveness probe.
+ * Runs HTTP probes over keep-alive connections, and TCP probes. Readiness probes of an in-process server skip the network, because they run
+ * every second. Its liveness probe still checks that it is reachable.
  */
 import { Agent as HttpAgent, request as httpRequest } from 'node:http'
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
@@ -11,7 +11,7 @@ import type { ProbeTarget } from '../../probes/prober.js'
 import { kubernetesMinor } from '../../../api/version.js'
 
 export interface NetworkProbe {
-  /** Resolves with what is odd about an answer that is good all the same. */
+  /** Resolves on success, with a warning if there is one. */
   probe(target: ProbeTarget): Promise<string | void>
   close(): void
 }
@@ -19,7 +19,7 @@ export interface NetworkProbe {
 export interface NetworkProbeOptions {
   /** Maps a host to the one to dial. */
   readonly route?: ((host: string) => string) | undefined
-  /** How a server of this process answers a GET: its status code. */
+  /** Returns the health check of the in-process server at an address, if there is one. */
   readonly hosted?: ((address: string) => ((path: string) => Promise<number>) | undefined) | undefined
 }
 
@@ -27,10 +27,10 @@ type Scheme = 'HTTP' | 'HTTPS'
 type Agents = Readonly<Record<Scheme, HttpAgent | HttpsAgent>>
 const defaultPorts = { HTTP: 80, HTTPS: 443 }
 
-/** Probes of other kinds (exec, grpc) are taken as passed. */
+/** Exec and gRPC probes always pass here. */
 export function networkProbe({ route = (host) => host, hosted }: NetworkProbeOptions = {}): NetworkProbe {
   const agents = {
-    // As upstream: a probe does not check whose certificate it is shown.
+    // As upstream, probes do not verify certificates.
     HTTPS: new HttpsAgent({ keepAlive: true, maxSockets: 2, rejectUnauthorized: false }),
     HTTP: new HttpAgent({ keepAlive: true, maxSockets: 2 }),
   }
@@ -86,7 +86,7 @@ interface Place {
 const redirections: ReadonlySet<number> = new Set([301, 302, 303, 307, 308])
 const redirectsMax = 10
 
-/** Follows where a server sends it on the same host. That it sends elsewhere is an answer, too. */
+/** Runs an HTTP probe and follows redirects on the same host. A redirect to another host is a success with a warning. */
 async function ask(first: Place, headers: Readonly<Record<string, string>>, agents: Agents, timeoutMs: number): Promise<string | void> {
   const signal = AbortSignal.timeout(timeoutMs)
   let place = first
@@ -114,7 +114,7 @@ function get(place: Place, headers: Readonly<Record<string, string>>, agents: Ag
     const sent = send({ host, port, path, agent: agents[scheme], headers, signal }, (response) => {
       const { statusCode: status = 0, headers: answered } = response
       const answer = (body: string) => resolve({ status, location: answered.location, body })
-      // What becomes of the rest of the answer is no part of it, but for what a warning shows.
+      // The body does not affect the result. It is read only for the redirect warning.
       response.on('error', () => answer(''))
       if (status >= 300 && status < 400) void firstOf(response).then(answer, () => answer(''))
       else {

@@ -16,7 +16,7 @@ async function listen(serve: (socket: Socket) => void): Promise<number> {
   return (server.address() as AddressInfo).port
 }
 
-/** What comes back on the two streams of one connection to `port`, for one word sent. */
+/** Sends one word to `port`, and returns the contents of the data and error streams. */
 async function ask(client: SpdyConnection, requestid: string, port: number): Promise<{ data: string; error: string }> {
   const answer = { data: '', error: '' }
   const read = (streamtype: 'data' | 'error', word: string) =>
@@ -30,7 +30,7 @@ async function ask(client: SpdyConnection, requestid: string, port: number): Pro
   return answer
 }
 
-test('connections of one client reach ports of this machine side by side; one that nothing answers says so on its own stream', async () => {
+test('forwards concurrent connections, and reports a refused one on its own error stream', async () => {
   const echo = await listen((socket) => socket.pipe(socket))
   const kubelet = await listen((socket) => {
     const write = (chunk: Uint8Array) => void socket.write(chunk)
@@ -47,7 +47,7 @@ test('connections of one client reach ports of this machine side by side; one th
   await client.closed
 })
 
-test('headers that cannot be read end the connection, and nothing else', async () => {
+test('malformed headers close only the connection', async () => {
   const kubelet = await listen((socket) => {
     void forwardStreams({ incoming: socket, write: (chunk) => void socket.write(chunk), end: () => void socket.end() })
   })

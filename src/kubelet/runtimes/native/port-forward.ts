@@ -1,4 +1,4 @@
-/** Ports of pods that have their node's network, reached from the node itself. */
+/** Forwards ports to pods that share the host's network. */
 import { connect } from 'node:net'
 import { Duplex } from 'node:stream'
 import { messageOf } from '../../../base/errors.js'
@@ -6,7 +6,7 @@ import { Incoming } from '../../incoming.js'
 import { type ByteStream, RuntimeError } from '../../runtime.js'
 import { SpdyConnection, type SpdyStream } from '../cri/streaming/spdy.js'
 
-/** Joins a connection with what listens on this machine. Resolves when both directions have ended. */
+/** Pipes a connection to a loopback port. Resolves when both directions have closed. */
 export async function forwardPort(port: number, connection: ByteStream): Promise<void> {
   const socket = connect({ host: '127.0.0.1', port, allowHalfOpen: true })
   await new Promise<void>((resolve, reject) => {
@@ -24,15 +24,15 @@ export async function forwardPort(port: number, connection: ByteStream): Promise
   connection.end()
 }
 
-/** Writes as fast as the reader takes it. */
+/** Copies a stream with backpressure. */
 export async function feed(from: AsyncIterable<Uint8Array> | undefined, to: NodeJS.WritableStream): Promise<void> {
   for await (const chunk of from ?? []) if (!to.write(chunk)) await new Promise((resolve) => to.once('drain', resolve))
   to.end()
 }
 
 /**
- * Serves the SPDY streams of portforward.k8s.io: two for each connection, with one `requestid`. One carries its bytes, the other what went
- * wrong. Resolves when the client has gone.
+ * Serves portforward.k8s.io over SPDY. Each connection has a data stream and an error stream with the same `requestid`. Resolves when the
+ * client disconnects.
  */
 export async function forwardStreams({ incoming, write, end }: ByteStream): Promise<void> {
   const errors = new Map<string, SpdyStream>()

@@ -5,22 +5,21 @@ import type { LogStream } from './log-file.js'
 /** Writes to a container's log and returns false if the text was dropped. */
 export type WriteLog = (stream: LogStream, text: string) => boolean
 
-/** What an image of the native runtime runs: a component in this process, or a program of the machine. */
+/** The code behind a native image, which is an in-process component or a host binary. */
 export interface Program {
-  /** What a manifest's command begins with. */
+  /** The first word of the manifest's command. */
   readonly command: string
-  /** Throws what a command would print about wrong flags. */
+  /** Starts the program. Throws if the flags are invalid. */
   start(argv: readonly string[], write: WriteLog): RunningProgram
 }
 
 export interface RunningProgram {
-  /** Resolves when it serves. May reject, or never settle, when it ends before. */
+  /** Resolves when the program is serving. If it exits first, this may reject or never settle. */
   readonly ready: Promise<void>
-  /** How it ended. */
   readonly exited: Promise<{ readonly code: number; readonly message?: string; readonly signal?: number }>
-  /** SIGTERM's likeness: begins an orderly end. */
+  /** Starts a graceful shutdown, like SIGTERM. */
   stop(): void
-  /** SIGKILL's likeness. */
+  /** Terminates the program immediately, like SIGKILL. */
   kill(): void
   usage?(): ProgramUsage
 }
@@ -31,7 +30,7 @@ export interface ProgramUsage {
   readonly memoryBytes: number
 }
 
-/** A component of this process as a program: it exits 0 when it ended by itself or in order, 1 with its error otherwise. */
+/** Wraps an in-process component as a program. It exits with 0 if it finishes or stops gracefully, and with 1 on an error. */
 export function componentProgram(command: string, start: (argv: readonly string[], write: WriteLog) => RunningComponent): Program {
   return { command, start: (argv, write) => new RunningComponentProgram(start(argv, write), write) }
 }
@@ -52,7 +51,7 @@ class RunningComponentProgram implements RunningProgram {
       write('stderr', `Error: ${messageOf(error)}\n`)
       this.#exit({ code: 1, message: messageOf(error) })
     }
-    // What started before it failed must not go on serving.
+    // Stop the parts that started before the failure.
     const endAfter = (error: unknown) => {
       component.stop({ crash: true }).then(
         () => failed(error),

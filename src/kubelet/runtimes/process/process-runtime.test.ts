@@ -12,7 +12,7 @@ import { runtimeContract } from '../../runtime.contract.js'
 import type { PodResources } from '../../volumes/pod-resources.js'
 import { ProcessRuntime } from './process-runtime.js'
 
-/** A pod's environment is what its manifest says literally; its one volume is where `volume` says. */
+/** Returns fake pod resources with literal environment values and a single volume at `volume`. */
 function resources(volume: string): PodResources {
   return {
     setUp: async () => undefined,
@@ -63,7 +63,7 @@ describe.skipIf(process.platform === 'win32')('containers as processes', () => {
     const runtime = open(dir)
     return {
       runtime,
-      // Real processes do not wait: whatever is to happen has happened well before the time of the contract is over.
+      // Real waits are capped, because the processes finish well within the contract's times.
       clock: { now: () => Date.now(), advance: async (ms) => (ms > 0 ? sleep(Math.min(ms, 1_000)) : undefined) },
       pods: {
         steady: podOf('steady', 'trap "exit 0" TERM; echo one; echo two; while :; do sleep 0.1; done'),
@@ -93,13 +93,13 @@ describe.skipIf(process.platform === 'win32')('containers as processes', () => {
     await runtime.startContainer(pod, pod.spec?.containers[0] as Container, 0)
   }
 
-  it('have commands beside them that see the same environment and volumes', async () => {
+  it('run exec commands with the same environment and volumes', async () => {
     await start(podOf('a', 'sleep 100', { env: [{ name: 'WHO', value: 'me' }], volumeMounts: [{ name: 'v', mountPath: '/data' }] }))
     const { exitCode, stdout } = await runtime.execSync('uid-a', 'main', ['sh', '-c', 'echo $WHO /data; exit 4'], 10_000)
     expect({ exitCode, said: Buffer.from(stdout).toString() }).toEqual({ exitCode: 4, said: `me ${join(dir, 'volume')}\n` })
   })
 
-  it('take with them what they have started', async () => {
+  it('kill their child processes when removed', async () => {
     await start(podOf('b', 'sleep 100 & echo $! ; wait'))
     let child = 0
     for await (const chunk of runtime.logs('uid-b', 'main', { follow: true })) {
@@ -108,13 +108,13 @@ describe.skipIf(process.platform === 'win32')('containers as processes', () => {
     }
     expect(() => process.kill(child, 0)).not.toThrow()
     await runtime.removePod('uid-b')
-    // It is its adoptive parent's to wait for now.
+    // Wait until the orphan's new parent has reaped it.
     const isGone = () => runtimeState(child) === 'gone'
     for (let turn = 0; turn < 200 && !isGone(); turn++) await sleep(10)
     expect(runtimeState(child)).toBe('gone')
   })
 
-  it('are refused when they ask for what a process cannot be', async () => {
+  it('are rejected if they need features that a host process lacks', async () => {
     const refused: [Partial<Container>, string, RegExp][] = [
       [{ command: ['no-such-program'] }, 'RunContainerError', /"no-such-program": executable file not found/],
       [{ securityContext: { runAsUser: 54_321 } }, 'CreateContainerConfigError', /runAsUser is 54321/],
@@ -127,7 +127,7 @@ describe.skipIf(process.platform === 'win32')('containers as processes', () => {
     }
   })
 
-  it('are reached on the ports of the machine', async () => {
+  it('forward ports to the host', async () => {
     const server = createServer((client) => client.end('hello'))
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     const heard: string[] = []

@@ -1,6 +1,6 @@
 /**
- * Runs containers as plain processes of this user, on the machine's own files and network: nothing is pulled, isolated or limited. The image
- * is only a name; `command` says what runs, found on the PATH or by its path. What such a process cannot be is refused before it starts.
+ * Runs containers as the current user's processes on the host's file system and network, without isolation or limits. The image is ignored,
+ * and `command` is a path or a name in PATH. Unsupported features are rejected before the start.
  */
 import { spawn } from 'node:child_process'
 import { accessSync, constants, mkdirSync, statSync, writeFileSync } from 'node:fs'
@@ -24,7 +24,7 @@ export interface ProcessRuntimeOptions extends ComponentDeps {
   readonly rootDir: string
   readonly resources: PodResources
   hostIps(): readonly string[]
-  /** The API server, as processes of this machine reach it. */
+  /** The API server's URL as seen from the host. */
   readonly server: string
 }
 
@@ -36,7 +36,7 @@ interface Surroundings {
 
 export class ProcessRuntime extends NativeRuntime {
   readonly #options: ProcessRuntimeOptions
-  /** By pod and container: what its commands find, too. */
+  /** The context of each container by "UID/NAME", which exec commands reuse. */
   readonly #surroundings = new Map<string, Surroundings>()
 
   constructor(options: ProcessRuntimeOptions) {
@@ -128,7 +128,7 @@ export class ProcessRuntime extends NativeRuntime {
     return { exitCode, stdout: Buffer.concat(stdout ?? []), stderr: Buffer.concat(stderr ?? []) }
   }
 
-  /** Another process beside the container's, with the same surroundings. */
+  /** Runs a command with the container's environment and working directory. */
   #command(uid: string, container: string, command: readonly string[], streams: Streams): Promise<ExitStatus> {
     const { signal } = streams
     const running = this.pod(uid)?.containers.findLast(({ name }) => name === container)?.state === 'running'
@@ -153,7 +153,7 @@ export class ProcessRuntime extends NativeRuntime {
 }
 
 function isExecutable(file: string, path: string, cwd: string): boolean {
-  // Windows adds to names what they may end with.
+  // Skip the check on Windows, which appends extensions from PATHEXT.
   if (process.platform === 'win32') return true
   const places = file.includes('/') ? [resolve(cwd, file)] : path.split(':').map((directory) => join(directory, file))
   return places.some((place) => {
@@ -166,7 +166,7 @@ function isExecutable(file: string, path: string, cwd: string): boolean {
   })
 }
 
-/** A process of this user is his, has no image and sees the machine's files: what asks for anything else must not seem to get it. */
+/** Rejects a container that needs an image, another user, privileges or block devices, instead of silently ignoring that. */
 function refuseImpossible({ spec }: Pod, { name, image, command, securityContext, volumeDevices }: Container): void {
   const refuse = (why: string) => new RuntimeError('CreateContainerConfigError', `container "${name}" cannot run as a host process: ${why}`)
   if (!command?.length)

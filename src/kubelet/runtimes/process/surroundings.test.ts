@@ -8,7 +8,7 @@ const map = pathMap([
 ])
 
 describe('paths of volumes', () => {
-  it('become the places where the volumes lie, the longest first', () => {
+  it('map to their host paths, longest first', () => {
     expect(map('--config=/etc/app/x.yaml')).toBe('--config=/pods/1/config/x.yaml')
     expect(map('/etc/app/keys/tls.key')).toBe('/pods/1/secret/tls.key')
     expect(map('cat /data > "/data/y"; ls /data:/data')).toBe('cat /pods/1/data > "/pods/1/data/y"; ls /pods/1/data:/pods/1/data')
@@ -30,7 +30,7 @@ describe('the environment of a process', () => {
     { name: 'KUBERNETES_SERVICE_HOST', value: '10.96.0.1' },
   ]
 
-  it("is the pod's, with what a program of this user needs and nothing else of his", () => {
+  it("has the pod's variables and only the essential variables of the user", () => {
     const own = { PATH: '/bin', KUBECONFIG: '/home/me/.kube/config', TOKEN: 'secret' }
     expect(environmentOfProcess({ own, declared, map, kubeconfig: undefined, server })).toEqual({
       PATH: '/bin',
@@ -40,13 +40,13 @@ describe('the environment of a process', () => {
     })
   })
 
-  it("names a kubeconfig of the pod's account, unless the pod has one of its own", () => {
+  it("sets KUBECONFIG for the pod's ServiceAccount, unless the pod sets it", () => {
     const options = { own: {}, map, server, kubeconfig: '/k' }
     expect(environmentOfProcess({ ...options, declared }).KUBECONFIG).toBe('/k')
     expect(environmentOfProcess({ ...options, declared: [{ name: 'KUBECONFIG', value: '/data/k' }] }).KUBECONFIG).toBe('/pods/1/data/k')
   })
 
-  it('is expanded in arguments before their paths are looked for', () => {
+  it('is expanded in arguments before paths are mapped', () => {
     expect(argumentsOfProcess(['--dir=$(DIR)/x', '$(OTHER)'], { DIR: '/data' }, map)).toEqual(['--dir=/pods/1/data/x', '$(OTHER)'])
   })
 })

@@ -1,14 +1,14 @@
 /**
- * What a container's program finds around it when it is a plain process of this machine. There is no file system of its own: paths of its
- * volumes, wherever its command, arguments and environment name them, become the places where the volumes lie. Pure.
+ * Builds the environment and arguments of a container that runs as a host process. It has no file system of its own, so mount paths in its
+ * command, arguments and environment are replaced with host paths.
  */
 import { expand } from '../../environment/expansion.js'
 import type { EnvironmentVariable, Mount } from '../../volumes/pod-resources.js'
 
-/** A text of the manifest → the same with the real places of volumes. */
+/** Replaces the mount paths in a string with their host paths. */
 export type PathMap = (text: string) => string
 
-/** A path counts where it is one as a whole: /data in "--dir=/data/x" and "/data:/etc", not in "/data2" or "/mnt/data". */
+/** Only whole paths match. /data matches in "--dir=/data/x" and "/data:/etc", but not in "/data2" or "/mnt/data". */
 export function pathMap(mounts: readonly Pick<Mount, 'containerPath' | 'hostPath'>[]): PathMap {
   const places = new Map(
     mounts.filter(({ containerPath }) => containerPath !== '/').map((mount) => [mount.containerPath.replace(/\/+$/, ''), mount.hostPath]),
@@ -19,7 +19,7 @@ export function pathMap(mounts: readonly Pick<Mount, 'containerPath' | 'hostPath
   return (text) => text.replace(pattern, (path) => places.get(path) ?? path)
 }
 
-/** What a program of this user needs of his own environment; the rest (his kubeconfig above all) is not the pod's. */
+/** The variables that a pod inherits from the user. Others, especially KUBECONFIG, must not leak into it. */
 const inherited = [
   'PATH',
   'HOME',
@@ -41,14 +41,14 @@ const inherited = [
 ]
 
 export interface EnvironmentOptions {
-  /** Of this process. */
+  /** The kubelet's own environment. */
   readonly own: Readonly<Record<string, string | undefined>>
-  /** As the manifest and the cluster have it. */
+  /** The container's resolved variables. */
   readonly declared: readonly EnvironmentVariable[]
   readonly map: PathMap
-  /** How the pod's account reaches the API, when it has a token. */
+  /** The kubeconfig for the pod's ServiceAccount, if the pod has a token. */
   readonly kubeconfig: string | undefined
-  /** Where the API server really is: the cluster's Service for it has no packets here. */
+  /** The API server's real address, because the kubernetes Service is not routable from the host. */
   readonly server: URL
 }
 
@@ -62,7 +62,7 @@ export function environmentOfProcess({ own, declared, map, kubeconfig, server }:
   return result
 }
 
-/** $(VAR) is expanded before paths are looked for: a variable may hold one. */
+/** Expands $(VAR) before mapping paths, because a variable may contain a path. */
 export function argumentsOfProcess(texts: readonly string[], environment: Readonly<Record<string, string>>, map: PathMap): string[] {
   return texts.map((text) => map(expand(text, (name) => environment[name])))
 }

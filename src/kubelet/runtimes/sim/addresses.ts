@@ -1,11 +1,8 @@
-/**
- * Addresses of simulated pods: of each pod network (a node's podCIDR) the lowest one that is free and was not used last, as a
- * host-local allocator does. Pure but for its own state.
- */
+/** Allocates simulated pod IPs round-robin from each podCIDR, like the host-local IPAM plugin. */
 export class PodAddresses {
   readonly #networks = new Map<string, Network>()
 
-  /** Undefined when the network is used up or is no IPv4 network. */
+  /** Returns undefined if the range is exhausted or is not IPv4. */
   allocate(cidr: string): string | undefined {
     let network = this.#networks.get(cidr)
     if (!network) {
@@ -14,7 +11,7 @@ export class PodAddresses {
       this.#networks.set(cidr, (network = made))
     }
     const { base, size, used } = network
-    // The first address is the network's, the second the node's own (its bridge), the last the broadcast address.
+    // Skip the network address, the node's bridge address and the broadcast address.
     for (let tries = 0; tries < size - 3; tries++) {
       network.next = network.next >= size - 2 ? 2 : network.next + 1
       if (used.has(network.next)) continue
@@ -24,7 +21,7 @@ export class PodAddresses {
     return undefined
   }
 
-  /** Takes an address that is in use already. */
+  /** Marks the address of an adopted pod as used. */
   claim(cidr: string, address: string): void {
     const network = this.#networks.get(cidr) ?? networkOf(cidr)
     if (!network) return

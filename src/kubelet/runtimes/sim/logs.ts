@@ -4,8 +4,8 @@ import type { LogOptions } from '../../runtime.js'
 import type { ContainerScript } from './script.js'
 
 /**
- * The log of a simulated container: no line is stored, each is a function of the attempt's times and its number. A container
- * logs a few lines when it starts, one every minute while it runs, and one when it is stopped.
+ * Generates a simulated container's log from its timestamps, without storing it. The log has a few lines at the start, one every minute,
+ * and one at the exit.
  */
 export interface LogSource {
   readonly container: string
@@ -25,7 +25,7 @@ interface Line {
 }
 
 const heartbeatMs = 60_000
-/** More is not made up for a container that has run for days. */
+/** Limits the generated lines of a container that has run for days. */
 const linesMax = 10_000
 const encoder = new TextEncoder()
 
@@ -57,7 +57,7 @@ export function linesOf(source: LogSource, nowMs: number): Line[] {
   return lines
 }
 
-/** `read` gives the attempt as it is now, undefined once it has been dropped. */
+/** Streams the log. `read` returns the attempt's current state, or undefined once it is removed. */
 export async function* simLogs(read: () => LogSource | undefined, options: LogOptions, clock: Clock): AsyncIterable<Uint8Array> {
   const { sinceMs, tailLines, timestamps, follow, isOneShot, signal, stream } = options
   if (stream === 'Stderr') return

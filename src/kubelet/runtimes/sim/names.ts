@@ -1,6 +1,6 @@
-/** Names that a real runtime would make up: full image names, ids of containers and images. Pure: the same input, the same name. */
+/** Generates deterministic image names, image IDs and container IDs. */
 
-/** "nginx" → "docker.io/library/nginx:latest", as containerd shows it. */
+/** Converts "nginx" to "docker.io/library/nginx:latest", as containerd does. */
 export function fullImageName(image: string): string {
   const slash = image.indexOf('/')
   const host = slash < 0 ? '' : image.slice(0, slash)
@@ -10,7 +10,7 @@ export function fullImageName(image: string): string {
   return last.includes(':') || last.includes('@') ? named : `${named}:latest`
 }
 
-/** "docker.io/library/nginx@sha256:…". */
+/** Returns an ID such as "docker.io/library/nginx@sha256:…". */
 export function imageIdOf(fullName: string): string {
   const at = fullName.indexOf('@')
   if (at >= 0) return fullName
@@ -19,7 +19,7 @@ export function imageIdOf(fullName: string): string {
   return `${colon < 0 ? fullName : fullName.slice(0, colon)}@sha256:${digest(fullName)}`
 }
 
-/** 64 hexadecimal digits that stand for `text`. No cryptography: it only has to look different for different texts. */
+/** Returns a non-cryptographic hash of `text` as 64 hexadecimal digits. */
 export function digest(text: string): string {
   let out = ''
   for (let part = 0; part < 8; part++) {

@@ -6,21 +6,21 @@ import { simulationPrefix } from '../../../api/well-known.js'
 import { isSidecar } from '../../pods/containers.js'
 
 /**
- * What a simulated container does, as its pod's annotations say it (docs/simulation.md): `sim.quorate.dev/KEY` for every
- * container of the pod, `sim.quorate.dev/CONTAINER.KEY` for one. An invalid value counts as absent, and `scriptProblems` reports it. Pure.
+ * The behavior of a simulated container, from its pod's annotations (docs/simulation.md). `sim.quorate.dev/KEY` applies to all containers,
+ * and `sim.quorate.dev/CONTAINER.KEY` to one. An invalid value is ignored, and `scriptProblems` reports it.
  */
 export interface ContainerScript {
-  /** From the start of the attempt to the moment at which it runs. */
+  /** The time from creation until the container is running. */
   readonly startDelayMs: number
-  /** From running to ready. */
+  /** The time from running until ready. */
   readonly readyAfterMs: number
-  /** From running to the exit by itself; undefined: it runs until it is stopped. */
+  /** The time from running until the exit. If undefined, the container runs until it is stopped. */
   readonly exitAfterMs: number | undefined
   readonly exitCode: number
   readonly oom: boolean
-  /** Attempts that exit with `exitCode` before one that goes on; undefined: all of them. */
+  /** The number of attempts that fail before one succeeds. If undefined, all exit with `exitCode`. */
   readonly failures: number | undefined
-  /** How long it takes to end once asked (at most the grace period). */
+  /** The time that the container takes to stop, limited by the grace period. */
   readonly stopAfterMs: number
   readonly imagePullError: string | undefined
   readonly logs: string | undefined
@@ -33,7 +33,7 @@ export interface ContainerScript {
 
 export interface ScriptDefaults {
   readonly startDelayMs: number
-  /** How long pods run that end by themselves. */
+  /** The run time of Job pods and hook pods. */
   readonly jobDurationMs: number
 }
 
@@ -41,7 +41,7 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
   const annotations = pod.metadata.annotations
   const text = (key: string) => annotations?.[`${simulationPrefix}${container.name}.${key}`] ?? annotations?.[`${simulationPrefix}${key}`]
   const isEphemeral = pod.spec?.ephemeralContainers?.some(({ name }) => name === container.name) ?? false
-  // Only what is scripted for an init or ephemeral container by name makes it fail: a key for all means the main ones.
+  // Pod-wide failure keys apply only to app containers. An init or ephemeral container must be named in the key.
   const ownText = (key: string) => (init || isEphemeral ? annotations?.[`${simulationPrefix}${container.name}.${key}`] : text(key))
   const oom = isTrue(ownText('oom'))
   const code = integerOf(ownText('exit-code'))
@@ -113,7 +113,7 @@ function problemOf(pod: Pod, name: string, value: string): string | undefined {
   return rule.isValid(value) ? undefined : `its value must be ${rule.expected}`
 }
 
-/** After how long, and how, this attempt ends by itself; undefined: it does not. */
+/** Returns the delay and code of an attempt's scripted exit, or undefined if it keeps running. */
 export function exitOf(script: ContainerScript, attempt: number, runsToEnd: boolean): { afterMs: number; code: number } | undefined {
   if (script.exitAfterMs === undefined) return undefined
   if (script.failures === undefined || attempt < script.failures) return { afterMs: script.exitAfterMs, code: script.exitCode }
@@ -132,10 +132,10 @@ export function exitCodeAtDetach({ spec }: Pod): number | undefined {
   return spec?.restartPolicy === 'OnFailure' ? 0 : undefined
 }
 
-/** Pods that deployment tools start and wait for: a chart's tests, what runs before and after an upgrade. */
+/** These mark pods that deployment tools wait for, such as chart tests and upgrade hooks. */
 const hookAnnotations = ['helm.sh/hook', 'argocd.argoproj.io/hook']
 
-/** A pod that is there to do something and end: one of a Job, or a hook. */
+/** Returns whether the pod belongs to a Job or is a deployment hook. */
 export function endsByItself({ metadata, spec }: Pod): boolean {
   if (metadata.ownerReferences?.some((owner) => owner.kind === 'Job' && owner.controller === true)) return true
   return spec?.restartPolicy === 'Never' && hookAnnotations.some((name) => metadata.annotations?.[name] !== undefined)

@@ -27,7 +27,7 @@ runtimeContract('sim', async () => {
   }
 })
 
-test('an image whose name no registry could have is refused, as by every runtime', async () => {
+test('an invalid image name is rejected', async () => {
   const runtime = new SimRuntime({ clock: new VirtualClock(), version: '0' })
   const pod = podOf('misnamed')
   const container = { name: 'main', image: 'registry.example.com/web:2.4.0+1187' }
@@ -50,29 +50,29 @@ describe('scripts', () => {
     expect(script(pod)).toMatchObject({ startDelayMs: 5_000, exitCode: 3 })
   })
 
-  test('what cannot be read counts as absent', () => {
+  test('an invalid value is ignored', () => {
     const pod = podOf('p', { 'sim.quorate.dev/start-delay': 'soon', 'sim.quorate.dev/exit-code': '-1' })
     expect(script(pod)).toMatchObject({ startDelayMs: 100, exitAfterMs: undefined })
   })
 
-  test('init containers run to their end; what all main containers do is not theirs', () => {
+  test('init containers run to completion and ignore pod-wide exit codes', () => {
     const pod = podOf('p', { 'sim.quorate.dev/exit-code': '3' })
     expect(script(pod, true)).toMatchObject({ exitAfterMs: 0, exitCode: 0 })
   })
 
-  test('pods of Jobs exit with 0 after a moment; others run for ever', () => {
+  test('pods of Jobs soon exit with 0, and others keep running', () => {
     const job = podOf('p', {}, { ownerReferences: [{ apiVersion: 'batch/v1', kind: 'Job', name: 'j', uid: 'u', controller: true }] })
     expect(exitOf(script(job), 0, true)).toEqual({ afterMs: 1_000, code: 0 })
     expect(exitOf(script(podOf('p')), 0, false)).toBeUndefined()
   })
 
-  test('a chart’s test ends too, a pod that is started anew does not', () => {
+  test('a Helm test pod exits only if its restart policy is Never', () => {
     const hook = podOf('p', { 'helm.sh/hook': 'test' })
     expect(script({ ...hook, spec: { ...hook.spec, restartPolicy: 'Never' } } as Pod)).toMatchObject({ exitAfterMs: 1_000, exitCode: 0 })
     expect(script(hook).exitAfterMs).toBeUndefined()
   })
 
-  test('a number of failures, then it works', () => {
+  test('a container succeeds after the scripted number of failures', () => {
     const pod = podOf('p', { 'sim.quorate.dev/failures': '2' })
     expect(exitOf(script(pod), 1, false)).toMatchObject({ code: 1 })
     expect(exitOf(script(pod), 2, false)).toBeUndefined()
@@ -83,7 +83,7 @@ describe('scripts', () => {
   })
 })
 
-test('addresses of a pod network: each once, freed ones again, none beyond its size', () => {
+test('pod IPs are unique, reusable after release, and limited to the range', () => {
   const addresses = new PodAddresses()
   const all = Array.from({ length: 6 }, () => addresses.allocate('10.1.2.0/29'))
   expect(all).toEqual(['10.1.2.2', '10.1.2.3', '10.1.2.4', '10.1.2.5', '10.1.2.6', undefined])

@@ -35,13 +35,13 @@ import {
 import { statsOf } from './stats.js'
 
 /**
- * Containers that only pretend: a state machine that follows scripts (script.ts), for any number of nodes at once. What happens
- * next to a container is a time on one agenda; a pod that waits costs no timer and no promise.
+ * Simulates containers for any number of nodes, with a state machine that follows script.ts. All transitions share one timer, so an idle
+ * pod needs no timer or promise.
  */
 export interface SimRuntimeOptions extends Partial<ScriptDefaults> {
   readonly clock: Clock
   readonly version: string
-  /** The pod network of a node that was given none. */
+  /** The pod network for nodes without a podCIDR. */
   readonly fallbackCidr?: string
 }
 
@@ -50,12 +50,12 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 interface SimContainer extends Mutable<RuntimeContainer> {
   readonly pod: SimPod
   readonly script: ContainerScript
-  /** What the script says of this attempt's end. */
+  /** The scripted exit of this attempt. */
   readonly exit: { readonly afterMs: number; readonly code: number } | undefined
   readonly exitCodeAtDetach: number | undefined
   readonly stdinOnce: boolean
   readonly startsAtMs: number
-  /** When it ends because it was asked to. */
+  /** The time at which a requested stop completes. */
   killedAtMs?: number
   killCode?: number
 }
@@ -69,14 +69,14 @@ interface SimPod extends RuntimePod {
 const done = Promise.resolve()
 const encoder = new TextEncoder()
 const imageSizeBytes = 50_000_000
-/** 128 + SIGTERM, and + SIGKILL: how a process that does not handle the signal ends. */
+/** The exit codes for an unhandled SIGTERM and for SIGKILL. */
 const terminated = 143
 const killed = 137
 
 export class SimRuntime implements Runtime {
   readonly name = 'sim'
   readonly probes = 'simulated'
-  /** Without a colon: kubectl would read it as YAML, take it for a Status, and say nothing. */
+  /** The message must have no colon, or kubectl parses it as a YAML Status and prints nothing. */
   readonly noPortForward = 'the pod is simulated, and nothing listens on its ports'
   readonly version: string
   readonly #clock: Clock
@@ -139,7 +139,7 @@ export class SimRuntime implements Runtime {
     return made
   }
 
-  /** Goes on from what the API says: simulated containers survive the process that simulates them. */
+  /** Restores a pod from its status, so that simulated containers survive a restart of this process. */
   adoptPod(pod: Pod, sandbox: SandboxOptions): boolean {
     const { uid = '' } = pod.metadata
     const ips = (pod.status?.podIPs ?? []).map(({ ip }) => ip)
@@ -269,7 +269,7 @@ export class SimRuntime implements Runtime {
     for (const ip of pod.ips) this.#addresses.release(pod.cidr, ip)
   }
 
-  /** Carries a container through everything that is due by now. */
+  /** Applies all of a container's transitions that are due. */
   #due(container: SimContainer): void {
     const nowMs = this.#clock.now()
     for (let atMs = nextOf(container); atMs !== undefined && atMs <= nowMs; atMs = nextOf(container)) {
@@ -393,7 +393,7 @@ function printNotice(streams: Streams, text: string): void {
   else streams.stderr(encoder.encode(`${text}\n`))
 }
 
-/** When something happens next to a container by itself. */
+/** Returns the time of the container's next transition, if any. */
 function nextOf(container: SimContainer): number | undefined {
   if (container.state === 'exited') return undefined
   let atMs = container.state === 'created' ? container.startsAtMs : Number.POSITIVE_INFINITY

@@ -1,11 +1,11 @@
 import type { ContainerStats } from '../../runtime.js'
 import type { ContainerScript } from './script.js'
 
-/** What a container uses when its script does not say: little, and never quite the same. */
+/** The default usage of a container, which varies slightly over time. */
 const idleCpuMillis = 2
 const idleMemoryBytes = 12 * 2 ** 20
 
-/** Usage of a simulated container: a function of time alone, so that nothing has to be sampled. */
+/** Computes a simulated container's usage from the time alone, so that no sampling is needed. */
 export function statsOf(name: string, id: string, startedAtMs: number, script: ContainerScript, nowMs: number): ContainerStats {
   const phase = id.charCodeAt(id.length - 1) + id.charCodeAt(id.length - 2)
   const wave = 1 + 0.1 * Math.sin(nowMs / 60_000 + phase)

@@ -1,4 +1,4 @@
-/** What a user sees who reads the log of a simulated container, attaches to it or runs a command in it. */
+/** Tests the output of logs, attach and exec for a simulated container. */
 import { expect, onTestFinished, test } from 'vitest'
 import type { Container, Pod, PodSpec } from '../../../api/types/core-v1.js'
 import { VirtualClock } from '../../../base/virtual-clock.js'

@@ -1,4 +1,4 @@
-/** A container runtime, by its CRI v1 socket. Every call has upstream's deadline: two minutes, and what the work itself may take. */
+/** A CRI v1 client. As upstream, calls time out after two minutes by default, plus the time allowed for the operation itself. */
 import type { Clock } from '../../../../base/clock.js'
 import { GrpcClient } from '../../../../base/node/grpc/client.js'
 import { GrpcError, grpcCode } from '../../../../base/node/grpc/status.js'
@@ -23,11 +23,11 @@ import type {
 export interface CriClientOptions {
   readonly clock: Clock
   readonly runtimeSocket: string
-  /** --image-service-endpoint; the runtime's own when left out. */
+  /** --image-service-endpoint. Defaults to the runtime's socket. */
   readonly imageSocket?: string
   /** --runtime-request-timeout */
   readonly timeoutMs?: number
-  /** Times a call; gives what it gives. */
+  /** Records metrics for a call and passes its result through. */
   readonly called?: <T>(method: string, answer: Promise<T>) => Promise<T>
 }
 
@@ -45,9 +45,9 @@ interface ExecResult {
   readonly exitCode: number
 }
 
-/** What an image's own layers may take to come; upstream has no bound but the registry's progress. */
+/** Limits an image pull. Upstream sets no limit as long as the pull makes progress. */
 const pullTimeoutMs = 3_600_000
-/** Lists and status: a runtime that hangs must be noticed. */
+/** List and status calls time out sooner, to detect a hung runtime. */
 const listTimeoutMs = 30_000
 
 /** The CgroupDriver enum of the CRI, by value. */
@@ -129,7 +129,7 @@ export class CriClient {
     }
   }
 
-  /** The image that sandboxes are made of, where the runtime tells (containerd's verbose info). */
+  /** Returns the sandbox image, if the runtime reports it in its verbose status as containerd does. */
   async sandboxImage(): Promise<string | undefined> {
     return ((await this.verboseConfig()) as { sandboxImage?: string } | undefined)?.sandboxImage
   }
@@ -144,7 +144,7 @@ export class CriClient {
   }
 
   async runPodSandbox(config: PodSandboxConfig, runtimeHandler: string): Promise<string> {
-    // Network plugins and the sandbox image may take their time: upstream doubles the deadline.
+    // Upstream doubles the timeout to allow for network plugins and the pull of the sandbox image.
     const request = { config, runtimeHandler }
     return String((await this.#call('RunPodSandbox', [cri.runPodSandboxRequest, cri.sandboxId], request, this.#timeoutMs * 2)).podSandboxId)
   }
@@ -235,7 +235,7 @@ export class CriClient {
     }
   }
 
-  /** The address where the streams of a command are served. */
+  /** Returns the URL of the command's streams. */
   async exec(request: { containerId: string; cmd: readonly string[]; tty: boolean; stdin: boolean; stdout: boolean; stderr: boolean }) {
     return String((await this.#call('Exec', [cri.execRequest, cri.urlResponse], request)).url)
   }
@@ -258,7 +258,7 @@ export class CriClient {
     return (answer.images as CriImage[] | undefined) ?? []
   }
 
-  /** Undefined: it is not here. */
+  /** Returns undefined if the image is not present. */
   async imageStatus(image: string): Promise<CriImage | undefined> {
     const answer = await this.#imageCall('ImageStatus', [cri.imageStatusRequest, cri.imageStatusResponse], { image: { image } })
     return answer.image as CriImage | undefined

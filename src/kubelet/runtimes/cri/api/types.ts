@@ -180,11 +180,11 @@ export interface AuthConfig {
   readonly registryToken?: string
 }
 
-/** What a runtime says of itself. One that is older than a feature does not name it. */
+/** The runtime's status. An older runtime omits the features that it does not know. */
 export interface RuntimeStatus {
   readonly conditions: readonly RuntimeCondition[]
   readonly runtimeHandlers: readonly {
-    /** Left out: the one of pods without a RuntimeClass. */
+    /** Absent for the default handler, which runs pods without a RuntimeClass. */
     readonly name?: string
     readonly features?: { readonly recursiveReadOnlyMounts?: boolean; readonly userNamespaces?: boolean }
   }[]

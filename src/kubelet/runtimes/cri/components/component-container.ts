@@ -16,7 +16,7 @@ export interface ComponentOptions extends Installation {
   readonly environment: Readonly<Record<string, string>>
 }
 
-/** What a `quorate/NAME` image consists of on this host. */
+/** The contents of a `quorate/NAME` image on this host. */
 export interface ComponentImage {
   readonly name: string
   /** The program that a manifest's command names, such as "kube-proxy". */

@@ -22,7 +22,7 @@ const packagePath = '/quorate'
 export const containerEntry = `${packagePath}/bin/quorate.js`
 
 const systemDirectories = ['/usr', '/bin', '/sbin', '/lib', '/lib64']
-/** What the dynamic loader, the resolver, nft, ip and TLS clients read, and the CNI plugins that the pod network looks for. */
+/** The files that the dynamic loader, the resolver, nft, ip and TLS clients read, and the CNI plugins. */
 const systemFiles = [
   '/etc/ld.so.cache',
   '/etc/nsswitch.conf',
@@ -41,7 +41,7 @@ export function hostBinds(program: string, { node, entry }: Installation): Bind[
   const modules = dependenciesOf(root)
   const binds = [
     ...[...systemDirectories, ...systemFiles, ...elsewhere].map((path) => ({ hostPath: path, containerPath: path })),
-    // Not the whole directory: it may be a clone of the repository with other files in it.
+    // Mount only these entries, because the directory may be a clone of the repository with other files in it.
     ...['bin', 'dist', 'package.json'].map((name) => ({ hostPath: join(root, name), containerPath: join(packagePath, name) })),
     ...(modules ? [{ hostPath: modules, containerPath: join(packagePath, 'node_modules') }] : []),
   ]

@@ -27,7 +27,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(directory, { recursive: true }))
 
-it('keeps an image that took a Secret for pods that have it, over restarts, until anybody may pull it', async () => {
+it('restricts an image to pods with its pull Secret, across restarts, until it is pulled anonymously', async () => {
   const before = open()
   before.begin(image)
   before.pulled(image, ref, secret('first'))
@@ -35,7 +35,7 @@ it('keeps an image that took a Secret for pods that have it, over restarts, unti
   expect(await mayUse(records)).toBe(false)
   expect(await mayUse(records, secret('other'))).toBe(false)
   expect(await mayUse(records, secret('first'))).toBe(true)
-  // The same word in another Secret, and another word in the same Secret: both are known from then on.
+  // Both a copy of the credentials and a rotated Secret match, and both are then recorded.
   expect(await mayUse(records, secret('copy', 'first'))).toBe(true)
   expect(await mayUse(records, secret('copy', 'changed'))).toBe(true)
   expect(await mayUse(records, secret('new', 'changed'))).toBe(true)
@@ -44,7 +44,7 @@ it('keeps an image that took a Secret for pods that have it, over restarts, unti
   expect(await mayUse(records)).toBe(true)
 })
 
-it('trusts images that were put on the node, but none whose pull was cut short', async () => {
+it('trusts preloaded images, but not those with an interrupted pull', async () => {
   expect(await mayUse(open())).toBe(true)
   expect(await mayUse(open('AlwaysVerify'))).toBe(false)
   const records = open()
@@ -69,7 +69,7 @@ it('forgets images that are gone', async () => {
   expect(await mayUse(records)).toBe(true)
 })
 
-it('knows the images of an allowlist by name and by prefix', () => {
+it('matches allowlist entries by name and by prefix', () => {
   const verification = { policy: 'NeverVerifyAllowlistedImages', allowlist: ['localhost:5000/web', 'reg.example.com/team/*'] }
   const open = ['localhost:5000/web:2', 'localhost:5000/web', 'reg.example.com/team/a/b@sha256:0']
   const shut = ['localhost:5000/web2', 'reg.example.com/teams/a', 'web']

@@ -4,8 +4,8 @@ import type { Logger } from '../../../../base/logger.js'
 import { mustVerify, type VerificationPolicy, withoutTag } from './verification.js'
 
 /**
- * Who may use the images that this kubelet has pulled (KEP-2535): one that took a Secret to pull is for pods that have that Secret, or
- * for whom the registry gives it out again. What is not known is taken for not allowed, also after a crash in the middle of a pull.
+ * Records the credentials that pulled each image (KEP-2535). A pod without those credentials must pull the image again. Unknown cases, such
+ * as a crash during a pull, also require a pull.
  */
 export interface PullSecret {
   readonly uid: string
@@ -19,7 +19,7 @@ export interface PulledRecord {
   readonly lastUpdatedTime: string
   /** The runtime's id of the image. */
   readonly imageRef: string
-  /** By the image's name without its tag. */
+  /** The access rules by image name, without the tag. */
   readonly credentialMapping?: Readonly<Record<string, Access>>
 }
 
@@ -33,7 +33,7 @@ export interface RecordStore {
   allPulled(): readonly PulledRecord[]
   writePulled(record: PulledRecord): void
   removePulled(ref: string): void
-  /** Images whose pull has begun, also before this process. */
+  /** Returns the images with an unfinished pull, including pulls from before a restart. */
   intents(): readonly string[]
   writeIntent(image: string): void
   removeIntent(image: string): void
@@ -46,14 +46,14 @@ export interface PullRecordsOptions {
   readonly verification: VerificationPolicy
 }
 
-/** Of Secrets that are only found to fit, no more are written down than this. */
+/** Limits how many Secrets are recorded through a match without a pull. */
 const secretsMax = 100
 
 export class PullRecords {
   readonly #options: PullRecordsOptions
-  /** Image → how many pulls of it are under way. */
+  /** The number of pulls in progress, by image. */
   readonly #pulling = new Map<string, number>()
-  /** Images that an earlier process was about to pull: nobody knows how far it came. */
+  /** The images whose pull was interrupted by a kubelet restart. */
   readonly #cutShort: Set<string>
 
   constructor(options: PullRecordsOptions) {
@@ -61,7 +61,7 @@ export class PullRecords {
     this.#cutShort = new Set(options.store.intents())
   }
 
-  /** Whether a pod must have the registry asked for an image that is on the node. `secrets`: those of the pod that fit the image. */
+  /** Returns whether a pod must pull an image that is already present. `secrets` returns the pod's Secrets that match the image. */
   async mustPull(image: string, ref: string, secrets: () => Promise<readonly PullSecret[]>): Promise<boolean> {
     const { store, verification } = this.#options
     const record = store.pulled(ref)
@@ -77,25 +77,25 @@ export class PullRecords {
     return fits === undefined
   }
 
-  /** Before a pull: throws when it cannot be written down. */
+  /** Records the intent to pull. Throws if it cannot be written. */
   begin(image: string): void {
     this.#options.store.writeIntent(image)
     this.#pulling.set(image, (this.#pulling.get(image) ?? 0) + 1)
   }
 
-  /** `secret`: what it took; undefined: nothing, so that every pod may use it. */
+  /** Records a successful pull. If `secret` is undefined, every pod may use the image. */
   pulled(image: string, ref: string, secret: PullSecret | undefined): void {
     try {
       this.#write(image, ref, secret ?? 'anybody')
       this.#cutShort.delete(image)
       this.ended(image)
     } catch (error) {
-      // The pull goes on being under way, so that nobody has the image unasked.
+      // The intent remains, so no pod can use the image without verification.
       this.#options.logger.error('Failed to record the credentials that pulled an image', { image, error: messageOf(error) })
     }
   }
 
-  /** A pull is over; one that succeeded is `pulled`. */
+  /** Ends a pull. After a success, call `pulled` instead. */
   ended(image: string): void {
     const left = (this.#pulling.get(image) ?? 1) - 1
     if (left > 0) return void this.#pulling.set(image, left)
@@ -103,7 +103,7 @@ export class PullRecords {
     if (!this.#cutShort.has(image)) this.#options.store.removeIntent(image)
   }
 
-  /** Forgets images that the node had no more at `listedMs`. */
+  /** Removes the records of images that no longer existed at `listedMs`. */
   prune(refs: ReadonlySet<string>, listedMs: number): void {
     const { store } = this.#options
     for (const { imageRef, lastUpdatedTime } of store.allPulled())
@@ -124,7 +124,7 @@ export class PullRecords {
   }
 }
 
-/** An image may be called "constructor". */
+/** Checks own properties only, because an image may be named "constructor". */
 function accessOf(record: PulledRecord | undefined, image: string): Access | undefined {
   const mapping = record?.credentialMapping ?? {}
   const name = withoutTag(image)

@@ -1,4 +1,4 @@
-/** Records of pulls as upstream's kubelet keeps them: image_manager/pulling and image_manager/pulled, a file for each image. */
+/** Stores pull records in upstream's layout, with one file per image in image_manager/pulling and image_manager/pulled. */
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import type { PulledRecord, RecordStore } from './pull-records.js'
 
 const apiVersion = 'kubelet.config.k8s.io/v1beta1'
 
-/** `directory`: image_manager below the kubelet's root. What cannot be read counts as not there. */
+/** `directory` is image_manager in the kubelet's root directory. Unreadable files are ignored. */
 export function recordFiles(directory: string): RecordStore {
   const file = (kind: 'pulling' | 'pulled', of: string) => join(directory, kind, `sha256-${createHash('sha256').update(of).digest('hex')}`)
   const all = <T>(kind: 'pulling' | 'pulled') => namesIn(join(directory, kind)).flatMap((name) => read<T>(join(directory, kind, name)))

@@ -1,11 +1,11 @@
-/** Which images a pod may use only once it is known to be let in by their registry (imagePullCredentialsVerificationPolicy). Pure. */
+/** Decides which images need credential verification (imagePullCredentialsVerificationPolicy). */
 export interface VerificationPolicy {
   readonly policy: string
-  /** preloadedImagesVerificationAllowlist: names without tag, or "registry/path/*". */
+  /** The preloadedImagesVerificationAllowlist setting. Entries are names without a tag, or "registry/path/*". */
   readonly allowlist: readonly string[]
 }
 
-/** `isPulled`: this kubelet has pulled it, or began to; else it was put on the node by somebody. */
+/** `isPulled` is true if the kubelet pulled the image or started to, and false if the image was preloaded. */
 export function mustVerify({ policy, allowlist }: VerificationPolicy, image: string, isPulled: boolean): boolean {
   if (policy === 'NeverVerify') return false
   if (policy === 'AlwaysVerify') return true
@@ -14,13 +14,13 @@ export function mustVerify({ policy, allowlist }: VerificationPolicy, image: str
   return !allowlist.some((pattern) => (pattern.endsWith('/*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern))
 }
 
-/** "localhost:5000/team/web:1.2@sha256:..." → "localhost:5000/team/web". */
+/** Converts "localhost:5000/team/web:1.2@sha256:..." to "localhost:5000/team/web". */
 export function withoutTag(image: string): string {
   const [name = ''] = image.split('@')
   return name.replace(/:[^/:]*$/, '')
 }
 
-/** What is wrong with a pattern of the allowlist, in upstream's words. */
+/** Returns upstream's message if an allowlist pattern is invalid. */
 export function allowlistFault(pattern: string): string | undefined {
   if (pattern !== pattern.trim()) return `leading/trailing spaces are not allowed: ${pattern}`
   if (pattern === '') return 'the supplied pattern is too short: '

@@ -1,4 +1,4 @@
-/** Streams of a command or of a container's own process (remotecommand v4 over SPDY), and forwarded connections. */
+/** Streams exec and attach sessions (remotecommand v4) and forwarded ports over SPDY. */
 import type { ByteStream, ExitStatus, Streams } from '../../../runtime.js'
 import { dialSpdy, type SpdyConnection, upgradeToSpdy } from './spdy.js'
 
@@ -26,10 +26,10 @@ async function converse(connection: SpdyConnection, shape: CommandShape, streams
   const verdict: Uint8Array[] = []
   const read = (streamtype: string, take: (chunk: Uint8Array) => void) =>
     new Promise<void>((resolve) => {
-      // Nothing is sent on a stream that is only read, but the server waits for the end of none.
+      // The write side can stay open, because the server does not wait for it to close.
       connection.open({ streamtype }, { data: take, end: resolve })
     })
-  // The server takes them in the order of their opening; it begins when all that were asked for are there.
+  // The server accepts streams in order, and starts the command when all expected streams are open.
   const over = [read('error', (chunk) => verdict.push(Buffer.from(chunk)))]
   if (shape.stdin) void pump(streams.stdin, connection.open({ streamtype: 'stdin' }, { data: () => undefined, end: () => undefined }))
   if (shape.stdout) over.push(read('stdout', (chunk) => streams.stdout(chunk)))
@@ -56,7 +56,7 @@ async function pumpSizes(from: Streams['resizes'], to: Sink): Promise<void> {
   for await (const { width, height } of from ?? []) to.write(Buffer.from(JSON.stringify({ Width: width, Height: height })))
 }
 
-/** The error stream of v4: a Status, whose causes have the exit code. */
+/** Parses the Status on the v4 error stream, whose causes contain the exit code. */
 function statusOf(text: string): ExitStatus {
   if (text === '') return { exitCode: 0 }
   let status: { status?: string; reason?: string; message?: string; details?: { causes?: { reason?: string; message?: string }[] } }
@@ -71,7 +71,7 @@ function statusOf(text: string): ExitStatus {
   throw new Error(status.message ?? text)
 }
 
-/** Joins a client that speaks SPDY itself with the runtime. Resolves when either side has ended. */
+/** Pipes a client's SPDY connection to the runtime. Resolves when either side closes. */
 export async function joinConnection(url: string, { incoming, write, end }: ByteStream): Promise<void> {
   const { socket, head } = await upgradeToSpdy(url, ['portforward.k8s.io'])
   if (head.length > 0) write(head)

@@ -1,7 +1,7 @@
-/** Header blocks of SPDY/3: names and values with their lengths, compressed one after the other in one context. */
+/** Encodes and decodes SPDY/3 header blocks, which are length-prefixed pairs in one compression context per connection. */
 import { constants, inflateRawSync } from 'node:zlib'
 
-/** The names and values that the format's preset dictionary begins with, and what follows without lengths. */
+/** The preset dictionary consists of these words with length prefixes, followed by `rest`. */
 const words =
   'options head post put delete trace accept accept-charset accept-encoding accept-language accept-ranges age allow authorization ' +
   'cache-control connection content-base content-encoding content-language content-length content-location content-md5 content-range ' +
@@ -14,9 +14,9 @@ const rest =
   '501 Not Implemented503 Service UnavailableJan Feb Mar Apr May Jun Jul Aug Sept Oct Nov Dec 00:00:00 Mon, Tue, Wed, Thu, Fri, ' +
   'Sat, Sun, GMTchunked,text/html,image/png,image/jpg,image/gif,application/xml,application/xhtml+xml,text/plain,text/javascript,' +
   'publicprivatemax-age=gzip,deflate,sdchcharset=utf-8charset=iso-8859-1,utf-,*,enq=0.'
-/** How far back deflate refers. */
+/** The size of deflate's sliding window. */
 const windowBytes = 32 * 1024
-/** Flag of a zlib header: the number of a preset dictionary follows. */
+/** The zlib header flag that announces a preset dictionary ID. */
 const hasDictionary = 0x20
 
 export function presetDictionary(): Buffer {
@@ -39,7 +39,7 @@ function text(value: string): Buffer {
   return Buffer.concat([number(bytes.length), bytes])
 }
 
-/** Reads the blocks of one connection in their order. Each ends at a whole byte, so it is inflated alone, with what came before to refer to. */
+/** Decodes one connection's blocks in order. Each block is byte-aligned, so it is inflated alone with earlier output as its dictionary. */
 export class HeaderReader {
   #before: Buffer | undefined
 

@@ -1,7 +1,7 @@
 /**
- * SPDY/3.1 as container runtimes and kubectl speak it for exec, attach and port-forward: streams over one connection that was upgraded from
- * HTTP. Only what those need: headers are sent compressed with a context of the connection, without the preset dictionary, which the format
- * allows, and read of streams that the peer opens; windows are not kept, as the peers keep none.
+ * The subset of SPDY/3.1 that runtimes and kubectl use for exec, attach and port-forward. Outgoing headers are compressed without the
+ * preset dictionary, which the format allows. Incoming headers are decoded only for streams that the peer opens. There is no flow control,
+ * because the peers have none.
  */
 import { request } from 'node:http'
 import type { Duplex } from 'node:stream'
@@ -14,20 +14,20 @@ const fin = 1
 /** The status of an RST_STREAM that answers a frame which the protocol forbids. */
 const protocolError = 1
 const headBytes = 8
-/** What a SYN_STREAM has before its headers: its number, the one it belongs to, a priority. */
+/** The size of the stream ID, associated stream ID and priority that precede a SYN_STREAM's headers. */
 const synStreamBytes = 10
 /** Servers read frames of up to 16 MiB; smaller ones let streams take turns. */
 const dataBytesMax = 32 * 1024
 
 export interface SpdyHandlers {
   data(chunk: Uint8Array): void
-  /** The peer writes no more on it, or the connection is gone. Called once. */
+  /** Called once, when the peer closes the stream or the connection is lost. */
   end(): void
 }
 
 export interface SpdyStream {
   write(chunk: Uint8Array): void
-  /** Nothing more is written from this side. */
+  /** Closes the write side. */
   end(): void
 }
 
@@ -46,7 +46,7 @@ export class SpdyConnection {
   #pendingBytes = 0
   #wantedBytes = headBytes
   #nextId = 1
-  /** Header blocks are compressed one after the other; frames keep their order behind them. */
+  /** Keeps frames in order, because header compression is asynchronous. */
   #order: Promise<void> = Promise.resolve()
 
   constructor(socket: Duplex, head: Uint8Array, accept?: AcceptStream) {
@@ -78,12 +78,12 @@ export class SpdyConnection {
     try {
       headers = this.#headers.read(block)
     } catch {
-      // Whatever follows refers to what could not be read.
+      // The shared compression context is corrupt, so later headers are unreadable too.
       this.#socket.destroy()
       return
     }
     if (this.#streams.has(id)) return this.#reset(id)
-    // Before whatever the one who takes it writes.
+    // The reply must precede any data that the handler writes.
     this.#sendHeaders(kind.synReply, id, {})
     this.#streams.set(id, this.#accept(headers, this.#writer(id)))
   }
@@ -201,7 +201,7 @@ export class SpdyConnection {
       this.#accepted(body.readUInt32BE(0), body.subarray(synStreamBytes))
       if (flags & fin) this.#end(body.readUInt32BE(0))
     }
-    // None is sent from here, so each is the peer's own, and answered as it came.
+    // This side sends no pings, so every ping comes from the peer and is echoed.
     if (type === kind.ping) this.#control(kind.ping, 0, body)
     else if (type === kind.rstStream && body.length >= 4) this.#end(body.readUInt32BE(0))
     else if ((type === kind.synReply || type === kind.headers) && flags & fin && body.length >= 4) this.#end(body.readUInt32BE(0))
@@ -226,7 +226,7 @@ export async function dialSpdy(url: string, protocols: readonly string[]): Promi
   return new SpdyConnection(socket, head)
 }
 
-/** Asks for the upgrade of a streaming address. `protocols`: of the streams, best first. */
+/** Upgrades a connection to a streaming URL. `protocols` lists the stream protocols in order of preference. */
 export function upgradeToSpdy(url: string, protocols: readonly string[]): Promise<{ socket: Duplex; head: Buffer }> {
   return new Promise((resolve, reject) => {
     const asked = request(url, {

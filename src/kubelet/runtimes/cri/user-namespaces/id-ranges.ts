@@ -1,12 +1,12 @@
-/** Which users of the machine stand for the users of which pod: each has a range of its own, as long as all the others'. Pure. */
+/** Allocates an exclusive, fixed-size range of host IDs to each pod. */
 export interface IdBlock {
   readonly first: number
   readonly count: number
 }
 
 /**
- * What pods may have of the machine's ids: those set aside for the user `kubelet` where there are some (subuid(5)), else all that this
- * process knows (user_namespaces(7), uid_map): within a user namespace these are few.
+ * Returns the host IDs available to pods. These are the `kubelet` user's subordinate IDs (subuid(5)), or else all IDs in this process's
+ * uid_map, which can be few inside a user namespace.
  */
 export function idsOfPods(subuid: string, uidMap: string): IdBlock {
   const own = /^kubelet:(\d+):(\d+)$/m.exec(subuid)
@@ -22,17 +22,17 @@ export class IdRanges {
   readonly #size: number
   readonly #first: number
   readonly #last: number
-  /** By pod: the first id of its range. */
+  /** The first ID of each range, by pod UID. */
   readonly #taken = new Map<string, number>()
 
-  /** `size`: ids of a pod; ranges begin at its multiples, and none at 0: root is nobody's to give. */
+  /** `size` is the number of IDs per pod. Ranges start at its multiples, except 0, so that no pod maps to the host's root. */
   constructor({ first, count }: IdBlock, size: number) {
     this.#size = size
     this.#first = Math.max(Math.ceil(first / size), 1) * size
     this.#last = first + count - size
   }
 
-  /** The first id of the pod's range; undefined when all are taken. */
+  /** Returns the first ID of the pod's range, or undefined if no range is free. */
   take(uid: string): number | undefined {
     const known = this.#taken.get(uid)
     if (known !== undefined) return known
@@ -45,7 +45,7 @@ export class IdRanges {
     return undefined
   }
 
-  /** A pod has had this range since before this process. */
+  /** Restores an allocation from before a kubelet restart. */
   keep(uid: string, first: number): void {
     this.#taken.set(uid, first)
   }

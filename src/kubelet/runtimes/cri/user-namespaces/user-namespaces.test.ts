@@ -22,12 +22,12 @@ describe('user namespaces of pods', () => {
   })
   afterEach(() => rmSync(podsDir, { recursive: true }))
 
-  it('are the node’s own unless the pod says otherwise', () => {
+  it("default to the host's namespace", () => {
     expect(open().of(pod('a'), '', handlers)).toEqual({ mode: 2 })
     expect(open().of(pod('a', true), 'old', handlers)).toEqual({ mode: 2 })
   })
 
-  it('have ids that nobody else has, never root’s, and keep them over a restart', () => {
+  it('get exclusive non-root ID ranges that survive a restart', () => {
     const first = open()
     const mapping = (hostId: number) => [{ hostId, containerId: 0, length: 65_536 }]
     expect(first.of(pod('a', false), '', handlers)).toEqual({ mode: 0, uids: mapping(65_536), gids: mapping(65_536) })
@@ -43,7 +43,7 @@ describe('user namespaces of pods', () => {
     expect(second.of(pod('c', false), '', handlers).uids).toEqual(mapping(65_536))
   })
 
-  it('are refused where the runtime cannot make them', () => {
+  it('are rejected if the runtime does not support them', () => {
     const refusal = "can't set `spec.hostUsers: false`, runtime does not support user namespaces"
     expect(() => open().of(pod('a', false), '', [])).toThrow(refusal)
     expect(() => open().of(pod('a', false), 'old', handlers)).toThrow('RuntimeClass handler "old" does not support user namespaces')
@@ -55,7 +55,7 @@ it('ranges begin at multiples of their size, within the block', () => {
   expect(['a', 'b', 'c', 'd', 'e'].map((uid) => ranges.take(uid))).toEqual([131_072, 196_608, 262_144, 327_680, undefined])
 })
 
-it('pods have the ids that are set aside for them, or else all that there are', () => {
+it("pods use the kubelet's subordinate IDs, or else all mapped IDs", () => {
   const uidMap = '         0          0 4294967295\n'
   expect(idsOfPods('root:1:2\nkubelet:65536:7208960\n', uidMap)).toEqual({ first: 65_536, count: 7_208_960 })
   expect(idsOfPods('', uidMap)).toEqual({ first: 0, count: 4_294_967_295 })

@@ -6,13 +6,13 @@ import { type IdMapping, namespaceMode, type RuntimeStatus, type UserNamespace }
 import { type IdBlock, IdRanges } from './id-ranges.js'
 
 /**
- * The user namespaces of pods with `hostUsers: false` (KEP-127): root in such a pod is nobody on the node. Which range a pod has lies in
- * its directory, in upstream's format, so that the next kubelet knows it.
+ * Assigns user namespaces to pods with `hostUsers: false` (KEP-127), so that root in the pod is unprivileged on the host. Each range is
+ * stored in the pod's directory in upstream's format, so it survives a restart.
  */
 export interface UserNamespacesOptions {
-  /** Where directories of pods are. */
+  /** The parent of the pod directories. */
   readonly podsDir: string
-  /** Ids of the machine that pods may have. */
+  /** The host IDs available to pods. */
   readonly ids: IdBlock
   /** userNamespaces.idsPerPod */
   readonly idsPerPod: number
@@ -38,7 +38,7 @@ export class UserNamespaces {
     }
   }
 
-  /** Throws RuntimeError for a pod that would be less apart from the node than it asks to be. */
+  /** Returns the pod's user namespace. Throws RuntimeError instead of running the pod with less isolation than it requests. */
   of({ metadata, spec }: Pod, handler: string, handlers: RuntimeStatus['runtimeHandlers'] = []): UserNamespace {
     if (spec?.hostUsers !== false) return { mode: namespaceMode.node }
     if (!handlers.find(({ name = '' }) => name === handler)?.features?.userNamespaces) {
@@ -54,7 +54,7 @@ export class UserNamespaces {
     return { mode: namespaceMode.pod, uids: mappings, gids: mappings }
   }
 
-  /** Nothing of the pod runs any more. */
+  /** Frees the range of a pod whose processes have all exited. */
   release(uid: string): void {
     this.#ranges.release(uid)
   }
