@@ -7,8 +7,8 @@ import { claimedVolume } from './claims.js'
 const over: ReadonlySet<string> = new Set(['FileSystemResizePending', 'Resizing'])
 
 /**
- * Lets a volume use what its disk has grown by: the control plane enlarges the disk, the node what is on it, and the claim says so last
- * (docs: Expanding Persistent Volumes Claims). Does nothing for a volume that is as large as its disk.
+ * Performs the node's part of a PVC expansion. After the control plane has enlarged the PV, it expands the file system and updates the
+ * PVC's status. It does nothing if the capacities already match.
  */
 export async function expandClaimed(
   client: Client,

@@ -4,7 +4,7 @@ import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { claimOf, unprocessed } from './pod-volumes.js'
 
-/** The PersistentVolume that a pod's volume means by its claim; throws the event's text while there is none to use. */
+/** Resolves a pod's PVC to its PersistentVolume. Throws the FailedMount error if there is no usable one. */
 export interface Claimed {
   readonly claim: PersistentVolumeClaim
   readonly persistent: PersistentVolume

@@ -6,7 +6,7 @@ const ownLine = (spec: object) => {
   return hostsFile(pod, ['10.0.0.9'], 'cluster.local', '').split('\n').at(-2)
 }
 
-test('a pod knows itself by its name, by the one in its subdomain, or by the one that overrides both (KEP-4762)', () => {
+test("the hosts file has the pod's name, its FQDN or its hostnameOverride (KEP-4762)", () => {
   expect(ownLine({})).toBe('10.0.0.9\tweb-1')
   expect(ownLine({ hostname: 'db', subdomain: 'data' })).toBe('10.0.0.9\tdb.data.shop.svc.cluster.local\tdb')
   expect(ownLine({ hostnameOverride: 'db.example.com', subdomain: 'data' })).toBe('10.0.0.9\tdb.example.com')

@@ -1,6 +1,6 @@
 import type { Pod } from '../../api/types/core-v1.js'
 
-/** /etc/hosts of a pod's containers: its own name by each of its addresses, and its host aliases. Pure. */
+/** Generates a pod's /etc/hosts, with an entry for each pod IP and host alias. */
 const header = `# Kubernetes-managed hosts file.
 127.0.0.1\tlocalhost
 ::1\tlocalhost ip6-localhost ip6-loopback
@@ -10,7 +10,7 @@ fe00::1\tip6-allnodes
 fe00::2\tip6-allrouters
 `
 
-/** `hostFile`: the node's own, which pods in its network share. */
+/** `hostFile` is the content of the node's /etc/hosts, which hostNetwork pods inherit. */
 export function hostsFile(pod: Pod, podIps: readonly string[], clusterDomain: string, hostFile: string): string {
   const { spec } = pod
   const aliases = (spec?.hostAliases ?? []).map(({ ip, hostnames = [] }) => `${ip}\t${hostnames.join('\t')}\n`)
@@ -24,7 +24,7 @@ export function hostsFile(pod: Pod, podIps: readonly string[], clusterDomain: st
 
 const nameLengthMax = 63
 
-/** Below which a pod's own name is; "" for one without, and for one whose name is not the cluster's (hostnameOverride, KEP-4762). */
+/** Returns the pod's DNS domain, or "" if it has no subdomain or has a hostnameOverride (KEP-4762). */
 export function domainOf({ metadata, spec }: Pod, clusterDomain: string): string {
   return spec?.subdomain && !spec.hostnameOverride ? `${spec.subdomain}.${metadata.namespace}.svc.${clusterDomain}` : ''
 }

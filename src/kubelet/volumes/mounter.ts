@@ -2,12 +2,12 @@ import { execFile } from 'node:child_process'
 import { readFile, realpath } from 'node:fs/promises'
 
 /**
- * Mounting on Linux, by the machine's own mount and umount. What is mounted is read from the kernel, never remembered; what lies below the
- * kubelet's root directory goes by that name, also where it is a link to another disk.
+ * Runs the host's mount and umount, and reads the mount table from the kernel each time. If the kubelet's root directory is a symbolic
+ * link, mount points under it are reported with the link's path.
  */
 export interface Mounter {
   mount(request: MountRequest): Promise<void>
-  /** Fine when nothing is mounted there. */
+  /** Succeeds if nothing is mounted at the target. */
   unmount(target: string): Promise<void>
   mounts(): Promise<readonly MountPoint[]>
 }
@@ -18,7 +18,7 @@ export interface MountRequest {
   readonly target: string
   readonly type?: string
   readonly options?: readonly string[]
-  /** The source is taken as it is: a descriptor below /proc must not be looked up again. */
+  /** Passes the source without canonicalizing it, so that a descriptor under /proc is not resolved again. */
   readonly exactSource?: boolean
 }
 
@@ -43,7 +43,7 @@ export function systemMounter(rootDir: string): Mounter {
   return {
     async mount({ source, target, type, options = [], exactSource }) {
       const flags = [...(exactSource ? ['--no-canonicalize'] : []), ...(type ? ['-t', type] : [])]
-      // The kernel ignores the other options of a bind mount until it is mounted again with them.
+      // The kernel applies a bind mount's other options only on a remount.
       const isBind = options.includes('bind') || options.includes('rbind')
       const rest = options.filter((option) => option !== 'bind' && option !== 'rbind')
       if (!isBind) return run('mount', [...flags, ...(options.length > 0 ? ['-o', options.join(',')] : []), source, target])
@@ -51,7 +51,7 @@ export function systemMounter(rootDir: string): Mounter {
       if (rest.length > 0) await run('mount', ['-o', ['remount', 'bind', ...rest].join(','), target])
     },
     async unmount(target) {
-      // Most volumes are plain directories: no program is run for them. Several mounts may lie above each other.
+      // Run umount once per stacked mount, and not at all for a plain directory.
       for (const { path } of await mounts()) if (path === target) await unmountOne(target)
     },
     mounts,
@@ -64,7 +64,7 @@ async function unmountOne(target: string): Promise<void> {
   } catch (error) {
     const message = (error as Error).message
     if (/not mounted|no mount point|not found|No such file/i.test(message)) return
-    // A server that does not answer, or a file that is still open: it leaves the tree now and the kernel when it can.
+    // Unmount lazily if a file is still open or the server is unreachable.
     if (!/busy|stale/i.test(message)) throw error
     await run('umount', ['-l', target])
   }
@@ -72,7 +72,7 @@ async function unmountOne(target: string): Promise<void> {
 
 function run(command: string, args: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
-    // The C locale, because what it says is read above.
+    // Use the C locale, because the error messages are parsed.
     execFile(command, args, { env: { ...process.env, LC_ALL: 'C' }, timeout: 120_000 }, (error, stdout, stderr) => {
       if (!error) return resolve()
       const output = `${stdout}${stderr}`.trim()
@@ -86,7 +86,7 @@ function run(command: string, args: readonly string[]): Promise<void> {
   })
 }
 
-/** /proc/self/mountinfo (proc(5)). */
+/** Parses /proc/self/mountinfo (proc(5)). */
 export function parseMountInfo(text: string): MountPoint[] {
   return text
     .split('\n')
@@ -108,7 +108,7 @@ export function parseMountInfo(text: string): MountPoint[] {
     })
 }
 
-/** Blanks are octal escapes in it. */
+/** mountinfo encodes white space as octal escapes. */
 function unescape(text: string): string {
   return text.replace(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)))
 }

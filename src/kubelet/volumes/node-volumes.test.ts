@@ -64,7 +64,7 @@ describe('the volumes of a node', () => {
     return mount?.hostPath ?? ''
   }
 
-  it('give a container that sees the files of the machine the place that its subPath names', async () => {
+  it('resolves a subPath without a mount for a host process', async () => {
     await maps().create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'm', namespace: 'default' }, data: { 'a.yaml': 'one' } })
     const file = await placed(podWith({ configMap: { name: 'm' } }, { subPath: 'a.yaml' }))
     expect(await readFile(file, 'utf8')).toBe('one')
@@ -86,7 +86,7 @@ describe('the volumes of a node', () => {
     expect((await volumes.mounts(pod, container(pod)))[0]).toMatchObject({ readOnly: true, containerPath: '/v', propagation: 'None' })
   })
 
-  it('says what is missing as upstream does, and sets the pod up once it is there', async () => {
+  it("reports a missing ConfigMap with upstream's message, and succeeds once it exists", async () => {
     const pod = podWith({ configMap: { name: 'later', items: [{ key: 'k', path: 'sub/file' }] } })
     await expect(volumes.setUp(pod)).rejects.toMatchObject({
       reason: 'FailedMount',
@@ -102,7 +102,7 @@ describe('the volumes of a node', () => {
     expect(await readFile(join(mount?.hostPath ?? '', 'sub/file'), 'utf8')).toBe('here')
   })
 
-  it('says of each volume what is wrong with it', async () => {
+  it('reports the error of each volume', async () => {
     const volumeMounts = ['a', 'b'].map((name) => ({ name, mountPath: `/${name}` }))
     const pod = podWith({}, {}, { containers: [{ name: 'c', image: 'i', volumeMounts }] })
     const missing = ['a', 'b'].map((name) => ({ name, configMap: { name: `no-${name}` } }))
@@ -112,7 +112,7 @@ describe('the volumes of a node', () => {
     expect(faults).toEqual(['FailedMount: MountVolume.SetUp failed for volume "b" : configmap "no-b" not found'])
   })
 
-  it('takes an optional Secret that is not there for an empty one, and fills it when it comes', async () => {
+  it('mounts a missing optional Secret as empty, and fills it when it is created', async () => {
     const path = await placed(podWith({ secret: { secretName: 's', optional: true } }))
     expect((await readdir(path)).filter((name) => !name.startsWith('..'))).toEqual([])
     await secrets().create({ metadata: { name: 's', namespace: 'default' }, data: { token: btoa('t') } })
@@ -155,7 +155,7 @@ describe('the volumes of a node', () => {
     await expect(volumes.setUp(podWith({ hostPath: { path: '/data', type } }))).rejects.toThrow(message)
   })
 
-  it('makes a hostPath of type DirectoryOrCreate and FileOrCreate, but not out of the other', async () => {
+  it('creates a DirectoryOrCreate or FileOrCreate hostPath, and rejects the wrong type', async () => {
     const directory = await placed(podWith({ hostPath: { path: '/deep/data', type: 'DirectoryOrCreate' } }))
     expect((await stat(directory)).isDirectory()).toBe(true)
     await expect(volumes.setUp(podWith({ hostPath: { path: '/deep/data', type: 'FileOrCreate' } }))).rejects.toThrow(
@@ -164,7 +164,7 @@ describe('the volumes of a node', () => {
     expect((await stat(await placed(podWith({ hostPath: { path: '/deep/file', type: 'FileOrCreate' } })))).isFile()).toBe(true)
   })
 
-  it('gives an emptyDir that lives as long as its pod, and takes nothing along that is not the pod’s', async () => {
+  it('keeps an emptyDir across a kubelet restart, and removes it with the pod', async () => {
     const pod = podWith({ emptyDir: {} })
     const path = await placed(pod)
     expect((await stat(path)).mode & 0o777).toBe(0o777)
@@ -178,7 +178,7 @@ describe('the volumes of a node', () => {
     expect(volumes.mounted('uid-1')).toBe(false)
   })
 
-  it('clears what pods left behind that are gone', async () => {
+  it('removes the directories of orphaned pods', async () => {
     await mkdir(join(root, 'kubelet/pods/old/volumes/kubernetes.io~empty-dir/x'), { recursive: true })
     await mkdir(join(root, 'kubelet/pods/new/volumes'), { recursive: true })
     await volumes.sweep(new Set(['new']))
@@ -197,7 +197,7 @@ describe('the volumes of a node', () => {
     await expect(volumes.setUp(pod)).rejects.toThrow('error processing PVC default/data: PVC is not bound')
   })
 
-  it('refuses a volume of a type that is not built in', async () => {
+  it('rejects an unsupported volume type', async () => {
     await expect(volumes.setUp(podWith({ iscsi: { targetPortal: 'x', iqn: 'y', lun: 0 } }))).rejects.toThrow('no volume plugin matched')
   })
 

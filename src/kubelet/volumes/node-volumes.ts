@@ -34,7 +34,7 @@ import {
   type VolumeType,
 } from './volume-type.js'
 
-/** PodResources of a Linux node: volumes below the kubelet's root directory, where upstream's kubelet has them. */
+/** The volume manager of a Linux node. It keeps volumes under the kubelet's root directory in upstream's layout. */
 export interface NodeVolumesOptions {
   readonly client: Client
   readonly clock: Clock
@@ -47,18 +47,18 @@ export interface NodeVolumesOptions {
   readonly tokens: TokenManager
   readonly node: NodeFacts
   readonly services: ServiceSource
-  /** Absent: this process may not mount. */
+  /** Absent if the kubelet has no permission to mount. */
   readonly mounter?: Mounter
-  /** Containers see this machine's own files, so a subPath is a path like any other. */
+  /** True if containers share the host's file system, so a subPath needs no bind mount. */
   readonly ownFiles?: boolean
-  /** Whether the runtime can make a mount read-only with all below it (KEP-3857). */
+  /** Whether the runtime supports recursive read-only mounts (KEP-3857). */
   readonly recursiveReadOnly?: boolean
-  /** Told of what went wrong while files were brought up to date. */
+  /** Records a Warning event for a volume error that is not thrown. */
   readonly onFault?: (pod: Pod, reason: string, message: string) => void
-  /** The attachable volumes that are in use are others now. */
+  /** Called when `volumesInUse` changes. */
   readonly onInUse?: () => void
   readonly onStop?: () => void
-  /** Times what is done for a volume. */
+  /** Records metrics for a volume operation. */
   readonly changed?: <T>(plugin: string, operation: string, change: Promise<T>) => Promise<T>
 }
 
@@ -66,7 +66,7 @@ export interface NodeVolumesOptions {
 export interface PodVolume {
   readonly pod: Pod
   readonly volume: Volume
-  /** Undefined: it is not there yet. */
+  /** Undefined until the volume is mounted. */
   readonly ready: { readonly plugin: string; readonly path: string; readonly block: boolean } | undefined
 }
 
@@ -85,15 +85,15 @@ interface ReadyVolume {
 interface PodState {
   pod: Pod
   volumes: ReadonlyMap<string, ReadyVolume>
-  /** Attachable volumes, from before they are mounted until they no longer are. */
+  /** The attachable volumes. Each is listed before it is mounted and until it is unmounted. */
   readonly inUse: Set<string>
   mounted: boolean
-  /** The last of what is done for this pod; the next waits for it. */
+  /** The pod's last queued operation, which the next one waits for. */
   work: Promise<unknown>
   refreshing: boolean
 }
 
-/** How often files that follow the API are looked at although nothing was heard: tokens age (upstream's sync period). */
+/** Volumes are also refreshed at upstream's sync period, because tokens expire without any event. */
 const refreshMs = 60_000
 
 export class NodeVolumes implements PodResources {
@@ -127,7 +127,7 @@ export class NodeVolumes implements PodResources {
     return this.#pods.has(uid)
   }
 
-  /** What an earlier process left mounted counts as in use from the first word that the node says. */
+  /** Finds the volumes mounted before a kubelet restart, so that the first status update reports them as in use. */
   async recognise(): Promise<void> {
     for (const [uid, names] of await csiVolumesOnDisk(this.#options.rootDir)) this.#found.set(uid, names)
   }
@@ -141,7 +141,7 @@ export class NodeVolumes implements PodResources {
       }
   }
 
-  /** For the node's status. */
+  /** Returns the value of the Node's status.volumesInUse. */
   volumesInUse(): string[] {
     const known = [...this.#pods.values()].flatMap(({ inUse }) => [...inUse])
     return [...new Set([...known, ...[...this.#found.values()].flat()])].sort()
@@ -152,14 +152,14 @@ export class NodeVolumes implements PodResources {
     if (!state || state.pod === pod) return
     const before = state.pod
     state.pod = pod
-    // The status changes often, and nothing in a volume shows it.
+    // Ignore status changes, which are frequent and affect no volume.
     if (before.spec !== pod.spec && !sameJson(before.spec, pod.spec)) this.#options.objects.use(pod)
     else if (sameJson(before.metadata.labels, pod.metadata.labels) && sameJson(before.metadata.annotations, pod.metadata.annotations))
       return
     this.#refresh(state)
   }
 
-  /** An object that these pods use has changed. */
+  /** Refreshes the volumes of pods whose ConfigMap or Secret has changed. */
   objectsChanged(uids: ReadonlySet<string>): void {
     for (const uid of uids) {
       const state = this.#pods.get(uid)
@@ -196,7 +196,7 @@ export class NodeVolumes implements PodResources {
   ): Promise<readonly EnvironmentVariable[]> {
     const { objects, node, services } = this.#options
     const { namespace = '' } = pod.metadata
-    // A static pod may be what the Services are read from.
+    // Static pods cannot wait for Services, because one of them may be the API server.
     if (!services.synced && !isStaticPod(pod)) throw configError('services have not yet been read at least once, cannot construct envvars')
     this.#options.objects.use(pod)
     const links = pod.spec?.enableServiceLinks ?? true
@@ -272,7 +272,7 @@ export class NodeVolumes implements PodResources {
     return next
   }
 
-  /** A pod whose volumes are there, those of this container among them: an ephemeral container may be the first to use one. */
+  /** Returns the pod's state after mounting the container's volumes. An ephemeral container may be the first to use one. */
   async #readyState(pod: Pod, container: AnyContainer): Promise<PodState> {
     const state = this.#pods.get(pod.metadata.uid ?? '')
     const named = [...(container.volumeMounts ?? []), ...(container.volumeDevices ?? [])]
@@ -291,7 +291,7 @@ export class NodeVolumes implements PodResources {
     }
     const rejection = failures.find((failure) => failure instanceof RuntimeError && failure.reason === attachLimitExceeded)
     if (rejection) throw rejection
-    // The caller hears of the first that says what is wrong; each of the others is told, too.
+    // Throw the first FailedMount error, and record the others as events.
     const [first = failures[0], ...others] = failures.filter(
       (failure) => failure instanceof RuntimeError && failure.reason === 'FailedMount',
     )
@@ -376,7 +376,7 @@ export class NodeVolumes implements PodResources {
     return mode !== 'Disabled' && supported
   }
 
-  /** The place in the volume that a container sees: the volume itself, or what its subPath names in it. */
+  /** Returns the host path to mount, which is the volume or its subPath. */
   async #subPath(pod: Pod, container: AnyContainer, mount: VolumeMount, index: number, { path }: VolumeReady): Promise<string> {
     const subPath = mount.subPathExpr ? await this.#expanded(pod, container, mount.subPathExpr) : (mount.subPath ?? '')
     if (subPath === '') return path
@@ -394,7 +394,7 @@ export class NodeVolumes implements PodResources {
   }
 
   async #expanded(pod: Pod, container: AnyContainer, text: string): Promise<string> {
-    // The addresses are not known when subPathExpr is looked at by the API either: only names that do not change make sense in it.
+    // The pod's IPs may not be known yet, so only stable variables are useful in a subPathExpr.
     const { hostIps } = this.#options.node
     const variables = new Map((await this.environment(pod, container, podIpsOf(pod), hostIps())).map(({ name, value }) => [name, value]))
     const valueOf = (name: string) => variables.get(name)
@@ -489,7 +489,7 @@ export class NodeVolumes implements PodResources {
     await rmdir(directory).catch(() => undefined)
   }
 
-  /** Nothing is removed through a mount: what is behind it is not the pod's. */
+  /** Throws if a mount remains, because a recursive removal would delete the data behind it. */
   async #assertUnmounted(directory: string): Promise<void> {
     const { mounter } = this.#options
     if (!mounter || !(await stat(directory).catch(() => undefined))) return

@@ -19,14 +19,14 @@ export interface PodResourcesOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** --root-dir, as a path of this machine. */
+  /** The resolved path of --root-dir. */
   readonly rootDir: string
   readonly clusterDomain: string
   readonly node: NodeFacts
-  /** Default: mounting where this process is root. 'none': nothing is mounted, containers see files where they lie on the disk. */
+  /** Defaults to the system mounter if the process is root. With 'none', containers use the files directly on the host. */
   readonly mounter?: Mounter | 'none'
   readonly resolve?: (path: string) => string
-  /** Types beside those built in. */
+  /** Additional volume types. */
   readonly types?: readonly VolumeType[]
   readonly recursiveReadOnly?: boolean
   /** CSI drivers of this node, where it has any. */
@@ -36,7 +36,7 @@ export interface PodResourcesOptions {
   readonly changed?: NodeVolumesOptions['changed']
 }
 
-/** The pod resources of a Linux node, with the watches that they need of the API. */
+/** Creates a Linux node's volume manager and starts its watches. */
 export function openPodResources(options: PodResourcesOptions): NodeVolumes {
   const { client, clock, random, logger, node, rootDir, resolve = (path) => path } = options
   const mounter =

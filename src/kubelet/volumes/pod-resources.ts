@@ -1,7 +1,7 @@
 import type { AnyContainer } from '../../api/pods/containers.js'
 import type { Pod } from '../../api/types/core-v1.js'
 
-/** The reason of a RuntimeError: the control plane has yet to attach a volume. Nobody is told. */
+/** The RuntimeError reason for a volume that is not attached yet. It produces no event. */
 export const notAttached = 'VolumeNotAttached'
 
 /**
@@ -13,31 +13,31 @@ export const notAttached = 'VolumeNotAttached'
  * - Files from ConfigMaps, Secrets, tokens and the downward API are kept up to date from `setUp` until `tearDown`.
  */
 export interface PodResources {
-  /** Mounts every volume that a container of the pod uses. Before its sandbox runs, and for pods that ran before this process. */
+  /** Mounts every volume that the pod's containers use. It is called before the sandbox starts, and again after a kubelet restart. */
   setUp(pod: Pod): Promise<void>
   /** Whether `setUp` of this process has succeeded for the pod and `tearDown` has not begun. */
   mounted(uid: string): boolean
-  /** The API has a new version of the pod: its labels, annotations and ephemeral containers may be others. */
+  /** Handles a pod update, which can change labels, annotations and ephemeral containers. */
   observed(pod: Pod): void
   /**
-   * What a container is to be given: its volumeMounts in their order, and with `podIps` the pod's /etc/hosts, unless one of them is
-   * there. Sets the pod up first when that has not been done.
+   * Returns a container's mounts in order, after calling `setUp` if necessary. With `podIps`, it adds /etc/hosts unless a volume is mounted
+   * there.
    */
   mounts(pod: Pod, container: AnyContainer, podIps?: readonly string[]): Promise<readonly Mount[]>
   /** Block volumes of a container (volumeDevices). */
   devices(pod: Pod, container: AnyContainer): Promise<readonly Device[]>
-  /** The whole environment of a container, expanded. `podIps` and `hostIps`: what status.podIP(s) and status.hostIP(s) mean. */
+  /** Returns a container's expanded environment. `podIps` and `hostIps` supply status.podIP(s) and status.hostIP(s). */
   environment(
     pod: Pod,
     container: AnyContainer,
     podIps: readonly string[],
     hostIps: readonly string[],
   ): Promise<readonly EnvironmentVariable[]>
-  /** Unmounts and removes the pod's volumes. When no container of it runs any more; its folder with logs of its end may stay. */
+  /** Unmounts and removes the volumes of a pod whose containers have exited. Its termination message files remain. */
   tearDown(uid: string): Promise<void>
-  /** `tearDown`, and all else that is below the pod's directory goes, too. */
+  /** Calls `tearDown`, then removes the pod's whole directory. */
   remove(uid: string): Promise<void>
-  /** Clears what pods left behind that are none of `uids`: for a start, when all pods of the node are known. */
+  /** Removes the directories of pods that are not in `uids`. Call it at startup, once all of the node's pods are known. */
   sweep(uids: ReadonlySet<string>): Promise<void>
   stop(): Promise<void>
 }
@@ -46,7 +46,7 @@ export interface Mount {
   readonly containerPath: string
   readonly hostPath: string
   readonly readOnly: boolean
-  /** With `readOnly`: the mounts below it, too (KEP-3857). */
+  /** Makes submounts read-only too (KEP-3857). */
   readonly recursiveReadOnly: boolean
   readonly propagation: 'None' | 'HostToContainer' | 'Bidirectional'
   /** The content may be given the pod's SELinux label. */
@@ -65,7 +65,7 @@ export interface EnvironmentVariable {
   readonly value: string
 }
 
-/** Where things of pods lie below the kubelet's root directory: upstream's layout, which tools and CSI drivers know. */
+/** Returns a pod's directory in upstream's layout, which tools and CSI drivers rely on. */
 export function podDirectory(rootDir: string, uid: string): string {
   return `${rootDir}/pods/${uid}`
 }

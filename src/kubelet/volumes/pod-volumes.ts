@@ -2,14 +2,14 @@ import { allContainers } from '../../api/pods/containers.js'
 import type { Pod, Volume } from '../../api/types/core-v1.js'
 import { RuntimeError } from '../runtime.js'
 
-/** Which volumes of a pod its containers use, and how. Pure. */
+/** Determines which volumes a pod's containers use, and how. */
 export interface VolumeUse {
   readonly volume: Volume
   readonly mounted: boolean
   readonly device: boolean
 }
 
-/** Volumes that no container names are left alone, as upstream does. */
+/** As upstream, volumes that no container uses are skipped. */
 export function usedVolumes(pod: Pod): VolumeUse[] {
   const mounts = new Set<string>()
   const devices = new Set<string>()
@@ -23,7 +23,7 @@ export function usedVolumes(pod: Pod): VolumeUse[] {
     .filter(({ mounted, device }) => mounted || device)
 }
 
-/** The claim behind a volume: named by the pod, or made for it (generic ephemeral volumes, KEP-1698). */
+/** Returns a volume's PVC, which the pod names or which is generated for a generic ephemeral volume (KEP-1698). */
 export function claimOf(pod: Pod, { name, persistentVolumeClaim, ephemeral }: Volume) {
   if (persistentVolumeClaim)
     return { name: persistentVolumeClaim.claimName, readOnly: persistentVolumeClaim.readOnly === true, ownedByPod: false }
@@ -31,7 +31,7 @@ export function claimOf(pod: Pod, { name, persistentVolumeClaim, ephemeral }: Vo
   return undefined
 }
 
-/** What kubelet says of volumes that could not even be looked at (its waitForAttachAndMount). */
+/** Returns the error of upstream's WaitForAttachAndMount for volumes that could not be resolved. */
 export function unprocessed(volumes: readonly string[], cause: string): RuntimeError {
   const names = `[${volumes.join(' ')}]`
   return new RuntimeError(

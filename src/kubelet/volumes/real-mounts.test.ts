@@ -15,7 +15,7 @@ describe('mountinfo', () => {
 const why = whyNoMounts()
 
 describe.skipIf(why !== undefined)(`volumes with real mounts${why ? ` (${why})` : ''}`, () => {
-  it('keep to their limits, let nobody out by a link, survive a restart and leave nothing', { timeout: 60_000 }, async () => {
+  it('enforce limits, block symlink escapes, survive a restart and are cleaned up', { timeout: 60_000 }, async () => {
     const found = await runWithPrivateMounts<Record<string, unknown>>(fileURLToPath(new URL('testdata/mount-scenario.ts', import.meta.url)))
     expect(found).toMatchObject({
       memoryBytes: 8 * 2 ** 20,
@@ -33,7 +33,7 @@ describe.skipIf(why !== undefined)(`volumes with real mounts${why ? ` (${why})` 
       nfsLeft: [],
       data: 'through the subPath',
     })
-    // Volumes are set up side by side: in no order.
+    // Volumes are set up concurrently, so their order varies.
     const mounts = (found.mounts as { path: string }[]).toSorted((a, b) => (a.path < b.path ? -1 : 1))
     expect(mounts).toEqual([
       { path: '/kubelet/memory', type: 'tmpfs' },

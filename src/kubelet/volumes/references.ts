@@ -6,9 +6,8 @@ import { resources } from '../../client/resources.js'
 import { ignoredText, kindNames, MissingReference } from './missing-reference.js'
 
 /**
- * ConfigMaps and Secrets that a pod cannot start without: those of its volumes before anything runs, those of a container's
- * environment before that container does. Where nothing is mounted for real, whether they are there is all that matters; what was
- * found is remembered for a minute (upstream's cache of the kubelet), so that a thousand pods ask once.
+ * Checks that a simulated pod's ConfigMaps and Secrets exist. Volumes are checked before the pod starts, and environment sources before
+ * each container starts. Results are cached for a minute, as upstream does, so that many pods share one request.
  */
 type Kind = keyof typeof kindNames
 
@@ -37,7 +36,7 @@ export class References {
   readonly #clock: Clock
   readonly #client: Client
   readonly #options: ReferencesOptions
-  /** "KIND/NAMESPACE/NAME" → its keys; only what exists. */
+  /** The keys of existing objects, by "KIND/NAMESPACE/NAME". */
   readonly #known = new Map<string, { readonly keys: readonly string[]; readonly untilMs: number }>()
   readonly #asked = new Map<string, Promise<readonly string[] | undefined>>()
 
@@ -110,7 +109,7 @@ export class References {
   }
 }
 
-/** What the volumes of a pod need; optional sources need nothing. */
+/** Returns the required ConfigMaps and Secrets of a pod's volumes. */
 export function volumeNeeds({ spec }: Pod): VolumeNeed[] {
   return (spec?.volumes ?? []).flatMap((volume) => needsOf(volume).map((need) => ({ ...need, volume: volume.name })))
 }

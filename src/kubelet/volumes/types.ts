@@ -18,18 +18,18 @@ import type { VolumeType } from './volume-type.js'
 export interface VolumeTypesOptions {
   readonly client: Client
   readonly clock: Clock
-  /** Absent: this process may not mount. */
+  /** Absent if the kubelet has no permission to mount. */
   readonly mounter?: Mounter
   /** --root-dir */
   readonly rootDir: string
   readonly objects: ObjectWatch
   readonly tokens: TokenManager
   readonly node: NodeFacts
-  /** Maps a path of the API to the one on this machine. */
+  /** Maps a host path in an API object to its path on disk. */
   readonly resolve: (path: string) => string
 }
 
-/** Every type of volume that is built in, the ones with a source of their own before the one without (emptyDir). */
+/** Returns the built-in volume types. emptyDir is last, because it also handles volumes without a source. */
 export function builtInTypes(options: VolumeTypesOptions): VolumeType[] {
   const { client, clock, mounter, rootDir, objects, tokens, node, resolve } = options
   const host = { clock, ...(mounter ? { memory: new MemoryFiles({ rootDir, mounter }) } : {}) }

@@ -2,20 +2,19 @@ import type { PersistentVolume, Pod, Volume } from '../../api/types/core-v1.js'
 import type { Ownership } from './files/ownership.js'
 
 /**
- * What every type of volume does; one folder a type. `setUp` is called again for a volume that is there already (a restarted
- * kubelet, content that has changed): it leaves it as wanted or throws, and never disturbs who uses it. `tearDown` knows nothing
- * but the directory: the pod may have been forgotten.
+ * A volume plugin. `setUp` is repeated after a kubelet restart or a content change, so it must be idempotent and must not disturb running
+ * containers. `tearDown` gets only the directory, because the pod may no longer be known.
  */
 export interface VolumeType {
-  /** "kubernetes.io/empty-dir": also names its folder of a pod. */
+  /** The plugin name, such as "kubernetes.io/empty-dir". It also names the plugin's directory in each pod. */
   readonly plugin: string
   handles(spec: VolumeSpec): boolean
-  /** Where the volume is now, for a bind mount into a container (a device for a block volume). Throws what the event says. */
+  /** Sets up the volume and returns the path to mount, or the device of a block volume. An error's message goes into the event. */
   setUp(request: VolumeRequest): Promise<VolumeReady>
-  /** Its disk has so many bytes by now; called while it is in use. Left out: there is nothing to do on the node. */
+  /** Expands a mounted volume to `bytes`. It is absent if the node has nothing to do. */
   expand?(request: VolumeRequest, bytes: number): Promise<void>
   tearDown(directory: string): Promise<void>
-  /** The name by which the control plane attaches it to the node; undefined for what needs no attaching. */
+  /** Returns the unique name for attachment, or undefined if the volume is not attachable. */
   attachable?(spec: VolumeSpec): string | undefined
   /** Whether its content follows objects of the API, so that `setUp` is called again when they change. */
   readonly follows?: boolean
@@ -24,21 +23,21 @@ export interface VolumeType {
 }
 
 export interface VolumeSpec {
-  /** As containers name it. */
+  /** The volume's name in the pod spec. */
   readonly name: string
   readonly volume: Volume
-  /** What the claim of the volume is bound to. */
+  /** The PersistentVolume that the PVC is bound to. */
   readonly persistent?: PersistentVolume
-  /** The claim's volumeMode. */
+  /** True if volumeMode is Block. */
   readonly block: boolean
-  /** The pod asks for it read-only. */
+  /** True if the pod requests the PVC read-only. */
   readonly readOnly: boolean
 }
 
 export interface VolumeRequest {
   readonly pod: Pod
   readonly spec: VolumeSpec
-  /** …/pods/UID/volumes/PLUGIN~/NAME: its place, which may not be there yet. */
+  /** The volume's directory, pods/UID/volumes/PLUGIN/NAME. It may not exist yet. */
   readonly directory: string
   readonly fsGroup: { readonly id: number; readonly policy: Ownership['policy'] } | undefined
   /** True if this process has already set up the volume for the pod. */
@@ -47,23 +46,23 @@ export interface VolumeRequest {
 
 export interface VolumeReady {
   readonly path: string
-  /** The content is not the containers' to change. */
+  /** Forces containers to mount the volume read-only. */
   readonly readOnly?: boolean
   readonly selinuxRelabel?: boolean
 }
 
-/** The name that messages and folders use: the PersistentVolume's, where there is one. */
+/** Returns the name for messages and directories, which is the PersistentVolume's name if there is one. */
 export function specName({ persistent, name }: VolumeSpec): string {
   return persistent?.metadata.name ?? name
 }
 
-/** With the driver, where there are several: "kubernetes.io/csi:DRIVER". */
+/** Returns the plugin name with any CSI driver, as in "kubernetes.io/csi:DRIVER". */
 export function pluginName({ plugin }: VolumeType, { volume, persistent }: VolumeSpec): string {
   const driver = (volume.csi ?? persistent?.spec?.csi)?.driver
   return driver ? `${plugin}:${driver}` : plugin
 }
 
-/** "kubernetes.io/empty-dir" → "kubernetes.io~empty-dir". */
+/** Converts "kubernetes.io/empty-dir" to "kubernetes.io~empty-dir". */
 export function pluginFolder(plugin: string): string {
   return plugin.replaceAll('/', '~')
 }

@@ -3,7 +3,7 @@ import { defaultMode, configMapFiles } from '../files/payload.js'
 import { type FileVolumeHost, fileVolume } from '../files/file-volume.js'
 import type { VolumeType } from '../volume-type.js'
 
-/** The keys of a ConfigMap as files. An optional one that is not there is an empty volume. */
+/** Writes a ConfigMap's keys as files. A missing optional ConfigMap gives an empty volume. */
 export function configMapVolume(
   host: FileVolumeHost,
   get: (namespace: string, name: string) => Promise<ConfigMap | undefined>,

@@ -85,7 +85,7 @@ describe('CSI drivers', () => {
     }
   }
 
-  it('register by their socket: in CSINode with id and topology, and off again when it goes', async () => {
+  it('are added to the CSINode with their ID and topology, and removed when their socket disappears', async () => {
     await register()
     const nodes = api.client.resource<CSINode>(resources.csiNodes)
     expect((await nodes.get('', 'n1')).spec.drivers).toEqual([
@@ -133,7 +133,7 @@ describe('CSI drivers', () => {
     expect(driver.methods()).toHaveLength(3)
   })
 
-  it('let a volume grow with its disk, and the claim says how large it is', async () => {
+  it("expand a volume and update the PVC's capacity", async () => {
     await register()
     await noAttach()
     const { pod, spec, ...place } = request()
@@ -167,7 +167,7 @@ describe('CSI drivers', () => {
     expect(driver.methods()).toEqual([])
   })
 
-  it('that are not there, or say no, give the messages that kubectl users know', async () => {
+  it("that are missing or fail produce upstream's messages", async () => {
     await expect(type().setUp(request())).rejects.toThrow(
       'kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: driver name disk.test not found in the list of registered CSI drivers',
     )
@@ -183,7 +183,7 @@ describe('CSI drivers', () => {
     await expect(type().setUp(request())).rejects.toThrow('rpc error: code = FailedPrecondition desc = busy')
   })
 
-  it('wait for the attacher, and get what it said', async () => {
+  it('wait for the attachment and receive its metadata', async () => {
     await register()
     const { createHash } = await import('node:crypto')
     const name = `csi-${createHash('sha256').update('handle-1disk.testn1').digest('hex')}`

@@ -19,8 +19,8 @@ import { type AccessMode, accessModes, nodeCapabilities, type VolumeCapability }
 import type { CsiDrivers } from './registration.js'
 
 /**
- * Volumes of CSI drivers (csi.v1): attached by the control plane where the driver wants that, staged once on the node, published to each
- * pod. What is needed to undo it lies beside the volume (vol_data.json), so that a kubelet that knows nothing can.
+ * Mounts CSI volumes. The control plane attaches a volume if its driver requires that. The kubelet then stages it once and publishes it to
+ * each pod. vol_data.json has the data that a restarted kubelet needs for teardown.
  */
 export interface CsiVolumeOptions {
   readonly client: Client
@@ -32,7 +32,7 @@ export interface CsiVolumeOptions {
   readonly hasSeLinux?: boolean
   /** Records a Warning event for a pod. */
   readonly onFault?: ((pod: Pod, reason: string, message: string) => void) | undefined
-  /** Whether the node's status says that the volume is in use, so that it is not detached under it. Default: it does. */
+  /** Returns whether the Node's status lists the volume as in use, which prevents its detachment. Defaults to true. */
   isReported?(volume: string): boolean
 }
 
@@ -85,7 +85,7 @@ async function setUp(options: CsiVolumeOptions, request: VolumeRequest): Promise
   if (!request.isRemount) {
     if (staging !== '') await stage(options, volume, common)
     await mkdir(directory, { recursive: true, mode: 0o750 })
-    // Before the driver is asked: whatever comes of it can be undone.
+    // Write this before calling the driver, so that a partial publish can be undone.
     await writeFile(join(directory, dataFile), JSON.stringify(data), { mode: 0o600 })
   }
   const tokens = await podTokens(options, volume, pod)
@@ -107,7 +107,7 @@ async function setUp(options: CsiVolumeOptions, request: VolumeRequest): Promise
   return { path: targetPath, readOnly, selinuxRelabel: !spec.block }
 }
 
-/** What lies on a disk that has grown grows with it, where that is the driver's work. */
+/** Calls NodeExpandVolume, if the driver supports it. */
 async function expand(options: CsiVolumeOptions, request: VolumeRequest, bytes: number): Promise<void> {
   const volume = await volumeOf(options, request)
   const { driver, data, capability, capabilities } = volume
@@ -170,7 +170,7 @@ async function stage(
   }
 }
 
-/** What the attacher said, once the control plane has attached the volume; drivers that need no attaching say nothing. */
+/** Returns the attachment metadata, which is empty if no attachment is required. Throws until the volume is attached. */
 async function attachment(
   { client, nodeName, drivers, isReported = () => true }: CsiVolumeOptions,
   { object, data, source }: Volume,
@@ -261,7 +261,7 @@ function accessModeOf({ persistent }: VolumeSpec, capabilities: ReadonlySet<numb
   return accessModes.MULTI_NODE_READER_ONLY
 }
 
-/** fsGroupPolicy (KEP-1682): by default only a volume of one writer with a file system of a known type. */
+/** Returns whether fsGroup applies (KEP-1682). The default fsGroupPolicy requires a ReadWriteOnce(Pod) volume with an fsType. */
 function ownedByGroup({ object, source }: Volume, { persistent }: VolumeSpec): boolean {
   const policy = object?.spec?.fsGroupPolicy ?? 'ReadWriteOnceWithFSType'
   if (policy !== 'ReadWriteOnceWithFSType') return policy === 'File'
@@ -276,12 +276,12 @@ function expectsContextMount({ object }: Volume, { pod, spec }: VolumeRequest): 
   return [context, ...allContainers(pod.spec).map(({ securityContext }) => securityContext)].some((each) => each?.seLinuxOptions?.level)
 }
 
-/** As a node's status names it. */
+/** Returns the volume's name in the Node's status. */
 function uniqueName({ driver, volumeHandle }: CSIPersistentVolumeSource): string {
   return `${csiPlugin}/${driver}^${volumeHandle}`
 }
 
-/** Devices have a folder of their own beside the volumes'. */
+/** Block volumes are in volumeDevices instead of volumes. */
 function placeOf({ spec, directory }: VolumeRequest): string {
   return spec.block ? directory.replace('/volumes/', '/volumeDevices/') : directory
 }
@@ -290,7 +290,7 @@ function targetOf(request: VolumeRequest): string {
   return join(placeOf(request), request.spec.block ? 'dev' : 'mount')
 }
 
-/** Where the node has the volume for all its pods; "" where each has it from the driver. */
+/** Returns the node-wide staging path, or "" if the volume is not staged. */
 function stagingOf({ rootDir }: CsiVolumeOptions, { capabilities, data }: Volume): string {
   const isStaged = capabilities.has(nodeCapabilities.stageUnstage) && data.volumeLifecycleMode === 'Persistent'
   return isStaged ? stagingPath(rootDir, data) : ''
@@ -319,7 +319,7 @@ async function tearDown(options: CsiVolumeOptions, directory: string): Promise<v
   await rm(dirname(staged), { recursive: true, force: true })
 }
 
-/** What pods of this node have, by what lies beside their volumes: for a kubelet that has just started. Pod uid → unique names. */
+/** Reconstructs the unique names of each pod's volumes from disk after a kubelet restart, by pod UID. */
 export async function csiVolumesOnDisk(rootDir: string): Promise<Map<string, string[]>> {
   const found = new Map<string, string[]>()
   for await (const { uid, data } of volumesOnDisk(rootDir)) {

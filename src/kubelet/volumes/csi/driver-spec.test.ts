@@ -1,4 +1,4 @@
-/** The fields of a CSIDriver object, through a node's volumes and a driver on a socket. */
+/** Tests how the fields of a CSIDriver object affect mounts, with a fake driver on a socket. */
 import { createHash } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -29,7 +29,7 @@ export class CsiDriver {
     this.#caller = caller
   }
 
-  /** What it can, asked once. */
+  /** Returns the driver's capabilities, which are cached after the first call. */
   async capabilities(): Promise<ReadonlySet<number>> {
     this.#capabilities ??= readCapabilities(await this.#call('NodeGetCapabilities', nothing))
     return this.#capabilities

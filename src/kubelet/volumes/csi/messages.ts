@@ -1,6 +1,6 @@
 import { ProtoReader, ProtoWriter, wire } from '../../../base/protowire.js'
 
-/** The messages of the CSI node service (csi.v1) that a kubelet sends and reads, as protobuf bytes. Pure. */
+/** Encodes and decodes the protobuf messages of the CSI node service (csi.v1). */
 export const accessModes = {
   SINGLE_NODE_WRITER: 1,
   SINGLE_NODE_READER_ONLY: 2,
@@ -16,7 +16,7 @@ export const nodeCapabilities = { stageUnstage: 1, stats: 2, expand: 3, conditio
 
 export interface VolumeCapability {
   readonly accessMode: AccessMode
-  /** Absent: a block device. */
+  /** Absent for a block volume. */
   readonly mount?: { readonly fsType: string; readonly flags: readonly string[]; readonly group?: string }
 }
 
@@ -117,7 +117,7 @@ export function expandRequest(request: ExpandRequest): Uint8Array {
   return writer.finish()
 }
 
-/** NodeUnpublishVolume and NodeUnstageVolume: an id and a path. */
+/** Encodes a NodeUnpublishVolume or NodeUnstageVolume request. Both have the same fields. */
 export function endRequest(volumeId: string, path: string): Uint8Array {
   const writer = new ProtoWriter()
   text(writer, 1, volumeId)
@@ -165,7 +165,7 @@ function readTopology(reader: ProtoReader): Strings {
   return segments
 }
 
-/** The types of a NodeGetCapabilitiesResponse: `{ rpc: { type } }` each. */
+/** Decodes the `rpc.type` values of a NodeGetCapabilitiesResponse. */
 export function readCapabilities(bytes: Uint8Array): ReadonlySet<number> {
   const found = new Set<number>()
   const walk = (reader: ProtoReader, depth: number) => {

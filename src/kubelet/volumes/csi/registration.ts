@@ -100,7 +100,7 @@ export class CsiDrivers implements PluginHandler {
     const { csiNode, logger } = this.#options
     this.#drivers.delete(driver)
     driver.close()
-    // Drivers of one name replace each other, as an update in place does.
+    // During an upgrade, another instance of the driver may already have registered.
     if (this.driver(driver.name)) return
     this.#scheduleUpdate(driver.name)
     await csiNode

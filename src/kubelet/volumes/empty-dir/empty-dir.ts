@@ -6,8 +6,8 @@ import type { MountRequest, Mounter } from '../mounter.js'
 import type { VolumeType } from '../volume-type.js'
 
 /**
- * A directory that lives as long as its pod: on the node's disk, in memory (a tmpfs of the volume's limit, or of the least limit that
- * holds for the pod: KEP-1967), or in huge pages. On disk its sizeLimit is kept by eviction, not here.
+ * Provides emptyDir volumes on disk, in a tmpfs or in huge pages. A tmpfs is sized to the smallest of sizeLimit, the pod's memory limit and
+ * the node's allocatable memory (KEP-1967). On disk, eviction enforces sizeLimit.
  */
 export interface EmptyDirOptions {
   readonly mounter?: Mounter
@@ -26,7 +26,7 @@ export function emptyDirVolume({ mounter, allocatable }: EmptyDirOptions): Volum
       await mkdir(directory, { recursive: true, mode: 0o750 })
       const mounted = mounter && (await mounter.mounts()).some(({ path }) => path === directory)
       if (medium !== '' && mounter && !mounted) await mounter.mount({ target: directory, ...fileSystemOf(pod, volume, allocatable()) })
-      // A tmpfs is everybody's already, and its sticky bit stays.
+      // A tmpfs is already world-writable, and skipping chmod keeps its sticky bit.
       if (((await stat(directory)).mode & everybodys) !== everybodys) await chmod(directory, everybodys)
       if (fsGroup) await setOwnership(directory, { fsGroup: fsGroup.id, policy: 'Always', readOnly: false })
       return { path: directory, selinuxRelabel: true }

@@ -9,7 +9,7 @@ const isRoot = process.getuid?.() === 0
 const entry = (text: string, mode = 0o644): FileEntry => ({ data: Buffer.from(text), mode })
 const payload = (files: Record<string, FileEntry>) => new Map(Object.entries(files))
 
-describe('files that change all at once', () => {
+describe('atomically written files', () => {
   let directory = ''
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'atomic-'))
@@ -17,7 +17,7 @@ describe('files that change all at once', () => {
   afterEach(() => rm(directory, { recursive: true, force: true }))
   const read = (path: string) => readFile(join(directory, path), 'utf8')
 
-  it('are links through ..data, and keep the modes that were asked for', async () => {
+  it('are links through ..data, with the requested modes', async () => {
     expect(await writeAtomically(directory, payload({ 'a.conf': entry('1', 0o400), 'sub/b': entry('2', 0o777) }), 0)).toBe(true)
     expect(await readlink(join(directory, 'a.conf'))).toBe('..data/a.conf')
     expect(await readlink(join(directory, 'sub'))).toBe('..data/sub')
@@ -34,7 +34,7 @@ describe('files that change all at once', () => {
     expect(await readlink(join(directory, '..data'))).toBe(before)
   })
 
-  it('change by one rename; what is no longer asked for goes, and so does the old version', async () => {
+  it('change with one rename, which removes obsolete files and the old version', async () => {
     await writeAtomically(directory, payload({ a: entry('1'), gone: entry('x'), 'd/one': entry('1') }), 0)
     await writeAtomically(directory, payload({ a: entry('2'), new: entry('y'), 'd/two': entry('2') }), 1_000)
     expect((await readdir(directory)).filter((name) => !name.startsWith('..')).sort()).toEqual(['a', 'd', 'new'])
@@ -43,7 +43,7 @@ describe('files that change all at once', () => {
     expect((await readdir(directory)).filter((name) => name.startsWith('..'))).toHaveLength(2)
   })
 
-  it('are all gone when there are none to show', async () => {
+  it('are all removed for an empty payload', async () => {
     await writeAtomically(directory, payload({ a: entry('1') }), 0)
     expect(await writeAtomically(directory, payload({}), 0)).toBe(true)
     expect((await readdir(directory)).filter((name) => !name.startsWith('..'))).toEqual([])
@@ -53,7 +53,7 @@ describe('files that change all at once', () => {
     await expect(writeAtomically(directory, payload({ [path]: entry('x') }), 0)).rejects.toThrow('invalid path')
   })
 
-  it.skipIf(!isRoot)('belong to the fsGroup, which may read them, and with OnRootMismatch are not looked at twice', async () => {
+  it.skipIf(!isRoot)('are readable by the fsGroup, and OnRootMismatch skips a matching volume', async () => {
     await writeAtomically(directory, payload({ a: entry('1', 0o400) }), 0)
     await setOwnership(directory, { fsGroup: 4321, policy: 'Always', readOnly: true })
     const file = await stat(join(directory, 'a'))

@@ -3,9 +3,8 @@ import { dirname, join } from 'node:path'
 import { timestampName } from './timestamp-name.js'
 
 /**
- * Files that containers read while they change: a reader sees all of one version or all of the next. Each version has a directory
- * of its own, `..data` is a link to the current one, and what users see are links through it; one rename changes everything
- * (upstream's AtomicWriter, whose layout programs in containers rely on).
+ * Updates a volume's files atomically, in the layout of upstream's AtomicWriter, which applications rely on. Each version has its own
+ * directory, and `..data` links to the current one. The visible files link through `..data`, so one rename switches them all.
  */
 export interface FileEntry {
   readonly data: Uint8Array
@@ -20,7 +19,7 @@ export type Payload = ReadonlyMap<string, FileEntry>
 const dataLink = '..data'
 const newLink = '..data_tmp'
 
-/** True when anything changed. `prepare` sets owners and modes of the new version before it is seen. */
+/** Returns whether anything changed. `prepare` sets ownership and modes before the new version becomes visible. */
 export async function writeAtomically(
   directory: string,
   payload: Payload,
@@ -38,7 +37,7 @@ export async function writeAtomically(
     const file = join(version.path, path)
     await mkdir(dirname(file), { recursive: true, mode: 0o755 })
     await writeFile(file, data, { mode })
-    // The process's mask has taken bits away.
+    // The umask may have cleared some bits.
     await chmod(file, mode)
     if (uid !== undefined) await chown(file, uid, -1)
   }
@@ -60,7 +59,7 @@ function firstPart(path: string): string {
   return path.split('/')[0] as string
 }
 
-/** A path is below the volume and is no name of the writer's own. */
+/** Rejects a path that leaves the volume or starts with the reserved "..". */
 function checkPath(path: string): void {
   const parts = path.split('/')
   if (path === '') throw new Error('invalid path: must not be empty')
@@ -90,7 +89,7 @@ async function isCurrent(version: string, payload: Payload): Promise<boolean> {
     const file = join(version, path)
     const [content, found] = await Promise.all([readFile(file).catch(() => undefined), stat(file).catch(() => undefined)])
     if (!content || !found || !content.equals(data)) return false
-    // An fsGroup may have added bits for the group; what was asked for must be there.
+    // An fsGroup may have added group bits, so check only the requested ones.
     if ((found.mode & mode) !== mode) return false
   }
   return true

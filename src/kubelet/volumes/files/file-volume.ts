@@ -6,12 +6,12 @@ import type { MemoryFiles } from './memory-files.js'
 import { setOwnership } from './ownership.js'
 
 /**
- * A volume of files made from objects of the API: what the types configMap, secret, projected and downwardAPI have in common. Secrets
- * never touch a disk: their files lie in memory where this process may mount.
+ * The shared implementation of configMap, secret, projected and downwardAPI volumes. Secrets are stored in memory if the kubelet has
+ * permission to mount.
  */
 export interface FileVolumeHost {
   readonly clock: Clock
-  /** Absent: nothing can be mounted, files lie on the disk. */
+  /** Absent if the kubelet cannot mount, in which case files are stored on disk. */
   readonly memory?: MemoryFiles
 }
 
@@ -29,7 +29,7 @@ export function fileVolume({ clock, memory }: FileVolumeHost, { plugin, inMemory
     follows: true,
     async setUp(request: VolumeRequest): Promise<VolumeReady> {
       const { fsGroup } = request
-      // What goes in is known before anything is made.
+      // Build the payload first, so that a failure creates nothing.
       const payload = await files(request)
       const directory = inMemory && memory ? await memory.place(request.directory) : request.directory
       await mkdir(directory, { recursive: true, mode: 0o750 })

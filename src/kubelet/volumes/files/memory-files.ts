@@ -4,9 +4,10 @@ import type { Mounter } from '../mounter.js'
 import { podDirectory } from '../pod-resources.js'
 
 /**
- * Room for files of volumes that must not touch a disk: one tmpfs for the whole node. Each volume has a directory in it, and a link to that
- * where a kubelet would otherwise mount a tmpfs of its own; containers get the directory alone. A mount for each volume costs a program
- * to make it and another to remove it, and every container that starts copies all mounts of its node.
+ * Stores in-memory volumes in one tmpfs for the whole node. Each volume has a directory there, with a symbolic link where upstream would
+ * mount a separate tmpfs. A container sees only its volume's directory.
+ *
+ * Separate mounts would each need a mount and an umount process, and every container start copies all of the node's mounts.
  */
 export interface MemoryFilesOptions {
   /** --root-dir */
@@ -19,18 +20,18 @@ const tmpfsMagic = 0x01021994
 
 export class MemoryFiles {
   readonly #options: MemoryFilesOptions
-  /** The mount that is being made. */
+  /** The mount in progress. */
   #mounting: Promise<void> | undefined
 
   constructor(options: MemoryFilesOptions) {
     this.#options = options
   }
 
-  /** Where the files of a volume go whose place among its pod's volumes is `directory`. */
+  /** Returns the in-memory directory for a pod's volume directory, and links to it. */
   async place(directory: string): Promise<string> {
     const found = await lstat(directory).catch(() => undefined)
     if (found?.isDirectory()) {
-      // One that cannot be removed was mounted for this volume alone, by another kubelet: its containers use it.
+      // If removal fails, an earlier kubelet mounted a separate tmpfs here, and containers still use it.
       const isRemoved = await rmdir(directory).then(
         () => true,
         () => false,
@@ -58,7 +59,7 @@ export class MemoryFiles {
     return join(this.#options.rootDir, 'memory')
   }
 
-  /** "UID~volumes~kubernetes.io~secret~NAME": all beside each other, so that nothing but the volume itself has to be removed. */
+  /** Uses a flat name such as "UID~volumes~kubernetes.io~secret~NAME", so that teardown leaves no parent directories. */
   #placeOf(directory: string): string {
     return join(this.#root, relative(podDirectory(this.#options.rootDir, ''), directory).replaceAll('/', '~'))
   }
@@ -68,7 +69,7 @@ export class MemoryFiles {
     await mkdir(this.#root, { recursive: true, mode: 0o750 })
     if ((await statfs(this.#root)).type === tmpfsMagic) return
     const request = { source: 'tmpfs', target: this.#root, type: 'tmpfs' }
-    // Kernels before 6.4 do not know that memory may be kept from the swap (KEP-2400).
+    // Kernels before 6.4 do not support noswap (KEP-2400).
     await mounter.mount({ ...request, options: ['mode=0750', 'noswap'] }).catch(() => mounter.mount({ ...request, options: ['mode=0750'] }))
   }
 }

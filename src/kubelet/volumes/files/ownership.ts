@@ -2,8 +2,8 @@ import { chmod, lchown, lstat, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 
 /**
- * fsGroup: a volume's files belong to the pod's group, which may read (and write) them; new files in its directories inherit the
- * group (setgid). `OnRootMismatch` leaves a volume alone whose root already looks like it (KEP-695).
+ * Applies fsGroup. The group owns the volume's files and gets read or read-write access, and setgid makes new files inherit it.
+ * `OnRootMismatch` skips a volume whose root already matches (KEP-695).
  */
 export interface Ownership {
   readonly fsGroup: number
@@ -27,7 +27,7 @@ async function rootMatches(directory: string, { fsGroup, readOnly }: Ownership):
   return gid === fsGroup && (mode & wanted) === wanted && (mode & setgid) !== 0
 }
 
-/** The root last: that it looks right says that all below it is. */
+/** Changes the root last, so that a matching root proves that the whole tree is done. */
 async function changeBelow(path: string, ownership: Ownership): Promise<void> {
   const found = await lstat(path).catch(() => undefined)
   if (!found) return

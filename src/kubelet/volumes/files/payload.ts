@@ -5,7 +5,7 @@ import { fieldValue } from '../../environment/field-ref.js'
 import { resourceFieldValue } from '../../environment/resource-field-ref.js'
 import type { FileEntry } from './atomic-writer.js'
 
-/** The files that ConfigMaps, Secrets and the pod itself become in a volume. Keys that are asked for and missing are errors with upstream's words. */
+/** Converts ConfigMaps, Secrets and pod fields to volume files. A missing required key fails with upstream's message. */
 export const defaultMode = 0o644
 
 interface Keys {

@@ -3,7 +3,7 @@ import { chmod, mkdir, open, stat } from 'node:fs/promises'
 import type { HostPathVolumeSource } from '../../../api/types/core-v1.js'
 import type { VolumeType } from '../volume-type.js'
 
-/** A file or directory of the node itself, checked or made as its type says. It is never unmounted nor removed. */
+/** Checks or creates a host path according to its type. The path is never unmounted or removed. */
 export function hostPathVolume(resolve: (path: string) => string): VolumeType {
   return {
     plugin: 'kubernetes.io/host-path',

@@ -3,9 +3,9 @@ import type { ImageVolumeSource, Pod } from '../../../api/types/core-v1.js'
 import type { Mounter } from '../mounter.js'
 import type { VolumeType } from '../volume-type.js'
 
-/** The files of an OCI image, read-only (KEP-4639). The image is pulled as a container's is, with the pod's own secrets. */
+/** Mounts an OCI image read-only (KEP-4639). It is pulled like a container image, with the pod's pull Secrets. */
 export interface ImageFiles {
-  /** Makes sure that the image is here, and gives its id. */
+  /** Ensures that the image is present, and returns its ID. */
   pull(pod: Pod, source: ImageVolumeSource): Promise<string>
   mount(id: string, directory: string): Promise<void>
   unmount(directory: string): Promise<void>

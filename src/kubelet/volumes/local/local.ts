@@ -3,10 +3,7 @@ import { setOwnership } from '../files/ownership.js'
 import type { Mounter } from '../mounter.js'
 import type { VolumeType } from '../volume-type.js'
 
-/**
- * A disk or directory of one node that a PersistentVolume with node affinity names. A directory is bound into the pod's folder, a
- * block device is mounted there, or handed on as it is when the claim's volumeMode is Block.
- */
+/** Mounts a local PersistentVolume. A directory is bind-mounted. A block device is mounted, or passed through if volumeMode is Block. */
 export function localVolume({ mounter, resolve }: { mounter?: Mounter; resolve: (path: string) => string }): VolumeType {
   return {
     plugin: 'kubernetes.io/local-volume',

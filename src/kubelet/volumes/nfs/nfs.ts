@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises'
 import type { Mounter } from '../mounter.js'
 import type { VolumeType } from '../volume-type.js'
 
-/** A share of an NFS server, mounted by the machine's mount.nfs. Owners and modes are the server's. */
+/** Mounts an NFS share with the host's mount.nfs. Ownership and modes are left to the server. */
 export function nfsVolume(mounter: Mounter | undefined): VolumeType {
   return {
     plugin: 'kubernetes.io/nfs',

@@ -59,12 +59,12 @@ test('a node watches the objects that its pods name, each once, as the Node auth
   expect((await objects.configMap('default', 'm'))?.data).toEqual({ k: '2' })
 })
 
-test('an object that no pod of the node names is refused to it', async () => {
+test('a node cannot read an object that none of its pods refers to', async () => {
   await api.client.resource<Secret>(resources.secrets).create({ metadata: { name: 'other', namespace: 'default' } })
   await expect(objects.secret('default', 'other')).rejects.toThrow(/no relationship found between node 'n1' and this object/)
 })
 
-test('what is given up is watched no more; what is immutable is read once (KEP-1412)', async () => {
+test('a released object is no longer cached, and an immutable one is read once (KEP-1412)', async () => {
   await maps().create({ metadata: { name: 'm', namespace: 'default' }, data: { k: '1' }, immutable: true })
   const pod = await podWith('a', 'm')
   objects.use(pod)

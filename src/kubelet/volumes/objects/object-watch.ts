@@ -10,9 +10,8 @@ import { resources } from '../../../client/resources.js'
 import { referencesOf } from './pod-references.js'
 
 /**
- * The ConfigMaps and Secrets that pods of this node name, and no others: the Node authorizer lets a kubelet watch single objects
- * only (a field selector on metadata.name) and only while a pod that names them is bound to it. Each is watched while a pod needs
- * it; one that is immutable is read once (KEP-1412).
+ * Watches each ConfigMap and Secret while a pod on this node refers to it. The Node authorizer allows only such single-object watches,
+ * selected by metadata.name. An immutable object is read once (KEP-1412).
  */
 export type ObjectKind = 'configmap' | 'secret'
 
@@ -21,7 +20,7 @@ export interface ObjectWatchOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** An object that these pods use has changed, come or gone. */
+  /** Called when an object that these pods use is added, updated or deleted. */
   readonly onChange: (uids: ReadonlySet<string>) => void
 }
 
@@ -34,24 +33,24 @@ interface Watched {
   readonly name: string
   ending: AbortController | undefined
   informer: SharedInformer<Value> | undefined
-  /** Read for good. */
+  /** The cached object, once it is immutable and no longer watched. */
   immutable: Value | undefined
 }
 
-/** Upstream's patience with a watch that has just begun. */
+/** Upstream also waits this long for a new watch to sync. */
 const syncMs = 1_000
 
 export class ObjectWatch {
   readonly #options: ObjectWatchOptions
   readonly #watched = new Map<string, Watched>()
-  /** Pod uid → keys of what it uses. */
+  /** The keys of the referenced objects, by pod UID. */
   readonly #uses = new Map<string, ReadonlySet<string>>()
 
   constructor(options: ObjectWatchOptions) {
     this.#options = options
   }
 
-  /** The pod needs what it names from now on; what it no longer names it gives up. */
+  /** Registers the pod's references, and releases those that it no longer has. */
   use(pod: Pod): void {
     const uid = pod.metadata.uid ?? ''
     const { namespace = '' } = pod.metadata
@@ -89,14 +88,14 @@ export class ObjectWatch {
     this.#watched.clear()
   }
 
-  /** Undefined: there is no such object. */
+  /** Returns undefined if the object does not exist. */
   async #get(kind: ObjectKind, namespace: string, name: string): Promise<Value | undefined> {
     const watched = this.#watched.get(`${kind}/${namespace}/${name}`)
     if (!watched) return this.#ask(kind, namespace, name)
     if (watched.immutable) return watched.immutable
     const informer = watched.informer ?? this.#start(watched)
     if (await this.#synced(informer)) return watched.immutable ?? informer.lister.get(`${namespace}/${name}`)
-    // The watch is not answered: a plain read says why, or what it would have.
+    // The watch has not synced. A direct read returns the object or the real error.
     return this.#ask(kind, namespace, name)
   }
 

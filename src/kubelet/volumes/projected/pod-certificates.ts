@@ -33,8 +33,8 @@ export class PodCertificates {
   }
 
   /**
-   * Returns the current credentials of one source. Throws until the first certificate is issued. Each call takes the request one step
-   * further, and the kubelet repeats the call until the volume is mounted and periodically after that.
+   * Returns the current credentials of one source. Throws until the first certificate is issued. Each call advances the request by one
+   * step. The kubelet repeats the call until the volume is mounted, and periodically after that.
    */
   async credentials(pod: Pod, directory: string, index: number, source: PodCertificateProjection): Promise<Credentials> {
     const projections = this.#volumes.get(directory) ?? []

@@ -12,7 +12,7 @@ import type { VolumeRequest, VolumeType } from '../volume-type.js'
 import { trustBundle } from './trust-bundles.js'
 import type { PodCertificates } from './pod-certificates.js'
 
-/** Several sources in one volume of files: tokens of the service account, ConfigMaps, Secrets, the pod's own fields and certificates. */
+/** Projects ServiceAccount tokens, ConfigMaps, Secrets, pod fields and certificates into one volume. */
 export interface ProjectedSources {
   readonly objects: ObjectWatch
   readonly tokens: TokenManager
@@ -40,7 +40,7 @@ export function projectedVolume(host: FileVolumeHost, sources: ProjectedSources)
           faults.push(error instanceof Error ? error.message : String(error))
         }
       }
-      // As Go prints a list of errors.
+      // Match the format of upstream's aggregate errors.
       const distinct = [...new Set(faults)]
       if (distinct.length > 0) throw new Error(distinct.length === 1 ? distinct[0] : `[${distinct.join(', ')}]`)
       return files
@@ -105,7 +105,7 @@ function tokenWanted({ metadata, spec }: Pod, { audience = '', expirationSeconds
   }
 }
 
-/** Readable by those who run as the pod's one user or its group only, where it has such (KEP-2451). */
+/** Restricts the file to the pod's single runAsUser or its fsGroup, if it has either (KEP-2451). */
 function privateFile(content: string, { pod, fsGroup }: VolumeRequest, mode: number): FileEntry {
   const uid = onlyUser(pod)
   const data = Buffer.from(content)

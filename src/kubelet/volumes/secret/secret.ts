@@ -3,7 +3,7 @@ import { defaultMode, secretFiles } from '../files/payload.js'
 import { type FileVolumeHost, fileVolume } from '../files/file-volume.js'
 import type { VolumeType } from '../volume-type.js'
 
-/** The keys of a Secret as files in memory. An optional one that is not there is an empty volume. */
+/** Writes a Secret's keys as files in memory. A missing optional Secret gives an empty volume. */
 export function secretVolume(host: FileVolumeHost, get: (namespace: string, name: string) => Promise<Secret | undefined>): VolumeType {
   return fileVolume(host, {
     plugin: 'kubernetes.io/secret',

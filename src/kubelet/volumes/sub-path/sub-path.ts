@@ -4,20 +4,20 @@ import { dirname, join, relative } from 'node:path'
 import type { Mounter } from '../mounter.js'
 
 /**
- * A file or directory inside a volume, for one container. Whoever writes to the volume may put links in it at any time, so nothing
- * is taken by name after it was checked: each step from the volume's root is opened without following links, and the descriptor of
- * the last is what is bound to a place of the kubelet's own (CVE-2017-1002101, CVE-2021-25741).
+ * Bind-mounts a subPath safely (CVE-2017-1002101, CVE-2021-25741). A container can add symbolic links to the volume at any time, so a
+ * checked path is never resolved again. Each component is opened without following links, and the final descriptor is mounted in a
+ * directory that the kubelet owns.
  */
 export interface SubPathRequest {
   /** The root of the volume. */
   readonly volume: string
   readonly subPath: string
-  /** Where it is bound: …/volume-subpaths/VOLUME/CONTAINER/INDEX. */
+  /** The mount point, volume-subpaths/VOLUME/CONTAINER/INDEX in the pod's directory. */
   readonly target: string
   readonly mounter: Mounter
 }
 
-/** O_PATH of Linux, which Node has no name for: a place in the tree, without leave to read it. */
+/** Linux's O_PATH, which Node does not export. It opens a path without needing read permission. */
 const pathOnly = 0o10000000
 const step = pathOnly | constants.O_NOFOLLOW | constants.O_DIRECTORY
 
@@ -27,7 +27,7 @@ export async function bindSubPath({ volume, subPath, target, mounter }: SubPathR
   try {
     const source = `/proc/${process.pid}/fd/${handle.fd}`
     const wanted = await handle.stat()
-    // A restart finds it bound already; what was put there since stays out of sight, as for every bind mount.
+    // After a restart, reuse the existing mount if it refers to the same file.
     const points = (await mounter.mounts()).filter(({ path }) => path === target)
     if (points.length > 0) {
       const bound = await stat(target).catch(() => undefined)
@@ -44,7 +44,7 @@ export async function bindSubPath({ volume, subPath, target, mounter }: SubPathR
   }
 }
 
-/** Where containers are processes of this user, who may go wherever a link leads: the path itself, with a directory where nothing is yet. */
+/** Returns the subPath itself, and creates it if it is missing. Host processes need no link check, because they can follow any link. */
 export async function placeOfSubPath(volume: string, subPath: string): Promise<string> {
   checkText(subPath)
   const place = join(volume, subPath)
@@ -57,7 +57,7 @@ function checkText(subPath: string): void {
   if (subPath.split('/').includes('..')) throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`)
 }
 
-/** Opens a path below `base`, making the directories that are missing. Links are followed only as long as they stay inside. */
+/** Opens a path under `base` and creates missing directories. Links must stay inside `base`. */
 async function openInside(base: string, subPath: string): Promise<FileHandle> {
   const { prefix, missing } = await existingPrefix(
     base,
@@ -78,7 +78,7 @@ async function openInside(base: string, subPath: string): Promise<FileHandle> {
       await current.close()
       current = next
       const found = await current.stat()
-      // As open as the volume itself, whatever the mask of this process takes away; by the descriptor, so that it is this directory.
+      // Copy the volume's mode regardless of the umask. Using the descriptor prevents a race with a swapped path.
       if (isMade) await chmod(`/proc/self/fd/${current.fd}`, mode & 0o7777)
       if (found.isSymbolicLink()) throw new Error(`subpath "${subPath}" changed to a symbolic link while it was being opened`)
     }
@@ -89,7 +89,7 @@ async function openInside(base: string, subPath: string): Promise<FileHandle> {
   }
 }
 
-/** False when it has just been made by somebody else. */
+/** Returns false if another process has just created the directory. */
 async function makeDirectory(path: string): Promise<boolean> {
   try {
     await mkdir(path)
@@ -100,7 +100,7 @@ async function makeDirectory(path: string): Promise<boolean> {
   }
 }
 
-/** The longest part that is there, with its links resolved, and what is left to be made. */
+/** Returns the longest existing prefix with its links resolved, and the missing components. */
 async function existingPrefix(base: string, parts: readonly string[]): Promise<{ prefix: string; missing: string[] }> {
   let prefix = base
   for (const [index, part] of parts.entries()) {
@@ -116,7 +116,7 @@ async function existingPrefix(base: string, parts: readonly string[]): Promise<{
   return { prefix, missing: [] }
 }
 
-/** Takes away what was bound for a pod's containers. */
+/** Unmounts a subPath and removes its mount point. */
 export async function unbindSubPath(target: string, mounter: Mounter): Promise<void> {
   await mounter.unmount(target)
   await rmdir(target).catch(() => unlink(target).catch(() => undefined))

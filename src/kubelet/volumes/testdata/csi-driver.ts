@@ -3,7 +3,7 @@ import { createServer, type Http2Server, type ServerHttp2Session } from 'node:ht
 import { join } from 'node:path'
 import { ProtoReader, ProtoWriter, wire } from '../../../base/protowire.js'
 
-/** A CSI driver of tests: gRPC on a Unix socket, directories for volumes. It keeps what it was asked. */
+/** A fake CSI driver on a Unix socket. It uses directories as volumes and records its calls. */
 export class FakeCsiDriver {
   readonly calls: { readonly method: string; readonly fields: ReadonlyMap<number, readonly string[]> }[] = []
   /** Makes the next call of a method fail. */

@@ -1,4 +1,4 @@
-/** Run in a mount namespace of its own: volumes with real mounts; prints what it found. */
+/** Exercises volumes with real mounts and prints the results. It must run in its own mount namespace. */
 import { execFileSync } from 'node:child_process'
 import { chmod, mkdir, readdir, readFile, rename, rm, stat, statfs, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -18,7 +18,7 @@ const rootDir = join(root, 'kubelet')
 const mounter = systemMounter(rootDir)
 const clock = realClock()
 const random = seededRandom(1)
-// Nothing in this scenario asks the API.
+// This scenario makes no API requests.
 const client = { resource: () => ({}) } as unknown as Client
 const node = { allocatable: () => ({ memory: '1Gi' }), hostIps: () => [] }
 
@@ -61,7 +61,7 @@ const container = pod.spec?.containers?.[0] as Container
 const failure = (promise: Promise<unknown>) => promise.then(() => 'no failure', (error: Error & { cause?: Error }) => error.cause?.message ?? error.message)
 
 process.umask(0o077)
-// As where it has been moved to a larger disk.
+// Simulates a root directory that was moved to a larger disk.
 await mkdir(join(root, 'disk'))
 await symlink(join(root, 'disk'), rootDir)
 await mkdir(join(root, 'data'))
@@ -83,7 +83,7 @@ const result: Record<string, unknown> = {
   mounts: await mountsOf(),
 }
 
-// Links out of the volume: before the container starts, deep in the path, and dangling ones.
+// Tests links that leave the volume, both at the end and in the middle of a path, and dangling links.
 await mkdir(join(root, 'secret'))
 await writeFile(join(root, 'secret/key'), 'k')
 await symlink(join(root, 'secret'), join(root, 'data/out'))
@@ -98,14 +98,14 @@ result.escapes = {
 }
 const [inside] = await volumes.mounts(pod, of('inside/p'))
 result.inside = await readFile(join(inside?.hostPath ?? '', 'seen'), 'utf8')
-// What is swapped after the mount does not change what the container sees.
+// Swapping the path after the mount must not affect the container.
 await rename(join(root, 'data/logs'), join(root, 'data/old'))
 await symlink(join(root, 'secret'), join(root, 'data/logs'))
 result.swapped = await readFile(join(inside?.hostPath ?? '', 'seen'), 'utf8')
 await rm(join(root, 'data/logs'))
 await rename(join(root, 'data/old'), join(root, 'data/logs'))
 
-// A kubelet that starts again finds its mounts and makes no second ones.
+// A restarted kubelet reuses its mounts.
 await volumes.stop()
 const again = open()
 await writeFile(join(memory?.hostPath ?? '', 'kept'), 'x')
@@ -115,7 +115,7 @@ result.afterRestart = { mounts: (await mountsOf()).length, kept: await readFile(
 await again.remove('u')
 result.left = { mounts: await mountsOf(), files: await readdir(join(rootDir, 'memory')), pod: await stat(join(root, 'kubelet/pods/u')).then(() => true, () => false) }
 
-// Not every kernel knows NFS: mount(8) finds a helper of ours in the place of the machine's, which mounts the directory of that name.
+// The kernel may lack NFS, so a fake mount.nfs bind-mounts a local directory instead.
 const [helpers, share] = [join(root, 'helpers'), join(root, 'share')]
 await Promise.all([mkdir(helpers), mkdir(share)])
 const helper = '#!/bin/sh\nshare="/${1#*:/}"; target="$2"; shift 2\necho "$*" > "$share/asked"; exec mount --bind "$share" "$target"\n'

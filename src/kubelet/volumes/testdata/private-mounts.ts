@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 
-/** Why programs cannot be run with mounts of their own here; undefined when they can. */
+/** Returns why mount namespaces are unavailable, or undefined if they work. */
 export function whyNoMounts(): string | undefined {
   if (process.platform !== 'linux') return 'mount namespaces are Linux’s'
   return process.getuid?.() === 0 ? undefined : 'mounting needs root'
 }
 
-/** Runs a TypeScript program in a mount namespace of its own, where it may mount what it likes; what it prints is JSON. */
+/** Runs a TypeScript program in its own mount namespace, and parses its output as JSON. */
 export async function runWithPrivateMounts<T>(program: string): Promise<T> {
   const directory = await mkdtemp(join(tmpdir(), 'mounts-'))
   try {

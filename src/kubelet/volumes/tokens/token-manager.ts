@@ -5,8 +5,8 @@ import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 
 /**
- * Service account tokens of pods (KEP-1205): asked of the TokenRequest API, kept while they are good, and replaced once they are a
- * day old or four fifths of their life are over, whichever comes first. While the API is away, a token that has not ended serves on.
+ * Requests and caches ServiceAccount tokens for pods (KEP-1205). A token is refreshed after a day or 80% of its lifetime, whichever comes
+ * first. If the refresh fails, the old token is used until it expires.
  */
 export interface TokenWanted {
   readonly namespace: string
@@ -54,7 +54,7 @@ export class TokenManager {
     }
   }
 
-  /** The pod is gone: its tokens are worth nothing any more. */
+  /** Drops the tokens of a removed pod. */
   forget(podUid: string): void {
     for (const [key, token] of this.#tokens) if (token.podUid === podUid) this.#tokens.delete(key)
   }
