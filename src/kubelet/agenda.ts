@@ -7,8 +7,8 @@ interface Entry<K> {
 }
 
 /**
- * Many due times, one timer: calls `fire` with a key once its time has come. A key has one time; setting it again moves it.
- * Costs a heap entry a key, so that thousands of waiting pods and nodes hold no timer, promise or closure each.
+ * Calls `fire` with each key when it is due. Setting a key again reschedules it. All keys share one timer, so that thousands of waiting
+ * pods and nodes cost only a heap entry each.
  */
 export class Agenda<K> {
   readonly #clock: Clock

@@ -1,4 +1,4 @@
-/** A queue that is read as it is filled: what comes in on one channel. */
+/** An asynchronous queue of the data that arrives on one stream channel. */
 export class Incoming<T> implements AsyncIterable<T> {
   readonly #items: T[] = []
   #wake: () => void = () => undefined

@@ -16,7 +16,7 @@ import { type Kubelet, startKubelet } from './kubelet.js'
 import { NativeRuntime } from './runtimes/native/native-runtime.js'
 import { componentProgram } from './runtimes/native/program.js'
 
-/** A component that says what it was started with and runs until it is stopped. */
+/** A fake component that runs until it is stopped or failed. */
 class Daemon implements RunningComponent {
   readonly ready = Promise.resolve()
   readonly done: Promise<void>
@@ -128,7 +128,7 @@ async function logOf(previous = false): Promise<string> {
   return text
 }
 
-test('static pods run while the API is away; then the node registers and their mirrors show how they are', async () => {
+test('static pods run while the API server is down, and get mirror pods after the node registers', async () => {
   wire.down = true
   kubelet.setStaticPods([staticPod('--name=a')])
   await turns(3_000)
@@ -146,7 +146,7 @@ test('static pods run while the API is away; then the node registers and their m
   expect(await logOf()).toBe('started with --name=a\n')
 })
 
-test('a wrong flag ends the container with exit code 1 and its words; a mended manifest starts at once', async () => {
+test('an unknown flag exits with code 1 and a message, and a fixed manifest starts immediately', async () => {
   kubelet.setStaticPods([staticPod('--nonsense')])
   await turns(5_000)
   const broken = await mainStatus()
@@ -160,7 +160,7 @@ test('a wrong flag ends the container with exit code 1 and its words; a mended m
   expect(readdirSync(dir)).toHaveLength(1)
 })
 
-test('a component that fails ends alone, is restarted at once, then with back-off; its last words are the previous log', async () => {
+test('a failed component restarts immediately, then with backoff, and its error is in the previous log', async () => {
   kubelet.setStaticPods([staticPod('--name=a')])
   await turns(1_000)
   daemons[0]?.fail(new Error('lost the store'))
@@ -179,7 +179,7 @@ test('a component that fails ends alone, is restarted at once, then with back-of
   expect(daemons).toHaveLength(3)
 })
 
-test('an error that nothing caught ends what runs as a panic does, and it is started again', async () => {
+test('an uncaught error terminates the components like a panic, and they restart', async () => {
   kubelet.setStaticPods([staticPod('--name=a')])
   await turns(1_000)
   runtime.panic(new Error('x is not a function'))
@@ -200,7 +200,7 @@ test('killing a component is a crash: exit code 137, restarted', async () => {
   expect(await mainStatus()).toMatchObject({ restartCount: 1, lastState: { terminated: { exitCode: 137, reason: 'Error' } } })
 })
 
-test('a mirror that is deleted comes back and its pod is not touched; a mirror without a manifest goes', async () => {
+test('a deleted mirror pod is recreated without a restart, and one without a manifest is deleted', async () => {
   kubelet.setStaticPods([staticPod('--name=a')])
   await turns(1_000)
   const before = await mirror()

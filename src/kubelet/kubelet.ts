@@ -21,20 +21,20 @@ import { PodWorkers } from './worker/pod-workers.js'
 import { endWrites, WriteQueue } from './write-queue.js'
 
 /**
- * The kubelet of one node: runs the pods that the API binds to it and those that manifests ask for. It needs no API server to be
- * there: static pods run first, and the API may well be one of them; registration, mirrors and statuses follow once it answers.
+ * The kubelet of one node, which runs bound pods and static pods. Static pods start without an API server, which may be one of them.
+ * Registration, mirror pods and status updates follow when the API server responds.
  */
 export interface KubeletOptions extends ComponentDeps {
   readonly client: Client
   readonly runtime: Runtime
   readonly node: NodeDescription
-  /** Asks a container once how it is; without it only its runtime is asked. */
+  /** Runs one probe. Without it, the runtime reports readiness. */
   readonly probe?: (target: ProbeTarget) => Promise<string | void>
   /** --register-node */
   readonly registerNode?: boolean
-  /** Why the node takes no such pod now: it is short of something, or shutting down. */
+  /** Returns the reason to reject a pod, such as node pressure or shutdown. */
   readonly refuses?: (pod: Pod) => Verdict | undefined
-  /** Devices that are given back before anybody hears that a pod is over. */
+  /** The DRA claims, which are unprepared before a pod's termination is reported. */
   readonly claims?: PodClaims
   readonly devices?: PodWorkersOptions['devices']
   /** Reports the node's CSI drivers. Defaults to a CSINode without drivers. */
@@ -55,9 +55,9 @@ export interface Kubelet {
   readonly nodeEvent: (...event: NodeEvent) => void
   /** Whether all pods of the node are known. */
   readonly synced: boolean
-  /** All static pods there are to be from now on. */
+  /** Replaces the set of static pods. */
   setStaticPods(pods: readonly Pod[]): void
-  /** Stops watching and writing. What the runtime runs goes on: it is the caller's. */
+  /** Stops watching and writing. Containers keep running, because the caller owns the runtime. */
   stop(): Promise<void>
 }
 

@@ -1,13 +1,13 @@
-/** What every runtime keeps (runtime.ts). Run by the tests of each with pods that it understands. */
+/** Tests the contract in runtime.ts. Each runtime's tests call it with suitable pods. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { Container, Pod } from '../api/types/core-v1.js'
 import type { LogOptions, Runtime, RuntimeContainer } from './runtime.js'
 
 export interface RuntimeUnderTest {
   readonly runtime: Runtime
-  /** Lets time pass: a virtual clock, or one that waits for what real containers do in it. */
+  /** A virtual clock, or one that waits for real containers. */
   readonly clock: { now(): number; advance(ms: number): Promise<void> }
-  /** Containers named "main": one that runs until it is stopped, one that exits with 3 after a moment, one that cannot be had. */
+  /** Each pod has a container "main". It runs until stopped, soon exits with code 3, or has an unavailable image. */
   readonly pods: { readonly steady: Pod; readonly failing: Pod; readonly imageless: Pod }
   close(): Promise<void>
 }
@@ -46,7 +46,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       return text
     }
 
-    test('a sandbox shows at once, with an address; making it again changes nothing', async () => {
+    test('runPod creates a sandbox with an address, and is idempotent', async () => {
       const pod = under.pods.steady
       await runtime.runPod(pod, sandbox)
       const { ips } = runtime.pod(uidOf(pod)) ?? { ips: [] }
@@ -56,7 +56,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       expect([...runtime.pods()]).toHaveLength(1)
     })
 
-    test('a container comes to run and its pod is told of; the same attempt is not started twice', async () => {
+    test('startContainer runs the container, sends an event, and is idempotent', async () => {
       const pod = under.pods.steady
       await start(pod)
       expect(attempts(pod)).toMatchObject([{ name: 'main', state: 'running', attempt: 0 }])
@@ -66,7 +66,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       expect(attempts(pod)[0]?.startedAtMs).toBeLessThanOrEqual(under.clock.now())
     })
 
-    test('an exit shows with its code, reason and time, and is told', async () => {
+    test('an exit has a code, a reason and a time, and sends an event', async () => {
       const pod = under.pods.failing
       await start(pod)
       told = []
@@ -76,7 +76,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       expect(told).toContain(uidOf(pod))
     })
 
-    test('stopping returns at once and shows in the state; asking again, or for what is not there, does nothing', async () => {
+    test('stopContainer returns immediately, is idempotent, and ignores unknown pods', async () => {
       const pod = under.pods.steady
       await start(pod)
       runtime.stopContainer(uidOf(pod), 'main', 30_000)
@@ -88,7 +88,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       expect(attempts(pod)).toHaveLength(1)
     })
 
-    test('the next attempt keeps the one before it, with its log, and no older one', async () => {
+    test('only the current and previous attempts are kept, with their logs', async () => {
       const pod = under.pods.failing
       for (const attempt of [0, 1, 2]) {
         await start(pod, attempt)
@@ -99,7 +99,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       expect(await logOf(pod, { previous: true })).not.toBe('')
     })
 
-    test('logs: the last lines, with times, no more than so many bytes; one that is followed ends with its container', async () => {
+    test('logs support tailLines, timestamps, limitBytes and follow', async () => {
       const pod = under.pods.steady
       await start(pod)
       const all = await logOf(pod)
@@ -115,7 +115,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       expect((await followed).startsWith(all)).toBe(true)
     })
 
-    test('logs of what was never started are refused', async () => {
+    test('logs fail for an attempt that never started', async () => {
       const pod = under.pods.steady
       await runtime.runPod(pod, sandbox)
       await expect(logOf(pod)).rejects.toMatchObject({ name: 'RuntimeError' })
@@ -123,7 +123,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       await expect(logOf(pod, { previous: true })).rejects.toMatchObject({ name: 'RuntimeError' })
     })
 
-    test('no command runs in a container that does not', async () => {
+    test('exec fails if the container is not running', async () => {
       const pod = under.pods.steady
       await runtime.runPod(pod, sandbox)
       const nothing = () => undefined
@@ -131,14 +131,14 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       await expect(command).rejects.toThrow('container not found ("main")')
     })
 
-    test('an image that cannot be had is ErrImagePull, and nothing is started', async () => {
+    test('an unavailable image fails with ErrImagePull and starts nothing', async () => {
       const pod = under.pods.imageless
       await runtime.runPod(pod, sandbox)
       await expect(runtime.startContainer(pod, main(pod), 0)).rejects.toMatchObject({ reason: 'ErrImagePull' })
       expect(attempts(pod)).toEqual([])
     })
 
-    test('a removed pod is gone with what it ran; removing it again does nothing', async () => {
+    test('removePod removes the pod and its containers, and is idempotent', async () => {
       const pod = under.pods.steady
       await start(pod)
       await runtime.endPod(uidOf(pod))

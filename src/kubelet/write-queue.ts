@@ -6,9 +6,8 @@ import { StatusError } from '../api/status.js'
 export type WriteTask = () => Promise<void>
 
 /**
- * Writes to the API, at most so many at once, at most one at once for a key, in the order in which they were asked for. A later
- * task for a key replaces the one that still waits: tasks read what to write when they run. What fails for a passing reason is
- * tried again with back-off; a refusal is logged and dropped.
+ * Runs API writes in order, with a concurrency limit and at most one in flight per key. A new task replaces a waiting task with the same
+ * key, because tasks read their data when they run. Transient errors are retried with backoff. Other errors are logged and dropped.
  */
 export class WriteQueue {
   readonly #clock: Clock
@@ -35,7 +34,7 @@ export class WriteQueue {
     this.#pump()
   }
 
-  /** Forgets what waits under a key; what is under way goes on. */
+  /** Drops the waiting task for a key. A running task continues. */
   drop(key: string): void {
     this.#retries.get(key)?.()
     this.#retries.delete(key)
@@ -43,7 +42,7 @@ export class WriteQueue {
     this.#waiting.delete(key)
   }
 
-  /** Resolves when nothing is under way or waiting (retries that wait for their time do not count). */
+  /** Resolves when no task is running or queued. Retries in backoff do not count. */
   idle(): Promise<void> {
     if (this.#busy.size === 0 && this.#waiting.size === 0) return Promise.resolve()
     return new Promise((resolve) => this.#idle.push(resolve))
@@ -107,7 +106,7 @@ export class WriteQueue {
 
 const endMs = 1_000
 
-/** Stops queues and waits for what is under way; not for long: whoever stops may have lost the server. */
+/** Stops the queues and waits only briefly for running writes, because the API server may be unreachable. */
 export async function endWrites(clock: Clock, queues: readonly WriteQueue[]): Promise<void> {
   for (const queue of queues) queue.stop()
   const late = new AbortController()
@@ -115,7 +114,7 @@ export async function endWrites(clock: Clock, queues: readonly WriteQueue[]): Pr
   late.abort()
 }
 
-/** Whether another try may succeed: no answer, overload, a server's own trouble, or rights that are still being set up. */
+/** Returns whether a retry may succeed. This includes 401 and 403, because permissions may still be being set up. */
 function isPassing(error: unknown): boolean {
   if (!(error instanceof StatusError)) return true
   return error.code >= 500 || error.code === 429 || error.code === 401 || error.code === 403

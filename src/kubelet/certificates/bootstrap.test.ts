@@ -28,7 +28,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true })
 })
 
-/** The API server of the test is reached without the wire. */
+/** Returns dependencies that call the test API server in process. */
 function deps(): HostedDeps {
   const hosted = { transport: () => api.transport }
   return {
@@ -53,7 +53,7 @@ function options() {
   return { kubeconfig: join(dir, 'kubelet.conf'), bootstrapKubeconfig, certDir: join(dir, 'pki'), nodeName: 'worker-1' }
 }
 
-/** Waits for a request and answers it. */
+/** Waits for a CSR and sets its status. */
 async function answer(
   give: (request: CertificateSigningRequest) => CertificateSigningRequest['status'],
 ): Promise<CertificateSigningRequest> {
@@ -78,7 +78,7 @@ function granted({ spec }: CertificateSigningRequest) {
   return { certificate: Buffer.from(certificate).toString('base64') }
 }
 
-it('asks in the name of its node, and writes what it was granted with a kubeconfig that names it', async () => {
+it('requests a certificate for its node and writes a kubeconfig that refers to it', async () => {
   const asked = options()
   const signal = new AbortController().signal
   const done = bootstrapKubelet(asked, deps(), signal)
@@ -93,12 +93,12 @@ it('asks in the name of its node, and writes what it was granted with a kubeconf
   expect(readlinkSync(current)).toMatch(/^kubelet-client-\d{4}-\d\d-\d\d-\d\d-\d\d-\d\d\.pem$/)
   expect(statSync(current).mode & 0o777).toBe(0o600)
   expect(readFileSync(asked.kubeconfig, 'utf8')).toContain(current)
-  // What is there and in force is kept: no second request.
+  // A valid certificate is reused without a second CSR.
   await bootstrapKubelet(asked, deps(), signal)
   expect((await api.client.resource(resources.certificateSigningRequests).list()).items).toHaveLength(1)
 })
 
-it('ends with the reason when it is denied', async () => {
+it('fails with the reason when the CSR is denied', async () => {
   const done = bootstrapKubelet(options(), deps(), new AbortController().signal)
   const denied = expect(done).rejects.toMatchObject({
     code: 'RequestDenied',
@@ -108,7 +108,7 @@ it('ends with the reason when it is denied', async () => {
   await denied
 })
 
-it('runs its static pods before it has a certificate: what grants that may be one of them', async () => {
+it('runs static pods before it has a certificate, because the signer may be one of them', async () => {
   const { kubeconfig, bootstrapKubeconfig, certDir, nodeName } = options()
   const manifests = join(dir, 'manifests')
   mkdirSync(manifests)

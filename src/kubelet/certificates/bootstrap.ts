@@ -1,7 +1,6 @@
 /**
- * How a kubelet comes by its client certificate (Kubernetes documentation: TLS bootstrapping): with the bootstrap kubeconfig it asks
- * for one in its node's name, waits until it is granted, and writes it with a kubeconfig that names it. What is there and in force
- * is kept.
+ * Implements TLS bootstrapping. The kubelet submits a CSR with the bootstrap kubeconfig, waits for the certificate, and writes a kubeconfig
+ * that refers to it. An existing valid certificate is reused.
  */
 import { existsSync } from 'node:fs'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
@@ -15,19 +14,19 @@ import { requestCertificate } from './request.js'
 import { currentFile, isInForce, lifetimeOf, storedPair, storePair, succeeds } from '../../pki/key-pair-store.js'
 
 export interface KubeletBootstrap {
-  /** --kubeconfig and --bootstrap-kubeconfig, as they are called on the node. */
+  /** The values of --kubeconfig and --bootstrap-kubeconfig, as paths on the node. */
   readonly kubeconfig: string
   readonly bootstrapKubeconfig: string
   /** --cert-dir */
   readonly certDir: string
   readonly nodeName: string
-  /** Where the kubelet reaches the API from then on. Default: where it has asked for its certificate. */
+  /** The API server in the new kubeconfig. Defaults to the server in the bootstrap kubeconfig. */
   readonly server?: string
 }
 
 /**
- * Undefined: the kubeconfig is usable. Else asks, with a request after the other, and resolves when a certificate is granted. Throws
- * QuorateError at once when there is nothing to ask with.
+ * Returns undefined if the kubeconfig is usable. Otherwise submits CSRs and resolves when a certificate is issued. Throws QuorateError
+ * synchronously if the bootstrap kubeconfig is needed but missing.
  */
 export function bootstrapKubelet(options: KubeletBootstrap, deps: HostedDeps, signal: AbortSignal): Promise<void> | undefined {
   const fault = faultOf(options, deps)
@@ -63,14 +62,14 @@ async function ask(options: KubeletBootstrap, deps: HostedDeps, signal: AbortSig
   }
 }
 
-/** Undefined: there is a certificate in force, or something else to be known by, which is left alone. */
+/** Returns why the kubeconfig is unusable, or undefined if it has a valid certificate or uses other credentials. */
 function faultOf({ kubeconfig, certDir }: KubeletBootstrap, { clock, resolvePath }: HostedDeps): string | undefined {
   const file = resolvePath(kubeconfig)
   if (!existsSync(file)) return `${kubeconfig} does not exist`
   try {
     const { cert, ca } = readKubeconfig(file, resolvePath)
     if (cert === undefined || isInForce(cert, clock.now())) return undefined
-    // It may have been renewed beside the kubeconfig since.
+    // The certificate directory may hold a rotated certificate.
     const renewed = storedPair(resolvePath(certDir), 'kubelet-client')?.cert
     if (renewed !== undefined && succeeds(renewed, cert, ca) && isInForce(renewed, clock.now())) return undefined
     return `the client certificate in ${kubeconfig} expired on ${new Date(lifetimeOf(cert).toMs).toUTCString()}`
@@ -79,7 +78,7 @@ function faultOf({ kubeconfig, certDir }: KubeletBootstrap, { clock, resolvePath
   }
 }
 
-/** The pair in a file of its own, `kubelet-client-current.pem` pointing to it, and a kubeconfig that names that. */
+/** Stores the pair, links `kubelet-client-current.pem` to it, and writes a kubeconfig that refers to the link. */
 function writeCredentials(
   { kubeconfig, bootstrapKubeconfig, certDir, server: chosen }: KubeletBootstrap,
   pair: KeyPair,

@@ -42,7 +42,7 @@ describe('rotation', () => {
   afterEach(() => api.stop())
 
   const requests = () => api.client.resource<CertificateSigningRequest>(resources.certificateSigningRequests)
-  /** In small steps: keys are made on another thread, and a request that nobody grants for 15 minutes is made anew. */
+  /** Advances in small steps, because keys are generated on another thread and a CSR is replaced after 15 minutes. */
   async function until(done: () => boolean | Promise<boolean>, stepMs = 100): Promise<void> {
     while (!(await done())) {
       await new Promise((resolve) => setImmediate(resolve))
@@ -63,11 +63,11 @@ describe('rotation', () => {
     }
   }
 
-  it('is due at 70 to 90 per cent of a life', () => {
+  it('is due at 70% to 90% of the lifetime', () => {
     expect([0, 0.5, 1].map((share) => renewalMs({ fromMs: 1_000, toMs: 2_000 }, share))).toEqual([1_700, 1_800, 1_900])
   })
 
-  it('is waited for by one request, whatever becomes of the connection', async () => {
+  it('keeps waiting for the same CSR after connection errors', async () => {
     let lost = 0
     const client = restClient({
       ...api.transport,
@@ -87,7 +87,7 @@ describe('rotation', () => {
     expect((await requests().list()).items).toHaveLength(1)
   })
 
-  it('asks for the next certificate in good time, and puts it where upstream has it', async () => {
+  it("requests the next certificate before expiry and stores it under upstream's file names", async () => {
     const renewed: KeyPair[] = []
     const rotation = new CertificateRotation({
       clock,
@@ -112,12 +112,12 @@ describe('rotation', () => {
       'kubelet-client-current.pem',
     ])
     expect(rotation.ttlSeconds).toBeGreaterThan(0.49 * 86_400)
-    // The next one follows from the life of this one.
+    // The new certificate's lifetime schedules the next rotation.
     await requested(2)
     rotation.stop()
   })
 
-  it('asks at once when there is none, for every name of the node, and again after a refusal', async () => {
+  it('immediately requests a missing certificate for all node addresses, and retries after a denial', async () => {
     const rotation = new CertificateRotation({
       clock,
       random: seededRandom(1),
@@ -147,7 +147,7 @@ describe('rotation', () => {
   })
 })
 
-it('a client takes up a pair that was renewed in its files, and keeps the one that lasts longer', async () => {
+it('a client reloads a rotated pair, and keeps the one that expires later', async () => {
   const [first, second, short] = [await leaf(10), await leaf(20), await leaf(5)]
   const store = join(dir, 'kubelet-client-current.pem')
   const pair = currentPair({ pair: first, files: [], store, ca: authority.cert }, { clock, logger: silentLogger })
@@ -167,7 +167,7 @@ it('a client takes up a pair that was renewed in its files, and keeps the one th
   expect(pair()).toBe(first)
 })
 
-it('says which fault of a certificate makes a cluster refuse it', async () => {
+it('explains why the cluster would reject a certificate', async () => {
   const fault = (cert: string, nodeName = 'worker-1') => certificateFault({ cert, ca: authority.cert, nodeName, nowMs: clock.now() })
   const good = await leaf(10)
   expect(fault(good.cert)).toBeUndefined()

@@ -1,4 +1,4 @@
-/** The API server as the user of a node, by the newest certificate that there is for it. */
+/** Connects to the API server as a node, with the node's newest client certificate. */
 import type { Client, Transport } from '../../client/client.js'
 import { awaitedTransport } from '../../client/awaited-transport.js'
 import { restClient } from '../../client/rest-client.js'
@@ -22,16 +22,16 @@ export interface KubeletUser {
 export interface KubeletConnection {
   readonly client: Client
   readonly credentials: {
-    /** As a path of this machine. */
+    /** The resolved path on disk. */
     readonly certDir: string
-    /** Undefined: the kubeconfig has no certificate. */
+    /** Resolves to undefined if the kubeconfig has no certificate. */
     readonly pair: Promise<KeyPair | undefined>
   }
 }
 
 /**
- * Throws QuorateError when the kubeconfig cannot be used. Why the cluster refuses the certificate is said on the log. `granted`: the
- * kubeconfig is there when this has resolved; until then requests wait.
+ * Returns a connection that logs why the cluster rejects its certificate. If `granted` is given, requests wait until it resolves and the
+ * kubeconfig exists. Throws QuorateError if the kubeconfig is unusable.
  */
 export function connectKubelet(user: KubeletUser, deps: HostedDeps, granted?: Promise<void>): KubeletConnection {
   const opened = granted?.then(() => open(user, deps)) ?? open(user, deps)
@@ -43,7 +43,7 @@ export function connectKubelet(user: KubeletUser, deps: HostedDeps, granted?: Pr
         )
       : opened.transport
   const pair = Promise.resolve(opened).then((each) => each.pair)
-  // Why there is none is said by whoever asked for it.
+  // The caller that started the bootstrap reports its failure.
   pair.catch(() => undefined)
   return {
     client: restClient(transport, { userAgent: userAgentOf('kubelet') }),

@@ -12,10 +12,10 @@ export interface KubeletCertificatesOptions {
   readonly deps: HostedDeps
   readonly client: Client
   readonly configuration: Pick<KubeletConfiguration, 'rotateCertificates' | 'serverTLSBootstrap' | 'tlsCertFile'>
-  /** --cert-dir, as a path of this machine. */
+  /** The resolved path of --cert-dir. */
   readonly certDir: string
   readonly nodeName: string
-  /** The client certificate, once there is one; undefined: the kubelet proves itself by something else. */
+  /** Resolves to the client certificate, or to undefined if the kubelet uses other credentials. */
   readonly pair: Promise<KeyPair | undefined>
   addresses(): readonly NodeAddress[]
 }
@@ -25,7 +25,7 @@ interface TlsServer {
 }
 
 export interface KubeletCertificates {
-  /** What the server begins with, when there is one that was granted. */
+  /** The stored serving certificate to start with, if it is valid. */
   readonly serving: KeyPair | undefined
   start(server: TlsServer | undefined): void
   measure(metrics: Metrics): void
@@ -91,7 +91,7 @@ export function kubeletCertificates(options: KubeletCertificatesOptions): Kubele
   }
 }
 
-/** Of every address that the node has, as the signer of kubelet-serving allows them. */
+/** Returns the node's addresses as the SANs that the kubelet-serving signer allows. */
 function namesOf(addresses: readonly NodeAddress[]) {
   const of = (...types: readonly string[]) => [
     ...new Set(addresses.filter(({ type }) => types.includes(type)).map(({ address }) => address)),

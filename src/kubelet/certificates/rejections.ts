@@ -8,13 +8,13 @@ import { isInForce, isSignedBy } from '../../pki/key-pair-store.js'
 
 export interface CertificateCheck {
   readonly cert: string
-  /** PEM bundle of the kubeconfig. */
+  /** The kubeconfig's CA bundle, as PEM. */
   readonly ca: string | undefined
   readonly nodeName: string
   readonly nowMs: number
 }
 
-/** Undefined: nothing is wrong with it as far as can be told here. */
+/** Returns the certificate's problem, or undefined if the local checks find none. */
 export function certificateFault({ cert, ca, nodeName, nowMs }: CertificateCheck): string | undefined {
   const own = new X509Certificate(cert)
   if (!isInForce(cert, nowMs))
@@ -32,12 +32,12 @@ function oneLine(name: string): string {
   return name.split('\n').join(', ')
 }
 
-/** How often the same reason is said. */
+/** The minimum interval between log messages. */
 const repeatMs = 60_000
 const remedy =
   "Delete the kubelet's kubeconfig and join the node again, or install a certificate that the cluster CA has signed for this node."
 
-/** Says on the log why requests are refused, when it is the certificate. */
+/** Wraps a transport to log the certificate's problem after a 401 or 403. */
 export function explainRefusals(
   transport: Transport,
   { clock, logger, fault }: { readonly clock: Clock; readonly logger: Logger; fault(): string | undefined },

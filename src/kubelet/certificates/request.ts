@@ -1,4 +1,4 @@
-/** Asks the cluster for a certificate and waits until somebody grants it (certificates.k8s.io/v1). */
+/** Submits a CertificateSigningRequest and waits for the certificate. */
 import type { CertificateSigningRequest, CertificateSigningRequestSpec } from '../../api/types/certificates-v1.js'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
@@ -14,13 +14,13 @@ export interface CertificateWish {
   readonly ipAddresses?: readonly string[]
 }
 
-/** Controllers grant a request in a moment, people when they come to it: the pause grows by half. */
+/** The polling interval grows by 50%, because controllers approve quickly but people do not. */
 const pauseMsMin = 50
 const pauseMsMax = 500
-/** Upstream's patience with a request that nobody grants; then it asks anew. */
+/** Upstream also waits this long before it submits a new CSR. */
 const grantTimeoutMs = 15 * 60_000
 
-/** Throws QuorateError RequestDenied, or RequestNotGranted when nobody has signed it in time. */
+/** Throws QuorateError RequestDenied, or RequestNotGranted if the CSR is not signed in time. */
 export async function requestCertificate(client: Client, wish: CertificateWish, clock: Clock, signal: AbortSignal): Promise<KeyPair> {
   const { nodeName, signerName, dnsNames = [], ipAddresses = [] } = wish
   const names = { commonName: `system:node:${nodeName}`, organizations: ['system:nodes'], dnsNames, ipAddresses }
@@ -35,7 +35,7 @@ export async function requestCertificate(client: Client, wish: CertificateWish, 
   const deadline = clock.monotonic() + grantTimeoutMs
   for (let pauseMs = pauseMsMin; ; pauseMs = Math.min(pauseMs * 1.5, pauseMsMax)) {
     const { status } = await requests.get('', metadata.name ?? '', { signal }).catch((error: unknown) => {
-      // The request is there whatever becomes of the connection: another one would have to be granted anew.
+      // Keep polling after a connection error, because a new CSR would need a new approval.
       if (error instanceof ConnectionError) return { status: undefined }
       throw error
     })

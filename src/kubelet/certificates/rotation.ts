@@ -1,6 +1,6 @@
 /**
- * Renews a kubelet's certificate in good time (rotateCertificates, serverTLSBootstrap): at 70 to 90 per cent of its life, by a request in
- * the name of its node, as often as it takes. Nothing is restarted: who uses the pair is told, or reads its file again.
+ * Rotates a kubelet certificate at 70% to 90% of its lifetime (rotateCertificates, serverTLSBootstrap), and retries until it succeeds. No
+ * restart is needed: consumers get a callback or reload the file.
  */
 import { type Cancel, type Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
@@ -18,18 +18,18 @@ export interface RotationOptions {
   readonly client: Client
   readonly certDir: string
   readonly name: StoreName
-  /** What is in force now; undefined: one is asked for at once. */
+  /** The current pair. If it is undefined, a certificate is requested immediately. */
   readonly pair: KeyPair | undefined
-  /** Asked each time: addresses of a node may have changed. */
+  /** Called for each CSR, because the node's addresses can change. */
   wish(): CertificateWish
   renewed?(pair: KeyPair): void
 }
 
 const retryMs = { first: 2_000, last: 128_000 }
-/** No timer is longer: machines sleep, and clocks are set. */
+/** Caps the timer, because the host can be suspended and its clock can be changed. */
 const lookMs = 3_600_000
 
-/** When a certificate is renewed; `share`, from 0 to 1, spreads the nodes of a cluster. */
+/** Returns the rotation deadline. `share` is jitter from 0 to 1. */
 export function renewalMs({ fromMs, toMs }: Lifetime, share: number): number {
   return Math.round(fromMs + (toMs - fromMs) * (0.7 + 0.2 * share))
 }
@@ -40,7 +40,7 @@ export class CertificateRotation {
   #cert: string | undefined
   #dueMs: number
   #cancel: Cancel = () => undefined
-  /** Renewals that failed. */
+  /** The number of failed renewals. */
   failures = 0
 
   constructor(options: RotationOptions) {
@@ -49,7 +49,7 @@ export class CertificateRotation {
     this.#dueMs = this.#dueOf(this.#cert)
   }
 
-  /** When the certificate ends, in seconds from now: kubelet_certificate_manager_client_ttl_seconds and its sister. */
+  /** The seconds until the certificate expires, for the kubelet_certificate_manager_*_ttl_seconds metrics. */
   get ttlSeconds(): number {
     return this.#cert === undefined ? Number.POSITIVE_INFINITY : (lifetimeOf(this.#cert).toMs - this.#options.clock.now()) / 1_000
   }

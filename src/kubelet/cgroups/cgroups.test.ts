@@ -12,14 +12,14 @@ const pod = (uid: string, ...resources: object[]): Pod => ({
 const guaranteed = pod('1-2', { limits: { cpu: '500m', memory: '64Mi' }, requests: { cpu: '500m', memory: '64Mi' } })
 const burstable = pod('b', { requests: { cpu: '250m' }, limits: { memory: '1Gi' } }, { requests: { cpu: '250m' } })
 
-describe('what the kernel is told', () => {
-  it('of CPU: shares of requests, quota of limits, weight of shares', () => {
+describe('cgroup limits', () => {
+  it('converts CPU requests to shares, limits to quota, and shares to weight', () => {
     expect([0, 1, 250, 1_000, 1e9].map(cpuShares)).toEqual([2, 2, 256, 1_024, 262_144])
     expect([cpuQuotaUs(500, 100_000), cpuQuotaUs(1, 100_000), cpuQuotaUs(0, 100_000)]).toEqual([50_000, 1_000, -1])
     expect([2, 1_024, 262_144].map(cpuWeight)).toEqual([1, 100, 10_000])
   })
 
-  it('of a pod: limits only where every container has one', () => {
+  it('limits a pod only if every container has a limit', () => {
     expect(podLimits(guaranteed, options)).toEqual({ cpuShares: 512, cpuQuotaUs: 50_000, cpuPeriodUs: 100_000, memoryBytes: 64 * 2 ** 20 })
     expect(podLimits(burstable, options)).toEqual({ cpuShares: 512 })
     expect(podLimits(pod('e', {}), { ...options, processesMax: 100 })).toEqual({ cpuShares: 2, processes: 100 })
@@ -28,8 +28,8 @@ describe('what the kernel is told', () => {
   })
 })
 
-describe('where groups are', () => {
-  it('for the cgroupfs driver and for systemd’s', () => {
+describe('pod cgroups', () => {
+  it('are named for the cgroupfs or systemd driver', () => {
     expect(cgroupName('cgroupfs', '', podParts('1-2', 'Burstable')).parent).toBe('/kubepods/burstable/pod1-2')
     expect(cgroupName('cgroupfs', '/host', podParts('1-2', 'Guaranteed')).path).toBe('/host/kubepods/pod1-2')
     expect(cgroupName('systemd', '', podParts('1-2', 'BestEffort'))).toEqual({
@@ -38,7 +38,7 @@ describe('where groups are', () => {
     })
   })
 
-  it('are made from the top down, follow the pods, and are swept when their pods are gone', async () => {
+  it('are created top down, track the pods, and are removed when orphaned', async () => {
     const groups = new Map<string, object>()
     const files = {
       create: (path: string, limits = {}) => Promise.resolve(void groups.set(path, { ...groups.get(path), ...limits })),

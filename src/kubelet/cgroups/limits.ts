@@ -3,15 +3,15 @@ import { podUsage } from '../../api/resource-usage/pod.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import { qosClassOf } from '../pods/qos.js'
 
-/** What the kernel is told of a pod's requests and limits (pkg/kubelet/cm, ResourceConfigForPod). Pure. */
+/** Converts a pod's requests and limits to cgroup settings, like ResourceConfigForPod in pkg/kubelet/cm. */
 export interface Limits {
   readonly cpuShares?: number
-  /** -1: none. */
+  /** -1 means unlimited. */
   readonly cpuQuotaUs?: number
   readonly cpuPeriodUs?: number
-  /** -1: none. */
+  /** -1 means unlimited. */
   readonly memoryBytes?: number
-  /** -1: none. */
+  /** -1 means unlimited. */
   readonly processes?: number
 }
 
@@ -27,7 +27,7 @@ export function cpuQuotaUs(milli: number, periodUs: number): number {
   return milli <= 0 ? -1 : Math.max(quotaUsMin, Math.floor((milli * periodUs) / 1_000))
 }
 
-/** Shares of version 1 as a weight of version 2: 1,024 is 100, both ends meet (opencontainers/cgroups). */
+/** Converts cgroup v1 shares to a v2 weight, as opencontainers/cgroups does. It maps 1,024 to 100 and preserves the minimum and maximum. */
 export function cpuWeight(shares: number): number {
   if (shares <= sharesMin) return 1
   if (shares >= sharesMax) return 10_000
@@ -36,10 +36,10 @@ export function cpuWeight(shares: number): number {
 }
 
 export interface LimitOptions {
-  /** cpuCFSQuota */
+  /** The cpuCFSQuota setting. */
   readonly enforcesQuota: boolean
   readonly cpuPeriodUs: number
-  /** podPidsLimit; below 1: none. */
+  /** The podPidsLimit setting. A value below 1 means unlimited. */
   readonly processesMax: number
 }
 
@@ -57,7 +57,7 @@ export function podLimits(pod: Pod, { enforcesQuota, cpuPeriodUs, processesMax }
   return { cpuShares: cpuShares(of(requests, 'cpu')), ...quota, ...memory, ...processes }
 }
 
-/** Of each limit the larger; one that only one of them has is none. */
+/** Returns the larger value of each limit. A missing limit counts as unlimited. */
 export function widest(a: Limits, b: Limits): Limits {
   const larger = (one: number | undefined, other: number | undefined) =>
     one === undefined || other === undefined || one < 0 || other < 0 ? -1 : Math.max(one, other)
@@ -68,14 +68,14 @@ export function widest(a: Limits, b: Limits): Limits {
   }
 }
 
-/** A pod's group can be limited when none of its containers is without a limit, or when the pod itself has one (KEP-2837). */
+/** Returns whether every container has a limit for the resource, or the pod itself has one (KEP-2837). */
 function allLimit({ spec }: Pod, name: string): boolean {
   if (spec?.resources?.limits?.[name] !== undefined) return true
   const running: readonly Container[] = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]
   return running.every(({ resources }) => Number.parseFloat(resources?.limits?.[name] ?? '0') > 0)
 }
 
-/** CPU shares of the group of all Burstable pods: what they ask for together. */
+/** Returns the CPU shares of the Burstable cgroup, from the sum of its pods' requests. */
 export function burstableShares(pods: Iterable<Pod>): number {
   let milli = 0
   for (const pod of pods) {

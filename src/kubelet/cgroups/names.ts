@@ -1,16 +1,16 @@
 import type { PodStatus } from '../../api/types/core-v1.js'
 
 /**
- * Where the groups of pods are, as tools expect them: /kubepods/burstable/podUID for the cgroupfs driver,
- * kubepods.slice/kubepods-burstable.slice/kubepods-burstable-podUID.slice for systemd's. Pure.
+ * Names pod cgroups as upstream does: /kubepods/burstable/podUID for the cgroupfs driver, and
+ * kubepods.slice/kubepods-burstable.slice/kubepods-burstable-podUID.slice for the systemd driver.
  */
 export type CgroupDriver = 'cgroupfs' | 'systemd'
 export type QosClass = NonNullable<PodStatus['qosClass']>
 
 export interface CgroupName {
-  /** Below the mount of a hierarchy. */
+  /** The path relative to the mount point of a hierarchy. */
   readonly path: string
-  /** As the CRI is told of a sandbox's parent. */
+  /** The value for a CRI sandbox's cgroup_parent. */
   readonly parent: string
 }
 
@@ -20,7 +20,7 @@ export function cgroupName(driver: CgroupDriver, root: string, parts: readonly s
     const path = `/${[base, ...parts].filter((part) => part !== '').join('/')}`
     return { path, parent: path }
   }
-  // A slice says by its name which slices it is in; a dash within a part would be read as one more.
+  // Dashes in a slice name separate its ancestors, so dashes within a part must be escaped.
   const escaped = [...(base === '' ? [] : base.split('/')), ...parts].map((part) => part.replace(/\.slice$/, '').replaceAll('-', '_'))
   const slices = escaped.map((_, index) => `${escaped.slice(0, index + 1).join('-')}.slice`)
   return { path: `/${slices.join('/')}`, parent: slices.at(-1) ?? '' }

@@ -4,8 +4,8 @@ import { burstableShares, cpuShares, type LimitOptions, type Limits, podLimits, 
 import { type CgroupDriver, cgroupName, podParts, type QosClass, qosParts } from './names.js'
 
 /**
- * The groups that pods run in: one for all pods, limited to what the node may give them, one for each class of quality of service, one
- * a pod. A runtime asks for a pod's group before it makes the sandbox, and has it removed when the pod's last process has ended.
+ * Manages the kubepods cgroup, the QoS cgroups and one cgroup per pod. The runtime creates a pod's cgroup before its sandbox, and removes
+ * it after the pod's last process has exited.
  */
 export interface CgroupFiles {
   create(path: string, limits?: Limits): Promise<void>
@@ -14,7 +14,7 @@ export interface CgroupFiles {
   children(path: string): Promise<string[]>
 }
 
-/** Times what is done to groups. */
+/** Measures the duration of a cgroup operation. */
 export type GroupTimer = <T>(operation: 'create' | 'update' | 'destroy', change: Promise<T>) => Promise<T>
 
 export function timedFiles(files: CgroupFiles, timed: GroupTimer): CgroupFiles {
@@ -29,9 +29,9 @@ export function timedFiles(files: CgroupFiles, timed: GroupTimer): CgroupFiles {
 export interface PodCgroupsOptions extends LimitOptions {
   readonly files: CgroupFiles
   readonly driver: CgroupDriver
-  /** cgroupRoot */
+  /** The cgroupRoot setting. */
   readonly root: string
-  /** What pods may have together: the capacity less the reservations. */
+  /** The limits for all pods together, which are the capacity minus the reservations. */
   readonly node: { readonly cpuMilli: number; readonly memoryBytes: number; readonly processes?: number }
 }
 
@@ -44,7 +44,7 @@ export class PodCgroups {
     this.#options = options
   }
 
-  /** Makes the groups above the pods'. */
+  /** Creates the kubepods and QoS cgroups. */
   async start(): Promise<void> {
     const { files, node } = this.#options
     const { cpuMilli, memoryBytes, processes = -1 } = node
@@ -53,12 +53,12 @@ export class PodCgroups {
     await files.create(this.#path(qosParts('Burstable')), { cpuShares: 2 })
   }
 
-  /** The groups above those of pods. */
+  /** Returns the paths of the kubepods and QoS cgroups. */
   above(): string[] {
     return [['kubepods'], qosParts('Burstable'), qosParts('BestEffort')].map((parts) => this.#path(parts))
   }
 
-  /** What the CRI is told as the sandbox's cgroup_parent. */
+  /** Returns the sandbox's cgroup_parent for the CRI. */
   parent(pod: Pod): string {
     return this.#name(podParts(pod.metadata.uid ?? '', qosClassOf(pod))).parent
   }
@@ -67,7 +67,7 @@ export class PodCgroups {
     return this.#path(podParts(pod.metadata.uid ?? '', qosClassOf(pod)))
   }
 
-  /** Makes the pod's group, or brings its limits up to date (in-place resize, KEP-1287). */
+  /** Creates the pod's cgroup, or updates its limits for an in-place resize (KEP-1287). */
   async ensure(pod: Pod): Promise<string> {
     this.#pods.set(pod.metadata.uid ?? '', pod)
     await this.#shareBurstable()
@@ -75,12 +75,12 @@ export class PodCgroups {
     return this.parent(pod)
   }
 
-  /** Lets a pod's group have what it may have in either of two states: no group below may have more than those above. */
+  /** Raises the pod's limits to cover both specs during a resize, because a container's limits cannot exceed its parent's. */
   async widen(before: Pod, after: Pod): Promise<void> {
     await this.#options.files.limit(this.path(after), widest(podLimits(before, this.#options), podLimits(after, this.#options)))
   }
 
-  /** All pods that run: also those whose groups an earlier process made count towards what their class shares. */
+  /** Sets the running pods, so that the QoS shares also count pods started before a kubelet restart. */
   async follow(pods: Iterable<Pod>): Promise<void> {
     this.#pods.clear()
     for (const pod of pods) this.#pods.set(pod.metadata.uid ?? '', pod)
@@ -93,7 +93,7 @@ export class PodCgroups {
     await this.#shareBurstable()
   }
 
-  /** Groups of pods that are none of these: left behind by an earlier process. */
+  /** Removes orphaned pod cgroups, whose UIDs are not in `uids`. */
   async sweep(uids: ReadonlySet<string>): Promise<void> {
     for (const qos of ['Guaranteed', 'Burstable', 'BestEffort'] as const) {
       for (const name of await this.#options.files.children(this.#path(qosParts(qos)))) {

@@ -1,13 +1,13 @@
 import type { Taint } from '../../api/types/core-v1.js'
 
 /**
- * What fields a configuration document has: their types and defaults as data, from which reading, strictness and the TypeScript
- * type follow. Durations are read to milliseconds.
+ * Declares the types and defaults of configuration fields. Parsing, validation and the TypeScript type derive from them. Durations are
+ * parsed to milliseconds.
  */
 export type Field =
   | { readonly kind: 'text'; readonly default: string; readonly oneOf?: readonly string[] }
   | { readonly kind: 'bool'; readonly default: boolean }
-  /** `zero`: 0 is a value of its own and not the default. */
+  /** With `zero`, an explicit 0 is not replaced by the default. */
   | { readonly kind: 'number'; readonly default: number; readonly zero?: boolean }
   | { readonly kind: 'duration'; readonly default: string }
   | { readonly kind: 'texts'; readonly default: readonly string[] }
@@ -23,7 +23,7 @@ export const numberOrZero = (standard: number) => ({ kind: 'number', default: st
 export const duration = (standard = '0s') => ({ kind: 'duration', default: standard }) as const
 export const texts = (...standard: string[]) => ({ kind: 'texts', default: standard }) as const
 export const map = (standard: Readonly<Record<string, string>> = {}) => ({ kind: 'map', default: standard }) as const
-/** Lists of objects and the like, which are passed on as they are. */
+/** Declares a field that is passed through unchecked, such as a list of objects. */
 export const any = <T>(standard: T) => ({ kind: 'any', default: standard }) as { readonly kind: 'any'; readonly default: T }
 export const group = <F extends Readonly<Record<string, Field>>>(fields: F) => ({ kind: 'group', fields }) as const
 

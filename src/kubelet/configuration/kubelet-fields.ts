@@ -172,7 +172,7 @@ export const kubeletFields = {
 
 export type KubeletConfiguration = Values<typeof kubeletFields>
 
-/** A flag and the field it stands for, where the names do not say so themselves. */
+/** Maps flags to configuration fields whose names cannot be derived from the flag. */
 export const flagPaths: Readonly<Record<string, string>> = {
   'anonymous-auth': 'authentication.anonymous.enabled',
   'authentication-token-webhook': 'authentication.webhook.enabled',

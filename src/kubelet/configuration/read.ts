@@ -1,15 +1,12 @@
 import { parseDurationMs } from '../../base/duration.js'
 import type { Field } from './fields.js'
 
-/**
- * A document of fields: what it says over the defaults. Unknown fields and values of another type are faults that name their path;
- * all of them are told at once.
- */
+/** Reads a configuration document and applies defaults. It reports all unknown fields and type errors together, each with its path. */
 export type Document = Readonly<Record<string, unknown>>
 
 export interface ReadFields {
   readonly values: Readonly<Record<string, unknown>>
-  /** With every default filled in, durations as text: what /configz shows. */
+  /** The defaulted document that /configz serves, with durations as strings. */
   readonly document: Document
   readonly faults: readonly string[]
 }
@@ -39,7 +36,7 @@ export function readFields(fields: Readonly<Record<string, Field>>, document: Do
   return { values, document: shown, faults }
 }
 
-/** A document without the fields that are not known, and the paths of those. */
+/** Returns the document without its unknown fields, and the paths of those fields. */
 export function knownPart(
   fields: Readonly<Record<string, Field>>,
   document: Document,
@@ -66,7 +63,7 @@ export function isStringField(fields: Readonly<Record<string, Field>>, [key = ''
   return field?.kind === 'text' || field?.kind === 'texts' || field?.kind === 'map' || key === 'registerWithTaints'
 }
 
-/** What a Go struct cannot tell from "not given" is the default. */
+/** A zero value gets the default, because a Go struct cannot distinguish it from an omitted field. */
 function isUnset(field: Field, value: unknown): boolean {
   if (field.kind === 'number') return value === 0 && field.zero !== true
   if (field.kind === 'duration') return parseDurationMs(String(value)) === 0
@@ -97,7 +94,7 @@ export function isDocument(value: unknown): value is Document {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** A document over another: objects field by field, everything else as a whole (KEP-3983, drop-ins). */
+/** Applies a drop-in (KEP-3983). Objects are merged recursively, and other values are replaced. */
 export function merged(under: Document, over: Document): Document {
   const result: Record<string, unknown> = { ...under }
   for (const [key, value] of Object.entries(over)) {
@@ -107,7 +104,7 @@ export function merged(under: Document, over: Document): Document {
   return result
 }
 
-/** `document` with the value at a dotted path. */
+/** Returns a copy of `document` with `value` set at a dotted path. */
 export function withPath(document: Document, path: string, value: unknown): Document {
   const over = path.split('.').reduceRight<unknown>((inner, key) => ({ [key]: inner }), value)
   return merged(document, over as Document)

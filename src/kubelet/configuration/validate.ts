@@ -3,7 +3,7 @@ import { parseDurationMs } from '../../base/duration.js'
 import { allowlistFault } from '../runtimes/cri/pull-records/verification.js'
 import type { KubeletConfiguration } from './kubelet-fields.js'
 
-/** Values that no kubelet could work with, in upstream's words (pkg/kubelet/apis/config/validation). */
+/** Validates a KubeletConfiguration with the messages of pkg/kubelet/apis/config/validation. */
 export function configurationFaults(config: KubeletConfiguration): string[] {
   const faults: string[] = []
   const expect = (holds: boolean, message: string) => {

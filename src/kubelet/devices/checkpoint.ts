@@ -1,20 +1,20 @@
-/** What a kubelet remembers of devices over its restarts: the file kubelet_internal_checkpoint, in upstream's shape. Pure. */
+/** Encodes and decodes kubelet_internal_checkpoint, which preserves device allocations across restarts in upstream's format. */
 export interface DeviceEntry {
   readonly uid: string
   readonly container: string
   readonly resource: string
   readonly ids: readonly string[]
-  /** ContainerAllocateResponse, as the plugin gave it. */
+  /** The plugin's encoded ContainerAllocateResponse. */
   readonly response: Uint8Array
 }
 
 export interface DeviceCheckpoint {
   readonly entries: readonly DeviceEntry[]
-  /** Resource → all its devices. */
+  /** The IDs of all devices, by resource name. */
   readonly registered: ReadonlyMap<string, readonly string[]>
 }
 
-/** The NUMA node of a device that has none. */
+/** The NUMA node ID for a device without topology information. */
 const anywhere = '-1'
 
 export function checkpointText({ entries, registered }: DeviceCheckpoint): string {
@@ -41,7 +41,7 @@ interface Written {
   }
 }
 
-/** Throws a SyntaxError or TypeError for a text that is none. */
+/** Throws SyntaxError or TypeError if the checkpoint is malformed. */
 export function readCheckpoint(text: string): DeviceCheckpoint {
   const { Data: { PodDeviceEntries = [], RegisteredDevices = {} } = {} } = JSON.parse(text) as Written
   const entries = (PodDeviceEntries ?? []).map(({ PodUID, ContainerName, ResourceName, DeviceIDs, AllocResp }) => ({

@@ -14,19 +14,18 @@ import type { DevicePlugin } from './plugin.js'
 import type { ResourceDevices } from './pod-devices.js'
 
 /**
- * Devices of a node that vendors' plugins manage (device plugin API v1beta1): what there is of each, who has which, and what a container is
- * to be given for its own. Guarantees: a device is one pod's at a time; a container that starts again has the same ones; over a restart of
- * the kubelet nobody loses theirs.
+ * Tracks and allocates the devices of device plugins (API v1beta1). A device belongs to one pod at a time. Allocations survive restarts of
+ * the container and of the kubelet.
  */
 export interface DeviceManagerOptions {
   readonly clock: Clock
   readonly logger: Logger
-  /** Opens the plugin whose socket has this path, or name in the directory of device plugins. */
+  /** Connects to a plugin by socket path, or by socket name in the device plugin directory. */
   connect(endpoint: string): DevicePlugin
-  /** The checkpoint, when there is one. */
+  /** Returns the checkpoint, if it exists. */
   load(): string | undefined
   save(text: string): void
-  /** Capacity or allocatable of the node are others now. */
+  /** Called when the node's capacity or allocatable resources change. */
   onChange(): void
 }
 
@@ -38,23 +37,23 @@ interface Resource {
 
 export interface ExtendedResources {
   readonly capacity: Readonly<Record<string, string>>
-  /** Healthy devices alone. */
+  /** Counts only healthy devices. */
   readonly allocatable: Readonly<Record<string, string>>
 }
 
 export const apiVersion = 'v1beta1'
-/** How long a resource is still shown when its plugin has gone (upstream's endpointStopGracePeriod). */
+/** How long a resource stays in the capacity after its plugin disconnects (upstream's endpointStopGracePeriod). */
 const goneMs = 300_000
-/** Names of extended resources (API convention): a domain that is not Kubernetes' own, and a name. */
+/** Matches an extended resource name, whose domain must be outside kubernetes.io. */
 const resourceName = /^(?!([a-z0-9.-]+\.)?kubernetes\.io\/)[a-z0-9]([a-z0-9.-]*[a-z0-9])?\/[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$/
 
 export class DeviceManager implements PluginHandler {
   readonly #options: DeviceManagerOptions
   readonly #resources = new Map<string, Resource>()
-  /** Pod → resource → how many it may have at once. */
+  /** The number of reserved devices, by pod UID and resource name. */
   readonly #reserved = new Map<string, ReadonlyMap<string, number>>()
   #entries: readonly DeviceEntry[] = []
-  /** One allocation after another: two must not choose the same device. */
+  /** Serializes allocations, so that two cannot choose the same device. */
   #turn: Promise<unknown> = Promise.resolve()
 
   constructor(options: DeviceManagerOptions) {
@@ -64,14 +63,14 @@ export class DeviceManager implements PluginHandler {
     try {
       const { entries, registered } = readCheckpoint(text)
       this.#entries = entries
-      // Until their plugin has registered again they are there, and nobody new gets one.
+      // The devices count as unhealthy until their plugin registers again, so new pods cannot get them.
       for (const [name, ids] of registered) this.#resources.set(name, resourceOf(ids.map((id) => ({ id, healthy: false }))))
     } catch (error) {
       options.logger.error('Failed to read the device checkpoint, starting with an empty one', { error: messageOf(error) })
     }
   }
 
-  /** Takes a plugin in (Registration.Register). Throws with upstream's words for one that cannot be. */
+  /** Handles Registration.Register. Throws upstream's error for an invalid request. */
   register(request: Uint8Array): void {
     const { version, endpoint, resourceName: name, options } = readRegistration(request)
     if (version !== apiVersion)
@@ -81,7 +80,7 @@ export class DeviceManager implements PluginHandler {
     this.#open(name, endpoint, options)
   }
 
-  /** Takes one in that announced itself as drivers do (KEP-595). It has gone when its stream of devices ends. */
+  /** Registers a plugin that the plugin watcher found (KEP-595). It is deregistered when its device stream ends. */
   async take({ name, endpoint, versions }: Plugin): Promise<() => Promise<void>> {
     if (!versions.includes(apiVersion))
       throw new Error(`manager version, ${apiVersion}, is not among plugin supported versions [${versions.join(' ')}]`)
@@ -119,7 +118,7 @@ export class DeviceManager implements PluginHandler {
     resource.plugin = undefined
     resource.devices = resource.devices.map(({ id }) => ({ id, healthy: false }))
     resource.cancelRemoval = clock.timer(goneMs, () => {
-      // A node's status is merged: a resource that is not named in it any more would stay.
+      // Report zero devices. Node status is patched, so an omitted resource would keep its old value.
       resource.devices = []
       this.#changed()
     })
@@ -136,19 +135,19 @@ export class DeviceManager implements PluginHandler {
     this.#options.save(checkpointText({ entries: this.#entries, registered }))
   }
 
-  /** For the node's status. */
+  /** Returns the extended resources for the node status. */
   extended(): ExtendedResources {
     const count = (of: (devices: readonly Device[]) => number) =>
       Object.fromEntries([...this.#resources].map(([name, { devices }]) => [name, String(of(devices))]))
     return { capacity: count(({ length }) => length), allocatable: count((devices) => devices.filter(({ healthy }) => healthy).length) }
   }
 
-  /** What a container of a pod has been given. */
+  /** Returns the devices allocated to a container. */
   devicesOf(uid: string, container: string): readonly ResourceDevices[] {
     return this.#entries.filter((entry) => entry.uid === uid && entry.container === container)
   }
 
-  /** How the devices of a container are (KEP-4680). */
+  /** Returns the health of a container's devices (KEP-4680). */
   healthOf(uid: string, container: string): ResourceStatus[] {
     return this.devicesOf(uid, container).map(({ resource, ids }) => {
       const healthy = new Set(this.#resources.get(resource)?.devices.flatMap((device) => (device.healthy ? device.id : [])))
@@ -156,7 +155,7 @@ export class DeviceManager implements PluginHandler {
     })
   }
 
-  /** The healthy devices, whoever has them. */
+  /** Returns all healthy devices, including allocated ones. */
   allocatable(): readonly ResourceDevices[] {
     return [...this.#resources].map(([resource, { devices }]) => ({
       resource,
@@ -164,7 +163,7 @@ export class DeviceManager implements PluginHandler {
     }))
   }
 
-  /** Reserves what a pod asks for; says why it cannot come in. One that had its devices before keeps them. */
+  /** Reserves the pod's devices, or returns the reason to reject the pod. A pod keeps its existing allocation. */
   admit(pod: Pod): Verdict | undefined {
     const uid = pod.metadata.uid ?? ''
     const wanted = new Map(shareOf(pod).requests.filter(([name, amount]) => amount > 0 && this.#resources.has(name)))
@@ -185,7 +184,7 @@ export class DeviceManager implements PluginHandler {
     return undefined
   }
 
-  /** What a container is to be given for its devices, which are chosen when it first starts. Throws RuntimeError. */
+  /** Returns the container settings for its devices, which are allocated on its first start. Throws RuntimeError. */
   grantsOf(pod: Pod, container: AnyContainer): Promise<readonly DeviceGrant[]> {
     const claimed = resourcesByClaim(pod)
     const wanted = Object.entries(('resources' in container ? container.resources?.limits : undefined) ?? {})
@@ -219,7 +218,7 @@ export class DeviceManager implements PluginHandler {
     return readGrant(response)
   }
 
-  /** Devices that init containers of the pod are done with come first, then those that the plugin prefers. */
+  /** Reuses the devices of the pod's finished init containers first, then follows the plugin's preference. */
   async #choose(pod: Pod, name: string, count: number, plugin: DevicePlugin): Promise<readonly string[]> {
     const uid = pod.metadata.uid ?? ''
     const done = new Set(
@@ -237,13 +236,13 @@ export class DeviceManager implements PluginHandler {
     return [...new Set(order)].slice(0, count)
   }
 
-  /** The pod has ended. */
+  /** Frees the devices of a terminated pod. */
   release(uid: string): void {
     this.#reserved.delete(uid)
     this.#drop((entry) => entry.uid === uid)
   }
 
-  /** Devices of pods that are none of these: they went while this process was not there. */
+  /** Frees the devices of pods that are not in `uids`, which were deleted while the kubelet was down. */
   sweep(uids: ReadonlySet<string>): void {
     this.#drop(({ uid }) => !uids.has(uid))
   }

@@ -1,6 +1,6 @@
 import { ProtoReader, ProtoWriter, wire } from '../../base/protowire.js'
 
-/** The messages of the device plugin API (v1beta1) that a kubelet sends and reads, as protobuf bytes. Pure. */
+/** Encodes and decodes the protobuf messages of the device plugin API (v1beta1). */
 export interface PluginRegistration {
   readonly version: string
   /** Name of the plugin's socket in the directory of device plugins. */
@@ -19,7 +19,7 @@ export interface Device {
   readonly healthy: boolean
 }
 
-/** What a container is to be given for its devices. */
+/** The settings that a container needs to use its devices. */
 export interface DeviceGrant {
   readonly envs: Readonly<Record<string, string>>
   readonly mounts: readonly { readonly containerPath: string; readonly hostPath: string; readonly readOnly: boolean }[]
@@ -28,7 +28,7 @@ export interface DeviceGrant {
   readonly cdiDevices: readonly string[]
 }
 
-/** Calls `read` for each field; what it does not take is skipped. */
+/** Calls `read` for each field, and skips the field unless `read` returns true. */
 function fields(reader: ProtoReader, read: (field: number, reader: ProtoReader) => boolean | void): void {
   while (!reader.done) {
     const { field, type } = reader.tag()
@@ -63,7 +63,7 @@ function optionsOf(reader: ProtoReader): PluginOptions {
   return { preStartRequired: flags[1] === true, preferredAllocationAvailable: flags[2] === true }
 }
 
-/** ListAndWatchResponse */
+/** Decodes a ListAndWatchResponse. */
 export function readDevices(bytes: Uint8Array): Device[] {
   const devices: Device[] = []
   fields(new ProtoReader(bytes), (field, reader) => {
@@ -126,7 +126,7 @@ export function readPreferred(bytes: Uint8Array): string[] {
   return ids
 }
 
-/** The bytes of the one ContainerAllocateResponse in an AllocateResponse: they are kept as they are. */
+/** Returns the undecoded ContainerAllocateResponse in an AllocateResponse. */
 export function containerResponse(bytes: Uint8Array): Uint8Array | undefined {
   let response: Uint8Array | undefined
   fields(new ProtoReader(bytes), (field, reader) => {
@@ -153,7 +153,7 @@ export function readGrant(bytes: Uint8Array): DeviceGrant {
   return { ...grant, mounts, devices, cdiDevices }
 }
 
-/** Every message of a grant has up to three texts; a mount's third field is a flag. */
+/** Decodes a nested message of the response. Each has up to three strings, except that a mount's third field is a boolean. */
 function partsOf(reader: ProtoReader): [string, string, string, boolean] {
   const texts = ['', '', '', '']
   let flag = false

@@ -10,10 +10,10 @@ import {
   readPreferred,
 } from './messages.js'
 
-/** One device plugin, by its socket (v1beta1.DevicePlugin). */
+/** A client for one device plugin (v1beta1.DevicePlugin). */
 export interface DeviceCaller {
   call(path: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array>
-  /** Messages of a server's stream, until it ends; throws when it breaks. */
+  /** Yields the messages of a server stream. Throws if the stream breaks. */
   stream(path: string, request: Uint8Array): AsyncIterable<Uint8Array>
   close(): void
 }
@@ -31,7 +31,7 @@ export class DevicePlugin {
     this.#caller = caller
   }
 
-  /** Learns what it wants of a kubelet: as it registered, or as it says when it is asked. */
+  /** Combines the plugin's registered options with those from GetDevicePluginOptions. */
   async open(registered: PluginOptions): Promise<void> {
     const said = await this.#call('GetDevicePluginOptions', nothing).then(readOptions, () => registered)
     this.#options = {
@@ -44,18 +44,18 @@ export class DevicePlugin {
     return this.#caller.call(`/v1beta1.DevicePlugin/${method}`, request, timeoutMs)
   }
 
-  /** All devices, each time something has changed, until the plugin ends. */
+  /** Yields the full device list on each change, until the plugin exits. */
   async *devices(): AsyncIterable<readonly Device[]> {
     for await (const bytes of this.#caller.stream('/v1beta1.DevicePlugin/ListAndWatch', nothing)) yield readDevices(bytes)
   }
 
-  /** Which of `available` it would give, with those that must be among them. */
+  /** Returns the plugin's preferred allocation, or an empty list if it does not support the call. */
   async preferred(available: readonly string[], mustInclude: readonly string[], size: number): Promise<readonly string[]> {
     if (!this.#options.preferredAllocationAvailable) return []
     return readPreferred(await this.#call('GetPreferredAllocation', preferredRequest(available, mustInclude, size)))
   }
 
-  /** What a container with these devices is to be given (messages.ts: readGrant). */
+  /** Allocates the devices and returns the response for `readGrant`. */
   async allocate(ids: readonly string[]): Promise<Uint8Array> {
     const response = containerResponse(await this.#call('Allocate', allocateRequest(ids)))
     if (!response) throw new Error("the device plugin's Allocate response contains no container")

@@ -1,6 +1,6 @@
 /**
- * The podresources API (v1, KEP-606): which devices each pod's containers have, for monitors and network plugins on the node. Requests and
- * answers as protobuf bytes. CPUs and memory are nobody's own here, so none are named, as by a kubelet whose managers have the policy None.
+ * Implements the pod resources API (v1, KEP-606), which lists each container's devices for monitoring agents and network plugins. It
+ * reports no exclusive CPUs or memory, like a kubelet whose CPU and memory managers have the policy None.
  */
 import type { Pod } from '../../api/types/core-v1.js'
 import { ProtoReader, ProtoWriter, wire } from '../../base/protowire.js'
@@ -10,32 +10,32 @@ export interface ResourceDevices {
   readonly ids: readonly string[]
 }
 
-/** A claim (dynamic resources, KEP-3695) and the devices of it that a container has. */
+/** A ResourceClaim and the devices that a container gets from it (KEP-3695). */
 export interface ClaimedDevices {
   readonly claim: string
   readonly devices: readonly { readonly driver: string; readonly pool: string; readonly device: string; readonly cdi: readonly string[] }[]
 }
 
 export interface PodDevicesOptions {
-  /** Those that run or are about to. */
+  /** Returns the pods that are running or starting. */
   active(): readonly Pod[]
-  /** Also one that has ended. */
+  /** Finds a pod, even a terminated one. */
   find(namespace: string, name: string): Pod | undefined
   devicesOf(uid: string, container: string): readonly ResourceDevices[]
   claimedBy(pod: Pod, container: string): readonly ClaimedDevices[]
-  /** The healthy ones of the node, whoever has them. */
+  /** Returns all healthy devices, including allocated ones. */
   allocatable(): readonly ResourceDevices[]
 }
 
 type Answer = (request: Uint8Array) => Uint8Array
 
-/** Answers by the path of their gRPC method. Get throws for a pod that is not on the node. */
+/** Returns the handlers by gRPC method path. Get throws if the pod is not on the node. */
 export function podDevicesMethods(options: PodDevicesOptions): ReadonlyMap<string, Answer> {
   const { active, find, allocatable } = options
   const list: Answer = () => written((writer) => active().forEach((pod) => writePod(writer, pod, options)))
   return new Map<string, Answer>([
     ['/v1.PodResourcesLister/List', list],
-    // Its messages are those of v1 with fewer fields.
+    // The v1alpha1 messages are a subset of the v1 messages.
     ['/v1alpha1.PodResourcesLister/List', list],
     ['/v1.PodResourcesLister/GetAllocatableResources', () => written((writer) => writeDevices(writer, 1, allocatable()))],
     [
@@ -67,7 +67,7 @@ function writeMessage(writer: ProtoWriter, field: number, write: () => void): vo
   writer.message(write)
 }
 
-/** PodResources, as field 1. Of init containers those alone that go on beside the others. */
+/** Encodes PodResources as field 1. Init containers are included only if they are sidecars. */
 function writePod(writer: ProtoWriter, pod: Pod, { devicesOf, claimedBy }: PodDevicesOptions): void {
   const { metadata, spec } = pod
   const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always')
@@ -83,7 +83,7 @@ function writePod(writer: ProtoWriter, pod: Pod, { devicesOf, claimedBy }: PodDe
   })
 }
 
-/** DynamicResource */
+/** Encodes a DynamicResource. */
 function writeClaim(writer: ProtoWriter, namespace: string, { claim, devices }: ClaimedDevices): void {
   writeText(writer, 2, claim)
   writeText(writer, 3, namespace)
@@ -96,7 +96,7 @@ function writeClaim(writer: ProtoWriter, namespace: string, { claim, devices }: 
     })
 }
 
-/** ContainerDevices, one for each device, as upstream has it. */
+/** Encodes one ContainerDevices message per device, as upstream does. */
 function writeDevices(writer: ProtoWriter, field: number, devices: readonly ResourceDevices[]): void {
   for (const { resource, ids } of devices)
     for (const id of ids)
@@ -106,7 +106,7 @@ function writeDevices(writer: ProtoWriter, field: number, devices: readonly Reso
       })
 }
 
-/** GetPodResourcesRequest */
+/** Decodes a GetPodResourcesRequest. */
 function readPodName(bytes: Uint8Array): { name: string; namespace: string } {
   const reader = new ProtoReader(bytes)
   let [name, namespace] = ['', '']

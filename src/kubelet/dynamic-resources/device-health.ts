@@ -1,13 +1,13 @@
 /**
- * How devices of dynamic resources are, as their drivers tell (KEP-4680): each report has all of a driver's devices, and is good for as long
- * as it says. Of a driver that does not tell, or no longer does, nothing is known.
+ * Tracks the health of DRA devices (KEP-4680). Each report lists all of a driver's devices, each with a timeout. Without a current report,
+ * health is Unknown.
  */
 import type { ResourceHealth } from '../../api/types/core-v1.js'
 import type { Cancel, Clock } from '../../base/clock.js'
 import { type Decoded, int, nested, repeated, sparseMessage, string } from '../../base/proto-messages.js'
 
 export interface HealthCaller {
-  /** Messages of a server's stream, until it ends; throws when it breaks. */
+  /** Yields the messages of a server stream. Throws if the stream breaks. */
   stream(path: string, request: Uint8Array): AsyncIterable<Uint8Array>
 }
 
@@ -28,7 +28,7 @@ interface Known {
 }
 
 const names = ['Unknown', 'Healthy', 'Unhealthy']
-/** The code of gRPC for a service that is not there. */
+/** The gRPC status code UNIMPLEMENTED. */
 const unimplemented = 12
 const defaultSeconds = 30
 const retryMs = 5_000
@@ -37,7 +37,7 @@ const messageMax = 1_024
 export class DeviceHealth {
   readonly #clock: Clock
   readonly #onChange: () => void
-  /** By driver, then "pool/device". */
+  /** The health of each device, by driver and then by "pool/device". */
   readonly #known = new Map<string, ReadonlyMap<string, Known>>()
   readonly #expiries = new Map<string, Cancel>()
 
@@ -52,7 +52,7 @@ export class DeviceHealth {
     return { health: known.health, ...(known.message ? { message: known.message } : {}) }
   }
 
-  /** Follows a driver until the signal is aborted. One that has no such service is not asked again. */
+  /** Watches a driver's reports until the signal is aborted. It stops if the driver does not implement the service. */
   async follow(driver: string, caller: HealthCaller, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {

@@ -1,6 +1,6 @@
 /**
- * Drivers of dynamic resources on a node (KEP-4381): called to make devices of a claim ready for pods, and to clear up after the last.
- * While a driver is away its ResourceSlices are taken off the API, so that no pod is sent to devices that nobody can prepare.
+ * Manages the node's DRA drivers, which prepare and unprepare ResourceClaims (KEP-4381). The ResourceSlices of an unavailable driver are
+ * deleted, so that no pod is scheduled onto devices that cannot be prepared.
  */
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
@@ -18,7 +18,7 @@ export interface ClaimReference {
 }
 
 export interface PreparedDevice {
-  /** None: all of the claim. */
+  /** An empty list matches every request of the claim. */
   readonly requestNames?: readonly string[]
   readonly poolName?: string
   readonly deviceName?: string
@@ -26,10 +26,10 @@ export interface PreparedDevice {
   readonly shareId?: string
 }
 
-/** By the claim's uid. */
+/** The results by claim UID. */
 export type Prepared = Readonly<Record<string, { readonly devices?: readonly PreparedDevice[]; readonly error?: string }>>
 
-/** The messages of k8s.io/kubelet/pkg/apis/dra; v1beta1 has the same. */
+/** The messages of k8s.io/kubelet/pkg/apis/dra, which are the same in v1 and v1beta1. */
 const claim = sparseMessage({ namespace: string(1), uid: string(2), name: string(3) })
 const claimsRequest = sparseMessage({ claims: repeated(1, claim) })
 const device = sparseMessage({
@@ -46,12 +46,12 @@ const unprepareResponse = sparseMessage({ claims: messageMap(1, unpreparedClaim)
 
 const services = ['v1.DRAPlugin', 'v1beta1.DRAPlugin']
 const callMs = 45_000
-/** How long a driver has to come back. */
+/** How long a driver may be unavailable before its ResourceSlices are deleted. */
 const patienceMs = 30_000
 const retryMs = { first: 1_000, last: 300_000 }
 
 export interface DriverCaller extends GrpcCaller, HealthCaller {
-  /** Resolves once there is a connection, with when that ends; rejects when there can be none. */
+  /** Resolves when connected, or rejects if the attempt fails. `lost` resolves on disconnection. */
   connection(): Promise<{ readonly lost: Promise<void> }>
 }
 
@@ -61,13 +61,13 @@ export interface DraDriversOptions {
   readonly logger: Logger
   readonly nodeName: string
   readonly connect: (socketPath: string) => DriverCaller
-  /** A device is well no more, or again. */
+  /** Called when device health may have changed. */
   onHealth(): void
 }
 
 export class DraDriver {
   readonly name: string
-  /** Whether it is there to be called, as far as is known. */
+  /** The last known state of the connection. */
   connected = false
   readonly #caller: GrpcCaller
   readonly #service: string
@@ -97,10 +97,10 @@ export class DraDriver {
 
 export class DraDrivers implements PluginHandler {
   readonly #options: DraDriversOptions
-  /** The newest last. */
+  /** The drivers in order of registration. */
   readonly #drivers = new Map<DraDriver, AbortController>()
   readonly health: DeviceHealth
-  /** By driver; '' for those of before this process, none of which has registered yet. */
+  /** The pending ResourceSlice deletions by driver. The key '' is the deletion for all drivers at startup. */
   readonly #wipes = new Map<string, Cancel>()
 
   constructor(options: DraDriversOptions) {
@@ -120,7 +120,7 @@ export class DraDrivers implements PluginHandler {
     }
   }
 
-  /** Throws with upstream's words when there is none. */
+  /** Throws upstream's error if the driver is not registered. */
   get(name: string): DraDriver {
     const ofName = this.#ofName(name)
     const driver = ofName.findLast(({ connected }) => connected) ?? ofName.at(-1)
@@ -156,7 +156,7 @@ export class DraDrivers implements PluginHandler {
     return [...this.#drivers.keys()].filter((driver) => driver.name === name)
   }
 
-  /** A driver that has crashed leaves its socket of registration behind: only the connection tells. */
+  /** Monitors the connection, because a crashed driver leaves its registration socket behind. */
   async #stayConnected(driver: DraDriver, caller: DriverCaller, signal: AbortSignal): Promise<void> {
     const become = (connected: boolean) => {
       driver.connected = connected
@@ -168,14 +168,14 @@ export class DraDrivers implements PluginHandler {
         become(true)
         await lost
       } catch {
-        // Nobody is there: asked again below.
+        // The driver is down. The loop retries.
       }
       become(false)
       await this.#options.clock.sleep(retryMs.first, signal).catch(() => undefined)
     }
   }
 
-  /** What a driver offers is taken back once it has been away for long. */
+  /** Schedules the deletion of a disconnected driver's ResourceSlices, or cancels it after a reconnect. */
   #settle(name: string): void {
     if (this.#ofName(name).some(({ connected }) => connected)) {
       this.#wipes.get(name)?.()

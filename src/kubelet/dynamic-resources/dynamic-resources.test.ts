@@ -85,7 +85,7 @@ async function claim(of: string, reservedFor: readonly string[]): Promise<void> 
 }
 
 describe('claims of pods (KEP-4381)', () => {
-  it('are prepared once, given to the containers that ask, and cleared up after their last pod', async () => {
+  it('are prepared once, passed to the containers that request them, and unprepared after their last pod', async () => {
     await registered()
     await claim('shared', ['a', 'b'])
     const claims = open()
@@ -102,7 +102,7 @@ describe('claims of pods (KEP-4381)', () => {
     expect(claims.holds('b')).toBe(false)
   })
 
-  it('are also those made for extended resources, whose containers the status names (KEP-5004)', async () => {
+  it('include the claim for extended resources, which the pod status maps to containers (KEP-5004)', async () => {
     await registered()
     await claim('made', ['a'])
     const claims = open()
@@ -118,7 +118,7 @@ describe('claims of pods (KEP-4381)', () => {
     expect(driver.calls).toEqual(['v1 NodePrepareResources made', 'v1 NodeUnprepareResources made'])
   })
 
-  it('tell how their devices are, as the driver does (KEP-4680)', async () => {
+  it('report the device health from the driver (KEP-4680)', async () => {
     await registered()
     await claim('mine', ['a'])
     const claims = open()
@@ -140,7 +140,7 @@ describe('claims of pods (KEP-4381)', () => {
     await told(2, 'too hot', { health: 'Unhealthy', message: 'too hot' })
   })
 
-  it('are known to the next kubelet, by the file that upstream’s reads', async () => {
+  it("survive a kubelet restart in upstream's checkpoint format", async () => {
     await registered()
     await claim('mine', ['a'])
     await open().prepare(pod('a', 'mine'))
@@ -169,7 +169,7 @@ describe('claims of pods (KEP-4381)', () => {
     expect(open).toThrow('checkpoint is corrupted')
   })
 
-  it('say why they cannot be had, and what failed before any driver was asked leaves nothing behind', async () => {
+  it('report why preparation failed, and leave no state if no driver was called', async () => {
     const claims = open()
     const refused = (of: Pod, why: string) =>
       expect(claims.prepare(of)).rejects.toThrow(`Failed to prepare dynamic resources: prepare dynamic resources: ${why}`)
@@ -181,7 +181,7 @@ describe('claims of pods (KEP-4381)', () => {
     await registered()
     driver.failure = 'no power'
     await refused(pod('a', 'mine'), 'NodePrepareResources failed for ResourceClaim mine: no power')
-    // The driver may have begun: it is asked to clear up, until it can.
+    // The driver may have partly prepared the claim, so unpreparing is retried until it succeeds.
     await expect(claims.unprepare('a')).rejects.toThrow('NodeUnprepareResources failed for ResourceClaim mine: no power')
     expect(claims.holds('a')).toBe(true)
     driver.failure = undefined
@@ -191,7 +191,7 @@ describe('claims of pods (KEP-4381)', () => {
 })
 
 describe('drivers', () => {
-  it('are called by the service that both sides know, and refused without one', async () => {
+  it('are called through a common service version, and rejected without one', async () => {
     await driver.start()
     const old = new FakeDraDriver('old.example.com', join(dir, 'old.sock'), ['v1beta1.DRAPlugin'])
     const odd = new FakeDraDriver('odd.example.com', join(dir, 'odd.sock'), ['v9.DRAPlugin'])
@@ -204,7 +204,7 @@ describe('drivers', () => {
     await Promise.all([old.stop(), odd.stop()])
   })
 
-  it('that have crashed offer nothing after half a minute, and are found again', async () => {
+  it('lose their ResourceSlices 30 seconds after a crash, and can reconnect', async () => {
     const hasty = { ...clock, timer: (ms: number, act: () => void) => clock.timer(ms / 100, act) }
     const connect = (socketPath: string) => new GrpcClient({ socketPath, clock })
     const mine = new DraDrivers({
@@ -230,7 +230,7 @@ describe('drivers', () => {
     mine.stop()
   })
 
-  it('of before this kubelet have no devices to offer until they are back', async () => {
+  it('lose their ResourceSlices when the kubelet starts', async () => {
     const slices = api.client.resource<ResourceSlice>(resources.resourceSlices)
     const slice = (nodeName: string) => ({
       metadata: { name: nodeName },

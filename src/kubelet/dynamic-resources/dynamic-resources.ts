@@ -1,7 +1,6 @@
 /**
- * Prepares the claims of pods before they start, and clears them up after the last pod that has them (KEP-4381). Guarantees: a claim that a
- * driver may have prepared is remembered until the driver has said that it is cleared up; what cannot be prepared for a reason that is
- * known before any driver is asked leaves nothing behind, so that its pod can be deleted.
+ * Prepares ResourceClaims before their pods start, and unprepares them after their last pod (KEP-4381). A claim that a driver may have
+ * prepared is checkpointed until the driver has unprepared it. A failure before any driver call leaves no state, so the pod can be deleted.
  */
 import type { AnyContainer } from '../../api/pods/containers.js'
 import type { Pod, ResourceStatus } from '../../api/types/core-v1.js'
@@ -23,10 +22,10 @@ export interface DynamicResourcesOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly drivers: { get(name: string): Pick<DraDriver, 'prepare' | 'unprepare'>; readonly health: Pick<DeviceHealth, 'of'> }
-  /** The checkpoint, when there is one. */
+  /** Returns the checkpoint, if it exists. */
   load(): string | undefined
   save(text: string): void
-  /** CRC-32 */
+  /** Returns the CRC-32 of the text. */
   checksum(text: string): number
 }
 
@@ -34,18 +33,18 @@ const reconcileMs = 60_000
 
 export class DynamicResources {
   readonly #options: DynamicResourcesOptions
-  /** By "namespace/name". */
+  /** The claims by "namespace/name". */
   readonly #claims = new Map<string, PreparedClaim>()
   #cancel: Cancel = () => undefined
 
   constructor(options: DynamicResourcesOptions) {
     this.#options = options
     const text = options.load()
-    // A file that cannot be read is not begun anew: what is prepared would be lost.
+    // A corrupt checkpoint is fatal, because starting empty would leak the prepared claims.
     if (text !== undefined) for (const claim of readClaims(text, options.checksum)) this.#claims.set(keyOf(claim), claim)
   }
 
-  /** `isActive`: whether a pod runs or is about to. Those that went unseen give back what they have. */
+  /** Periodically unprepares the claims of pods that are no longer running or starting. */
   start(isActive: (uid: string) => boolean): void {
     this.#cancel = this.#options.clock.timer(reconcileMs, () => {
       const gone = new Set([...this.#claims.values()].flatMap(({ pods }) => [...pods]).filter((uid) => !isActive(uid)))
@@ -61,7 +60,7 @@ export class DynamicResources {
     this.#cancel()
   }
 
-  /** Whether a pod has something that is to be given back. */
+  /** Returns whether the pod has claims to unprepare. */
   holds(uid: string): boolean {
     for (const { pods } of this.#claims.values()) if (pods.has(uid)) return true
     return false
@@ -123,7 +122,7 @@ export class DynamicResources {
     return known
   }
 
-  /** The devices of a container, by its pod's claims. */
+  /** Returns a container's devices, grouped by claim. */
   claimedBy(pod: Pod, container: AnyContainer): ClaimedDevices[] {
     return claimsOf(pod).flatMap((claim) => {
       const requests = requestsOf(pod, container, claim)
@@ -142,7 +141,7 @@ export class DynamicResources {
     )
   }
 
-  /** How the devices of a container are, by what its spec calls them (KEP-4680). */
+  /** Returns the health of a container's devices under the claim names in its spec (KEP-4680). */
   healthOf(pod: Pod, container: AnyContainer): ResourceStatus[] {
     if (!pod.spec?.resourceClaims || !this.holds(pod.metadata.uid ?? '')) return []
     return claimsOf(pod).flatMap((claim) =>
@@ -157,12 +156,12 @@ export class DynamicResources {
     )
   }
 
-  /** Names of devices (CDI) that the container runtime gives a container. */
+  /** Returns the CDI device names to pass to the container runtime. */
   devicesOf(pod: Pod, container: AnyContainer): string[] {
     return [...new Set(this.claimedBy(pod, container).flatMap(({ devices }) => devices.flatMap(({ cdi }) => cdi)))]
   }
 
-  /** Idempotent. Throws when a driver cannot do it now: it is to be asked again. */
+  /** Unprepares the pod's claims. It is idempotent, and the caller must retry if it throws. */
   async unprepare(pod: string): Promise<void> {
     const { drivers } = this.#options
     const held = [...this.#claims.values()].filter(({ pods }) => pods.has(pod))

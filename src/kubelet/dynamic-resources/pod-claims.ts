@@ -1,17 +1,17 @@
-/** Which ResourceClaims a pod has, and what of them each container asks for (KEP-4381; KEP-5004 for extended resources). Pure. */
+/** Resolves a pod's ResourceClaims and each container's requests (KEP-4381, and KEP-5004 for extended resources). */
 import type { AnyContainer } from '../../api/pods/containers.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { ResourceClaim } from '../../api/types/resource-v1.js'
 
 export interface PodClaim {
-  /** In the pod's spec; '' for the one that the scheduler made for extended resources. */
+  /** The name in spec.resourceClaims, or '' for the scheduler's extended resource claim. */
   readonly entry: string
   readonly name: string
-  /** It was made for this pod, and must be its. */
+  /** Whether the claim was generated from a template, in which case the pod must own it. */
   readonly isMade: boolean
 }
 
-/** Throws for one that is not made yet. An entry for which none is needed has none. */
+/** Returns the pod's claims, skipping entries that need none. Throws if a claim has not been generated yet. */
 export function claimsOf({ metadata, spec, status }: Pod): PodClaim[] {
   const claims: PodClaim[] = []
   for (const { name: entry, resourceClaimName } of spec?.resourceClaims ?? []) {
@@ -24,7 +24,7 @@ export function claimsOf({ metadata, spec, status }: Pod): PodClaim[] {
   return extended ? [...claims, { entry: '', name: extended.resourceClaimName, isMade: false }] : claims
 }
 
-/** The requests of a claim that a container has: '' is all of them. */
+/** Returns the names of the claim's requests that a container uses. '' means all requests. */
 export function requestsOf(pod: Pod, container: AnyContainer, { entry }: PodClaim): string[] {
   const { claims = [] } = ('resources' in container ? container.resources : undefined) ?? {}
   if (entry !== '') return claims.filter(({ name }) => name === entry).map(({ request = '' }) => request)
@@ -32,7 +32,7 @@ export function requestsOf(pod: Pod, container: AnyContainer, { entry }: PodClai
   return mappings.filter(({ containerName }) => containerName === container.name).map(({ requestName }) => requestName)
 }
 
-/** Why a pod may not have a claim; undefined: it may. */
+/** Returns why the pod may not use the claim, or undefined if it may. */
 export function claimRefusal({ metadata }: Pod, { name, isMade }: PodClaim, claim: ResourceClaim): string | undefined {
   const { uid } = metadata
   const owner = claim.metadata.ownerReferences?.find(({ controller }) => controller)

@@ -1,11 +1,11 @@
-/** Which claims are prepared on a node, with what devices and for whom: kept over restarts in upstream's file, dra_manager_state. Pure. */
+/** Encodes and decodes dra_manager_state, upstream's checkpoint of prepared claims with their devices and pods. */
 import type { ClaimReference, PreparedDevice } from './drivers.js'
 
 export interface PreparedClaim extends ClaimReference {
   readonly pods: Set<string>
-  /** By driver: also those that have no device for the container runtime. */
+  /** The devices by driver. It includes drivers that returned no devices. */
   readonly drivers: Map<string, readonly PreparedDevice[]>
-  /** By this process: after a restart drivers are asked again, and say the same. */
+  /** Whether this process prepared the claim. After a restart, the idempotent driver call is repeated. */
   isPrepared: boolean
 }
 
@@ -56,7 +56,7 @@ function written({ poolName = '', deviceName = '', shareId, requestNames, cdiDev
   }
 }
 
-/** Throws for a text that is none, or not as it was written. */
+/** Throws if the checkpoint is malformed or its checksum is wrong. */
 export function readClaims(text: string, checksum: Checksum): PreparedClaim[] {
   const { Data, Checksum } = JSON.parse(text) as { readonly Data: string; readonly Checksum: number }
   if (checksum(Data) !== Checksum) throw new Error('checkpoint is corrupted')

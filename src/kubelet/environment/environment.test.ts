@@ -52,7 +52,7 @@ describe('$(VAR)', () => {
 })
 
 describe('the environment of a container', () => {
-  it('takes envFrom first, env over it, and expands by what came before', async () => {
+  it('applies envFrom, then env, and expands references to earlier variables', async () => {
     const found = await values({
       envFrom: [{ prefix: 'P_', configMapRef: { name: 'm' } }, { secretRef: { name: 's' } }],
       env: [
@@ -64,7 +64,7 @@ describe('the environment of a container', () => {
     expect(found).toEqual({ P_one: '1', P_two: 'zwei', password: 'geheim', both: '1/zwei/$(later)', later: 'x' })
   })
 
-  it('says what is missing as upstream does, and forgives what is optional', async () => {
+  it("reports missing references with upstream's messages, unless they are optional", async () => {
     const from = (valueFrom: object) => values({ env: [{ name: 'X', valueFrom }] })
     await expect(values({ envFrom: [{ configMapRef: { name: 'no' } }] })).rejects.toMatchObject({
       reason: 'CreateContainerConfigError',
@@ -77,7 +77,7 @@ describe('the environment of a container', () => {
     expect(await values({ envFrom: [{ secretRef: { name: 'no', optional: true } }] })).toEqual({})
   })
 
-  it('tells of Services below what the pod says itself', async () => {
+  it("adds Service variables, which the pod's own variables override", async () => {
     const services = servicesFor(
       [service('kubernetes', 'team', '10.96.0.9'), service('my-db', 'team', '10.96.0.7'), service('head', 'team', 'None')],
       service('kubernetes', 'default', '10.96.0.1', [{ port: 443, name: 'https' }]),
@@ -126,7 +126,7 @@ describe('fieldRef', () => {
     ['status.podIPs', '10.0.0.5,fd00::5'],
     ['status.hostIP', '192.0.2.7'],
   ])('%s', (path, value) => expect(fieldValue(pod, path, sources)).toBe(value))
-  it('refuses others', () => expect(() => fieldValue(pod, 'spec.hostname', sources)).toThrow('unsupported fieldPath: spec.hostname'))
+  it('rejects other paths', () => expect(() => fieldValue(pod, 'spec.hostname', sources)).toThrow('unsupported fieldPath: spec.hostname'))
 })
 
 describe('resourceFieldRef', () => {
@@ -146,5 +146,5 @@ describe('resourceFieldRef', () => {
     ['limits.cpu', '0', '2'],
     ['requests.memory', undefined, '0'],
   ])('%s by %s', (resource, divisor, value) => expect(of(resource, divisor)).toBe(value))
-  it('is what the node can give where no limit is set', () => expect(of('limits.memory', '1Gi', {})).toBe('2'))
+  it("defaults a missing limit to the node's allocatable amount", () => expect(of('limits.memory', '1Gi', {})).toBe('2'))
 })

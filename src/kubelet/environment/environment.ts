@@ -8,16 +8,16 @@ import { resourceFieldValue } from './resource-field-ref.js'
 import { serviceVariables } from './service-variables.js'
 
 /**
- * The environment of a container: what envFrom brings, over it env in its order, each value expanded by those before it, and
- * below both the variables of Services. Whatever is missing and not optional is CreateContainerConfigError with upstream's text.
+ * Builds a container's environment. `env` overrides `envFrom`, which overrides the Service variables. Each `env` value can refer to earlier
+ * variables. A missing required reference causes CreateContainerConfigError with upstream's message.
  */
 export interface EnvironmentSources extends FieldContext {
   readonly allocatable: Readonly<Record<string, string>>
   readonly services: readonly Service[]
-  /** Undefined when there is no such object. */
+  /** Resolves to undefined if the object does not exist. */
   configMap(name: string): Promise<ConfigMap | undefined>
   secret(name: string): Promise<Secret | undefined>
-  /** The environment file of a volume of the pod (KEP-3721); undefined when there is none. */
+  /** Reads an environment file from a pod volume (KEP-3721). Resolves to undefined if it does not exist. */
   file(volume: string, path: string): Promise<string | undefined>
 }
 
@@ -101,7 +101,7 @@ function keyOfObject(
   throw missing(`couldn't find key ${key} in ${kind} ${namespace}/${name}`)
 }
 
-/** The file of fileKeyRef: NAME='value', the value as it stands between single quotes, over several lines if it has them. */
+/** Looks up a key in a fileKeyRef file. Entries have the form NAME='value', where the value is literal and can span lines. */
 export function environmentFileValue(text: string, key: string): string | undefined {
   const entry = /^[ \t]*(?:#[^\n]*|([^\s=#][^=\n]*)='([^']*)'[ \t]*)?(?:\n|$)/gm
   let value: string | undefined

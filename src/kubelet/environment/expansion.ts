@@ -1,6 +1,6 @@
 /**
- * $(VAR) in commands, arguments, environment values and subPathExpr (api conventions, third_party/forked/golang/expansion): a
- * reference to a name that is not known stays as it is, `$$` is a dollar sign.
+ * Expands $(VAR) in commands, arguments, environment values and subPathExpr, like upstream's third_party/forked/golang/expansion. An
+ * undefined reference is left unchanged, and `$$` escapes a dollar sign.
  */
 export function expand(text: string, valueOf: (name: string) => string | undefined): string {
   let result = ''
@@ -21,7 +21,7 @@ export function expand(text: string, valueOf: (name: string) => string | undefin
   return result + text.slice(at)
 }
 
-/** Names that a text refers to and that are not known. */
+/** Returns the undefined variables that the string refers to. */
 export function unknownNames(text: string, valueOf: (name: string) => string | undefined): string[] {
   const unknown: string[] = []
   expand(text, (name) => {

@@ -1,6 +1,6 @@
 import type { Pod } from '../../api/types/core-v1.js'
 
-/** What a pod says of itself to its containers (fieldRef), in the environment and in downwardAPI volumes. Pure. */
+/** Resolves Downward API fieldRef paths for environment variables and volumes. */
 export interface FieldContext {
   readonly podIps: readonly string[]
   readonly hostIps: readonly string[]
@@ -8,7 +8,7 @@ export interface FieldContext {
 
 const subscript = /^metadata\.(labels|annotations)\['(.*)'\]$/
 
-/** Throws for a path that means nothing. */
+/** Throws if the path is unsupported. */
 export function fieldValue(pod: Pod, path: string, { podIps, hostIps }: FieldContext): string {
   const { metadata, spec } = pod
   const keyed = subscript.exec(path)
@@ -45,7 +45,7 @@ export function fieldValue(pod: Pod, path: string, { podIps, hostIps }: FieldCon
   }
 }
 
-/** One `key="value"` a line, sorted, the value quoted as Go's %q has it. */
+/** Formats sorted `key="value"` lines, with values quoted like Go's %q. */
 function formatMap(map: Readonly<Record<string, string>> = {}): string {
   return Object.keys(map)
     .sort()

@@ -2,8 +2,8 @@ import type { Container, ResourceFieldSelector } from '../../api/types/core-v1.j
 import { quantityMilliValue, quantityValue } from '../../api/quantity.js'
 
 /**
- * A container's requests and limits as numbers (resourceFieldRef): divided and rounded up. A limit that is not set is what the
- * node has to give, as upstream has it. Pure.
+ * Resolves a resourceFieldRef by dividing the request or limit and rounding up. As upstream, a missing limit defaults to the node's
+ * allocatable amount.
  */
 export function resourceFieldValue(
   container: Pick<Container, 'resources'>,

@@ -1,13 +1,13 @@
 import type { Service } from '../../api/types/core-v1.js'
 
 /**
- * The environment variables that tell a container of the Services of its namespace, and always of the API's own (upstream's
- * pkg/kubelet/envvars): {NAME}_SERVICE_HOST and _PORT, and the older names of Docker's links.
+ * Builds {NAME}_SERVICE_HOST, {NAME}_SERVICE_PORT and the legacy Docker link variables, like pkg/kubelet/envvars. They cover the Services
+ * in the pod's namespace and the kubernetes Service.
  */
 const masterNamespace = 'default'
 const masterService = 'kubernetes'
 
-/** Services that a container in `namespace` is told of. `links`: spec.enableServiceLinks. */
+/** Returns the Services that get environment variables. `links` is spec.enableServiceLinks. */
 export function servicesFor(own: Iterable<Service>, master: Service | undefined, links: boolean): Service[] {
   const shown: Service[] = master && hasAddress(master) ? [master] : []
   if (links) for (const service of own) if (hasAddress(service) && !isMaster(service)) shown.push(service)

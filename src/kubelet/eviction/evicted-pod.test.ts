@@ -83,7 +83,7 @@ const told = async (reason: string) => {
   return items.filter((event) => event.reason === reason).map(({ involvedObject, message }) => `${involvedObject.name}: ${message}`)
 }
 
-test('an evicted pod ends within the grace it is given, stays as Failed and says who ended it (KEP-3329)', async () => {
+test('an evicted pod terminates within its grace period and stays Failed with a DisruptionTarget condition (KEP-3329)', async () => {
   const { metadata } = await create('web')
   await turns()
   await clock.advance(5_000)
@@ -105,7 +105,7 @@ test('an evicted pod ends within the grace it is given, stays as Failed and says
   expect(items.find(({ reason }) => reason === 'Evicted')).toMatchObject({ type: 'Warning', message })
 })
 
-test('a node under pressure refuses pods and says so in its status at once', async () => {
+test('a node under pressure rejects pods and updates its status immediately', async () => {
   states = healthyStates.map((state) =>
     state.type === 'DiskPressure' ? { ...state, status: 'True', reason: 'KubeletHasDiskPressure' } : state,
   )
@@ -121,7 +121,7 @@ test('a node under pressure refuses pods and says so in its status at once', asy
   expect((await pods().get('default', 'late')).status).toMatchObject({ phase: 'Failed', reason: 'Evicted' })
 })
 
-test('a critical pod takes the place of others, of as few as will do, where a node has no room for it', async () => {
+test('a critical pod preempts as few pods as necessary on a full node', async () => {
   const asking = (cpu: string) => ({ containers: [{ name: 'c', image: 'i', resources: { requests: { cpu } } }] })
   await create('small', asking('500m'))
   await create('large', asking('1500m'))
@@ -136,7 +136,7 @@ test('a critical pod takes the place of others, of as few as will do, where a no
   expect(await told('Preempting')).toEqual(['large: Preempted in order to admit critical pod'])
 })
 
-test('a node says when it was cordoned, and when it was not any more', async () => {
+test('a node records events when it is cordoned and uncordoned', async () => {
   const cordon = async (unschedulable: boolean) => {
     await api.client.resource<Node>(resources.nodes).patch('', 'n1', { type: 'merge', body: { spec: { unschedulable } } })
     await turns()
@@ -147,7 +147,7 @@ test('a node says when it was cordoned, and when it was not any more', async () 
   expect(await told('NodeSchedulable')).toEqual(['n1: Node n1 status is now: NodeSchedulable'])
 })
 
-test('a node that has been started again says so', async () => {
+test('a node records an event after a reboot', async () => {
   for (const bootID of ['second', 'third']) {
     await kubelet.stop()
     kubelet = begin(bootID)

@@ -33,7 +33,7 @@ const pod = (name: string, requests: Record<string, string> = {}, spec: Partial<
 const names = (candidates: readonly Candidate[]) => candidates.map(({ pod: { metadata } }) => metadata.name)
 
 describe('thresholds', () => {
-  it('are met below an amount or a share of the capacity, memory being looked at first', () => {
+  it('are met below a quantity or a percentage, and memory is reclaimed first', () => {
     const node = manager()
     expect(node.observe(seen({ 'memory.available': [200 * Mi, 1000 * Mi], 'nodefs.available': [11, 100] }), 0).pressures.size).toBe(0)
     const { pressures, reclaim } = node.observe(seen({ 'nodefs.available': [9, 100], 'memory.available': [99 * Mi, 1000 * Mi] }), 10)
@@ -41,7 +41,7 @@ describe('thresholds', () => {
     expect(reclaim).toEqual({ signal: 'memory.available', resource: 'memory' })
   })
 
-  it('keep the pressure shown for the transition period after they were last met', () => {
+  it('keep the pressure condition for the transition period', () => {
     const node = manager()
     node.observe(seen({ 'pid.available': [5, 100] }), 1_000)
     const well = seen({ 'pid.available': [50, 100] })
@@ -49,7 +49,7 @@ describe('thresholds', () => {
     expect(node.observe(well, 301_001).pressures.size).toBe(0)
   })
 
-  it('that are soft count once they have held for their grace period, and start anew when they did not', () => {
+  it('that are soft take effect only after being met for the whole grace period', () => {
     const node = manager({
       evictionHard: {},
       evictionSoft: { 'memory.available': '1Gi' },
@@ -64,20 +64,20 @@ describe('thresholds', () => {
     expect(node.evictions([{ pod: pod('a'), use: use({}) }], low)[0]?.graceSeconds).toBe(30)
   })
 
-  it('with a minimum reclaim are over only when that much more is free', () => {
+  it('with a minimum reclaim stay met until that amount is also free', () => {
     const node = manager({ evictionMinimumReclaim: { 'memory.available': '50Mi' } })
     node.observe(seen({ 'memory.available': [90 * Mi, 1000 * Mi] }), 0)
     expect(node.observe(seen({ 'memory.available': [120 * Mi, 1000 * Mi] }), 10).reclaim).toBeDefined()
     expect(node.observe(seen({ 'memory.available': [151 * Mi, 1000 * Mi] }), 20).reclaim).toBeUndefined()
   })
 
-  it('of a signal that does not exist are refused', () => {
+  it('are rejected for an unknown signal', () => {
     expect(() => manager({ evictionHard: { 'memory.free': '1Gi' } })).toThrow('unsupported eviction signal memory.free')
   })
 })
 
 describe('the order of eviction', () => {
-  it('for memory: who exceeds its requests, then the lesser priority, then who exceeds most', () => {
+  it('ranks by exceeded memory requests, then priority, then usage above requests', () => {
     const candidates = [
       { pod: pod('within', { memory: '100Mi' }, { priority: -5 }), use: use({ memoryBytes: 90 * Mi }) },
       { pod: pod('important', { memory: '10Mi' }, { priority: 100 }), use: use({ memoryBytes: 900 * Mi }) },
@@ -87,7 +87,7 @@ describe('the order of eviction', () => {
     expect(names(ranked(candidates, 'memory.available'))).toEqual(['far-over', 'little-over', 'important', 'within'])
   })
 
-  it('for disk: what lies on the file system that runs short, where images have their own', () => {
+  it('ranks by usage of the affected file system when images have their own', () => {
     const candidates = [
       { pod: pod('files'), use: use({ diskBytes: 50, written: { bytes: 10, inodes: 0 } }) },
       { pod: pod('written'), use: use({ diskBytes: 60, written: { bytes: 55, inodes: 0 } }) },
@@ -97,7 +97,7 @@ describe('the order of eviction', () => {
     expect(names(ranked(candidates, 'nodefs.available'))).toEqual(['written', 'files'])
   })
 
-  it('for processes: the lesser priority, then who has most', () => {
+  it('ranks by priority, then process count under PID pressure', () => {
     const candidates = [
       { pod: pod('few'), use: use({ processes: 3 }) },
       { pod: pod('many'), use: use({ processes: 300 }) },
@@ -106,7 +106,7 @@ describe('the order of eviction', () => {
     expect(names(ranked(candidates, 'pid.available'))).toEqual(['low', 'many', 'few'])
   })
 
-  it('spares static pods and those of the system, and names the threshold and the containers to blame', () => {
+  it('skips critical pods, and reports the threshold and the offending containers', () => {
     const node = manager()
     const low = seen({ 'memory.available': [80 * Mi, 1000 * Mi] })
     node.observe(low, 0)
@@ -127,7 +127,7 @@ describe('the order of eviction', () => {
     )
   })
 
-  it('takes pods that passed a limit of their own first, whatever the node has', () => {
+  it('evicts pods that exceed a local storage limit, even without node pressure', () => {
     const node = manager()
     const filled = pod('filled', {}, { volumes: [{ name: 'tmp', emptyDir: { sizeLimit: '1Mi' } }] })
     const candidates = [{ pod: filled, use: use({ volumes: [{ name: 'tmp', bytes: 2 * Mi }], diskBytes: 2 * Mi }) }]
@@ -140,7 +140,7 @@ describe('the order of eviction', () => {
 })
 
 describe('admission under pressure', () => {
-  it('lets in who asked for memory under memory pressure, and nobody but the critical under others', () => {
+  it('rejects BestEffort pods under memory pressure, and all but critical pods under other pressure', () => {
     const node = manager()
     node.observe(seen({ 'memory.available': [1, 1000 * Mi] }), 0)
     expect(node.refusal(pod('best-effort'))).toEqual({ reason: 'Evicted', message: 'The node had condition: [MemoryPressure]. ' })

@@ -9,23 +9,22 @@ import { type Candidate, type PodUse, ranked } from './ranking.js'
 import { isMet, type Observations, type Pressure, pressureOf, resourceOf, type Signal, type Threshold } from './signals.js'
 
 /**
- * Decides, observation by observation, which pressures a node is under and which pod goes (node-pressure eviction). It measures and
- * ends nothing itself. Guarantees: a pressure is shown for the transition period after it was last seen, so that a node does not
- * flap; a soft threshold counts only when it has held for its grace period; one pod goes at a time.
+ * Makes the decisions of node-pressure eviction, without any I/O. A pressure condition lasts for the transition period, so that it does not
+ * flap. A soft threshold evicts only after its grace period. Node pressure evicts one pod at a time.
  */
 export interface EvictionManagerOptions {
   readonly thresholds: readonly Threshold[]
-  /** evictionPressureTransitionPeriod */
+  /** The evictionPressureTransitionPeriod setting. */
   readonly transitionMs: number
-  /** evictionMaxPodGracePeriod, in seconds: for pods that a soft threshold evicts. */
+  /** The evictionMaxPodGracePeriod setting in seconds, which applies to soft evictions. */
   readonly graceSecondsMax: number
-  /** Whether images have a file system of their own. Default: they share the node's. */
+  /** Whether images have a dedicated file system. Defaults to false. */
   readonly imagesApart?: boolean
 }
 
 export interface Decision {
   readonly pressures: ReadonlySet<Pressure>
-  /** What to free before pods are looked at: "Attempting to reclaim memory". */
+  /** The resource to reclaim at the node level before any pod is evicted. */
   readonly reclaim: { readonly signal: Signal; readonly resource: string } | undefined
   readonly evict: readonly Eviction[]
 }
@@ -34,11 +33,11 @@ export interface Eviction {
   readonly pod: Pod
   readonly message: string
   readonly graceSeconds: number
-  /** What there was too little of, or the limit that it has passed: as upstream counts evictions. */
+  /** The signal or exceeded limit, which labels the eviction metric. */
   readonly signal: Signal | StorageLimit
 }
 
-/** Hard evictions do not wait for the pod's own grace. */
+/** Hard evictions ignore the pod's grace period. */
 const hardGraceSeconds = 1
 
 export class EvictionManager {
@@ -57,11 +56,11 @@ export class EvictionManager {
     return this.#pressures
   }
 
-  /** Takes an observation of the node. `reclaim` in the answer: try that, observe again, then ask for `evict`. */
+  /** Records an observation. If the result has `reclaim`, the caller should reclaim, observe again and then call `evictions`. */
   observe(observations: Observations, nowMs: number): Pick<Decision, 'pressures' | 'reclaim'> {
     const { thresholds, transitionMs } = this.#options
     const met = new Set(thresholds.filter((threshold) => isMet(threshold, observations, false)))
-    // One that was met stays so until the least reclaim is there, too.
+    // A threshold stays met until its minimum reclaim is also free.
     for (const threshold of this.#met) if (isMet(threshold, observations, true)) met.add(threshold)
     for (const threshold of this.#firstSeen.keys()) if (!met.has(threshold)) this.#firstSeen.delete(threshold)
     for (const threshold of met) if (!this.#firstSeen.has(threshold)) this.#firstSeen.set(threshold, nowMs)
@@ -79,7 +78,7 @@ export class EvictionManager {
     }
   }
 
-  /** Pods that go: each that has passed a limit of its own, or else the first in rank while the node is short of something. */
+  /** Returns all pods that exceed a local storage limit, or else the top-ranked pod if a threshold is met. */
   evictions(pods: readonly Candidate[], observations: Observations): Eviction[] {
     const overLimit = pods.flatMap(({ pod, use }) => {
       const fault = use && !isCritical(pod) ? localStorageFault(pod, use) : undefined
@@ -95,7 +94,7 @@ export class EvictionManager {
     return [{ pod, message: evictionMessage(pod, use, threshold, observations), graceSeconds, signal: threshold.signal }]
   }
 
-  /** Whether a pod may come in now: under memory pressure only those that asked for memory, under others none. */
+  /** Returns the reason to reject a noncritical pod. Memory pressure rejects BestEffort pods, and other pressure rejects all. */
   refusal(pod: Pod): Verdict | undefined {
     if (this.#pressures.size === 0 || isCritical(pod)) return undefined
     if (this.#pressures.size === 1 && this.#pressures.has('MemoryPressure')) {
@@ -107,7 +106,7 @@ export class EvictionManager {
   }
 }
 
-/** Memory first: a node that runs out of it is lost to everybody. Then hard before soft, in the order of the configuration. */
+/** Sorts memory thresholds first, because memory exhaustion takes down the node. The stable sort keeps hard thresholds before soft ones. */
 function byUrgency(a: Threshold, b: Threshold): number {
   const isMemory = ({ signal }: Threshold) => (pressureOf(signal) === 'MemoryPressure' ? 0 : 1)
   return isMemory(a) - isMemory(b)

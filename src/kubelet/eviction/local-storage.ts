@@ -7,7 +7,7 @@ import type { PodUse } from './ranking.js'
 
 export type StorageLimit = 'emptydirfs.limit' | 'ephemeralpodfs.limit' | 'ephemeralcontainerfs.limit'
 
-/** Why a pod must go whatever the node has: a limit on local storage that it has passed (KEP-361). Undefined: it keeps to them. Pure. */
+/** Returns the local storage limit that the pod exceeds, if any (KEP-361). */
 export function localStorageFault(pod: Pod, use: PodUse): { readonly signal: StorageLimit; readonly message: string } | undefined {
   for (const { name, emptyDir } of pod.spec?.volumes ?? []) {
     const limit = emptyDir?.medium ? undefined : emptyDir?.sizeLimit

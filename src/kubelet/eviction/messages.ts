@@ -3,7 +3,7 @@ import { binaryQuantity } from '../nodes/allocatable.js'
 import { offenders, type PodUse } from './ranking.js'
 import { type Observations, resourceOf, type Threshold, valueIn } from './signals.js'
 
-/** What an evicted pod's status says, word for word as kubectl users know it. Pure. */
+/** Returns upstream's status message for an evicted pod. */
 export function evictionMessage(pod: Pod, use: PodUse | undefined, threshold: Threshold, observations: Observations): string {
   const resource = resourceOf(threshold.signal)
   let message = `The node was low on resource: ${resource}. `

@@ -56,7 +56,7 @@ function setUp() {
   return { clock, seen, told, running, pressure, condition, state }
 }
 
-test('a node that runs out of memory says so, evicts one pod, waits for it to end, then goes on', async () => {
+test('a node low on memory sets the condition and evicts one pod at a time', async () => {
   const { clock, seen, told, running, pressure, condition } = setUp()
   await clock.advance(0)
   expect(told).toEqual([])
@@ -79,7 +79,7 @@ test('a node that runs out of memory says so, evicts one pod, waits for it to en
   pressure.stop()
 })
 
-test('a full disk is first freed of images; pods go only when that was not enough', async () => {
+test('a node low on disk removes images, and evicts pods only if that is not enough', async () => {
   const { clock, seen, told, pressure, condition, state } = setUp()
   state.reclaims = true
   seen.set('nodefs.available', { available: 5, capacity: 100 })

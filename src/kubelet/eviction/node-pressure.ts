@@ -9,35 +9,35 @@ import type { Candidate } from './ranking.js'
 import { type Observations, type Pressure, pressureOf, type Signal } from './signals.js'
 
 /**
- * Looks at a node every ten seconds, shows its pressures as conditions, frees what can be freed and evicts pods until it is well.
- * Measuring and ending are its hosts'.
+ * Runs the eviction loop every ten seconds. It updates the pressure conditions, reclaims node resources and evicts pods. Callbacks do the
+ * measuring and killing.
  */
 export interface NodePressureOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly manager: EvictionManager
   observe(): Promise<Observations>
-  /** Pods that run, with what they use. `fresh`: their volumes are measured now. */
+  /** Returns the running pods with their usage. With `fresh`, volumes are measured again. */
   candidates(fresh: boolean): Promise<readonly Candidate[]>
-  /** Frees images and containers that have ended, as far as that helps with the signal. */
+  /** Removes unused images and dead containers, if that helps with the signal. */
   reclaim?(signal: Signal): Promise<void>
-  /** Told of each eviction, to count it. */
+  /** Called for each eviction, for metrics. */
   onEviction?(signal: string): void
 }
 
 export interface PressureHost {
   readonly nodeName: string
   evict(uid: string, verdict: Verdict): void
-  /** Whether something of the pod still runs, or holds disk. */
+  /** Returns whether the pod still has running containers or volumes. */
   isActive(uid: string): boolean
-  /** The conditions are others now. */
+  /** Called when the conditions change. */
   changed(): void
   event(type: 'Normal' | 'Warning', reason: string, message: string): void
 }
 
 /** Upstream's monitoringInterval. */
 const intervalMs = 10_000
-/** How long the next look waits for the last eviction to have freed something, and how often it sees to that. */
+/** The timeout and polling interval for the cleanup of an evicted pod. */
 const cleanupMs = 30_000
 const cleanupPollMs = 1_000
 
@@ -77,7 +77,7 @@ export class NodePressure {
     this.#options = options
   }
 
-  /** The conditions of the node: those of a healthy one but for what it is short of. */
+  /** Returns the conditions of a healthy node, overridden by the current pressure conditions. */
   conditions(): NodeState[] {
     return healthyStates.map((state) => {
       const pressure = state.type as Pressure
@@ -112,7 +112,7 @@ export class NodePressure {
     })
   }
 
-  /** One look at the node, and what follows from it. */
+  /** Runs one iteration of the eviction loop. */
   async synchronize(): Promise<void> {
     const { manager, clock, observe, candidates, reclaim, logger, onEviction } = this.#options
     const host = this.#host
@@ -138,7 +138,7 @@ export class NodePressure {
     }
   }
 
-  /** What the last eviction frees may be enough. */
+  /** Returns whether the last evicted pod is still being cleaned up, which may relieve the pressure. */
   #stillWaits(): boolean {
     const waiting = this.#waitingFor
     return waiting !== undefined && this.#host?.isActive(waiting.uid) === true && this.#options.clock.now() < waiting.untilMs

@@ -5,13 +5,13 @@ import { unitsOf } from '../pods/node-usage.js'
 import type { Signal } from './signals.js'
 import { resourceOf } from './signals.js'
 
-/** Whom to evict first (pkg/kubelet/eviction): who uses more than was asked for, then the lesser priority, then who uses most over it. Pure. */
+/** Ranks pods for eviction like pkg/kubelet/eviction: by whether usage exceeds requests, then by priority, then by usage above requests. */
 export interface PodUse {
   readonly memoryBytes: number
-  /** What its containers wrote, its logs and its volumes on the node's disk. */
+  /** The size of the pod's writable layers, logs and local volumes. */
   readonly diskBytes: number
   readonly inodes: number
-  /** Of that, what its containers wrote to their root file systems: it lies where the images do. */
+  /** The writable layers' share of that usage, which is on the image file system. */
   readonly written: { readonly bytes: number; readonly inodes: number }
   readonly processes: number
   readonly containers: readonly ContainerUse[]
@@ -22,17 +22,17 @@ export interface PodUse {
 export interface ContainerUse {
   readonly name: string
   readonly memoryBytes: number
-  /** Written by it, and its logs. */
+  /** The size of the container's writable layer and logs. */
   readonly diskBytes: number
 }
 
 export interface Candidate {
   readonly pod: Pod
-  /** Undefined: nothing is known of it, so it goes first. */
+  /** Undefined if the pod has no statistics, which ranks it first. */
   readonly use: PodUse | undefined
 }
 
-/** `imagesApart`: images and what containers write have a file system of their own, so that each pressure counts only what lies on its own. */
+/** Sorts pods in eviction order. With a dedicated image file system, each signal counts only usage on its own file system. */
 export function ranked(candidates: readonly Candidate[], signal: Signal, imagesApart = false): Candidate[] {
   const resource = resourceOf(signal)
   const of = ({ pod, use }: Candidate) => {
@@ -40,7 +40,7 @@ export function ranked(candidates: readonly Candidate[], signal: Signal, imagesA
     const used = use ? usedOf(use, signal, imagesApart) : 0
     return { known: use !== undefined, exceeds: used > asked, over: used - asked }
   }
-  // Processes and inodes are not asked for: only priority and use count.
+  // PIDs and inodes have no requests, so only priority and usage count.
   const compareExceeds = resource === 'memory' || resource === 'ephemeral-storage'
   return candidates
     .map((candidate) => ({ candidate, ...of(candidate) }))
@@ -67,7 +67,7 @@ function requested(pod: Pod, resource: string): number {
   return amount ? unitsOf(resource, amount) : 0
 }
 
-/** What a message says of the containers that use more than they asked for. */
+/** Returns the containers whose usage exceeds their requests, for the eviction message. */
 export function offenders({ spec }: Pod, use: PodUse, signal: Signal): { container: Container; used: number; request: string }[] {
   const resource = resourceOf(signal)
   if (resource !== 'memory' && resource !== 'ephemeral-storage') return []

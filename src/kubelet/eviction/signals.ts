@@ -1,7 +1,7 @@
 import { quantityValue } from '../../api/quantity.js'
 import { parseDurationMs } from '../../base/duration.js'
 
-/** Eviction signals and thresholds (node-pressure eviction), by upstream's names. Pure. */
+/** Defines the signals and thresholds of node-pressure eviction. */
 export const signals = [
   'memory.available',
   'allocatableMemory.available',
@@ -22,7 +22,7 @@ export function pressureOf(signal: Signal): Pressure {
   return signal === 'pid.available' ? 'PIDPressure' : 'DiskPressure'
 }
 
-/** As messages name what runs short. */
+/** Returns the resource name that messages use for a signal. */
 export function resourceOf(signal: Signal): 'memory' | 'ephemeral-storage' | 'inodes' | 'pids' {
   const pressure = pressureOf(signal)
   if (pressure === 'MemoryPressure') return 'memory'
@@ -41,10 +41,10 @@ export interface Threshold {
   readonly signal: Signal
   /** An amount, or a share of the capacity in percent. */
   readonly value: { readonly amount: number } | { readonly percent: number }
-  /** How long it must hold: 0 for a hard one. */
+  /** The grace period, which is 0 for a hard threshold. */
   readonly graceMs: number
   readonly isSoft: boolean
-  /** How much more than the threshold must be free again before it counts as over. */
+  /** The minimum reclaim, which must be free in addition to the threshold before eviction stops. */
   readonly reclaim: { readonly amount: number } | { readonly percent: number } | undefined
 }
 
@@ -64,7 +64,7 @@ export function thresholdsOf(config: EvictionConfiguration): Threshold[] {
       const signal = signals.find((each) => each === name)
       if (!signal) throw new Error(`unsupported eviction signal ${name}`)
       const value = amountOrPercent(text)
-      // "0%" and "100%" of a hard threshold switch it off.
+      // "0%" and "100%" disable a threshold.
       if ('percent' in value && (value.percent === 0 || value.percent === 100)) continue
       const reclaim = config.evictionMinimumReclaim[name]
       thresholds.push({
@@ -77,7 +77,7 @@ export function thresholdsOf(config: EvictionConfiguration): Threshold[] {
     }
   }
   if (config.enforceNodeAllocatable.includes('pods')) {
-    // What pods together may have must not run out either, where the node itself still has memory.
+    // The kubepods cgroup can reach its limit while the node still has free memory.
     const memory = thresholds.find(({ signal, isSoft }) => signal === 'memory.available' && !isSoft)
     if (memory) thresholds.push({ ...memory, signal: 'allocatableMemory.available' })
   }

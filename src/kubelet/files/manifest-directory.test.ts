@@ -37,7 +37,7 @@ const write = (file: string, text: string) => writeFileSync(join(directory, file
 const manifest = (name: string, image = 'quorate/x:v1') =>
   `{apiVersion: v1, kind: Pod, metadata: {name: ${name}}, spec: {containers: [{name: main, image: '${image}'}]}}`
 
-test('a pod a file, named after its node; another text is another uid; files that begin with a dot are not read', async () => {
+test('reads one pod per file with the node name as suffix, changes the UID on edits, and skips dotfiles', async () => {
   write('a.yaml', manifest('a'))
   write('.a.yaml.swp', manifest('hidden'))
   manifests.start()
@@ -49,7 +49,7 @@ test('a pod a file, named after its node; another text is another uid; files tha
   expect(uids[0]).not.toBe(first)
 })
 
-test('a broken file has no pod, leaves the others alone and is reported; mended, its pod is back', async () => {
+test('reports and skips an invalid file, and loads it once it is fixed', async () => {
   write('a.yaml', manifest('a'))
   write('b.yaml', manifest('b'))
   manifests.start()
@@ -63,7 +63,7 @@ test('a broken file has no pod, leaves the others alone and is reported; mended,
   expect(manifests.faults.size).toBe(0)
 })
 
-test('the file system tells of a change before the next scan', async () => {
+test('detects a change through the file watcher before the next scan', async () => {
   manifests.start()
   write('a.yaml', manifest('a'))
   await vi.waitFor(async () => {

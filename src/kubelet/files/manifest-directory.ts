@@ -1,7 +1,6 @@
 /**
- * The static pods of a directory of manifests. Follows it: at once where the file system tells of changes, and by looking again
- * every so often (fileCheckFrequency) where it does not. A file that cannot be read or says something wrong has no pod, and does
- * not touch the others; what is wrong is logged once and kept in `faults`.
+ * Loads static pods from a manifest directory, which it watches and also rescans periodically. An unreadable or invalid file is skipped,
+ * and its error is logged once and stored in `errors`.
  */
 import { type FSWatcher, readdirSync, statSync, watch } from 'node:fs'
 import { join } from 'node:path'
@@ -18,19 +17,19 @@ export interface ManifestDirectoryOptions {
   readonly nodeName: string
   readonly clock: Clock
   readonly logger: Logger
-  /** fileCheckFrequency */
+  /** The fileCheckFrequency setting. */
   readonly rescanMs?: number
   /** Called with all pods, first and after each change. */
   onPods(pods: readonly Pod[]): void
 }
 
-/** Editors write in steps: a change is looked at when it has settled. */
+/** Changes are debounced, because editors write a file in several steps. */
 const settleMs = 50
 
 export class ManifestDirectory {
   readonly #options: ManifestDirectoryOptions
   readonly #files = new Map<string, { readonly text: string; readonly pod: Pod | undefined }>()
-  /** File → what is wrong with it. */
+  /** The error for each invalid file, by file name. */
   readonly faults = new Map<string, string>()
   #watcher: FSWatcher | undefined
   #settle: Cancel | undefined
@@ -60,7 +59,7 @@ export class ManifestDirectory {
     })
   }
 
-  /** A directory that does not exist yet is looked for again with each scan. */
+  /** Starts the watcher. If the directory does not exist yet, the next scan tries again. */
   #watch(): void {
     if (this.#watcher) return
     try {

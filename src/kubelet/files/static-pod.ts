@@ -1,4 +1,4 @@
-/** A static pod out of a manifest's text, with what a kubelet adds to it (upstream: pkg/kubelet/config). */
+/** Parses a static pod manifest and adds the fields that the kubelet sets, like pkg/kubelet/config. */
 import { createHash } from 'node:crypto'
 import { isStringInSchema } from '../../api/codec/yaml/string-fields.js'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
@@ -17,7 +17,7 @@ export interface ManifestSource {
 
 const nameMax = 253
 
-/** Throws with what is wrong. The same text gives the same uid; any change of it gives another. */
+/** Returns the static pod, whose UID is a hash of its content, node and file name. Throws if the manifest is invalid. */
 export function staticPodOf(text: string, { nodeName, file, seenAtMs, warn }: ManifestSource): Pod {
   const pod = parsePodManifest(text, file, warn)
   const { name = '', namespace = 'default', annotations, ...metadata } = pod.metadata
@@ -47,7 +47,7 @@ export function staticPodOf(text: string, { nodeName, file, seenAtMs, warn }: Ma
       ...pod.spec,
       containers: pod.spec?.containers ?? [],
       nodeName,
-      // Nobody can move a static pod elsewhere, so no taint ends it.
+      // A static pod cannot be rescheduled, so it tolerates every NoExecute taint.
       tolerations: [...(pod.spec?.tolerations ?? []), { operator: 'Exists', effect: 'NoExecute' }],
     },
     status: { phase: 'Pending' },
@@ -69,7 +69,7 @@ export function parsePodManifest(text: string, file: string, warn: (message: str
   return pod as unknown as Pod
 }
 
-/** What the API server would refuse, and the kubelet could not run. */
+/** Rejects containers that the kubelet could not run, with the API server's messages. */
 function checkContainers({ spec }: Pod): void {
   if (!spec?.containers?.length) throw new Error('spec.containers: Required value')
   const names = new Set<string>()

@@ -28,12 +28,12 @@ export interface FleetIdentity {
   readonly kubeletVersion: string
   readonly runtimeVersion: string
   readonly architecture: string
-  /** Of the server that answers for every node. */
+  /** The port of the kubelet server that all nodes share. */
   readonly port?: number
 }
 
 const defaultCapacity = { cpu: '4', memory: '8Gi', pods: '110', 'ephemeral-storage': '100Gi', 'hugepages-1Gi': '0', 'hugepages-2Mi': '0' }
-/** A Node of somebody else's without a size takes whatever comes, as kwok has it. */
+/** As in kwok, a user-created Node without a capacity fits almost any number of pods. */
 const boundlessCapacity = { cpu: '1k', memory: '1Ti', pods: '1M' }
 
 export function describeNode(node: FleetNode, identity: FleetIdentity): NodeDescription {
@@ -48,7 +48,7 @@ export function describeNode(node: FleetNode, identity: FleetIdentity): NodeDesc
   }
 }
 
-/** A Node that is annotated to be simulated. */
+/** Describes a Node that has the kwok annotation. */
 export function describeFake(node: Node, identity: FleetIdentity): NodeDescription {
   const name = node.metadata.name ?? ''
   return {
@@ -64,7 +64,7 @@ function portOf({ port }: FleetIdentity): Pick<NodeDescription, 'port'> {
   return port === undefined ? {} : { port }
 }
 
-/** For API servers of this machine: an address made of a name may be that of a stranger. */
+/** Points local API servers at loopback, because a generated node address could belong to an unrelated host. */
 function endpointOf({ port }: FleetIdentity): Pick<NodeDescription, 'port' | 'endpoint'> {
   return port === undefined ? {} : { port, endpoint: `127.0.0.1:${port}` }
 }
@@ -89,7 +89,7 @@ function uuidOf(hex: string): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20, 32)}`
 }
 
-/** Nothing listens there; it only has to look like one and be another for another node. */
+/** Derives a plausible address from the node name. Nothing listens on it. */
 function simulatedAddress(name: string): string {
   const value = Number.parseInt(digest(name).slice(0, 4), 16)
   return `172.30.${value >> 8}.${1 + (value % 254)}`

@@ -31,7 +31,7 @@ async function start(nodes: readonly FleetNode[]) {
   await api.client
     .resource({ group: '', version: 'v1', resource: 'serviceaccounts' })
     .create({ metadata: { name: 'default', namespace: 'default' } })
-  // What the controllers give each namespace, and every pod mounts.
+  // Every pod mounts this ConfigMap, which a controller normally publishes.
   await api.client
     .resource(resources.configMaps)
     .create({ metadata: { name: 'kube-root-ca.crt', namespace: 'default' }, data: { 'ca.crt': '' } } as ConfigMap)
@@ -62,7 +62,7 @@ async function turns(clock: VirtualClock) {
   for (let i = 0; i < 30; i++) await clock.advance(0)
 }
 
-test('nodes of the configuration register Ready, with the labels and reasons of a kubelet, and renew a lease', async () => {
+test("configured nodes register as Ready with a kubelet's labels and reasons, and renew a Lease", async () => {
   const { clock, client } = await start([{ name: 'worker-1', ip: '172.18.0.5', labels: { zone: 'a' } }])
   const node = await client.resource<Node>(resources.nodes).get('', 'worker-1')
   expect(node.metadata.labels).toMatchObject({ 'kubernetes.io/hostname': 'worker-1', 'kubernetes.io/os': 'linux', zone: 'a' })
@@ -125,7 +125,7 @@ test('a Node with the annotation kwok.x-k8s.io/node=fake is kept Ready and runs 
   expect((await client.resource<Pod>(resources.pods).get('default', 'web')).status?.phase).toBe('Running')
 })
 
-test('pods of a Job succeed by themselves', async () => {
+test('pods of a Job succeed automatically', async () => {
   const { clock, client } = await start([{ name: 'worker-1' }])
   const owner = { apiVersion: 'batch/v1', kind: 'Job', name: 'j', uid: 'u', controller: true }
   await client.resource<Pod>(resources.pods).create(podOn('worker-1', 'j-1', { ownerReferences: [owner] }, { restartPolicy: 'Never' }))
@@ -137,7 +137,7 @@ test('pods of a Job succeed by themselves', async () => {
   expect(pod.status?.containerStatuses?.[0]?.state?.terminated).toMatchObject({ exitCode: 0, reason: 'Completed' })
 })
 
-test('what finalizers keep is told how its containers ended before the deletion', async () => {
+test('a deleted pod with finalizers gets its final container statuses', async () => {
   const { clock, client } = await start([{ name: 'worker-1' }])
   const pods = client.resource<Pod>(resources.pods)
   await pods.create(podOn('worker-1', 'kept', { finalizers: ['example.com/hold'] }))
@@ -171,7 +171,7 @@ test('a container that fails is restarted, then waits in CrashLoopBackOff', asyn
   expect((await client.resource<Pod>(resources.pods).get('default', 'crash')).status?.containerStatuses?.[0]?.restartCount).toBe(2)
 })
 
-test('a container that waits for its restart is shown so until it runs again', async () => {
+test('a container shows its waiting reason until it restarts', async () => {
   const { clock, client } = await start([{ name: 'worker-1' }])
   const annotations = { 'sim.quorate.dev/exit-code': '3', 'sim.quorate.dev/exit-after': '2s', 'sim.quorate.dev/start-delay': '3s' }
   await client.resource<Pod>(resources.pods).create(podOn('worker-1', 'crash', { annotations }))
@@ -190,7 +190,7 @@ test('a container that waits for its restart is shown so until it runs again', a
   expect(shown).toEqual([...first, ...first, ...again, 'CrashLoopBackOff'])
 })
 
-test('a node refuses a pod that does not fit: OutOfcpu', async () => {
+test('a node rejects a pod that does not fit with OutOfcpu', async () => {
   const { clock, client } = await start([{ name: 'worker-1', capacity: { cpu: '1' } }])
   const pods = client.resource<Pod>(resources.pods)
   const container = (cpu: string) => ({ containers: [{ name: 'main', image: 'a', resources: { requests: { cpu } } }] })
@@ -230,7 +230,7 @@ test('a pod waits for the ConfigMaps and Secrets that it names: FailedMount, Cre
   expect((await container())?.ready).toBe(true)
 })
 
-test('a machine that is switched off stops its heartbeats; what it ran starts anew when it is back', async () => {
+test('a powered-off node stops its heartbeats, and restarts its containers when it is back', async () => {
   const { clock, client } = await start([{ name: 'worker-1' }])
   const pods = client.resource<Pod>(resources.pods)
   await pods.create(podOn('worker-1'))
@@ -272,7 +272,7 @@ test('a node that is left out for a while does nothing, and then continues with 
   expect((await pods.get('default', 'web')).status).toEqual(before.status)
 })
 
-test('another process takes the nodes over: what ran goes on, and nothing is written about it', async () => {
+test('a new fleet adopts the running pods without writing to them', async () => {
   const { clock, client } = await start([{ name: 'worker-1' }])
   const pods = client.resource<Pod>(resources.pods)
   await pods.create(podOn('worker-1'))
@@ -296,7 +296,7 @@ test('another process takes the nodes over: what ran goes on, and nothing is wri
   expect((await pods.get('default', 'next')).status?.podIP).not.toBe(before.status?.podIP)
 })
 
-test('a pod that is longer active than its deadline fails: DeadlineExceeded', async () => {
+test('a pod that exceeds activeDeadlineSeconds fails with DeadlineExceeded', async () => {
   const { clock, client } = await start([{ name: 'worker-1' }])
   const pods = client.resource<Pod>(resources.pods)
   await pods.create(podOn('worker-1', 'slow', {}, { activeDeadlineSeconds: 10 }))
@@ -323,7 +323,7 @@ test('an image that cannot be pulled: ErrImagePull, then ImagePullBackOff', asyn
   expect(await reason()).toBe('ImagePullBackOff')
 })
 
-test('one that is stopped while its nodes wait for a pod network leaves no timer, so that its process ends at once', async () => {
+test('stopping a fleet whose nodes wait for a pod CIDR leaves no timer', async () => {
   await start([])
   const clock = new VirtualClock()
   const waiting = startOn(transport, clock, [{ name: 'worker-1' }], 5_000)

@@ -16,8 +16,8 @@ import { endWrites, WriteQueue } from '../write-queue.js'
 import { describeFake, describeNode, type FleetIdentity, type FleetNode } from './fleet-node.js'
 
 /**
- * Simulated kubelets by the thousand in one process: one watch on pods, one on nodes, one agenda for all. It runs the nodes it
- * is given, and every Node that carries the annotation `kwok.x-k8s.io/node: fake`, as kwok does.
+ * Simulates thousands of kubelets in one process, with shared watches and timers. It runs the configured nodes and, like kwok, every Node
+ * with the annotation `kwok.x-k8s.io/node: fake`.
  */
 export interface FleetOptions extends ComponentDeps {
   readonly client: Client
@@ -26,9 +26,9 @@ export interface FleetOptions extends ComponentDeps {
   readonly identity: Omit<FleetIdentity, 'runtimeVersion'>
   readonly version: string
   readonly nodes: readonly FleetNode[]
-  /** How long pods of a new node wait for its podCIDR before they get an address of a network shared by all. */
+  /** How long pods on a new node wait for its podCIDR before they get an address from a shared fallback range. */
   readonly podCidrWaitMs?: number
-  /** From the start of a container to its running. */
+  /** The time that a container takes to start. */
   readonly startDelayMs?: number
   /** If true, pods start although a ConfigMap, Secret or key is missing. */
   readonly permissive?: boolean
@@ -42,7 +42,7 @@ export interface Fleet {
   readonly runtime: SimRuntime
   readonly workers: PodWorkers
   readonly keeper: NodeKeeper
-  /** The nodes there are to be from now on. Those left out stop being simulated; their Nodes stay in the API. */
+  /** Replaces the configured nodes. Omitted nodes are no longer simulated, but their Node objects remain. */
   setNodes(nodes: readonly FleetNode[]): void
   stop(): Promise<void>
 }
@@ -50,7 +50,7 @@ export interface Fleet {
 const podWritesMax = 64
 /** The Leases of 5,000 nodes expire below 125 renewals a second. This many in flight keep that rate up to a latency of 1.6 seconds. */
 export const leaseWritesMax = 200
-/** Three events tell of each start; when pods start by the thousand they would be most of what is written. */
+/** Each container start records three events, which would dominate the writes when thousands of pods start. */
 const eventAllowance = { perSecond: 10, burst: 200 }
 
 export function startFleet(options: FleetOptions): Fleet {
@@ -71,9 +71,9 @@ class RunningFleet implements Fleet {
   readonly #pods
   /** The nodes of the configuration, as last set. */
   #wanted: ReadonlyMap<string, FleetNode> = new Map()
-  /** Machines that were off: what ran there is over when they come back. */
+  /** The nodes that were powered off. Their containers have terminated when they come back. */
   readonly #wereOff = new Set<string>()
-  /** By node: the end of its wait for a pod network. */
+  /** The timers of the wait for a podCIDR, by node name. */
   readonly #networkWaits = new Map<string, Cancel>()
   #registering: () => void = () => undefined
 
@@ -220,7 +220,7 @@ class RunningFleet implements Fleet {
   }
 }
 
-/** Who wrote which field is half of an object, and nothing to a kubelet. */
+/** Drops managedFields, which take about half of an object's memory and which a kubelet does not need. */
 function withoutHistory({ metadata }: KubeObject): void {
   metadata.managedFields = undefined
 }

@@ -36,7 +36,7 @@ function setUp(more: { maxAgeMs?: number; availableBytes?: number } = {}) {
 }
 
 describe('image garbage collection', () => {
-  it('above the high threshold removes what is unused for longest, down to the low one', async () => {
+  it('removes the least recently used images from the high threshold down to the low threshold', async () => {
     const { clock, collector, used, disk, ids } = setUp()
     disk.availableBytes = 90
     await collector.collect()
@@ -52,7 +52,7 @@ describe('image garbage collection', () => {
     expect(ids()).toEqual(['middle', 'new', 'used', 'pause'])
   })
 
-  it('leaves young, used and pinned images alone and says that it could not free enough', async () => {
+  it('keeps recent, used and pinned images, and reports that it could not free enough', async () => {
     const { clock, collector, used, faults, ids } = setUp({ availableBytes: 0 })
     used.clear()
     used.add('used')
@@ -67,7 +67,7 @@ describe('image garbage collection', () => {
     ])
   })
 
-  it('removes what has not been used for the maximum age, however much is free (KEP-4210)', async () => {
+  it('removes images that were unused for the maximum age, regardless of free space (KEP-4210)', async () => {
     const { clock, collector, used, ids } = setUp({ maxAgeMs: 1_000_000, availableBytes: 90 })
     await collector.collect()
     used.delete('old')

@@ -3,12 +3,12 @@ import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 
 /**
- * Removes images that nobody uses when their file system is fuller than the high threshold, those unused for longest first, down to
- * the low one; and those that have not been used for imageMaximumGCAge (KEP-4210). Images younger than the minimum age stay.
+ * Garbage-collects unused images. Above the high threshold, it removes the least recently used images until usage reaches the low
+ * threshold. It also removes images that were unused for imageMaximumGCAge (KEP-4210). Images younger than the minimum age are kept.
  */
 export interface ImageStore {
   images(): Promise<readonly StoredImage[]>
-  /** Ids of images that containers of this node use, also ended ones that are still there. */
+  /** Returns the IDs of the images of all containers, including exited ones. */
   inUse(): Promise<ReadonlySet<string>>
   remove(id: string): Promise<void>
   fileSystem(): Promise<{ readonly capacityBytes: number; readonly availableBytes: number } | undefined>
@@ -17,7 +17,7 @@ export interface ImageStore {
 export interface StoredImage {
   readonly id: string
   readonly sizeBytes: number
-  /** Not to be removed (the sandbox image). */
+  /** A pinned image, such as the sandbox image, is never removed. */
   readonly pinned: boolean
 }
 
@@ -28,7 +28,7 @@ export interface ImageCollectorOptions {
   readonly highPercent: number
   readonly lowPercent: number
   readonly minAgeMs: number
-  /** 0: however long they are unused. */
+  /** 0 disables the maximum age. */
   readonly maxAgeMs: number
   readonly onFault?: (reason: string, message: string) => void
 }
@@ -56,7 +56,7 @@ export class ImageCollector {
   }
 
   start(): void {
-    // What is there before the kubelet is as old as can be.
+    // Images that predate the kubelet count as infinitely old.
     this.#detect(0).catch((error: unknown) => this.#fault(messageOf(error)))
     this.#plan()
   }
@@ -80,7 +80,7 @@ export class ImageCollector {
     const { clock, store, highPercent, lowPercent, maxAgeMs } = this.#options
     const nowMs = clock.now()
     const used = await this.#detect(nowMs)
-    // After a start nothing is known of earlier uses: ages count from there.
+    // Usage from before a restart is unknown, so ages count from the kubelet's start.
     if (maxAgeMs > 0 && nowMs - this.#startedMs > maxAgeMs)
       for (const [id, seen] of this.#free(used, nowMs)) if (nowMs - seen.lastUsedMs > maxAgeMs) await this.#remove(id)
     const disk = await store.fileSystem()
@@ -95,7 +95,7 @@ export class ImageCollector {
       )
   }
 
-  /** All that nobody uses and that is old enough: the node is short of disk. */
+  /** Removes every eligible image, to relieve disk pressure. */
   async removeUnused(): Promise<void> {
     const nowMs = this.#options.clock.now()
     const used = await this.#detect(nowMs)
@@ -116,7 +116,7 @@ export class ImageCollector {
     return used
   }
 
-  /** Those that may go, the longest unused first. */
+  /** Returns the images that may be removed, least recently used first. */
   #free(used: ReadonlySet<string>, nowMs: number): [string, Seen][] {
     return [...this.#seen]
       .filter(([id, seen]) => !used.has(id) && !seen.pinned && nowMs - seen.firstMs >= this.#options.minAgeMs)

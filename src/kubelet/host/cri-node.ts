@@ -172,7 +172,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     start: (kubelet, mixed) => features.start(kubelet, mixed, images),
     async sweep(known) {
       for (const { uid } of [...runtime.pods()]) if (!known.has(uid)) await runtime.removePod(uid)
-      // What processes before this one left on the disk: once is enough.
+      // Files left by earlier kubelet processes need only one sweep.
       if (!swept) await features.sweep(known)
       swept = true
     },
@@ -201,13 +201,13 @@ function startsSettled(runtime: CriRuntime, clock: HostedDeps['clock']): Promise
   })
 }
 
-/** Where images lie, for the node's file systems; undefined while the runtime does not say. */
+/** Returns the mount point of the image file system, or undefined if the runtime does not report it. */
 async function imagesDirectory(cri: CriClient): Promise<string | undefined> {
   const usage = await cri.imageFsInfo().catch(() => [])
   return usage[0]?.fsId?.mountpoint
 }
 
-/** "unix:///run/containerd/containerd.sock", or a path. */
+/** Accepts a URL such as "unix:///run/containerd/containerd.sock", or a path. */
 function socketOf(endpoint: string): string {
   if (endpoint.startsWith('unix://')) return endpoint.slice('unix://'.length)
   if (endpoint.startsWith('/')) return endpoint
@@ -233,7 +233,7 @@ async function connected(cri: CriClient, endpoint: string, { clock, logger }: Ho
   }
 }
 
-/** As upstream puts it: every fault, in brackets when there are several. */
+/** Returns a false Ready condition if there are errors. As upstream, several errors are listed in brackets. */
 function readiness({ runtime, network }: RuntimeHealth): NodeState | undefined {
   const faults = [...runtime, ...(network === undefined ? [] : [network])]
   if (faults.length === 0) return undefined
@@ -241,7 +241,7 @@ function readiness({ runtime, network }: RuntimeHealth): NodeState | undefined {
   return { type: 'Ready', status: 'False', reason: 'KubeletNotReady', message }
 }
 
-/** Of the interface that the default route leaves by, as upstream chooses when --node-ip says nothing. */
+/** Returns the address of the default route's interface, which upstream uses if --node-ip is not set. */
 function defaultAddresses(): string[] {
   const route = textOf('/proc/net/route')
     .split('\n')

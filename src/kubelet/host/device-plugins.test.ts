@@ -56,7 +56,7 @@ const grant = async (of: Pod, container = of.spec?.containers[0]) => {
   return first?.envs.FAKE_DEVICES
 }
 
-it('gives each pod devices of its own, the same ones when a container starts again, until the pod has ended', async () => {
+it('allocates devices exclusively to a pod, and keeps them across container restarts', async () => {
   const [one, two, three] = [pod('one', '1'), pod('two', '1'), pod('three', '1')]
   expect(plugins.manager.admit(one)).toBeUndefined()
   expect(plugins.manager.admit(two)).toBeUndefined()
@@ -77,21 +77,21 @@ it('gives each pod devices of its own, the same ones when a container starts aga
   expect(await grant(three)).toBe('a')
 })
 
-it('gives nothing to a pod whose resources are devices of a claim (KEP-5004)', async () => {
+it('allocates nothing for resources that a ResourceClaim provides (KEP-5004)', async () => {
   const requestMappings = [{ containerName: 'main', resourceName: resource, requestName: 'r' }]
   const one: Pod = { ...pod('one', '9'), status: { extendedResourceClaimStatus: { resourceClaimName: 'c', requestMappings } } }
   expect(plugins.manager.admit(one)).toBeUndefined()
   expect(await grant(one)).toBeUndefined()
 })
 
-it('hands the devices of init containers on to the main ones', async () => {
+it('reuses the devices of init containers for app containers', async () => {
   const both = pod('both', '2', '1')
   expect(plugins.manager.admit(both)).toBeUndefined()
   expect(await grant(both, both.spec?.initContainers?.[0])).toBe('a')
   expect(await grant(both)).toBe('a,b')
 })
 
-it('follows the health of devices, and leaves a pod its own over a restart of the kubelet and of the plugin', async () => {
+it('tracks device health, and keeps allocations across kubelet and plugin restarts', async () => {
   const one = pod('one', '1')
   plugins.manager.admit(one)
   await grant(one)
@@ -110,7 +110,7 @@ it('follows the health of devices, and leaves a pod its own over a restart of th
   await shows('3', '0')
 })
 
-it('tells who has which device (podresources API)', async () => {
+it('serves allocations through the pod resources API', async () => {
   const { root } = protobuf.parse(`syntax = "proto3";
     message Devices { string resource = 1; repeated string ids = 2; }
     message Container { string name = 1; repeated Devices devices = 2; repeated Claim claims = 5; }
@@ -154,7 +154,7 @@ it('tells who has which device (podresources API)', async () => {
   client.close()
 })
 
-it('takes plugins that announce themselves as drivers do', async () => {
+it('accepts plugins that register through the plugin watcher', async () => {
   const other = new FakeDevicePlugin(join(dir, 'device-plugins'), 'example.com/other', { x: true })
   await other.serve()
   const endpoint = join(dir, 'device-plugins/other.sock')
@@ -165,7 +165,7 @@ it('takes plugins that announce themselves as drivers do', async () => {
   await other.stop()
 })
 
-it('refuses plugins of another version and names that are no extended resources', async () => {
+it('rejects unsupported versions and invalid resource names', async () => {
   await expect(plugin.register('v2')).rejects.toThrow('requested API version "v2" is not supported by kubelet')
   await expect(plugin.register('v1beta1', 'kubernetes.io/gpu')).rejects.toThrow('the ResourceName "kubernetes.io/gpu" is invalid')
 })

@@ -19,7 +19,7 @@ const nothing = new Uint8Array()
 
 export interface DevicePlugins {
   readonly manager: DeviceManager
-  /** Begins to take plugins in. They see the new socket, and register again after a restart of the kubelet. */
+  /** Opens the sockets. After a kubelet restart, plugins notice the new socket and register again. */
   start(pods: Pick<PodDevicesOptions, 'active' | 'find' | 'claimedBy'>): Promise<void>
   stop(): Promise<void>
 }
@@ -40,7 +40,7 @@ export function openDevicePlugins(rootDir: string, { clock, logger }: HostedDeps
     manager,
     async start(pods) {
       mkdirSync(directory, { recursive: true, mode: 0o750 })
-      // Sockets of before: a plugin whose own has gone knows that there is a new kubelet.
+      // Deleting the old sockets signals to the plugins that the kubelet has restarted.
       for (const name of readdirSync(directory)) if (name !== checkpoint) rmSync(join(directory, name), { recursive: true, force: true })
       const register = (request: Uint8Array) => {
         try {

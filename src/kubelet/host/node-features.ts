@@ -57,22 +57,22 @@ export interface NodeFeaturesOptions {
   readonly configuration: KubeletConfiguration
   /** The driver in use, which takes precedence over the one in `configuration`. */
   readonly cgroupDriver: CgroupDriver
-  /** --root-dir, as a path of this machine. */
+  /** The resolved path of --root-dir. */
   readonly rootDir: string
   readonly nodeName: string
   hostIps(): readonly string[]
-  /** Images as volumes, where the runtime can do that. */
+  /** Provides image volumes, if the runtime supports them. */
   readonly imageFiles?: ImageFiles
   /** Where the runtime keeps its images. */
   imagesDir?(): string | undefined
-  /** What its container runtime can do. */
+  /** Returns the runtime's handlers and features. */
   abilities(): Pick<NodeStatus, 'runtimeHandlers' | 'features'>
-  /** The image of sandboxes, where the runtime tells. */
+  /** Returns the sandbox image, if the runtime reports it. */
   sandboxImage?(): Promise<string | undefined>
-  /** Where what happens on the node is counted, and the page that shows it. */
+  /** The node's metrics and their registry. */
   readonly counted: NodeMetrics
   readonly metrics: Metrics
-  /** How the Ready condition stands. Default: well. */
+  /** Returns the Ready condition, or undefined if the runtime is healthy. */
   ready?(): NodeState | undefined
 }
 
@@ -83,27 +83,27 @@ export interface NodeFeatures {
   readonly uses: PodUses
   readonly cgroupVersion: 1 | 2
   readonly resources: NodeResources
-  /** MemoryPressure, DiskPressure, PIDPressure and Ready, as far as this knows: for NodeDescription.conditions. */
+  /** Returns MemoryPressure, DiskPressure, PIDPressure and Ready, for NodeDescription.conditions. */
   conditions(): readonly NodeState[]
-  /** Devices of plugins: for NodeDescription.extended and what containers are given. */
+  /** Manages the devices of device plugins. */
   readonly devices: DeviceManager
-  /** Devices of claims: for KubeletOptions.claims, and what containers are given. */
+  /** Manages the devices of ResourceClaims. */
   readonly claims: DynamicResources
   /** Records a Warning event for a pod. */
   warn(pod: Pod, reason: string, message: string): void
-  /** For KubeletOptions.refuses. */
+  /** Returns the reason to reject a pod at admission, if any. */
   refuses(pod: Pod): Verdict | undefined
-  /** The cgroup that a pod's sandbox is made in. */
+  /** Returns the parent cgroup of a pod's sandbox. */
   cgroupParent(pod: Pod): string
-  /** Makes what a pod's sandbox needs of the node; for the runtime, before `runPod`. */
+  /** Creates or updates the pod's cgroup. The runtime calls it before it creates the sandbox. */
   prepare(pod: Pod): Promise<void>
-  /** Lets the pod's cgroup have what either of these may have. */
+  /** Raises the limits of the pod's cgroup to cover both specs. */
   widen(before: Pod, after: Pod): Promise<void>
-  /** The pod is gone. */
+  /** Frees the devices and the cgroup of a terminated pod. */
   release(uid: string): Promise<void>
-  /** Clears what pods left behind that are none of these. */
+  /** Cleans up after pods that are not in `uids`. */
   sweep(uids: ReadonlySet<string>): Promise<void>
-  /** For KubeletServerOptions.measured. */
+  /** Supplies statistics to the kubelet server. */
   readonly measured: NonNullable<KubeletServerOptions['measured']>
   start(kubelet: Kubelet, runtime: Runtime, images?: ImageStore): void
   stop(): Promise<void>
@@ -293,7 +293,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
       stopKernelLog = tellOfMemory(deps, ({ process: name, pid }) => {
         nodeEvent('Warning', 'SystemOOM', `System OOM encountered, victim process: ${name}, pid: ${pid}`)
       })
-      // Upstream's kubelet would not start on such a machine unless it is told to (failCgroupV1).
+      // Upstream's kubelet starts on cgroup v1 only if failCgroupV1 is false.
       if (tree.version === 1) nodeEvent('Warning', 'CgroupV1', 'cgroup v1 support is deprecated, please migrate to cgroup v2')
       if (limits && configuration.enforceNodeAllocatable.includes('pods'))
         nodeEvent('Normal', 'NodeAllocatableEnforced', 'Updated Node Allocatable limit across pods')
@@ -347,7 +347,7 @@ function activePods(kubelet: Kubelet | undefined): Pod[] {
   return running.map(({ pod }) => pod)
 }
 
-/** Pods whose end the API knows: their containers and logs can be done without. */
+/** Returns the pods whose terminal phase has been reported. Their containers and logs can be removed. */
 function endedPods(kubelet: Kubelet | undefined): string[] {
   const records = kubelet ? [...kubelet.workers.records()] : []
   return records.filter(({ sandboxEnded, apiPod }) => sandboxEnded && isTerminalPhase(apiPod?.status?.phase)).map(({ uid }) => uid)
@@ -376,7 +376,7 @@ function imageCollector(
   })
 }
 
-/** The groups of pods, limited together to what pods may have: all but the reservations. */
+/** Returns the manager of pod cgroups, which are together limited to the capacity minus the reservations. */
 function podCgroups(
   tree: CgroupTree,
   { configuration, cgroupDriver: driver }: NodeFeaturesOptions,
@@ -400,7 +400,7 @@ function podCgroups(
   })
 }
 
-/** Whether pods have groups of the kubelet's making. */
+/** Creates the top-level cgroups, and returns whether the kubelet manages pod cgroups. */
 async function startCgroups(cgroups: PodCgroups, { cgroupsPerQOS }: KubeletConfiguration, { logger }: HostedDeps): Promise<boolean> {
   if (!cgroupsPerQOS) return false
   try {

@@ -8,7 +8,7 @@ import { packageVersion } from '../../api/version.js'
 import type { OtherRuntime, OtherRuntimeOptions } from './other-runtime.js'
 
 export interface ProcessNodeOptions extends OtherRuntimeOptions {
-  /** --kubeconfig, as a path of this machine. */
+  /** The resolved path of --kubeconfig. */
   readonly kubeconfig: string
 }
 

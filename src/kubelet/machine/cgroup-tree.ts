@@ -4,26 +4,26 @@ import { cpuWeight, type Limits } from '../cgroups/limits.js'
 import { parseMountInfo } from '../volumes/mounter.js'
 
 /**
- * The cgroups of this machine as files, version 1 and version 2 (KEP-2254). A group is named by its path from the root; making one
- * that is there, and removing one that is not, is fine.
+ * Manages cgroups v1 and v2 (KEP-2254) through the file system. A cgroup is named by its path from the root. Creation and removal are
+ * idempotent.
  */
 export interface MemoryOfGroup {
   readonly usage: number
-  /** Usage without the page cache that was not used lately. */
+  /** The usage minus the inactive page cache. */
   readonly workingSet: number
-  /** Infinity: none. */
+  /** Infinity means unlimited. */
   readonly limit: number
 }
 
-/** Controllers of version 1 in which a pod's group is made. */
+/** The cgroup v1 controllers in which a pod's cgroup is created. */
 const v1Controllers = ['cpu', 'cpuacct', 'cpuset', 'memory', 'pids', 'hugetlb', 'blkio', 'devices', 'freezer', 'name=systemd'] as const
 const v2Controllers = ['cpuset', 'cpu', 'io', 'memory', 'hugetlb', 'pids'] as const
-/** What version 1 shows where there is no limit. */
+/** cgroup v1 reports "unlimited" as a value above this one. */
 const unlimited = 2 ** 62
 
 export class CgroupTree {
   readonly version: 1 | 2
-  /** Controller → where its hierarchy is mounted. Version 2 has one for all. */
+  /** The mount point of each controller. cgroup v2 has a single entry. */
   readonly #mounts: ReadonlyMap<string, string>
 
   constructor(version: 1 | 2, mounts: ReadonlyMap<string, string>) {
@@ -31,14 +31,14 @@ export class CgroupTree {
     this.#mounts = mounts
   }
 
-  /** Finds the hierarchies that this process sees; version 2 where it carries the memory controller. */
+  /** Finds the mounted hierarchies. It chooses v2 if the unified hierarchy has the memory controller. */
   static async open(proc = '/proc'): Promise<CgroupTree> {
     const mounts = parseMountInfo(await readFile(`${proc}/self/mountinfo`, 'utf8').catch(() => ''))
     const unified = mounts.find(({ type }) => type === 'cgroup2')?.path
     const controllers = unified ? ((await read(join(unified, 'cgroup.controllers'))) ?? '') : ''
     if (unified && controllers.split(/\s+/).includes('memory')) return new CgroupTree(2, new Map([['', unified]]))
     const found = new Map<string, string>()
-    // A hierarchy's options are those of its super block; its last field has them, and so does the name of its mount point.
+    // The name of a v1 mount point lists its controllers, as in "cpu,cpuacct".
     for (const { type, path, source } of mounts) {
       if (type !== 'cgroup') continue
       for (const name of path.slice(path.lastIndexOf('/') + 1).split(',')) found.set(name === 'systemd' ? 'name=systemd' : name, path)
@@ -60,7 +60,7 @@ export class CgroupTree {
     }
   }
 
-  /** Removes a group and those below it. Rejects while there are processes in one. */
+  /** Removes a cgroup recursively. Rejects if it still contains processes. */
   async remove(path: string): Promise<void> {
     for (const place of new Set(this.#places(path))) await removeBelow(place)
   }
@@ -70,7 +70,7 @@ export class CgroupTree {
     return place !== undefined && (await readdir(place).catch(() => undefined)) !== undefined
   }
 
-  /** Names of the groups directly below. */
+  /** Returns the names of the child cgroups. */
   async children(path: string): Promise<string[]> {
     const place = this.place('memory', path)
     const entries = place ? await readdir(place, { withFileTypes: true }).catch(() => []) : []
@@ -119,7 +119,7 @@ export class CgroupTree {
     return { current: Number(current), limit: max === undefined || max === 'max' ? undefined : Number(max) }
   }
 
-  /** The directory of a group; undefined: there is no such hierarchy. Version 2 has one for all controllers. */
+  /** Returns a cgroup's directory, or undefined if the controller is not mounted. cgroup v2 ignores `controller`. */
   place(controller: string, path: string): string | undefined {
     const mount = this.#mounts.get(this.version === 2 ? '' : controller)
     return mount === undefined ? undefined : join(mount, path)
@@ -138,7 +138,7 @@ export class CgroupTree {
     }
   }
 
-  /** Each group hands its controllers down to those below it. */
+  /** Creates the path and enables the controllers in each ancestor's subtree_control. */
   async #createV2(path: string): Promise<void> {
     const root = this.#mounts.get('') as string
     let place = root
@@ -152,7 +152,7 @@ export class CgroupTree {
   }
 }
 
-/** A new cpuset is empty, and nothing may enter it: it gets what its parent has, from the top down. */
+/** Copies the parent's CPUs and memory nodes from the top down, because no process can join an empty cpuset. */
 async function seedCpuset(root: string, place: string): Promise<void> {
   if (place === root) return
   await seedCpuset(root, dirname(place))
@@ -188,7 +188,7 @@ async function removeBelow(place: string): Promise<void> {
   await rmdir(place).catch(ignoreMissing)
 }
 
-/** A controller that this kernel does not have, or a group that has gone meanwhile. */
+/** Ignores an unsupported controller or a cgroup that was removed concurrently. */
 function ignoreMissing(error: NodeJS.ErrnoException): void {
   if (error.code !== 'ENOENT' && error.code !== 'EACCES' && error.code !== 'EPERM') throw error
 }

@@ -8,22 +8,21 @@ import { groupUsage } from './group-usage.js'
 import type { LinuxMachine } from './linux.js'
 
 /**
- * What the pods of this machine use, read from their cgroups when somebody asks: the pod's own group, its sandbox (whose network is the
- * pod's) and its containers, as cAdvisor finds them. The files are the kernel's memory: they are read on the spot.
+ * Reads the usage of pods, sandboxes and containers from their cgroups on demand, as cAdvisor does. Reads are synchronous, because cgroup
+ * files need no disk I/O.
  */
 export interface ContainerUsageOptions {
   readonly cgroups: CgroupTree
   readonly machine: LinuxMachine
-  /** Where things of the node lie that may be on file systems of their own. */
+  /** Returns the node's directories that may be on separate file systems. */
   directories(): readonly string[]
   cgroupOf(pod: Pod): string
-  /** The groups above those of pods. */
+  /** The kubepods and QoS cgroups. */
   readonly above: readonly string[]
-  /** The image of sandboxes. */
   sandboxImage?(): Promise<string | undefined>
 }
 
-/** What is of the machine itself, or would count the traffic of others again. */
+/** These interfaces carry only local traffic, or traffic that is already counted elsewhere. */
 const ignoredInterfaces = /^(lo|veth|docker|nerdctl)/i
 
 export class ContainerUsage {
@@ -34,7 +33,7 @@ export class ContainerUsage {
     this.#options = options
   }
 
-  /** The machine as a whole, and the groups above those of pods. */
+  /** Returns the usage of the host and of the kubepods and QoS cgroups. */
   async ofMachine(): Promise<LabelledUsage[]> {
     const { machine, above, cgroups } = this.#options
     const { usage: memoryUsageBytes, workingSet: memoryWorkingSetBytes } = await machine.memory()
@@ -50,7 +49,7 @@ export class ContainerUsage {
     return groups
   }
 
-  /** Nothing of a pod without a group. */
+  /** Returns an empty list if the pod has no cgroup. */
   async ofPod(pod: Pod, running: RuntimePod | undefined): Promise<LabelledUsage[]> {
     const { cgroups, cgroupOf } = this.#options
     const { namespace = '', name = '' } = pod.metadata
@@ -118,7 +117,7 @@ export class ContainerUsage {
   }
 }
 
-/** "8:0" → "/dev/sda"; undefined for what is no disk of this machine. */
+/** Converts "8:0" to "/dev/sda". Returns undefined if it is not a block device. */
 function deviceName(numbers: string): string | undefined {
   try {
     return `/dev/${basename(readlinkSync(`/sys/dev/block/${numbers}`))}`
@@ -127,7 +126,7 @@ function deviceName(numbers: string): string | undefined {
   }
 }
 
-/** Major and minor number, as stat(2) packs them. */
+/** Unpacks a device ID from stat(2) into "MAJOR:MINOR". */
 function numbersOf(device: number): string {
   return `${(device >>> 8) & 0xfff}:${(device & 0xff) | ((device >>> 12) & 0xfff00)}`
 }

@@ -1,7 +1,7 @@
 import { lstat, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** How much of a disk a directory takes: the blocks of its files, each inode once. What is mounted below it is not its own. */
+/** Measures a directory's disk usage in allocated blocks. Hard links count once, and nested mounts are excluded. */
 export interface DiskUsage {
   readonly bytes: number
   readonly inodes: number
@@ -15,7 +15,7 @@ export async function diskUsage(directory: string): Promise<DiskUsage> {
   if (!root) return nothing
   const linked = new Set<number>()
   const total = { bytes: root.blocks * blockBytes, inodes: 1 }
-  // One directory at a time: a tree may be large, and the node has other things to do.
+  // Walk sequentially, so that a large tree does not starve other I/O.
   const pending = [directory]
   for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
     for (const name of await readdir(current).catch(() => [])) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { groupUsage } from './group-usage.js'
 
-/** The same container, as either version of cgroups tells of it. */
+/** The same container's files under cgroup v1 and v2. */
 const v1 = {
   'cpuacct/cpuacct.usage': '3500000000\n',
   'cpu/cpu.stat': 'nr_periods 10\nnr_throttled 4\nthrottled_time 250000000\n',
@@ -31,7 +31,7 @@ const usageOf = (version: 1 | 2, files: Readonly<Record<string, string>>) =>
 test.each([
   [1, v1, 1024],
   [2, v2, 2 + Math.floor((38 * 262_142) / 9_999)],
-] as const)('a group of cgroups version %i', (version, files, cpuShares) => {
+] as const)('reads usage from cgroup v%i', (version, files, cpuShares) => {
   expect(usageOf(version, files)).toMatchObject({
     cpuSeconds: 3.5,
     throttling: { periods: 10, throttledPeriods: 4, throttledSeconds: 0.25 },
@@ -44,7 +44,7 @@ test.each([
   })
 })
 
-test('pressure is told where the kernel does; a group without a quota is not throttled', () => {
+test('reports pressure stall information if available, and throttling only with a quota', () => {
   expect(usageOf(2, v2).pressure).toEqual({ cpu: { waitingSeconds: 1.5, stalledSeconds: 0.5 } })
   expect(usageOf(1, { ...v1, 'cpu/cpu.cfs_quota_us': '-1\n' }).throttling).toBeUndefined()
   expect(usageOf(2, { ...v2, '/cpu.max': 'max 100000\n' }).throttling).toBeUndefined()

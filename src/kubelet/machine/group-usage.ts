@@ -1,12 +1,12 @@
 import type { DiskUse, GroupUsage, Pressure } from '../metrics/cadvisor/usage.js'
 
-/** What the files of a cgroup say of its use, in cAdvisor's terms, for both versions of cgroups. Pure but for `read`. */
+/** Parses cgroup v1 and v2 files into cAdvisor's usage values. */
 export interface GroupFiles {
-  /** Undefined: there is no such file. `controller` matters in version 1 alone, where each has a tree of its own. */
+  /** Returns undefined if the file does not exist. Only cgroup v1 uses `controller`. */
   read(controller: string, file: string): string | undefined
 }
 
-/** What version 1 shows where there is no limit. */
+/** cgroup v1 reports "unlimited" as a value above this one. */
 const unlimited = 2 ** 62
 
 export function groupUsage(version: 1 | 2, files: GroupFiles): GroupUsage {
@@ -73,7 +73,7 @@ function usageV2({ read: readOf }: GroupFiles): GroupUsage {
       ...pressureOf('io', read('io.pressure')),
     },
     limits: {
-      // As cAdvisor turns weights into the shares of version 1.
+      // cAdvisor converts a weight to v1 shares with this formula.
       cpuShares: weight === undefined ? undefined : 2 + Math.floor(((weight - 1) * 262_142) / 9_999),
       cpuPeriodUs: numberOf(period),
       cpuQuotaUs: hasQuota ? Number(quota) : 0,
@@ -97,7 +97,7 @@ function throttlingOf(cpu: ReadonlyMap<string, number>, time: string, unitsPerSe
   }
 }
 
-/** "8:0 Read 4096", line by line, and "Total 4096". */
+/** Parses lines such as "8:0 Read 4096". */
 function disksV1(bytes: string | undefined, operations: string | undefined): DiskUse[] {
   const found = new Map<string, { device: string; readBytes: number; reads: number; writtenBytes: number; writes: number }>()
   const take = (text: string | undefined, read: 'readBytes' | 'reads', written: 'writtenBytes' | 'writes') => {
@@ -112,7 +112,7 @@ function disksV1(bytes: string | undefined, operations: string | undefined): Dis
   return [...found.values()]
 }
 
-/** "8:0 rbytes=4096 wbytes=0 rios=1 wios=0 dbytes=0 dios=0", line by line. */
+/** Parses lines such as "8:0 rbytes=4096 wbytes=0 rios=1 wios=0 dbytes=0 dios=0". */
 function disksV2(text = ''): DiskUse[] {
   return text.split('\n').flatMap((line) => {
     const [device = '', ...pairs] = line.split(' ')
@@ -123,13 +123,13 @@ function disksV2(text = ''): DiskUse[] {
   })
 }
 
-/** "some avg10=0.00 avg60=0.00 avg300=0.00 total=MICROSECONDS", and the same for "full" (pressure stall information). */
+/** Parses pressure stall information: "some avg10=0.00 avg60=0.00 avg300=0.00 total=MICROSECONDS", and the same for "full". */
 function pressureOf(what: 'cpu' | 'memory' | 'io', text: string | undefined): { readonly [what: string]: Pressure } {
   const total = (kind: string) => Number(new RegExp(`^${kind} .*total=(\\d+)`, 'm').exec(text ?? '')?.[1] ?? 0) / 1e6
   return text ? { [what]: { waitingSeconds: total('some'), stalledSeconds: total('full') } } : {}
 }
 
-/** "name value", line by line. */
+/** Parses "name value" lines. */
 function fieldsOf(text = ''): Map<string, number> {
   const fields = new Map<string, number>()
   for (const line of text.split('\n')) {

@@ -10,8 +10,8 @@ const killed = (pid: number, name: string) => `3,26187,20211964542,-;Out of memo
 const chosen = (memcg: string) =>
   `6,26186,20211964516,-;oom-kill:constraint=CONSTRAINT_NONE,nodemask=(null),cpuset=/,mems_allowed=0,${memcg},task=tail,pid=5,uid=0`
 
-describe('memory that ran out, in the kernel’s words', () => {
-  it('of the machine names who was killed, each time', () => {
+describe('OOM kills in the kernel log', () => {
+  it('reports the victim of each system OOM', () => {
     const once = [begins, '6,1,2,-;Mem-Info:', chosen('global_oom,task_memcg=/')]
     expect(victims([...once, killed(5, 'tail'), ...once, killed(6, 'a (b) c')])).toEqual([
       { pid: 5, process: 'tail' },
@@ -19,7 +19,7 @@ describe('memory that ran out, in the kernel’s words', () => {
     ])
   })
 
-  it('of a group with a limit is the group’s matter', () => {
+  it('ignores an OOM caused by a cgroup limit', () => {
     expect(victims([begins, chosen('oom_memcg=/kubepods/pod1,task_memcg=/kubepods/pod1/c'), killed(5, 'tail')])).toEqual([])
   })
 })

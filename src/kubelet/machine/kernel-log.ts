@@ -1,6 +1,6 @@
 /**
- * What the kernel says of memory that ran out on the whole machine, from /dev/kmsg (Documentation/ABI/testing/dev-kmsg). Where a group of
- * processes had reached its own limit it is that group's matter: the runtime tells of its containers.
+ * Detects system OOM kills in /dev/kmsg (Documentation/ABI/testing/dev-kmsg). Kills caused by a cgroup limit are ignored, because the
+ * runtime reports them.
  */
 import { closeSync, constants, openSync, readSync } from 'node:fs'
 import type { Cancel, Clock } from '../../base/clock.js'
@@ -10,7 +10,7 @@ export interface OomVictim {
   readonly pid: number
 }
 
-/** Who was killed, from the kernel's lines one after the other: the first says that it begins, a later one whom it took. */
+/** Parses the kernel's multiline OOM report and returns the victim at the line that names it. */
 export class OomLines {
   #isOpen = false
 
@@ -27,15 +27,15 @@ export class OomLines {
 }
 
 const periodMs = 2_000
-/** A record is never longer. */
+/** The kernel's maximum record size. */
 const recordBytesMax = 8_192
 
-/** Tells of each from now on. Throws when the log cannot be read. */
+/** Calls `victim` for each future system OOM kill. Throws if the log cannot be read. */
 export function followKernelLog(clock: Clock, victim: (victim: OomVictim) => void, path = '/dev/kmsg'): Cancel {
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
   const lines = new OomLines()
   const buffer = Buffer.alloc(recordBytesMax)
-  // What was said before this process began has been told by the one before it.
+  // Skip old records, which the previous kubelet process has reported.
   for (const _ of records(file, buffer));
   let cancel: Cancel = () => undefined
   const look = () => {
@@ -52,7 +52,7 @@ export function followKernelLog(clock: Clock, victim: (victim: OomVictim) => voi
   }
 }
 
-/** Each read gives one record, "PRIORITY,NUMBER,TIME,FLAGS;MESSAGE", until there is none. */
+/** Yields the available records. Each read returns one "PRIORITY,NUMBER,TIME,FLAGS;MESSAGE". */
 function* records(file: number, buffer: Buffer): Generator<string> {
   for (;;) {
     try {
@@ -60,7 +60,7 @@ function* records(file: number, buffer: Buffer): Generator<string> {
       if (length === 0) return
       yield buffer.toString('utf8', 0, length)
     } catch (error) {
-      // Records that were written over before they could be read: the next read goes on after them.
+      // EPIPE means that unread records were overwritten. The next read continues after them.
       if ((error as NodeJS.ErrnoException).code !== 'EPIPE') return
     }
   }

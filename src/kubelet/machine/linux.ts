@@ -5,19 +5,19 @@ import type { MachineCapacity } from '../nodes/allocatable.js'
 import type { CgroupTree } from './cgroup-tree.js'
 
 /**
- * What a Linux machine has and what is left of it: /proc, the root of the cgroups, and the file systems. A process whose cgroup root
- * has limits of its own (a host made of namespaces) has what those give.
+ * Reads a Linux host's capacity and free resources from /proc, the root cgroup and the file systems. If the host is itself a container, the
+ * limits of its root cgroup cap the capacity.
  */
 export interface LinuxMachineOptions {
   /** Where /proc is mounted. */
   readonly proc?: string
   readonly sys?: string
-  /** The kubelet's root directory: on the node's file system. */
+  /** The kubelet's root directory, which identifies nodefs. */
   readonly rootDir: string
-  /** Where images lie; undefined while the runtime has not said. */
+  /** Returns the image directory, or undefined if the runtime has not reported it. */
   readonly imagesDir: () => string | undefined
   readonly cgroups: CgroupTree
-  /** The group of all pods. */
+  /** The parent cgroup of all pods. */
   readonly podsGroup?: string
 }
 
@@ -33,13 +33,13 @@ export class LinuxMachine {
     return { cpus: availableParallelism(), memoryBytes: memory.capacity, ephemeralStorageBytes: disk?.capacityBytes ?? 0, hugePages }
   }
 
-  /** Available: what is not in the working set, as cAdvisor counts it (page cache that was not used lately is free). */
+  /** Returns memory statistics. As in cAdvisor, memory outside the working set is available, including inactive page cache. */
   async memory(): Promise<Observation & { readonly workingSet: number; readonly usage: number }> {
     const [info, group, hugePages] = await Promise.all([this.#meminfo(), this.#options.cgroups.memory('/'), this.#hugePages()])
     const total = info.MemTotal ?? 0
     const limit = group?.limit ?? Number.POSITIVE_INFINITY
     const capacity = Math.min(total, limit)
-    // The root of a machine's v2 tree counts nothing itself.
+    // A host's root cgroup has no usage file in v2.
     const workingSet = group ? group.workingSet : total - (info.MemAvailable ?? 0)
     // The root cgroup does not count reserved huge pages, which ordinary allocations cannot use. MemAvailable already excludes them.
     const reserved = group && limit >= total ? Object.values(hugePages).reduce((sum, bytes) => sum + bytes, 0) : 0
@@ -64,7 +64,7 @@ export class LinuxMachine {
     return { capacity: machineMax, available: machineMax - running }
   }
 
-  /** Every signal that can be told of this machine now. */
+  /** Returns the current value of every available eviction signal. */
   async observe(): Promise<Map<Signal, Observation>> {
     const { rootDir, imagesDir, cgroups, podsGroup = '/kubepods' } = this.#options
     const images = imagesDir() ?? rootDir
@@ -92,7 +92,7 @@ export class LinuxMachine {
     return seen
   }
 
-  /** How full a file system is. */
+  /** Returns the usage of the file system that contains `path`. */
   async fileSystem(path: string): Promise<FileSystem | undefined> {
     return this.#fileSystem(path)
   }

@@ -6,8 +6,8 @@ import { promisify } from 'node:util'
 import type { ShutdownNotice } from '../shutdown/shutdown-manager.js'
 
 /**
- * What systemd-logind knows of a machine's end (KEP-2000): it tells of it before it comes, and waits for who has asked for a delay, by the
- * programs that belong to systemd. Throws when there is no logind.
+ * Receives shutdown notices from systemd-logind and delays the shutdown with an inhibitor lock (KEP-2000). It runs systemd's command-line
+ * tools, and throws if logind is unavailable.
  */
 const run = promisify(execFile)
 const login = ['org.freedesktop.login1', '/org/freedesktop/login1', 'org.freedesktop.login1.Manager']
@@ -18,7 +18,7 @@ export class Logind implements ShutdownNotice {
   #lock: ChildProcess | undefined
   #monitor: ChildProcess | undefined
 
-  /** Sees to it that logind waits for so long, and begins to listen. */
+  /** Raises logind's maximum delay to `seconds` if necessary, takes the lock and starts listening. */
   async open(seconds: number, heard: (isEnding: boolean) => void): Promise<void> {
     if ((await this.#delaySeconds()) < seconds) {
       await mkdir(dirname(configuration), { recursive: true })
@@ -39,7 +39,7 @@ export class Logind implements ShutdownNotice {
     })
   }
 
-  /** The machine does not go down before `release`, or before the delay is over. */
+  /** Takes the inhibitor lock, which delays shutdown until `release` or the maximum delay. */
   hold(): void {
     if (this.#lock) return
     const what = ['--what=shutdown', '--who=kubelet', '--why=Kubelet needs time to handle node shutdown', '--mode=delay']
@@ -50,7 +50,7 @@ export class Logind implements ShutdownNotice {
   release(): void {
     const pid = this.#lock?.pid
     this.#lock = undefined
-    // The lock is its child's, too.
+    // Kill the process group, because the child process also holds the lock.
     if (pid) process.kill(-pid, 'SIGTERM')
   }
 
@@ -65,7 +65,7 @@ export class Logind implements ShutdownNotice {
   }
 }
 
-/** Whether a line of `busctl monitor` says that the machine is about to end, or is not any more. */
+/** Parses a line of `busctl monitor`. Returns true if a shutdown begins, false if it is canceled, and undefined otherwise. */
 export function endingOf(line: string): boolean | undefined {
   try {
     const { member, payload } = JSON.parse(line) as { member?: string; payload?: { data?: readonly unknown[] } }

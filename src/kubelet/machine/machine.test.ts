@@ -6,7 +6,7 @@ import { CgroupTree } from './cgroup-tree.js'
 import { diskUsage } from './disk-usage.js'
 import { LinuxMachine } from './linux.js'
 
-describe('a Linux machine', () => {
+describe('a Linux host', () => {
   let root = ''
   beforeEach(async () => {
     root = await mkdtemp(join(tmpdir(), 'machine-'))
@@ -18,7 +18,7 @@ describe('a Linux machine', () => {
   }
   const read = (path: string) => readFile(join(root, path), 'utf8')
 
-  it('of cgroups version 2: limits are weights and maxima, the working set leaves idle cache out', async () => {
+  it('writes cgroup v2 limits, and excludes inactive cache from the working set', async () => {
     await put('cgroup.controllers', 'cpuset cpu memory pids\n')
     await put('kubepods/cgroup.controllers', 'cpu memory pids\n')
     const tree = new CgroupTree(2, new Map([['', root]]))
@@ -34,13 +34,13 @@ describe('a Linux machine', () => {
     expect(await tree.memory('/none')).toBeUndefined()
   })
 
-  it('is one of version 2 where the one tree has the memory controller, and of version 1 where it only stands beside the others', async () => {
+  it('uses cgroup v2 only if the unified hierarchy has the memory controller', async () => {
     const mounted = (mounts: readonly string[]) =>
       put('proc/self/mountinfo', mounts.map((mount, at) => `${30 + at} 23 0:${26 + at} / ${mount}\n`).join(''))
     const unified = `${root}/unified rw,nosuid,nodev,noexec,relatime shared:4 - cgroup2 cgroup2 rw,nsdelegate,memory_recursiveprot`
     await mounted([unified])
     await put('unified/cgroup.controllers', 'cpuset cpu io memory hugetlb pids rdma misc\n')
-    // As a kernel writes them (6.1).
+    // These files have the format of Linux 6.1.
     await put(
       'unified/kubepods/cpu.stat',
       'usage_usec 8712\nuser_usec 4356\nsystem_usec 4356\nnr_periods 0\nnr_throttled 0\nthrottled_usec 0\n',
@@ -59,7 +59,7 @@ describe('a Linux machine', () => {
     expect([hybrid.version, await hybrid.cpuNanoseconds('/kubepods')]).toEqual([1, 55])
   })
 
-  it('of cgroups version 1: every controller has its group, an empty cpuset takes its parent’s', async () => {
+  it("creates a v1 cgroup in every controller, and inherits the parent's cpuset", async () => {
     const controllers = ['cpu', 'cpuset', 'memory', 'pids']
     for (const controller of controllers) await mkdir(join(root, controller))
     await put('cpuset/cpuset.cpus', '0-1\n')
@@ -76,7 +76,7 @@ describe('a Linux machine', () => {
     expect(await tree.children('/kubepods')).toEqual(['poda'])
   })
 
-  it('has what its cgroup gives where that is less than what the hardware has', async () => {
+  it('caps its capacity at the limits of its root cgroup', async () => {
     await put('proc/meminfo', 'MemTotal:       8000 kB\nMemAvailable:   3000 kB\n')
     await put('proc/sys/kernel/pid_max', '1000\n')
     await put('proc/sys/kernel/threads-max', '5000\n')

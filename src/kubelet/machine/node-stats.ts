@@ -5,7 +5,7 @@ import type { NodeStats } from '../server/stats-summary.js'
 import type { CgroupTree } from './cgroup-tree.js'
 import type { FileSystem, LinuxMachine } from './linux.js'
 
-/** What a machine uses, measured every ten seconds, so that whoever asks gets an answer at once. */
+/** Samples node usage every ten seconds, so that requests are served from a cache. */
 export interface NodeSamplerOptions {
   readonly clock: Clock
   readonly logger: Logger
@@ -15,7 +15,7 @@ export interface NodeSamplerOptions {
   readonly imagesDir: () => string | undefined
 }
 
-/** housekeepingInterval */
+/** Upstream's housekeeping interval. */
 const periodMs = 10_000
 
 export class NodeSampler {

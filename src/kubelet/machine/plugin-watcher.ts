@@ -7,8 +7,8 @@ import type { Logger } from '../../base/logger.js'
 import { bool, repeatedStrings, sparseMessage, string } from '../../base/proto-messages.js'
 
 /**
- * Plugins of a node (drivers of volumes and of devices) announce themselves by a socket in the registration directory (KEP-595): each is
- * asked who it is, given to who handles its kind, and told how that went. One whose socket has gone is let go.
+ * Discovers CSI, DRA and device plugins by their sockets in the registration directory (KEP-595). It calls GetInfo, passes the plugin to
+ * the handler for its type, and notifies the plugin of the result. A plugin is deregistered when its socket disappears.
  */
 export interface GrpcCaller {
   call(path: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array>
@@ -17,39 +17,39 @@ export interface GrpcCaller {
 
 export interface Plugin {
   readonly name: string
-  /** Its socket on this machine. */
+  /** The resolved path of the plugin's socket. */
   readonly endpoint: string
   readonly versions: readonly string[]
 }
 
 export interface PluginHandler {
-  /** Takes a plugin in; rejects with why not. Resolves with how to let it go. */
+  /** Registers a plugin and resolves to a function that deregisters it. Rejects if the plugin is invalid. */
   take(plugin: Plugin): Promise<() => Promise<void>>
 }
 
 export interface PluginWatcherOptions {
   readonly clock: Clock
   readonly logger: Logger
-  /** …/plugins_registry */
+  /** The plugins_registry directory. */
   readonly directory: string
-  /** Maps a plugin's path to the one on this machine. */
+  /** Maps a path that a plugin reports to its path on disk. */
   readonly resolve: (path: string) => string
   readonly connect: (socketPath: string) => GrpcCaller
-  /** By the type that plugins name. */
+  /** The handlers by plugin type. */
   readonly handlers: Readonly<Record<string, PluginHandler>>
 }
 
-/** pluginregistration.v1 */
+/** The messages of pluginregistration.v1. */
 const pluginInfo = sparseMessage({ type: string(1), name: string(2), endpoint: string(3), supportedVersions: repeatedStrings(4) })
 const registrationStatus = sparseMessage({ pluginRegistered: bool(1), error: string(2) })
 
 const callMs = 5_000
-/** Sockets are looked for anew, whatever was heard. */
+/** A periodic rescan covers missed file system events. */
 const rescanMs = 10_000
 
 export class PluginWatcher {
   readonly #options: PluginWatcherOptions
-  /** Socket of registration → the plugin behind it. */
+  /** The registered plugins by registration socket. */
   readonly #sockets = new Map<string, { readonly inode: number; readonly letGo: () => Promise<void> }>()
   #watcher: FSWatcher | undefined
   #cancel: Cancel = () => undefined
@@ -77,7 +77,7 @@ export class PluginWatcher {
     this.#watcher?.close()
   }
 
-  /** Looks at the directory; a look that is asked for meanwhile follows. */
+  /** Scans the directory. A call during a scan queues one more scan. */
   scan(): Promise<void> {
     if (this.#scanning) {
       this.#again = true

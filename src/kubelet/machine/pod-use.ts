@@ -7,7 +7,7 @@ import { podDirectory } from '../volumes/pod-resources.js'
 import type { CgroupTree } from './cgroup-tree.js'
 import { type DiskUsage, diskUsage } from './disk-usage.js'
 
-/** What pods of this machine use: memory and processes by their cgroups, disk by their files. Volumes are measured once a minute. */
+/** Measures each pod's memory and processes from its cgroup, and its disk usage from its files. Volumes are measured once a minute. */
 export interface PodUseOptions {
   readonly clock: Clock
   readonly rootDir: string
@@ -16,7 +16,7 @@ export interface PodUseOptions {
   stats(uid: string): readonly ContainerStats[]
 }
 
-/** volumeStatsAggPeriod */
+/** The default volumeStatsAggPeriod. */
 const remeasureMs = 60_000
 
 export class PodUses {
@@ -55,7 +55,7 @@ export class PodUses {
     }
   }
 
-  /** The emptyDir volumes of a pod that lie on the disk. */
+  /** Returns the usage of the pod's disk-backed emptyDir volumes. */
   async volumes(pod: Pod, fresh = false): Promise<ReadonlyMap<string, DiskUsage>> {
     const uid = pod.metadata.uid ?? ''
     const nowMs = this.#options.clock.now()
@@ -71,7 +71,7 @@ export class PodUses {
     return usage
   }
 
-  /** The volumes as last measured. */
+  /** Returns the cached volume usage. */
   known(uid: string): ReadonlyMap<string, DiskUsage> {
     return this.#volumes.get(uid)?.usage ?? new Map()
   }

@@ -6,13 +6,13 @@ import type { CgroupFiles } from '../cgroups/pod-cgroups.js'
 import type { CgroupTree } from './cgroup-tree.js'
 
 /**
- * The groups of pods where systemd owns the tree (cgroupDriver: systemd): slices without a unit file, made, limited and ended by its
- * manager, as runc does for containers. What is written past systemd it would undo. Asked by busctl, which is a part of systemd.
+ * Manages pod cgroups as transient systemd slices through busctl, for the systemd cgroup driver. systemd would revert direct writes to the
+ * cgroup files.
  */
 const run = promisify(execFile)
 const manager = ['org.freedesktop.systemd1', '/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager']
 const timeoutMs = 25_000
-/** UINT64_MAX: no limit. */
+/** UINT64_MAX means unlimited. */
 const infinity = '18446744073709551615'
 
 export class SystemdSlices implements CgroupFiles {
@@ -45,12 +45,12 @@ export class SystemdSlices implements CgroupFiles {
     return this.#tree.children(path)
   }
 
-  /** The start of a unit is a job: it is done when its group is there. */
+  /** Waits for the cgroup to exist, because systemd starts a unit asynchronously. */
   async #appears(path: string): Promise<void> {
     for (let turn = 0; turn < 100 && !(await this.#tree.exists(path)); turn++) await this.#call('GetUnit', 's', [unitOf(path)])
   }
 
-  /** Names, types and values, as busctl takes them. */
+  /** Returns the name, type and value arguments for busctl. */
   #properties({ cpuShares, cpuQuotaUs, cpuPeriodUs = 100_000, memoryBytes, processes }: Limits): string[] {
     const isOld = this.#tree.version === 1
     const amount = (value: number) => (value < 0 ? infinity : String(value))

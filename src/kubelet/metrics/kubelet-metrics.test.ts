@@ -15,7 +15,7 @@ const samples = (name: string) =>
     .filter((line) => line.startsWith(name))
 const main = { name: 'main', image: 'i' }
 
-test('a container that ends is counted once for each attempt, by its kind, exit code and reason', async () => {
+test('counts each container termination once, by type, exit code and reason', async () => {
   const spec = { restartPolicy: 'Never' as const, initContainers: [{ name: 'init', image: 'i' }], containers: [main] }
   await node.run('job', spec, { 'sim.quorate.dev/main.exit-code': '3', 'sim.quorate.dev/main.exit-after': '1s' })
   await node.turns(60_000)
@@ -36,7 +36,7 @@ test('a container that ends is counted once for each attempt, by its kind, exit 
   expect(samples(ended)).toEqual(expected)
 })
 
-test('what ended before this process began is not counted again', async () => {
+test('does not count terminations from before a kubelet restart', async () => {
   await node.run('job', { restartPolicy: 'Never', containers: [main] }, { 'sim.quorate.dev/main.exit-after': '1s' })
   await node.turns(5_000)
   expect(samples('kubelet_terminated_containers_total')).toHaveLength(1)
@@ -45,7 +45,7 @@ test('what ended before this process began is not counted again', async () => {
   expect(samples('kubelet_terminated_containers_total')).toEqual([])
 })
 
-test('a pod is timed once, from when it was seen and from its creation until it runs', async () => {
+test("records each pod's start durations once", async () => {
   await node.run('web', { containers: [main] })
   await node.turns(60_000)
   for (const name of ['pod_start_duration', 'pod_start_total_duration', 'pod_start_sli_duration'])

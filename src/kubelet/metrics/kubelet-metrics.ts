@@ -1,6 +1,6 @@
 /**
- * What a kubelet tells Prometheus of its pods, by upstream's names: what happens is added up as it happens, what is so now is counted when
- * the page is read. A metric whose fact does not exist here is not there.
+ * The kubelet's pod metrics, under upstream's names. Counters are updated as events occur, and gauges are computed on each scrape. Metrics
+ * that do not apply to Quorate are omitted.
  */
 import type { Clock } from '../../base/clock.js'
 import type { Metrics } from '../../base/metrics.js'
@@ -17,7 +17,7 @@ export class KubeletMetrics {
   readonly probes = new ProbeMetrics()
   readonly node: NodeStart
 
-  /** `bootedMs`: when the machine came up, where it is the node's own. */
+  /** `bootedMs` is the host's boot time, if the node has the host to itself. */
   constructor(metrics: Metrics, clock: Clock, bootedMs?: number) {
     this.pods = new PodMetrics(metrics, clock)
     this.starts = new PodStarts(metrics, clock)
@@ -36,7 +36,7 @@ export interface Present {
   records(): Iterable<PodRecord>
 }
 
-/** Of what is there now. */
+/** Registers the gauges for the current pods and containers. */
 export function presentMetrics(metrics: Metrics, { runtime, records }: Present): void {
   metrics.gaugeOf('kubelet_running_pods', 'Pods that have a running sandbox.', [], () => {
     const ended = new Set([...records()].flatMap(({ uid, sandboxEnded }) => (sandboxEnded ? [uid] : [])))

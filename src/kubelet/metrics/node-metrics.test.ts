@@ -3,7 +3,7 @@ import { Metrics } from '../../base/metrics.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { NodeMetrics } from './node-metrics.js'
 
-test("calls of the runtime have upstream's names, and those that fail are counted twice", async () => {
+test("counts runtime calls under upstream's names, and also counts failures as errors", async () => {
   const metrics = new Metrics()
   const counted = new NodeMetrics(metrics, new VirtualClock())
   const methods = ['ListPodSandbox', 'PodSandboxStatus', 'ImageFsInfo', 'UpdateContainerResources', 'ExecSync', 'Version']
@@ -14,7 +14,7 @@ test("calls of the runtime have upstream's names, and those that fail are counte
   expect(metrics.text()).toContain('kubelet_runtime_operations_errors_total{operation_type="pull_image"} 1\n')
 })
 
-test('pulls are sorted by the size of their image', () => {
+test('labels pulls by image size', () => {
   const metrics = new Metrics()
   const counted = new NodeMetrics(metrics, new VirtualClock())
   for (const size of [0, 1, 10 * 2 ** 20 + 1, 200 * 2 ** 30]) counted.pulled(size, 1)

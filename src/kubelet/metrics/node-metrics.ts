@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.js'
 import { type Counter, defaultBuckets, type Histogram, type Metrics } from '../../base/metrics.js'
 
-/** What a kubelet with a container runtime and a machine of its own does there, counted and timed by upstream's names. */
+/** Metrics of runtime calls, cgroups, evictions and volumes on a CRI node, under upstream's names. */
 export class NodeMetrics {
   readonly #clock: Clock
   readonly #calls: Counter
@@ -14,7 +14,7 @@ export class NodeMetrics {
   readonly #evictions: Counter
   readonly #cgroupSeconds: Histogram
   readonly #storageSeconds: Histogram
-  /** "ListPodSandbox" → "list_podsandbox". */
+  /** Caches the operation label for each method, such as "list_podsandbox" for "ListPodSandbox". */
   readonly #operations = new Map<string, string>()
   #relistedMs: number | undefined
 
@@ -62,7 +62,7 @@ export class NodeMetrics {
     )
   }
 
-  /** A call of the CRI by the name of its method. */
+  /** Counts and times a CRI call. */
   async called<T>(method: string, answer: Promise<T>): Promise<T> {
     const operation = this.#operationOf(method)
     this.#calls.inc([operation])
@@ -78,7 +78,7 @@ export class NodeMetrics {
     return name
   }
 
-  /** The pods of the runtime are being listed. */
+  /** Times a relist of the runtime's pods. */
   relisted<T>(list: Promise<T>): Promise<T> {
     const nowMs = this.#clock.monotonic()
     if (this.#relistedMs !== undefined) this.#relistInterval.observe([], (nowMs - this.#relistedMs) / 1000)
@@ -120,7 +120,7 @@ export class NodeMetrics {
   }
 }
 
-/** As upstream calls them. */
+/** Returns upstream's operation label for a CRI method. */
 function operationName(method: string): string {
   if (method === 'UpdateContainerResources') return 'update_container'
   return method
@@ -131,7 +131,7 @@ function operationName(method: string): string {
 
 const mebi = 2 ** 20
 const gibi = 2 ** 30
-/** From above which size on, the largest first. */
+/** The exclusive lower bound of each size label, largest first. */
 const sizeClasses: readonly (readonly [bytes: number, name: string])[] = [
   [100 * gibi, 'GT100GB'],
   [60 * gibi, '60GB-100GB'],

@@ -8,7 +8,7 @@ const nodeOf = (createdMs: number, ready: 'True' | 'False') => ({
   status: { conditions: [{ type: 'Ready', status: ready }] },
 })
 
-test('the start of a new node is told phase by phase, once it is over', async () => {
+test('reports each startup phase of a new node when it completes', async () => {
   const clock = new VirtualClock()
   const metrics = new Metrics()
   const samples = () =>
@@ -27,7 +27,7 @@ test('the start of a new node is told phase by phase, once it is over', async ()
   expect(samples()).toEqual(['pre_kubelet_20', 'pre_registration_1', 'registration_1', 'post_registration_3', '25'])
 })
 
-test('a kubelet that comes back to its node tells nothing of a start', () => {
+test('reports no startup durations for an existing node', () => {
   const clock = new VirtualClock()
   const metrics = new Metrics()
   new NodeStart(metrics, clock, 0).seen(nodeOf(clock.now() - 60_000, 'True'))

@@ -2,7 +2,7 @@ import type { Node } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import type { Metrics } from '../../base/metrics.js'
 
-/** How long a machine took to become a node: told once it has, by the process that registered it. Nothing of a node that was one before. */
+/** Measures the phases of node startup. Only the kubelet process that registered the node reports them. */
 export class NodeStart {
   readonly #clock: Clock
   readonly #startedMs: number
@@ -10,7 +10,7 @@ export class NodeStart {
   #registeredMs: number | undefined
   #readyMs: number | undefined
 
-  /** `bootedMs`: when the machine came up, where it is the node's own. */
+  /** `bootedMs` is the host's boot time, if the node has the host to itself. */
   constructor(metrics: Metrics, clock: Clock, bootedMs?: number) {
     this.#clock = clock
     this.#startedMs = clock.now()
@@ -28,15 +28,15 @@ export class NodeStart {
     gauge('', 'Seconds from host boot until the node was ready.', booted, ready)
   }
 
-  /** The node is about to be registered. */
+  /** Records the start of registration. */
   registers(): void {
     this.#triedMs ??= this.#clock.now()
   }
 
-  /** The API shows the node. */
+  /** Records registration and readiness from an observed Node. */
   seen({ metadata, status }: Node): void {
     const createdMs = Date.parse(metadata.creationTimestamp ?? '')
-    // Times of the API are whole seconds.
+    // API timestamps are truncated to seconds.
     if (!(createdMs + 1_000 > this.#startedMs)) return
     this.#registeredMs ??= this.#clock.now()
     const isReady = status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True')

@@ -6,11 +6,11 @@ import type { PodObserver } from '../worker/options.js'
 import { type PodRecord, sandboxKey } from '../worker/pod-record.js'
 import { startBuckets } from './pod-starts.js'
 
-/** Counts what becomes of pods and their containers, by upstream's names. What it keeps of a pod goes with the pod. */
+/** Metrics of pod and container lifecycles, under upstream's names. A pod's state is dropped when the pod is removed. */
 interface Known {
   readonly firstSeenMs: number
   generation: number | undefined
-  /** What is being done for it, and since when. */
+  /** The current sync and its start time. */
   work: { readonly type: WorkType; readonly sinceMs: number } | undefined
 }
 
@@ -64,7 +64,7 @@ export class PodMetrics implements PodObserver {
     if (key === sandboxKey) {
       this.#startedPods.inc()
       end.catch(() => {
-        // Who deletes a pod while it starts has not met with an error.
+        // A failure caused by deleting a starting pod is not an error.
         if (!isLeaving(record)) this.#startedPodErrors.inc()
       })
     } else if (!key.startsWith('/')) {
@@ -99,7 +99,7 @@ export class PodMetrics implements PodObserver {
   #count(type: string, before: readonly ContainerStatus[] = [], after: readonly ContainerStatus[] = []): void {
     for (const { name, state, containerID } of after) {
       if (!state?.terminated) continue
-      // The next attempt may have ended before anybody saw it run.
+      // Compare container IDs, because a restarted container can exit before it is observed running.
       const known = before.find((status) => status.name === name)
       if (known?.state?.terminated && known.containerID === containerID) continue
       const { exitCode, reason = '' } = state.terminated

@@ -38,7 +38,7 @@ const runs = (startedAt: string): Pod['status'] => ({
   containerStatuses: [{ name: 'main', image: '', imageID: '', ready: true, restartCount: 0, state: { running: { startedAt } } }],
 })
 
-test('the SLI of a start leaves out pulls, each moment once, and init containers', async () => {
+test('the startup SLI excludes init containers and pulls, and counts overlapping pulls once', async () => {
   const { clock, starts, total, sli } = setUp()
   starts.seen(pod(undefined))
   starts.pulled('u', 1_000, 4_000)
@@ -50,7 +50,7 @@ test('the SLI of a start leaves out pulls, each moment once, and init containers
   expect(total()).toBe('10')
 })
 
-test('pods that keep something have no SLI; those that had started before are not timed', async () => {
+test('stateful pods have no startup SLI, and pods that already started are not timed', async () => {
   const { clock, starts, total, sli } = setUp()
   starts.seen(pod(runs(at(9))))
   expect(total()).toBeUndefined()

@@ -3,9 +3,8 @@ import type { Clock } from '../../base/clock.js'
 import type { Histogram, Metrics } from '../../base/metrics.js'
 
 /**
- * How long pods take from their creation until the API shows that all their containers run. The SLI (the Kubernetes project's pod
- * startup latency) leaves out what the pod's author answers for: pulls of images and init containers, and pods with volumes that keep
- * something. Only pods that this process saw before they started count.
+ * Measures the time from a pod's creation until the API shows all of its containers running. The pod startup latency SLI excludes image
+ * pulls, init containers and stateful pods. Only pods that this process saw before they started are measured.
  */
 interface Start {
   readonly pulls: (readonly [fromMs: number, toMs: number])[]
@@ -37,7 +36,7 @@ export class PodStarts {
     )
   }
 
-  /** The API shows a pod. */
+  /** Handles a pod from the watch. */
   seen(pod: Pod): void {
     const { uid = '', creationTimestamp = '' } = pod.metadata
     const { phase, startTime, containerStatuses = [] } = pod.status ?? {}
@@ -80,7 +79,7 @@ function initMs({ status }: Pod): number {
   return ended.reduce((sum, { startedAt = '', finishedAt = '' }) => sum + (Date.parse(finishedAt) - Date.parse(startedAt) || 0), 0)
 }
 
-/** As the SLI's definition has it. */
+/** Follows the SLI's definition of a stateful pod. */
 function isStateful({ spec }: Pod): boolean {
   return (spec?.volumes ?? []).some(
     ({ secret, configMap, downwardAPI, emptyDir, projected }) => !(secret ?? configMap ?? downwardAPI ?? emptyDir ?? projected),

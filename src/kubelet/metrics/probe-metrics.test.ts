@@ -5,7 +5,7 @@ import { ProbeMetrics } from './probe-metrics.js'
 const probed = (name: string) => ({ uid: `uid-${name}`, pod: { metadata: { name, namespace: 'default' } } })
 const target: ProbeTarget = { kind: 'Readiness', probe: {}, podIp: '', timeoutMs: 1_000, uid: '', container: { name: 'main' } }
 
-test('answers are counted by pod, only those that did not fail are timed, and a pod that is gone leaves nothing', () => {
+test('counts results by pod, does not time failures, and drops the series of removed pods', () => {
   const probes = new ProbeMetrics()
   probes.answered(probed('a'), target, 'successful', 0.1)
   probes.answered(probed('a'), target, 'failed', 1)

@@ -2,7 +2,7 @@ import { type Counter, defaultBuckets, type Histogram, Metrics } from '../../bas
 import type { ProbeResult, ProbeTarget } from '../probes/prober.js'
 import type { PodRecord } from '../worker/pod-record.js'
 
-/** The page /metrics/probes: what probes of containers said. A pod's counts outlive its containers, and go with it. */
+/** Serves /metrics/probes. A pod's series survive container restarts and are removed with the pod. */
 export class ProbeMetrics {
   readonly #page = new Metrics()
   readonly #total: Counter
@@ -22,7 +22,7 @@ export class ProbeMetrics {
   answered({ uid, pod }: Pick<PodRecord, 'uid' | 'pod'>, { kind, container }: ProbeTarget, result: ProbeResult, seconds: number): void {
     const { namespace = '', name = '' } = pod.metadata
     this.#total.inc([kind, result, container.name, name, namespace, uid])
-    // A probe that fails mostly tells of its own timeout.
+    // The duration of a failed probe is usually just its timeout.
     if (result !== 'failed') this.#seconds.observe([kind, container.name, name, namespace], seconds)
   }
 

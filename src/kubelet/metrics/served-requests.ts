@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.js'
 import { defaultBuckets, type Metrics } from '../../base/metrics.js'
 
-/** Counts requests to a kubelet's server by method and first part of the path, as upstream has them. The function that it gives ends one. */
+/** Counts kubelet server requests by method and first path segment, as upstream does. Each request gets a function to call when it ends. */
 const methods = new Set(['OPTIONS', 'GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'TRACE', 'CONNECT'])
 const paths = new Set([
   'healthz',

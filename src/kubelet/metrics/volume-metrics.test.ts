@@ -8,7 +8,7 @@ const pod = { metadata: { name: 'web', namespace: 'default' }, spec: { container
 const claimed = (claimName: string): Volume => ({ name: claimName, persistentVolumeClaim: { claimName } })
 const size = { capacityBytes: 100, availableBytes: 60, usedBytes: 40, inodes: 10, inodesFree: 7 }
 
-test('claims are measured each once; one whose server hangs is left out and holds nobody up', async () => {
+test('measures each PVC once, and skips one whose server hangs', async () => {
   const clock = new VirtualClock()
   const metrics = new Metrics()
   const asked: string[] = []

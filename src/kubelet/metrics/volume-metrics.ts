@@ -5,8 +5,8 @@ import type { PodVolume } from '../volumes/node-volumes.js'
 import { claimOf } from '../volumes/pod-volumes.js'
 
 /**
- * How many volumes pods have, and how full those behind claims are. These are measured when the page is read; one whose server does not
- * answer is left out, and not asked again before it has.
+ * Exports the number of pod volumes and the usage of PVCs, measured on each scrape. A volume whose server hangs is skipped until the
+ * pending call returns.
  */
 export interface VolumeMetricsOptions {
   readonly clock: Clock
@@ -20,7 +20,7 @@ interface Claim {
   readonly path: string
 }
 
-/** Longer than any disk takes, shorter than Prometheus waits. */
+/** This is long enough for a slow disk, and shorter than Prometheus's scrape timeout. */
 const patienceMs = 2_000
 
 export class VolumeMetrics {
@@ -56,7 +56,7 @@ export class VolumeMetrics {
     gauge('inodes_used', 'Used inodes on the volume.', ({ inodes, inodesFree }) => inodes - inodesFree)
   }
 
-  /** To be called before the page is read. */
+  /** Updates the usage. Call it before each scrape. */
   async measure(): Promise<void> {
     const { clock } = this.#options
     const sizes: (readonly [readonly string[], FileSystemStats])[] = []
@@ -86,7 +86,7 @@ export class VolumeMetrics {
     }
   }
 
-  /** Each once, however many pods use it. Block volumes have no file system of the node's. */
+  /** Returns each mounted PVC once. Block volumes have no file system to measure. */
   #claims(): Iterable<Claim> {
     const claims = new Map<string, Claim>()
     for (const { pod, volume, ready } of this.#options.volumes()) {

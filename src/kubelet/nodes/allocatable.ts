@@ -1,14 +1,11 @@
 import { quantityMilliValue, quantityValue } from '../../api/quantity.js'
 
-/**
- * What a machine has, and what of it pods may have: the capacity less what the system and the kubelet keep and the amounts at which
- * pods would be evicted (Node Allocatable). Pure.
- */
+/** Computes Node Allocatable, which is the capacity minus the system and kubelet reservations and the hard eviction thresholds. */
 export interface MachineCapacity {
   readonly cpus: number
   readonly memoryBytes: number
   readonly ephemeralStorageBytes: number
-  /** "hugepages-2Mi" → bytes. */
+  /** The bytes by resource name, such as "hugepages-2Mi". */
   readonly hugePages: Readonly<Record<string, number>>
 }
 
@@ -57,7 +54,7 @@ export function nodeResources(machine: MachineCapacity, reservations: Reservatio
   }
 }
 
-/** A threshold as an amount: a quantity, or a share of the capacity. */
+/** Converts a quantity or a percentage of the capacity to bytes. */
 export function thresholdBytes(text: string | undefined, capacity: number): number {
   if (text === undefined) return 0
   return text.endsWith('%') ? Math.floor((capacity * Number.parseFloat(text)) / 100) : quantityValue(text)
@@ -65,7 +62,7 @@ export function thresholdBytes(text: string | undefined, capacity: number): numb
 
 const binarySuffixes = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei']
 
-/** As apimachinery writes a BinarySI quantity: the largest suffix that leaves no remainder. */
+/** Formats a BinarySI quantity with the largest suffix that leaves no remainder, as apimachinery does. */
 export function binaryQuantity(bytes: number): string {
   let rest = Math.max(0, Math.floor(bytes))
   let index = 0

@@ -3,10 +3,10 @@ import type { Node } from '../../api/types/core-v1.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import { nodeLeaseNamespace } from '../../api/well-known.js'
 
-/** Node leases (KEP-589): how they look, and how one is renewed for next to nothing. Pure. */
+/** Builds node Leases (KEP-589) and the requests that renew them. */
 
 export const leaseSeconds = 40
-/** A quarter of the lease's duration, as upstream's kubelet has it. */
+/** Upstream's kubelet also renews after a quarter of the Lease duration. */
 export const renewMs = 10_000
 /** Beyond this rate, heartbeats would be most of the work of a cluster on one machine. */
 const renewalsPerSecondMax = 250
@@ -17,7 +17,7 @@ export function renewPeriodMs(nodes: number): number {
   return Math.min(2 * renewMs, Math.max(renewMs, (nodes * 1_000) / renewalsPerSecondMax))
 }
 
-/** Owned by its Node, so that it goes with it. */
+/** Returns a Lease that the Node owns, so that it is garbage-collected with the Node. */
 export function newLease(node: Node, nowMs: number): Lease {
   const { name = '', uid = '' } = node.metadata
   return {
@@ -29,8 +29,8 @@ export function newLease(node: Node, nowMs: number): Lease {
 }
 
 /**
- * The body of the update that renews a lease, without an object or a serializer: a fleet renews hundreds a second. Only what a
- * kubelet owns of its lease is sent; the version guards against somebody else's hand.
+ * Returns the body of a Lease renewal. It is a string template because a fleet renews hundreds of Leases per second. It has only the
+ * kubelet's fields, and the resource version detects other writers.
  */
 export function renewBody(name: string, nodeUid: string, resourceVersion: string, nowMs: number): string {
   return `{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"${name}","namespace":"${nodeLeaseNamespace}","resourceVersion":"${resourceVersion}","ownerReferences":[{"apiVersion":"v1","kind":"Node","name":"${name}","uid":"${nodeUid}"}]},"spec":{"holderIdentity":"${name}","leaseDurationSeconds":${leaseSeconds},"renewTime":"${microTimestamp(nowMs)}"}}`
@@ -38,7 +38,7 @@ export function renewBody(name: string, nodeUid: string, resourceVersion: string
 
 const versionKey = '"resourceVersion":"'
 
-/** The resourceVersion of an answer, without reading the rest of it. */
+/** Extracts the resourceVersion from a response without parsing it. */
 export function versionIn(text: string): string | undefined {
   const at = text.indexOf(versionKey)
   if (at < 0) return undefined

@@ -4,7 +4,7 @@ import type { RuntimeImage } from '../runtime.js'
 /** Upstream's MaxNamesPerImageInNodeStatus. */
 const namesMax = 5
 
-/** Images as a Node's status shows them: the largest first, at most `imagesMax` (nodeStatusMaxImages; -1: all). */
+/** Returns the `imagesMax` largest images for the Node status, or all of them for -1 (nodeStatusMaxImages). */
 export function nodeImages(images: readonly RuntimeImage[], imagesMax: number): ContainerImage[] {
   const sorted = images.toSorted((one, other) => other.sizeBytes - one.sizeBytes)
   const shown = imagesMax < 0 ? sorted : sorted.slice(0, imagesMax)

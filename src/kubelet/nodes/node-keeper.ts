@@ -17,8 +17,8 @@ import { annotationsOf, saysWhatIs, newNode, nodeStatusPatch, standardLabels, st
 import type { NodeEvent, NodeRecord } from './node-record.js'
 
 /**
- * Keeps nodes registered, Ready and alive: creates the Node, renews its lease every ten seconds and its status every five
- * minutes, or at once when somebody else's word on it differs. One time a node on the agenda; the times of a fleet are spread.
+ * Registers Nodes and sends their heartbeats. It renews each Lease every ten seconds. It reports the status every five minutes, and
+ * immediately if another client overwrites the conditions. A fleet's heartbeats are spread over time.
  */
 export interface NodeKeeperOptions {
   readonly clock: Clock
@@ -26,12 +26,12 @@ export interface NodeKeeperOptions {
   readonly logger: Logger
   readonly client: Client
   readonly writes: WriteQueue
-  /** Heartbeats have their own, so that a storm of pods does not hold them up. */
+  /** Heartbeats have their own queue, so that a burst of pod writes does not delay them. */
   readonly leaseWrites: WriteQueue
   /** The client for heartbeats. Defaults to `client`. */
   readonly leaseClient?: Client | undefined
   readonly onRegistered?: (record: NodeRecord) => void
-  /** Told of nodes that come up, where there are few of them. */
+  /** Records node events. Lifecycle events are skipped in large fleets. */
   readonly recorder?: EventRecorder
 }
 
@@ -67,7 +67,7 @@ export class NodeKeeper {
     return this.#records.values()
   }
 
-  /** `node`: the Node as the API has it, if it does. */
+  /** Starts to manage a node. `node` is its Node object, if that already exists. */
   add(record: NodeRecord, node: Node | undefined): void {
     this.#records.set(record.name, record)
     if (node) {
@@ -76,7 +76,7 @@ export class NodeKeeper {
     } else if (record.registers) this.#options.writes.put(`node/${record.name}`, () => this.#register(record))
   }
 
-  /** Stops keeping a node, which stays in the API as it is. */
+  /** Stops managing a node. Its Node object is left unchanged. */
   remove(name: string): NodeRecord | undefined {
     const record = this.#records.get(name)
     if (!record) return undefined
@@ -87,7 +87,7 @@ export class NodeKeeper {
     return record
   }
 
-  /** The API shows this Node. */
+  /** Handles an added or updated Node. */
   observed(node: Node): void {
     const record = this.#records.get(node.metadata.name ?? '')
     if (!record) return
@@ -102,14 +102,14 @@ export class NodeKeeper {
     const nowMs = clock.now()
     if (first) {
       record.nextStatusMs = this.#needsStatus(record, node) ? nowMs : nowMs + reportMs * (0.5 + random.next() / 2)
-      // The status has just been a heartbeat: leases of many nodes that begin together can be spread over a whole period.
+      // The status update counts as a heartbeat, so a fleet can spread its first renewals over a whole period.
       record.nextRenewMs = this.#batched(nowMs + renewMs * random.next() * (this.#records.size > fewNodes ? 1 : 0))
       this.#tellReboot(record, node)
     } else if (!saysWhatIs(node, record.description)) this.#queueStatus(record)
     this.#plan(record)
   }
 
-  /** The Node has been deleted. Its kubelet does not make it again (upstream: only a restart does). */
+  /** Handles the deletion of a Node. As upstream, only a kubelet restart registers it again. */
   vanished(name: string): void {
     const record = this.#records.get(name)
     if (!record) return
@@ -145,7 +145,7 @@ export class NodeKeeper {
     }
   }
 
-  /** What a node says of itself has changed: it is written at once. */
+  /** Reports the node's status immediately. */
   stateChanged(name: string): void {
     const record = this.#records.get(name)
     if (!record?.node) return
@@ -183,7 +183,7 @@ export class NodeKeeper {
       this.#queueStatus(record)
     }
     if (record.nextRenewMs <= nowMs) {
-      // From the time it was due, so that the spread stays; a process that was held up does not make up for it.
+      // Schedule from the due time to preserve the spread. Missed renewals are not made up.
       record.nextRenewMs = this.#batched(Math.max(record.nextRenewMs + this.#gapMs(record), nowMs + renewMs / 2))
       this.#options.leaseWrites.put(record.name, () => this.#renew(record))
     }
@@ -232,7 +232,7 @@ export class NodeKeeper {
     this.#options.onRegistered?.(record)
   }
 
-  /** A line a node is worth reading where there are few. */
+  /** Logs a registration. Large fleets log it at debug level and record no events. */
   #say(logger: Logger, message: string, record: NodeRecord): void {
     const node = record.name
     if (this.#records.size > fewNodes) return logger.debug(message, { node })
@@ -271,7 +271,7 @@ export class NodeKeeper {
     }
   }
 
-  /** Labels and annotations of ours that the Node lacks; undefined: none. */
+  /** Returns the kubelet's labels and annotations that the Node lacks, if any. */
   #missingMetadata(record: NodeRecord, { metadata }: Node): object | undefined {
     const labels = record.registers
       ? lacking(metadata.labels, { ...standardLabels(record.description), ...record.description.labels })
@@ -300,7 +300,7 @@ export class NodeKeeper {
     parseResponse(response)
   }
 
-  /** Finds out which version the lease has, or makes it. */
+  /** Creates or updates the Lease, and stores its resource version. */
   async #takeLease(record: NodeRecord, node: Node): Promise<void> {
     const leases = this.#leaseClient.resource<Lease>(resources.leases)
     const lease = newLease(node, this.#options.clock.now())
@@ -323,7 +323,7 @@ function readyOf(status: NodeStatus | undefined): string | undefined {
   return status?.conditions?.find(({ type }) => type === 'Ready')?.status
 }
 
-/** A Node that somebody else made keeps what it says of itself; what it lacks is filled in. */
+/** Returns the status of a user-created Node, keeping its own capacity, allocatable resources and addresses. */
 function adoptedStatus({ description }: NodeRecord, { status = {} }: Node, nowMs: number) {
   const own = statusOfNode(description, status, nowMs)
   return {

@@ -9,34 +9,34 @@ export interface NodeDescription {
   readonly ips: readonly string[]
   readonly labels?: Readonly<Record<string, string>>
   readonly annotations?: Readonly<Record<string, string>>
-  /** Only at registration (--register-with-taints). */
+  /** Taints are set only at registration (--register-with-taints). */
   readonly taints?: readonly Taint[]
   readonly capacity: Readonly<Record<string, string>>
   /** Default: the capacity. */
   readonly allocatable?: Readonly<Record<string, string>>
-  /** Devices of plugins, which come and go. */
+  /** Returns the current extended resources of device plugins. */
   readonly extended?: () => { readonly capacity: Readonly<Record<string, string>>; readonly allocatable: Readonly<Record<string, string>> }
   readonly info: NodeSystemInfo
-  /** Of the kubelet's server. */
+  /** The port of the kubelet server. */
   readonly port?: number
-  /** Where the server of a node listens whose address nobody listens on. */
+  /** The real HOST:PORT of the kubelet server, if the node's address is simulated. */
   readonly endpoint?: string
   readonly providerId?: string
   readonly unschedulable?: boolean
-  /** What the node says of itself now, where that may be bad news. Default: all is well. */
+  /** Returns the current conditions. Defaults to those of a healthy node. */
   readonly conditions?: () => readonly NodeState[]
-  /** Attachable volumes that its pods have, or are about to: the control plane leaves those attached. */
+  /** Returns the attachable volumes that pods use or are about to use. The control plane does not detach them. */
   readonly volumesInUse?: () => readonly string[]
-  /** What pods need not pull: kube-scheduler prefers nodes that have a pod's images. */
+  /** Returns the node's images. kube-scheduler prefers nodes that already have a pod's images. */
   readonly images?: () => readonly ContainerImage[]
-  /** What its container runtime can do beyond what every one can. */
+  /** Returns the container runtime's handlers and optional features. */
   readonly abilities?: () => Pick<NodeStatus, 'runtimeHandlers' | 'features'>
 }
 
-/** A condition of a node but for its times. */
+/** A node condition without its timestamps. */
 export type NodeState = Required<Pick<NodeCondition, 'type' | 'status' | 'reason' | 'message'>>
 
-/** The Node object to register. It is Ready from the start: what runs its pods was there before it. */
+/** Returns the Node to register. It can be Ready immediately, because the runtime is already running. */
 export function newNode(description: NodeDescription, nowMs: number): Node {
   const { name, labels, taints, providerId, unschedulable } = description
   const spec = {
@@ -94,8 +94,8 @@ export function statusOfNode(description: NodeDescription, old: NodeStatus | und
 }
 
 /**
- * What this kubelet can do that an older one of its version skew cannot (KEP-5328): kube-scheduler and API servers look here before they
- * ask for it. In order; those whose gates are on by default.
+ * The features that older kubelets within the version skew lack (KEP-5328). kube-scheduler and the API server check for them. The list is
+ * sorted, and has only features that are enabled by default.
  */
 const declaredFeatures = [
   'ExtendWebSocketsToKubelet',
@@ -127,22 +127,22 @@ function nodeConditions(states: readonly NodeState[], old: readonly NodeConditio
   })
 }
 
-/** Whether the Node says what its kubelet says of it. */
+/** Returns whether the Node's conditions match the kubelet's. */
 export function saysWhatIs(node: Node, { conditions }: NodeDescription): boolean {
   return (conditions?.() ?? healthyStates).every(({ type, status }) =>
     node.status?.conditions?.some((condition) => condition.type === type && condition.status === status),
   )
 }
 
-/** The strategic merge patch of a node's status that leaves it as `wanted`; fields that are equal are left out. */
+/** Returns the strategic merge patch from `old` to `wanted`. It always has the conditions, and omits other unchanged fields. */
 export function nodeStatusPatch(old: NodeStatus, wanted: NodeStatus): Record<string, unknown> {
   const patch: Record<string, unknown> = { conditions: wanted.conditions }
   for (const field of ['capacity', 'allocatable', 'daemonEndpoints', 'nodeInfo'] as const)
     if (!jsonEqual(old[field], wanted[field])) patch[field] = wanted[field]
   for (const field of ['volumesInUse', 'images', 'runtimeHandlers', 'features', 'declaredFeatures'] as const)
     if (wanted[field] && !jsonEqual(old[field] ?? [], wanted[field])) patch[field] = wanted[field]
-  // Addresses merge by type on the wire; several of one type need the whole list to be replaced. Where there is no list the directive
-  // would become an address of it.
+  // Addresses merge by type, so the list must be replaced to allow duplicate types. Without an existing list, the directive would be stored
+  // as an address.
   if (!jsonEqual(old.addresses, wanted.addresses))
     patch.addresses = [...(wanted.addresses ?? []), ...(old.addresses ? [{ $patch: 'replace' }] : [])]
   return patch

@@ -5,18 +5,18 @@ import type { NodeDescription } from './node-object.js'
 
 export type NodeEvent = [type: 'Normal' | 'Warning', reason: string, message: string]
 
-/** One node of this process. Mutable, owned by NodeKeeper. */
+/** The mutable state of one node in this process, which NodeStatusManager owns. */
 export class NodeRecord implements PodHost {
   readonly usage = new NodeUsage()
   readonly name: string
   readonly description: NodeDescription
-  /** Registered by us, or only kept alive (somebody else made the Node). */
+  /** True if this process registers the Node, and false if it only sends heartbeats for a user-created one. */
   readonly registers: boolean
   readonly tellsEvents: boolean
   readonly checksReferences: boolean
   readonly rebooted: boolean
   node: Node | undefined
-  /** Once registered, a Node that is deleted is not made again. */
+  /** A Node that is deleted after registration is not recreated. */
   registered = false
   /** Events that wait for the Node's UID. */
   readonly heldEvents: NodeEvent[] = []
@@ -25,7 +25,7 @@ export class NodeRecord implements PodHost {
   nextStatusMs = 0
   /** True while a status report is owed even if the Node already shows the right status. */
   isReportDue = false
-  /** Until when its pods wait for a podCIDR. */
+  /** The time at which pods stop waiting for a podCIDR. */
   readonly networkDueMs: number
   readonly #now: () => number
 

@@ -17,7 +17,7 @@ const refusal = (pod: Pod, usage = new NodeUsage(), isStatic = false) =>
   refusalOf({ pod, node, usage, share: shareOf(pod), isStatic })?.reason
 const asking = (requests: Record<string, string>) => podOf({ containers: [{ name: 'a', image: 'a', resources: { requests } }] })
 
-test("resources: what all pods ask for must fit; unknown ones are not the kubelet's to refuse", () => {
+test('requests must fit the node, and unknown resources are ignored', () => {
   const usage = new NodeUsage()
   usage.add('first', shareOf(asking({ cpu: '600m' })))
   expect(refusal(asking({ cpu: '400m' }), usage)).toBeUndefined()
@@ -30,7 +30,7 @@ test("resources: what all pods ask for must fit; unknown ones are not the kubele
   expect(refusal(podOf(), usage)).toBe('OutOfpods')
 })
 
-test('extended resources that are devices of a claim are not of the node (KEP-5004)', () => {
+test('extended resources from a ResourceClaim do not count against the node (KEP-5004)', () => {
   const gpu = 'example.com/gpu'
   const without = { ...node, status: { allocatable: { ...node.status?.allocatable, [gpu]: '0' } } }
   const wanting = asking({ [gpu]: '1' })
@@ -40,7 +40,7 @@ test('extended resources that are devices of a claim are not of the node (KEP-50
   expect([reasonFor(wanting), reasonFor(having)]).toEqual([`OutOf${gpu}`, undefined])
 })
 
-test('the node must still be the one that was asked for: NodeAffinity', () => {
+test('a pod whose selector or affinity does not match is rejected with NodeAffinity', () => {
   expect(refusal(podOf({ nodeSelector: { zone: 'b' } }))).toBe('NodeAffinity')
   const requires = (operator: 'Gt' | 'NotIn' | 'Exists', key: string, values: string[]) =>
     podOf({
@@ -56,7 +56,7 @@ test('the node must still be the one that was asked for: NodeAffinity', () => {
   expect(refusal(requires('Exists', 'missing', []))).toBe('NodeAffinity')
 })
 
-test("host ports are one pod's; 0.0.0.0 is every address", () => {
+test('host ports are exclusive, and 0.0.0.0 conflicts with every address', () => {
   const on = (hostPort: number, hostIP?: string) =>
     podOf({ containers: [{ name: 'a', image: 'a', ports: [{ containerPort: 80, hostPort, ...(hostIP ? { hostIP } : {}) }] }] })
   const usage = new NodeUsage()
@@ -66,19 +66,19 @@ test("host ports are one pod's; 0.0.0.0 is every address", () => {
   expect(refusal(on(81), usage)).toBeUndefined()
 })
 
-test('a NoExecute taint keeps pods out that do not tolerate it, but no static pods', () => {
+test('an untolerated NoExecute taint rejects all but static pods', () => {
   expect(refusal(podOf({ tolerations: [] }))).toBe('TaintToleration')
   expect(refusal(podOf({ tolerations: [] }), new NodeUsage(), true)).toBeUndefined()
 })
 
-test('a pod that wants the groups of its spec alone needs a runtime that knows how (KEP-3619)', () => {
+test('supplementalGroupsPolicy Strict requires runtime support (KEP-3619)', () => {
   const strict = podOf({ securityContext: { supplementalGroupsPolicy: 'Strict' } })
   expect(groupsRefusal(strict, {})?.reason).toBe('SupplementalGroupsPolicyNotSupported')
   expect(groupsRefusal(strict, { features: { supplementalGroupsPolicy: true } })).toBeUndefined()
   expect(groupsRefusal(podOf(), {})).toBeUndefined()
 })
 
-test('a profile of AppArmor is not given up where the node has none', () => {
+test('an AppArmor profile is rejected on a node without AppArmor', () => {
   const confined = podOf({ securityContext: { appArmorProfile: { type: 'RuntimeDefault' } } })
   expect(appArmorRefusal(confined, true)).toBeUndefined()
   expect(appArmorRefusal(podOf({ securityContext: { appArmorProfile: { type: 'Unconfined' } } }), false)).toBeUndefined()
@@ -92,7 +92,7 @@ test.each([
   ['kernel.msgmax', {}, undefined],
   ['kernel.msgmax', { hostIPC: true }, '"kernel.msgmax" not allowed with host IPC enabled'],
   ['net.ipv4.tcp_syncookies', { hostNetwork: true }, '"net.ipv4.tcp_syncookies" not allowed with host Net enabled'],
-])('a kernel parameter is set only where nobody else has it or the node allows it: %s %o', (name, spec, fault) => {
+])('a sysctl must be allowed and must not affect a host namespace: %s %o', (name, spec, fault) => {
   const pod = podOf({ ...spec, securityContext: { sysctls: [{ name, value: '1' }] } })
   expect(sysctlRefusal(pod, ['kernel.msg*'])?.message).toBe(fault && `forbidden sysctl: ${fault}`)
 })

@@ -12,15 +12,15 @@ export interface Admission {
   readonly usage: NodeUsage
   /** Static pods are not kept out by taints. */
   readonly isStatic: boolean
-  /** It ran before this kubelet did: it has its devices, whatever the node says of them until their plugins are back. */
+  /** True if the pod ran before a kubelet restart. It keeps its devices even before their plugins register again. */
   readonly runs?: boolean
-  /** What it lacks of the node's resources is made free for it. */
+  /** True if preemption frees the resources that the pod needs. */
   readonly isGivenRoom?: boolean
 }
 
 /**
- * Whether a node's kubelet lets a pod in that was assigned to it: the predicates that kube-scheduler checked too, for pods that
- * came past it or whose node has changed since. Undefined: it may run. The reasons are upstream's (lifecycle.predicateAdmitHandler).
+ * Returns the reason to reject a pod, or undefined to admit it, like lifecycle.predicateAdmitHandler. It repeats the scheduler's checks,
+ * because the pod may have bypassed the scheduler or the node may have changed.
  */
 export function refusalOf(admission: Admission): Verdict | undefined {
   const { pod, node, usage, share, isStatic } = admission
@@ -37,20 +37,20 @@ export function refusalOf(admission: Admission): Verdict | undefined {
   return !isStatic && repels ? predicateFailed('TaintToleration') : undefined
 }
 
-/** A runtime that does not know the policy Strict (KEP-3619) would add the image's groups without a word. */
+/** A runtime without support for the Strict policy (KEP-3619) would silently add the image's groups. */
 export function groupsRefusal({ spec }: Pod, { features }: Pick<NodeStatus, 'features'>): Verdict | undefined {
   if (spec?.securityContext?.supplementalGroupsPolicy !== 'Strict' || features?.supplementalGroupsPolicy) return undefined
   return { reason: 'SupplementalGroupsPolicyNotSupported', message: 'SupplementalGroupsPolicy=Strict is not supported in this node' }
 }
 
-/** A container would run without the profile that it relies on. */
+/** Rejects a pod that would otherwise run without its AppArmor profile. */
 export function appArmorRefusal({ spec }: Pod, hasAppArmor: boolean): Verdict | undefined {
   const profiles = [spec, ...allContainers(spec)].map((each) => each?.securityContext?.appArmorProfile?.type ?? 'Unconfined')
   if (hasAppArmor || profiles.every((type) => type === 'Unconfined')) return undefined
   return { reason: 'AppArmor', message: 'Cannot enforce AppArmor: AppArmor is not enabled on the host' }
 }
 
-/** What kube-scheduler says of a node that fails the same check. */
+/** kube-scheduler's messages for the same checks. */
 const predicates = {
   NodeAffinity: "node(s) didn't match Pod's node affinity/selector",
   NodePorts: "node(s) didn't have free ports for the requested pod ports",
@@ -73,7 +73,7 @@ function lackingResource(admission: Admission): Verdict | undefined {
   return { reason: `OutOf${name}`, message }
 }
 
-/** How much more the node would need to have, by resource. */
+/** Returns the amount of each resource that the node lacks for the pod. */
 export function shortageOf({ share, node, usage, runs }: Admission): ReadonlyMap<string, number> {
   const { allocatable } = node.status ?? {}
   const missing = new Map<string, number>()
@@ -84,7 +84,7 @@ export function shortageOf({ share, node, usage, runs }: Admission): ReadonlyMap
   }
   if (allocatable.pods !== undefined) need('pods', usage.podCount + 1)
   for (const [name, amount] of share.requests) {
-    // What the kubelet does not know of (an extended resource of a device that has gone) is not its to refuse.
+    // Ignore resources that the node does not list, such as that of a removed device plugin.
     if (amount === 0 || allocatable[name] === undefined || (runs && name.includes('/'))) continue
     need(name, usage.used(name) + amount)
   }

@@ -2,7 +2,7 @@ import { mayRestartAll } from '../../api/pods/restart.js'
 import type { ContainerStatus, Pod, PodCondition } from '../../api/types/core-v1.js'
 import { isSidecar, isTerminalPhase } from './containers.js'
 
-/** The conditions that a kubelet always says. */
+/** The conditions that stay in the status whether they are true or false. */
 const standing = [
   'PodReadyToStartContainers',
   'Initialized',
@@ -11,7 +11,7 @@ const standing = [
   'PodScheduled',
   'AllContainersRestarting',
 ] as const
-/** Those that are there while they are true, and gone after. */
+/** The conditions that are present only while they are true. */
 export const passingConditions = ['PodResizePending', 'PodResizeInProgress'] as const
 /** The conditions that a kubelet owns. Others (readiness gates, DisruptionTarget) belong to their writers and are left alone. */
 export const kubeletConditions = [...standing, ...passingConditions] as const
@@ -22,7 +22,7 @@ export interface ConditionInput {
   readonly hasSandbox: boolean
   readonly init: readonly ContainerStatus[]
   readonly containers: readonly ContainerStatus[]
-  /** One of its containers ended so that all start anew. */
+  /** True if a container exit triggered RestartAllContainers. */
   readonly restartsAll: boolean
   readonly at: string
 }
@@ -65,14 +65,14 @@ function initializedVerdict({ pod, phase, init }: ConditionInput, old: readonly 
       return isSidecar(container) ? !status?.started : status?.state?.terminated?.exitCode !== 0
     })
     .map((container) => container.name)
-  // A pod that starts anew where it is stays initialized.
+  // A pod stays initialized while its containers restart in place.
   const isInitialized =
     pod.spec !== undefined && mayRestartAll(pod.spec) && old.some(({ type, status }) => type === 'Initialized' && status === 'True')
   if (waiting.length === 0 || isInitialized) return { status: 'True' }
   return { status: 'False', reason: 'ContainersNotInitialized', message: `containers with incomplete status: [${waiting.join(' ')}]` }
 }
 
-/** KEP-5532 */
+/** Returns the AllContainersRestarting condition (KEP-5532). */
 function restartingVerdict({ phase, restartsAll }: ConditionInput): Verdict {
   if (phase === 'Succeeded') return { status: 'False', reason: 'PodCompleted' }
   if (phase === 'Failed') return { status: 'False', reason: 'PodFailed' }
@@ -91,7 +91,7 @@ function containersReadyVerdict({ pod, phase, init, containers }: ConditionInput
   return { status: 'False', reason: 'ContainersNotReady', message: `containers with unready status: [${unready.join(' ')}]` }
 }
 
-/** Ready is ContainersReady and every readiness gate (KEP-580). */
+/** A pod is Ready if ContainersReady and all readiness gates are true (KEP-580). */
 function readyVerdict({ pod }: ConditionInput, containersReady: Verdict, old: readonly PodCondition[]): Verdict {
   if (containersReady.status === 'False') return containersReady
   const unmet: string[] = []

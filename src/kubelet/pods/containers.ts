@@ -2,14 +2,14 @@ import { isRestarted, isRestartedByRule, restartsAll } from '../../api/pods/rest
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
 
-/** Questions about a pod's containers that the plan and the status both ask. */
+/** Container helpers that are shared by pod planning and status generation. */
 
-/** An init container that keeps running beside the main ones (KEP-753). */
+/** Returns whether an init container is a sidecar (KEP-753). */
 export function isSidecar(container: Container): boolean {
   return container.restartPolicy === 'Always'
 }
 
-/** The current attempt of a container: the last one of its name. */
+/** Returns the latest attempt of a container. */
 export function currentAttempt(runtime: RuntimePod | undefined, name: string): RuntimeContainer | undefined {
   return runtime?.containers.findLast((container) => container.name === name)
 }
@@ -24,25 +24,25 @@ export function isActive(container: RuntimeContainer | undefined): boolean {
   return container !== undefined && container.state !== 'exited'
 }
 
-/** True once a main container was ever started: the init stage is behind and is not entered again in the same sandbox. */
+/** Returns whether an app container has started in the current sandbox, after which init containers do not run again. */
 export function mainStageEntered(pod: Pod, runtime: RuntimePod | undefined): boolean {
   const current = (pod.spec?.containers ?? []).map(({ name }) => currentAttempt(runtime, name))
   return current.some((attempt) => attempt !== undefined && !attempt.earlierSandbox)
 }
 
-/** Ephemeral containers (KEP-277) as what they have in common with others: they are started once and never restarted. */
+/** Returns the ephemeral containers (KEP-277), typed as ordinary containers. They are never restarted. */
 export function ephemeralContainers({ spec }: Pod): readonly Container[] {
   return (spec?.ephemeralContainers ?? []) as readonly Container[]
 }
 
 /** Whether a container of this pod runs again after an exit with `exitCode` (KEP-753 for sidecars, KEP-5307 for own policies). */
 export function restartsAfter(pod: Pod, container: Container, exitCode: number, init: boolean): boolean {
-  // An init container that is done is done: only its failures are tried again, unless it is a sidecar.
+  // An init container that succeeded restarts only if it is a sidecar or a rule requires it.
   if (exitCode === 0 && init && !isSidecar(container)) return isRestartedByRule(container, exitCode)
   return isRestarted(pod.spec, container, exitCode)
 }
 
-/** Containers whose end has all of the pod start anew, from the first init container on (KEP-5532). Empty but for the moment until they do. */
+/** Returns the containers whose exit triggers a pending restart of all containers, including init containers (KEP-5532). */
 export function restartSources({ spec }: Pod, runtime: RuntimePod | undefined): Container[] {
   return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].filter((container) => {
     if (!container.restartPolicyRules) return false

@@ -3,12 +3,12 @@ import { isStaticPod } from './source.js'
 
 const systemCritical = 2_000_000_000
 
-/** Static pods and those of the system's priorities: the node goes on with them or not at all. */
+/** Returns whether the pod is static or has a system-critical priority. */
 export function isCritical(pod: Pod): boolean {
   return isStaticPod(pod) || (pod.spec?.priority ?? 0) >= systemCritical
 }
 
-/** Whether a critical pod may take the place of another one. */
+/** Returns whether `critical` may preempt `other`. */
 export function yieldsTo(other: Pod, critical: Pod): boolean {
   return !isCritical(other) || (critical.spec?.priority ?? 0) > (other.spec?.priority ?? 0)
 }

@@ -1,6 +1,6 @@
 /**
- * Whether two JSON values say the same. What is undefined, null or an empty object or list counts as absent: Go's encoder writes
- * some of those out (`lastState: {}`) and the API does not tell them apart.
+ * Compares JSON values, treating undefined, null, {} and [] as equal. Go's encoder writes some empty values, such as `lastState: {}`, and
+ * the API does not distinguish them.
  */
 export function jsonEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true

@@ -3,7 +3,7 @@ import type { Amount } from '../../api/resource-usage/amount.js'
 import { podUsage } from '../../api/resource-usage/pod.js'
 import type { Pod } from '../../api/types/core-v1.js'
 
-/** What the pods that a node runs take of it. Kept by adding and taking away, so that one more pod costs no look at the others. */
+/** Tracks the requests and host ports of a node's pods. The sums are incremental, so admitting a pod does not scan the others. */
 export class NodeUsage {
   readonly #pods = new Map<string, PodShare>()
   readonly #sums = new Map<string, number>()
@@ -13,12 +13,12 @@ export class NodeUsage {
     return this.#pods.size
   }
 
-  /** In units of `unitsOf`. */
+  /** Returns the requested amount, in the units of `unitsOf`. */
   used(resource: string): number {
     return this.#sums.get(resource) ?? 0
   }
 
-  /** Whether a port of the host is taken by somebody else. */
+  /** Returns whether a host port conflicts with one in use. */
   isTaken(port: string): boolean {
     const [address, rest] = splitPort(port)
     if ((this.#ports.get(port) ?? 0) > 0) return true
@@ -47,11 +47,11 @@ export class NodeUsage {
 
 export interface PodShare {
   readonly requests: readonly (readonly [resource: string, amount: number])[]
-  /** "ADDRESS/PROTOCOL/PORT". */
+  /** The host ports, as "ADDRESS/PROTOCOL/PORT". */
   readonly ports: readonly string[]
 }
 
-/** CPU in thousandths, everything else whole: numbers that add up exactly. */
+/** Converts CPU to millicores and other resources to whole units, so that sums are exact. */
 export function unitsOf(resource: string, { nanos }: Amount): number {
   const unit = resource === 'cpu' ? 1_000_000n : 1_000_000_000n
   return Number((nanos + unit - 1n) / unit)
@@ -60,7 +60,7 @@ export function unitsOf(resource: string, { nanos }: Amount): number {
 const anyAddress = '0.0.0.0'
 const nothing: PodShare = { requests: [], ports: [] }
 
-/** Devices of claims are no part of what a node has to give. */
+/** Returns the pod's requests and host ports, excluding resources that a ResourceClaim provides. */
 export function shareOf(pod: Pod): PodShare {
   const { spec } = pod
   const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]

@@ -1,16 +1,13 @@
 import type { Container, ContainerStateTerminated, ContainerStatus, Pod, PodStatus } from '../../api/types/core-v1.js'
 import { isSidecar, restartsAfter } from './containers.js'
 
-/** Why a container of a pod that starts anew has ended, whatever it was doing (KEP-5532). */
+/** The termination reason of containers that RestartAllContainers stopped (KEP-5532). */
 export const restartingAll = 'RestartingAllContainers'
 
 type Exit = Pick<ContainerStateTerminated, 'exitCode' | 'reason'>
 type Statuses = Pick<PodStatus, 'initContainerStatuses' | 'containerStatuses'>
 
-/**
- * The pod's phase, from the states of its containers. `ending`: the pod was deleted or given up, so nothing restarts any more and
- * an exit is final whatever the restart policy says.
- */
+/** Computes the pod's phase from its container states. If `ending` is true, the pod is terminating and every exit is final. */
 export function phaseOf(pod: Pod, statuses: Statuses, ending: boolean): NonNullable<PodStatus['phase']> {
   const byName = (list: readonly ContainerStatus[] | undefined, container: Container) =>
     list?.find((status) => status.name === container.name)
@@ -45,7 +42,7 @@ export function phaseOf(pod: Pod, statuses: Statuses, ending: boolean): NonNulla
   if (pendingInit && !everRan) return 'Pending'
   if (waiting > 0) return 'Pending'
   if (running > 0 || restarting > 0) return 'Running'
-  // Main containers are over; sidecars that still run hold the pod in Running until they have ended.
+  // The app containers have finished, but the pod stays Running until its sidecars exit.
   const sidecarRuns = (pod.spec?.initContainers ?? []).some(
     (container) => isSidecar(container) && byName(statuses.initContainerStatuses, container)?.state?.running,
   )
@@ -53,7 +50,7 @@ export function phaseOf(pod: Pod, statuses: Statuses, ending: boolean): NonNulla
   return failed > 0 ? 'Failed' : 'Succeeded'
 }
 
-/** How the last attempt ended, when it did: also while the next one waits for its back-off. */
+/** Returns the container's last exit, even while it waits to restart. */
 function exitOf(status: ContainerStatus | undefined): Exit | undefined {
   if (!status) return undefined
   if (status.state?.terminated) return status.state.terminated

@@ -44,14 +44,14 @@ describe('a pod that is meant to run', () => {
     expect(starts(viewOf(pod, [exited('i1', 0), exited('i2', 0)]))).toEqual(['a#0', 'b#0'])
   })
 
-  test('goes on past a sidecar once it has started (KEP-753)', () => {
+  test('continues past a sidecar once it has started (KEP-753)', () => {
     const pod = podOf([container('a')], [sidecar('s')])
     const notStarted = { started: () => false, ready: () => false, alive: () => true }
     expect(starts(viewOf(pod, [state('s', {})], { probes: notStarted }))).toEqual([])
     expect(starts(viewOf(pod, [state('s', {})]))).toEqual(['a#0'])
   })
 
-  test('restarts what the restart policy says: the first time at once, then after 10 s', () => {
+  test('restarts immediately the first time, then after 10 s', () => {
     const pod = podOf([container('a')])
     const backoff = new RestartBackoff()
     expect(starts(viewOf(pod, [exited('a', 0)], { backoff }))).toEqual(['a#1'])
@@ -68,14 +68,14 @@ describe('a pod that is meant to run', () => {
     expect(starts(viewOf(podOf([container('a')], [], 'Never'), [exited('a', 1)]))).toEqual([])
   })
 
-  test('restarts by rules of the exit code (KEP-5307)', () => {
+  test('applies restartPolicyRules to the exit code (KEP-5307)', () => {
     const rules = [{ action: 'Restart' as const, exitCodes: { operator: 'In' as const, values: [42] } }]
     const pod = podOf([container('a', { restartPolicy: 'Never', restartPolicyRules: rules })], [], 'Never')
     expect(starts(viewOf(pod, [exited('a', 42)]))).toEqual(['a#1'])
     expect(starts(viewOf(pod, [exited('a', 1)]))).toEqual([])
   })
 
-  test('stops a container that a probe gave up, and says which', () => {
+  test('stops a container that failed a probe, and names the probe', () => {
     const stops = (started: boolean) => {
       const probes = { started: () => started, ready: () => false, alive: () => false }
       return planRun(viewOf(podOf([container('a')]), [state('a', {})], { probes })).stop
@@ -84,13 +84,13 @@ describe('a pod that is meant to run', () => {
     expect(stops(false)).toMatchObject([{ container: { name: 'a' }, why: 'startup' }])
   })
 
-  test('ends its sidecars when its main containers are over', () => {
+  test('stops its sidecars when its app containers have finished', () => {
     const pod = podOf([container('a')], [sidecar('s')], 'Never')
     expect(planRun(viewOf(pod, [state('s', {}), exited('a', 0)])).stop).toMatchObject([{ container: { name: 's' }, why: 'pod-ends' }])
   })
 })
 
-test('a pod that must end: main containers together, then sidecars from the last to the first (KEP-753)', () => {
+test('a terminating pod stops its app containers together, then its sidecars in reverse order (KEP-753)', () => {
   const pod = podOf([container('a'), container('b')], [sidecar('s1'), sidecar('s2')])
   const stops = (states: RuntimeContainer[]) => planStop(viewOf(pod, states)).stop.map(({ container: { name } }) => name)
   const sidecars = [state('s1', {}), state('s2', {})]
@@ -99,7 +99,7 @@ test('a pod that must end: main containers together, then sidecars from the last
   expect(stops([state('s1', {}), exited('s2', 0), exited('a', 0), exited('b', 0)])).toEqual(['s1'])
 })
 
-test('back-off doubles to five minutes and is forgotten by a container that lasted', () => {
+test('the backoff doubles up to five minutes, and resets after a long run', () => {
   const backoff = new RestartBackoff()
   const delays: number[] = []
   for (let i = 0, at = nowMs; i < 8; i++) {

@@ -12,12 +12,12 @@ export interface PodView {
   readonly runtime: RuntimePod | undefined
   readonly probes: ProbeResults
   readonly backoff: RestartBackoff
-  /** Restarts that earlier processes of this kubelet saw: where counting goes on when the runtime remembers nothing. */
+  /** Returns the restart count from before a kubelet restart. It is used if the runtime has no record of the container. */
   readonly restartsBefore: (container: string) => number
   readonly nowMs: number
 }
 
-/** What the probes last said of the running attempt of a container; without a probe it is started, ready and alive. */
+/** The latest probe results of a running container. Without a probe, it counts as started, ready and alive. */
 export interface ProbeResults {
   started(container: RuntimeContainer): boolean
   ready(container: RuntimeContainer): boolean
@@ -30,20 +30,20 @@ export interface PodPlan {
   readonly stop: readonly ContainerStop[]
   /** Containers that wait for their back-off. */
   readonly backingOff: readonly { readonly container: string; readonly delayMs: number; readonly untilMs: number }[]
-  /** Containers that are to be as if they had never run, in this order: all start anew. */
+  /** The containers to remove for RestartAllContainers, in order. */
   readonly forget?: readonly string[]
 }
 
 export interface ContainerStart {
   readonly container: Container
   readonly attempt: number
-  /** When the attempt before it ended; undefined for a first start. */
+  /** The exit time of the previous attempt, or undefined for a first start. */
   readonly after: number | undefined
 }
 
 export interface ContainerStop {
   readonly container: Container
-  /** Which probe gave it up, if one did. */
+  /** The failed probe, or another reason for the stop. */
   readonly why: 'liveness' | 'startup' | 'all-restart' | 'pod-ends'
 }
 
@@ -56,7 +56,7 @@ interface Draft {
 /** The plan for a pod that is meant to run. */
 export function planRun(view: PodView): PodPlan {
   if (!view.runtime) return { sandbox: true, start: [], stop: [], backingOff: [] }
-  // What still runs beside a dead sandbox has lost the namespaces that it shared.
+  // Containers that outlive their sandbox have lost its shared namespaces.
   if (view.runtime.sandboxLost && view.runtime.containers.some(isActive)) return planStop(view)
   const sources = restartSources(view.pod, view.runtime)
   if (sources.length > 0) return planRestartOfAll(view, sources)
@@ -72,7 +72,7 @@ export function planRun(view: PodView): PodPlan {
   return { sandbox: false, ...draft }
 }
 
-/** What still runs is ended first; those whose end was the reason are forgotten last, so that it stays known until then. */
+/** Stops all containers, then removes them. The triggering containers go last, because their exits mark the restart as pending. */
 function planRestartOfAll({ pod, runtime }: PodView, sources: readonly Container[]): PodPlan {
   const all = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])]
   const running = all.filter(({ name }) => isActive(currentAttempt(runtime, name)))
@@ -82,7 +82,7 @@ function planRestartOfAll({ pod, runtime }: PodView, sources: readonly Container
   return { sandbox: false, start: [], stop, backingOff: [], ...forget }
 }
 
-/** The plan for a pod that must end: main containers first, then sidecars one by one from the last (KEP-753). */
+/** Plans a termination, which stops app containers first and then sidecars in reverse order (KEP-753). */
 export function planStop(view: Pick<PodView, 'pod' | 'runtime'>): PodPlan {
   const { pod, runtime } = view
   const running = (container: Container) => isActive(currentAttempt(runtime, container.name))
@@ -93,7 +93,7 @@ export function planStop(view: Pick<PodView, 'pod' | 'runtime'>): PodPlan {
   return { sandbox: false, start: [], stop: ending.map((container) => ({ container, why: 'pod-ends' })), backingOff: [] }
 }
 
-/** One init container after another; true when all are done (sidecars: started). */
+/** Starts init containers in order. Returns true when all have succeeded or, for sidecars, started. */
 function planInit(view: PodView, draft: Draft): boolean {
   for (const container of view.pod.spec?.initContainers ?? []) {
     const current = currentAttempt(view.runtime, container.name)
@@ -103,7 +103,7 @@ function planInit(view: PodView, draft: Draft): boolean {
       return false
     }
     if (current?.earlierSandbox) {
-      // What it prepared may be gone with the sandbox that it ran in.
+      // Run the init container again, because its work may have been lost with the old sandbox.
       draft.start.push({ container, attempt: current.attempt + 1, after: undefined })
       return false
     }
@@ -131,7 +131,7 @@ function planSidecars(view: PodView, draft: Draft): void {
   }
 }
 
-/** True when every main container has ended for good. */
+/** Plans the app containers. Returns true if all have exited and none will restart. */
 function planMains(view: PodView, draft: Draft): boolean {
   let over = true
   for (const container of view.pod.spec?.containers ?? []) {
@@ -150,7 +150,7 @@ function planHealthy(view: PodView, draft: Draft, container: Container, current:
   return false
 }
 
-/** Starts a container that does not run, or lets it wait; false when it is over for good. */
+/** Plans a start or a backoff. Returns false if the container will not restart. */
 function planStart(view: PodView, draft: Draft, container: Container, last: RuntimeContainer | undefined, init: boolean): boolean {
   if (!last) {
     draft.start.push({ container, attempt: view.restartsBefore(container.name), after: undefined })

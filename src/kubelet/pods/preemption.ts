@@ -3,8 +3,8 @@ import type { PodShare } from './node-usage.js'
 import { qosClassOf } from './qos.js'
 
 /**
- * Which pods of a node make room for a critical one that it lacks resources for: few of them, small ones, and those that asked for least
- * first (pkg/kubelet/preemption). Pure.
+ * Chooses the pods to preempt for a critical pod, like pkg/kubelet/preemption. It prefers lower QoS classes, fewer pods and smaller
+ * requests.
  */
 export interface Occupant {
   readonly uid: string
@@ -12,15 +12,15 @@ export interface Occupant {
   readonly share: PodShare
 }
 
-/** What is missing, by resource. */
+/** The missing amount of each resource. */
 export type Shortage = ReadonlyMap<string, number>
 
-/** Undefined: it would not fit in without all of them either. */
+/** Returns the victims, or undefined if preempting every candidate would not be enough. */
 export function preempted(occupants: readonly Occupant[], shortage: Shortage): readonly Occupant[] | undefined {
   if (less(shortage, occupants).size > 0) return undefined
   const of = (qos: string) => occupants.filter(({ pod }) => qosClassOf(pod) === qos)
   const [bestEffort, burstable, guaranteed] = [of('BestEffort'), of('Burstable'), of('Guaranteed')]
-  // Of the better classes only what all of the lesser ones do not give.
+  // A higher QoS class covers only the shortage that the lower classes cannot.
   const best = fewest(guaranteed, less(shortage, [...bestEffort, ...burstable]))
   const middle = fewest(burstable, less(shortage, [...bestEffort, ...best]))
   return [...fewest(bestEffort, less(shortage, [...middle, ...best])), ...middle, ...best]
@@ -35,7 +35,7 @@ function given({ requests }: PodShare, resource: string): number {
   return resource === 'pods' ? 1 : (requests.find(([name]) => name === resource)?.[1] ?? 0)
 }
 
-/** One after the other who comes nearest to what is still missing. */
+/** Greedily picks the pod that comes closest to covering the remaining shortage. */
 function fewest(occupants: readonly Occupant[], shortage: Shortage): Occupant[] {
   const chosen: Occupant[] = []
   let [left, missing] = [[...occupants], shortage]
@@ -48,7 +48,7 @@ function fewest(occupants: readonly Occupant[], shortage: Shortage): Occupant[] 
   return chosen
 }
 
-/** Each resource counts by the part of it that would still be missing, whatever its unit. */
+/** Sums the squared fractions that would still be missing, so that units do not matter. */
 function distance({ share }: Occupant, shortage: Shortage): number {
   return [...shortage].reduce((sum, [name, amount]) => sum + (Math.max(amount - given(share, name), 0) / amount) ** 2, 0)
 }

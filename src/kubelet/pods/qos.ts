@@ -3,8 +3,8 @@ import type { Container, Pod, PodStatus } from '../../api/types/core-v1.js'
 const counted = ['cpu', 'memory'] as const
 
 /**
- * The quality of service class: Guaranteed when every container limits CPU and memory and asks for exactly that, BestEffort
- * when none asks for or limits either, Burstable else. The API server sets it first; this is for static pods.
+ * Returns the QoS class. A pod is Guaranteed if every container has CPU and memory limits equal to its requests, BestEffort if none has
+ * any, and Burstable otherwise. Static pods need this because the API server has not set their class.
  */
 export function qosClassOf(pod: Pod): NonNullable<PodStatus['qosClass']> {
   const containers = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])]

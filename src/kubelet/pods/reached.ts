@@ -11,8 +11,8 @@ export interface Progress {
 }
 
 /**
- * Whether it was a container's turn before its pod ended. One that was waiting for others still waits then: had it been told as
- * terminated, clients would take it for one that had run.
+ * Returns whether a container was due to start before its pod terminated. Other containers stay waiting, because a terminated state would
+ * suggest that they had run.
  */
 export function wasReached(progress: Progress, container: Container): boolean {
   const inits = progress.pod.spec?.initContainers ?? []

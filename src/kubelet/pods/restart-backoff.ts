@@ -1,6 +1,6 @@
 /**
- * How long a container waits between restarts: the first is at once, then 10 s doubling to 5 min; a container that lasted
- * ten minutes since its last restart starts over. Upstream's CrashLoopBackOff.
+ * Implements CrashLoopBackOff. The first restart is immediate, and the delay then doubles from 10 s to 5 min. It resets after a container
+ * has run for ten minutes.
  */
 const firstMs = 10_000
 
@@ -9,20 +9,20 @@ export class RestartBackoff {
   readonly #maxMs: number
   readonly #entries = new Map<string, { delayMs: number; updatedMs: number }>()
 
-  /** `maxMs`: crashLoopBackOff.maxContainerRestartPeriod (KEP-4603). */
+  /** `maxMs` is crashLoopBackOff.maxContainerRestartPeriod (KEP-4603). */
   constructor(maxMs = 300_000) {
     this.#initialMs = Math.min(firstMs, maxMs)
     this.#maxMs = maxMs
   }
 
-  /** The wait before the next start of a container whose last attempt ended at `finishedMs`; 0 when there is none. */
+  /** Returns the restart delay of a container that exited at `finishedMs`. */
   delayOf(container: string, finishedMs: number): number {
     const entry = this.#entries.get(container)
     if (!entry || this.#expired(entry, finishedMs)) return 0
     return entry.delayMs
   }
 
-  /** Notes a restart after an attempt that ended at `finishedMs`: the next one waits longer. */
+  /** Records a restart and increases the delay. */
   restarted(container: string, finishedMs: number, nowMs: number): void {
     const entry = this.#entries.get(container)
     const delayMs = !entry || this.#expired(entry, finishedMs) ? this.#initialMs : Math.min(entry.delayMs * 2, this.#maxMs)

@@ -4,9 +4,8 @@ import { passingConditions } from './conditions.js'
 import { jsonEqual } from './equal.js'
 
 /**
- * The strategic merge patch that turns `old` into `wanted` where the kubelet has the say: only fields that differ, conditions one by
- * one (others write theirs), and the uid, so that a patch meant for a pod never lands on its successor of the same name.
- * Undefined when there is nothing to say.
+ * Returns the strategic merge patch from `old` to `wanted`, or undefined if nothing changed. Conditions are patched individually, because
+ * other clients own some. The UID keeps the patch from applying to a recreated pod.
  */
 export function statusPatch(uid: string, old: PodStatus, wanted: PodStatus): JsonObject | undefined {
   const status: Record<string, unknown> = {}
@@ -14,7 +13,7 @@ export function statusPatch(uid: string, old: PodStatus, wanted: PodStatus): Jso
     if (field === 'conditions' || value === undefined) continue
     const before = old[field as keyof PodStatus]
     if (jsonEqual(before, value)) continue
-    // Addresses merge one by one on the wire: those of an earlier sandbox would stay.
+    // Replace address lists, because a merge would keep the addresses of an earlier sandbox.
     status[field] = addressLists.has(field) && before !== undefined ? [...(value as object[]), { $patch: 'replace' }] : value
   }
   const conditions = changedConditions(old.conditions ?? [], wanted.conditions ?? [])
@@ -25,7 +24,7 @@ export function statusPatch(uid: string, old: PodStatus, wanted: PodStatus): Jso
 
 const addressLists: ReadonlySet<string> = new Set(['podIPs', 'hostIPs'])
 
-/** A merge by type would keep an old reason or message that the new condition no longer has: null takes it away. */
+/** Returns the changed conditions. An obsolete reason or message is set to null, because the merge would keep it. */
 function changedConditions(old: readonly PodCondition[], wanted: readonly PodCondition[]): object[] {
   const changed: object[] = []
   for (const condition of wanted) {
@@ -43,7 +42,7 @@ function changedConditions(old: readonly PodCondition[], wanted: readonly PodCon
   return changed
 }
 
-/** The server may send lastProbeTime: null, which means nothing. */
+/** Drops lastProbeTime, which the server may send as null. */
 function comparable({ type, status, reason, message, observedGeneration, lastTransitionTime }: PodCondition): object {
   return { type, status, reason: reason || undefined, message: message || undefined, observedGeneration, lastTransitionTime }
 }

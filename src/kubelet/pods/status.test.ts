@@ -44,14 +44,14 @@ const conditions = (status: PodStatus) =>
   Object.fromEntries((status.conditions ?? []).map(({ type, status: is, reason }) => [type, reason ? `${is} ${reason}` : is]))
 
 describe('the status of a pod', () => {
-  test('before its sandbox: Pending, containers are being created', () => {
+  test('is Pending with ContainerCreating before the sandbox exists', () => {
     const status = statusWith(podOf(['a']), undefined)
     expect(status.phase).toBe('Pending')
     expect(status.containerStatuses?.[0]?.state).toEqual({ waiting: { reason: 'ContainerCreating' } })
     expect(conditions(status)).toMatchObject({ PodReadyToStartContainers: 'False', Ready: 'False ContainersNotReady', Initialized: 'True' })
   })
 
-  test('running: Ready, with addresses and the start time', () => {
+  test('is Ready with addresses and a start time when running', () => {
     const status = statusWith(podOf(['a']), [state('a')])
     expect(status).toMatchObject({ phase: 'Running', podIP: '10.0.0.1', hostIP: '172.18.0.2', startTime: '2026-01-01T00:00:00Z' })
     expect(conditions(status)).toEqual({
@@ -63,11 +63,11 @@ describe('the status of a pod', () => {
     })
   })
 
-  test('one container of two runs: still Pending', () => {
+  test('stays Pending while one of two containers has not started', () => {
     expect(statusWith(podOf(['a', 'b']), [state('a')]).phase).toBe('Pending')
   })
 
-  test('over: Succeeded only when every exit was 0, Failed when one was not', () => {
+  test('is Succeeded if every exit code is 0, and Failed otherwise', () => {
     const never = { restartPolicy: 'Never' as const }
     expect(statusWith(podOf(['a', 'b'], never), [exited('a', 0), exited('b', 0)]).phase).toBe('Succeeded')
     expect(statusWith(podOf(['a', 'b'], never), [exited('a', 0), exited('b', 1)]).phase).toBe('Failed')
@@ -77,7 +77,7 @@ describe('the status of a pod', () => {
     })
   })
 
-  test('waits for its next attempt: CrashLoopBackOff, and how the last one ended', () => {
+  test('shows CrashLoopBackOff and the last state before a restart', () => {
     const waiting = new Map([['a', { reason: 'CrashLoopBackOff', message: 'back-off 10s' }]])
     const status = statusWith(podOf(['a']), [exited('a', 1)], { waiting })
     expect(status.phase).toBe('Running')
@@ -87,7 +87,7 @@ describe('the status of a pod', () => {
     })
   })
 
-  test('a phase that ended stays, and is not told before the last container has ended', () => {
+  test('becomes terminal only after the last container exits, and stays terminal', () => {
     const verdict = { reason: 'DeadlineExceeded', message: 'too long' }
     const input = { verdict, ending: true, old: { phase: 'Running' as const } }
     expect(statusWith(podOf(['a']), [state('a')], input)).toMatchObject({ phase: 'Running', reason: 'DeadlineExceeded' })
@@ -95,7 +95,7 @@ describe('the status of a pod', () => {
     expect(statusWith(podOf(['a']), [state('a')], { old: { phase: 'Failed' } }).phase).toBe('Failed')
   })
 
-  test('deleted before its turn came, a container still waits; one that was reached is told as lost', () => {
+  test('shows ContainerStatusUnknown after deletion only for a container that was due to start', () => {
     const pod = podOf(['main'], { initContainers: ['first', 'second'].map(container) })
     const reasons = (states: RuntimeContainer[] | undefined) => {
       const { initContainerStatuses = [], containerStatuses = [] } = statusWith(pod, states, { ending: true })
@@ -106,7 +106,7 @@ describe('the status of a pod', () => {
     expect(reasons([exited('first', 0), exited('second', 0)])).toEqual(['Completed', 'Completed', 'ContainerStatusUnknown'])
   })
 
-  test('PodScheduled says which generation it is of, and keeps its time', () => {
+  test('sets observedGeneration on PodScheduled and keeps its time', () => {
     const scheduled = { type: 'PodScheduled', status: 'True' as const, lastTransitionTime: '2025-12-31T23:59:59Z' }
     const { conditions: told } = statusWith(podOf(['a']), undefined, { old: { conditions: [scheduled] } })
     expect(told?.find(({ type }) => type === 'PodScheduled')).toEqual({ ...scheduled, observedGeneration: 1 })
@@ -119,7 +119,7 @@ describe('the status of a pod', () => {
     expect(conditions(statusWith(pod, [state('a')], { old })).Ready).toBe('True')
   })
 
-  test('lastTransitionTime stays while the status of a condition does', () => {
+  test("keeps lastTransitionTime while a condition's status is unchanged", () => {
     const old = statusWith(podOf(['a']), [state('a')])
     const later = statusWith(podOf(['a']), [state('a')], { old, nowMs: nowMs + 60_000 })
     expect(later.conditions).toEqual(old.conditions)
@@ -127,7 +127,7 @@ describe('the status of a pod', () => {
   })
 })
 
-test('a patch has only what differs, and takes away a reason that is no longer there', () => {
+test('a patch has only changed fields, and removes an obsolete reason', () => {
   const old = statusWith(podOf(['a']), undefined)
   const patch = statusPatch('u', old, statusWith(podOf(['a']), [state('a')])) as unknown as { status: PodStatus; metadata: object }
   expect(patch.metadata).toEqual({ uid: 'u' })
@@ -135,7 +135,7 @@ test('a patch has only what differs, and takes away a reason that is no longer t
   expect(patch.status.conditions?.find(({ type }) => type === 'Ready')).toMatchObject({ status: 'True', reason: null, message: null })
 })
 
-test('what Go writes out as empty says nothing', () => {
+test('empty values equal absent ones', () => {
   expect(jsonEqual({ name: 'a', lastState: {}, list: [] }, { name: 'a' })).toBe(true)
   expect(jsonEqual({ name: 'a', lastState: {} }, { name: 'a', lastState: { running: { startedAt: 't' } } })).toBe(false)
   expect(jsonEqual({ a: 0 }, {})).toBe(false)

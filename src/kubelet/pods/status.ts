@@ -32,32 +32,32 @@ export interface Waiting {
 export interface Verdict {
   readonly reason: string
   readonly message: string
-  /** How long its containers have to end, where that is not the pod's own grace. */
+  /** Overrides the pod's termination grace period. */
   readonly graceSeconds?: number
-  /** The kubelet ends a pod that ran, for the node's sake: what its condition says of that (KEP-3329). */
+  /** The message of the DisruptionTarget condition, if the kubelet disrupts a running pod (KEP-3329). */
   readonly disruption?: string
 }
 
 export interface StatusInput {
   readonly pod: Pod
-  /** The status as last known: what is kept (times, foreign conditions, results that the runtime forgot) comes from it. */
+  /** The previous status. It supplies timestamps, other clients' conditions and results that the runtime no longer has. */
   readonly old: PodStatus
   readonly runtime: RuntimePod | undefined
   readonly probes: ProbeResults
   readonly waiting: ReadonlyMap<string, Waiting>
-  /** Set when the kubelet itself ended or refused the pod. */
+  /** Set if the kubelet rejected or failed the pod. */
   readonly verdict: Verdict | undefined
-  /** While the pod is being resized; `pod` is then as it was allocated. */
+  /** Set during a resize, when `pod` has the allocated resources. */
   readonly resize?: Resize | undefined
-  /** The pod was deleted or given up: nothing starts any more. */
+  /** True if the pod is terminating, so no container will start. */
   readonly ending: boolean
   readonly hostIps: readonly string[]
-  /** How the devices of a container are, where it has some. */
+  /** Returns the health of a container's devices. */
   readonly devices?: ((container: Container) => readonly ResourceStatus[]) | undefined
   readonly nowMs: number
 }
 
-/** What the kubelet says of a pod. Pure; the parts of the status that others own are not in it. */
+/** Computes the fields of a pod's status that the kubelet owns. */
 export function statusOf(input: StatusInput): PodStatus {
   const { pod, old, runtime, verdict } = input
   const at = timestamp(input.nowMs)
@@ -67,7 +67,7 @@ export function statusOf(input: StatusInput): PodStatus {
   const containers = (pod.spec?.containers ?? []).map((container) => containerStatusOf(input, container, false))
   const ephemeral = ephemeralContainers(pod).map((container) => ephemeralStatusOf(input, container))
   const restartsAll = !input.ending && restartSources(pod, runtime).length > 0
-  // How containers end that all start anew says nothing of the pod.
+  // Container exits during RestartAllContainers do not affect the phase.
   const own = () => phaseOf(pod, { initContainerStatuses: init, containerStatuses: containers }, input.ending)
   const phase = verdict ? 'Failed' : restartsAll ? (old.phase ?? 'Running') : own()
   const settled = settlePhase(phase, old.phase, runtime)
@@ -94,7 +94,7 @@ export function statusOf(input: StatusInput): PodStatus {
   }
 }
 
-/** It was never let in: there is nothing to say of its containers, so that clients show the reason. */
+/** Returns the status of a rejected pod. It has no container statuses, so clients show the pod's reason. */
 function rejected(pod: Pod, { reason, message }: Verdict, startTime: string): PodStatus {
   return {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
@@ -112,7 +112,7 @@ function disruptionOf(message: string, old: readonly PodCondition[], at: string)
   return { type: 'DisruptionTarget', status: 'True', lastTransitionTime, reason: 'TerminationByKubelet', message }
 }
 
-/** A pod that ended stays ended, and does not say so before its last container has. */
+/** A terminal phase is final, and is reported only after the last container has exited. */
 function settlePhase(
   phase: NonNullable<PodStatus['phase']>,
   old: PodStatus['phase'],
@@ -156,7 +156,7 @@ function containerStatusOf(input: StatusInput, container: Container, init: boole
   }
 }
 
-/** Neither ready nor restarted: it is there to look around. */
+/** An ephemeral container is never ready and never restarts. */
 function ephemeralStatusOf(input: StatusInput, container: Container): ContainerStatus {
   const current = currentAttempt(input.runtime, container.name)
   const old = input.old.ephemeralContainerStatuses?.find(({ name }) => name === container.name)
@@ -168,7 +168,7 @@ function ephemeralStatusOf(input: StatusInput, container: Container): ContainerS
   return { name, state: stateOf(current, waiting), ready: false, restartCount: 0, image, imageID, containerID }
 }
 
-/** What a container's end looks like when there was no beginning. */
+/** The state of a container whose pod terminated before it started. */
 const neverStarted: ContainerState = {
   terminated: {
     exitCode: 137,
@@ -177,7 +177,7 @@ const neverStarted: ContainerState = {
   },
 }
 
-/** No attempt is known to the runtime: it was never started, or its results are only in the old status. */
+/** Returns the status of a container that the runtime does not know, because it never started or was removed. */
 function notStarted(
   input: StatusInput,
   container: Container,
@@ -207,12 +207,12 @@ function notStarted(
 
 const forgottenMessage = 'The container is removed because RestartAllContainers in place'
 
-/** What the runtime no longer knows of a pod whose containers can all start anew has been removed for that (KEP-5532). */
+/** Returns the old status if RestartAllContainers may have removed the container (KEP-5532). */
 function forgottenOf({ pod, ending }: StatusInput, old: ContainerStatus | undefined): ContainerStatus | undefined {
   return !ending && old?.containerID !== undefined && pod.spec && mayRestartAll(pod.spec) ? old : undefined
 }
 
-/** How it had ended where that was the reason for all to start anew; the others had no end of their own. */
+/** Returns the real exit of a container that triggered RestartAllContainers, and a synthetic exit for the others. */
 function endOfForgotten(container: Container, { state }: ContainerStatus): ContainerState {
   const own = state?.terminated
   if (own && restartsAllAfter(container, own.exitCode)) return { terminated: own }
@@ -250,7 +250,7 @@ function terminatedOf(attempt: RuntimeContainer): NonNullable<ContainerState['te
   }
 }
 
-/** The same for a pod that has resources of its own (KEP-5419). */
+/** Returns the allocated and actual pod-level resources (KEP-5419). */
 function wholePodResources(pod: Pod, resize: Resize | undefined): Pick<PodStatus, 'resources' | 'allocatedResources'> {
   const own = pod.spec?.resources
   if (!own) return {}
@@ -260,13 +260,13 @@ function wholePodResources(pod: Pod, resize: Resize | undefined): Pick<PodStatus
   }
 }
 
-/** What the node has agreed to, and what the container has by now (in-place resize, KEP-1287). */
+/** Returns a container's allocated and actual resources (KEP-1287). */
 function resourcesOf({ resources }: Container, actual = resources): Pick<ContainerStatus, 'resources' | 'allocatedResources'> {
-  // Also where there are none: by this an API server knows that its node can resize pods.
+  // `resources` is set even if empty, because the API server uses it to detect resize support.
   return { ...(resources?.requests ? { allocatedResources: resources.requests } : {}), resources: actual ?? {} }
 }
 
-/** KEP-3857: whether read-only volumes are so all the way down. Where that was left to the runtime it is not said. */
+/** Returns the volume mount statuses (KEP-3857). `recursiveReadOnly` is omitted for IfPossible, where the runtime decides. */
 function mountsOf({ volumeMounts }: Container): Pick<ContainerStatus, 'volumeMounts'> {
   if (!volumeMounts?.length) return {}
   return {

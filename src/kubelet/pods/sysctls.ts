@@ -1,10 +1,7 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Verdict } from './status.js'
 
-/**
- * Which kernel parameters a pod may set: those that concern nobody else (upstream's safe sysctls, for kernels from 4.15), and what the
- * node's administrator allows (allowedUnsafeSysctls; patterns end in `*`). Pure.
- */
+/** A pod may set upstream's safe sysctls (for kernel 4.15 and later) and those in allowedUnsafeSysctls, whose patterns can end in `*`. */
 const safe = [
   'kernel.shm_rmid_forced',
   'net.ipv4.ip_local_port_range',
@@ -40,7 +37,7 @@ function faultOf(name: string, allowed: readonly string[], { hostNetwork, hostIP
   return undefined
 }
 
-/** With dots between its parts, also where it was written with slashes (sysctl.d(5)): what stood as a dot within a part becomes a slash. */
+/** Normalizes a name to dot separators. In a slash-separated name, dots and slashes are swapped, as in sysctl.d(5). */
 export function sysctlName(name: string): string {
   const first = /[./]/.exec(name)?.[0]
   return first === '/' ? name.replace(/[./]/g, (mark) => (mark === '/' ? '.' : '/')) : name

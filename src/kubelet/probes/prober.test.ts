@@ -64,7 +64,7 @@ test('a container is not ready after failureThreshold failures, and ready again 
   expect(world.changes).toBe(2)
 })
 
-test('what is odd about a good answer is told', async () => {
+test('a warning from a successful probe is reported', async () => {
   const clock = new VirtualClock()
   const told: string[] = []
   const prober = new Prober({
@@ -79,7 +79,7 @@ test('what is odd about a good answer is told', async () => {
   expect(told).toEqual(['main ProbeWarning: Readiness probe warning: Probe terminated redirects'])
 })
 
-test('a container that is not ready yet is asked again before its period is over, and by its period later', async () => {
+test('a container is probed more often until it first becomes ready', async () => {
   const { clock, world, prober } = setUp()
   const slow = { httpGet: { port: 80 }, periodSeconds: 10, failureThreshold: 1 }
   const { ready: _, started: __, ...plain } = running('1')
@@ -97,7 +97,7 @@ test('a container that is not ready yet is asked again before its period is over
   expect(world.failures.length - before).toBe(3)
 })
 
-test('liveness is asked after its initial delay; the next attempt begins anew', async () => {
+test('liveness probes start after the initial delay, and a restart resets the result', async () => {
   const { clock, world, prober } = setUp()
   const state = running('1')
   world.down = true
@@ -111,7 +111,7 @@ test('liveness is asked after its initial delay; the next attempt begins anew', 
   expect(prober.alive(next)).toBe(true)
 })
 
-test('a container that does not run is asked nothing', async () => {
+test('an exited container is not probed', async () => {
   const { clock, world, prober } = setUp()
   prober.observe(pod, runtimePod(running('1')))
   prober.observe(pod, runtimePod({ ...running('1'), state: 'exited' }))
@@ -120,7 +120,7 @@ test('a container that does not run is asked nothing', async () => {
   expect(world.failures).toEqual([])
 })
 
-test('a container that cannot be asked stays what it was: a runtime that is down makes nobody ill', async () => {
+test('a probe that cannot run because the runtime is down keeps the previous result', async () => {
   const { clock, world, prober } = setUp()
   const state = running('one')
   prober.observe(pod, runtimePod(state))

@@ -6,23 +6,22 @@ import type { ProbeResults } from '../pods/plan.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
 
 /**
- * Probes of running containers. Where the runtime says that a container is started and ready (a component tells when it serves, which
- * is what a startup probe asks for, and sooner), its readiness and liveness probes are run from then on. Of other containers nothing is
- * taken for granted: startup probes are run first, and a readiness probe has to succeed. What probes say after their thresholds counts.
- * A result belongs to one attempt: the next one begins anew; what the pod's status said before this process began goes on counting.
+ * Runs container probes and applies their thresholds. A container must pass its startup probe before the others run, and must pass its
+ * readiness probe to be ready. A Quorate component reports its own startup through the runtime, which is faster, so its startup probe is
+ * skipped.
+ *
+ * Results reset when a container restarts. After a kubelet restart, they are restored from the pod's status.
  */
 export interface ProberOptions {
   readonly clock: Clock
   readonly random: Random
-  /**
-   * Asks once. Rejects with what was wrong; resolves when the container is well, or cannot be asked in this way, with what is odd about it.
-   */
+  /** Runs one probe. Rejects on failure. Resolves, with an optional warning, on success or if the probe type is unsupported. */
   probe(target: ProbeTarget): Promise<string | void>
-  /** A verdict on a container has changed. */
+  /** Called when a container's probe result changes. */
   onChange(uid: string): void
-  /** A probe has failed, or passed with a warning; `message` as upstream's event has it. */
+  /** Records upstream's event for a failure or a warning. */
   tell(uid: string, container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void
-  /** Told of every answer, to count it. */
+  /** Called after every probe, for metrics. */
   answered?(target: ProbeTarget, result: ProbeResult, seconds: number): void
 }
 
@@ -34,7 +33,7 @@ export interface ProbeTarget {
   readonly container: Container
   readonly podIp: string
   readonly timeoutMs: number
-  /** The pod. */
+  /** The pod's UID. */
   readonly uid: string
 }
 
@@ -47,23 +46,23 @@ interface Watched {
   readonly id: string
   readonly podIp: string
   readonly probe: Probe
-  /** A component of a control plane. A machine may have hundreds of others, which are asked one by one. */
+  /** True for a Quorate component, whose probes may share timer wake-ups. Other containers can number hundreds and stay spread out. */
   readonly isComponent: boolean
   good: boolean
   successes: number
   failures: number
   busy: boolean
-  /** A startup probe that has failed for good. */
+  /** True if a startup probe has reached its failure threshold. */
   gaveUp: boolean
-  /** Until it is ready for the first time: how long after a failure it is asked again, where that is before the period is over. */
+  /** The shortened retry delay that applies until the container first becomes ready. */
   soonMs: number
 }
 
-/** Grows with each failure: most containers serve a second or two after their start, a busy machine's later, and a period is ten by default. */
+/** Most containers are ready long before the default period of 10 s, so early retries are fast. The delay grows with each failure. */
 const firstSoonMs = 250
 const soonGrowth = 1.5
 
-/** A container could not be asked, because of the one who asks: what was known of it stands. */
+/** The kubelet could not run the probe, so the previous result still applies. */
 export class NoVerdict extends Error {
   override readonly name = 'NoVerdict'
 }
@@ -71,9 +70,9 @@ export class NoVerdict extends Error {
 export class Prober implements ProbeResults {
   readonly #options: ProberOptions
   readonly #agenda: Agenda<Watched>
-  /** By container id. */
+  /** The probe workers by container ID. */
   readonly #watched = new Map<string, Watched[]>()
-  /** By pod: the containers that are watched. */
+  /** The IDs of the probed containers, by pod UID. */
   readonly #pods = new Map<string, Set<string>>()
 
   constructor(options: ProberOptions) {
@@ -93,7 +92,7 @@ export class Prober implements ProbeResults {
     return this.#is('Liveness', container) && !this.#gaveUp(container)
   }
 
-  /** Its startup probe has failed too often. */
+  /** Returns whether the container's startup probe has reached its failure threshold. */
   #gaveUp({ id }: RuntimeContainer): boolean {
     return this.#watched.get(id)?.some(({ kind, gaveUp }) => kind === 'Startup' && gaveUp) ?? false
   }
@@ -102,12 +101,12 @@ export class Prober implements ProbeResults {
     return this.#watched.get(id)?.find((watched) => watched.kind === kind)?.good ?? true
   }
 
-  /** Begins to watch what has come to run in a pod, and leaves what does no longer. */
+  /** Starts probing the pod's running containers, and stops probing the others. */
   observe(pod: Pod, runtime: RuntimePod | undefined): void {
     const uid = runtime?.uid ?? pod.metadata.uid ?? ''
     const running = new Set<string>()
     for (const state of runtime?.simulated ? [] : (runtime?.containers ?? [])) {
-      // A component that does not serve yet is not asked; a container is, by its startup probe.
+      // Only a component reports `started: false`. It is not probed until it serves.
       if (state.state !== 'running' || state.started === false) continue
       const container = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])].find(({ name }) => name === state.name)
       if (!container?.readinessProbe && !container?.livenessProbe && !container?.startupProbe) continue
@@ -159,7 +158,7 @@ export class Prober implements ProbeResults {
   async #ask(watched: Watched): Promise<void> {
     const { clock, probe } = this.#options
     this.#agenda.set(watched, clock.now() + (watched.isComponent ? clock.roughly(periodMs(watched)) : periodMs(watched)))
-    // One that has not answered yet is not asked again.
+    // Skip this period if the previous probe is still running.
     if (watched.busy) return
     watched.busy = true
     const { kind, container, podIp, uid } = watched
@@ -182,14 +181,14 @@ export class Prober implements ProbeResults {
     }
   }
 
-  /** Startup probes end with their first verdict; the others begin when it is a good one. */
+  /** Stops a finished startup probe, and starts the other probes if it succeeded. */
   #startupOver(startup: Watched): void {
     this.#agenda.delete(startup)
     if (!startup.good) return
     for (const watched of this.#watched.get(startup.id) ?? []) if (watched.kind !== 'Startup') this.#schedule(watched, undefined, false)
   }
 
-  /** "When a container is not Ready, the readiness probe may be executed at times other than the configured interval" (documentation). */
+  /** Schedules an early retry. Kubernetes allows extra readiness probes while a container is not ready. */
   #askSoon(watched: Watched): void {
     if (watched.kind !== 'Readiness' || watched.good || watched.soonMs >= periodMs(watched)) return
     this.#agenda.setEarlier(watched, this.#options.clock.now() + watched.soonMs)
@@ -218,7 +217,7 @@ export class Prober implements ProbeResults {
   }
 }
 
-/** What the status says of this very container: another process of the kubelet may have asked it before. */
+/** Returns the reported status of this container ID, which has the probe results from before a kubelet restart. */
 function statusBefore({ status }: Pod, id: string): ContainerStatus | undefined {
   return [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])].find(({ containerID }) => containerID === id)
 }

@@ -2,19 +2,19 @@ import type { Container, Pod, ResourceRequirements } from '../../api/types/core-
 import { amountOf } from '../../api/resource-usage/amount.js'
 
 /**
- * What containers of a pod, and the pod as a whole, have of CPU and memory, as against what its spec now asks for (in-place resize,
- * KEP-1287, and KEP-5419 for the pod). By the container's name. Pure.
+ * The resources assigned to each container, by name, and to the pod as a whole. They differ from the spec during an in-place resize
+ * (KEP-1287, KEP-5419).
  */
 export type Given = ReadonlyMap<string, ResourceRequirements>
 
-/** The whole pod's: no container has such a name. */
+/** The key for pod-level resources. No container has an empty name. */
 export const wholePod = ''
 const nothing: ResourceRequirements = {}
 
 const resizable = ['cpu', 'memory'] as const
 export type Resizable = (typeof resizable)[number]
 
-/** Containers whose resources may change while they run: init containers too (InPlacePodVerticalScalingInitContainers). */
+/** Includes init containers (InPlacePodVerticalScalingInitContainers). */
 export function resizableContainers({ spec }: Pod): Container[] {
   return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
 }
@@ -24,7 +24,7 @@ export function givenBy(pod: Pod): Map<string, ResourceRequirements> {
   return given.set(wholePod, pod.spec?.resources ?? nothing)
 }
 
-/** What the last kubelet gave, as it told the API: a resize may have been asked for, or begun, while none was there. */
+/** Returns the allocation in the pod's status if it differs from the spec, which reveals a resize from before a kubelet restart. */
 export function givenByStatus(pod: Pod): Map<string, ResourceRequirements> | undefined {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {}
   const statuses = [...initContainerStatuses, ...containerStatuses].filter(({ resources }) => resources)
@@ -47,7 +47,7 @@ export function givenByStatus(pod: Pod): Map<string, ResourceRequirements> | und
   return differs ? given : undefined
 }
 
-/** Which of CPU and memory differ in requests or limits, by amount: "1" is "1000m". */
+/** Returns the resources whose requests or limits differ. Quantities are compared by value, so "1" equals "1000m". */
 export function changedResources(a: ResourceRequirements = {}, b: ResourceRequirements = {}): Resizable[] {
   if (a === b) return []
   const differs = (side: 'requests' | 'limits', name: Resizable) => {
@@ -61,7 +61,7 @@ export function isSame(a: Given, b: Given): boolean {
   return [...a].every(([name, resources]) => changedResources(resources, b.get(name)).length === 0)
 }
 
-/** The pod as it would be had it asked for no more than this. `restarting`: containers that run again however they end. */
+/** Returns the pod with the given resources in its spec. Containers in `restarting` get the restart policy Always. */
 export function withGiven(pod: Pod, given: Given, restarting: ReadonlyMap<string, unknown>): Pod {
   const of = (containers: readonly Container[]) =>
     containers.map((container) => {

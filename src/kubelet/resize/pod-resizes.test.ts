@@ -4,7 +4,7 @@ import { RuntimeError } from '../runtime.js'
 import { SimRuntime } from '../runtimes/sim/sim-runtime.js'
 import { SimKubelet } from '../testdata/sim-kubelet.js'
 
-/** Simulated containers whose resources can be changed, or not. */
+/** A simulated runtime that records resizes and can fail them. */
 class ResizableRuntime extends SimRuntime {
   readonly given: string[] = []
   fault: string | undefined
@@ -39,7 +39,7 @@ const cpuOf = async (name: string) => {
 const reasons = async (name: string) =>
   (await node.eventsOf(name)).filter(({ reason }) => reason?.startsWith('Resize')).map(({ reason }) => reason)
 
-test('what fits is agreed to and given to the container as it runs (KEP-1287)', async () => {
+test('a resize that fits is allocated and applied without a restart (KEP-1287)', async () => {
   await run('web', '500m')
   await resize('web', '1')
   expect(node.runtime.given).toEqual(['500m -> 1'])
@@ -50,7 +50,7 @@ test('what fits is agreed to and given to the container as it runs (KEP-1287)', 
   expect(await reasons('web')).toEqual(['ResizeStarted', 'ResizeCompleted'])
 })
 
-test('what does not fit now is deferred until there is room, and the pod stays as it is', async () => {
+test('a resize that does not fit is deferred until there is room', async () => {
   await run('web', '500m')
   await run('other', '1')
   await resize('web', '1500m')
@@ -68,7 +68,7 @@ test('what does not fit now is deferred until there is room, and the pod stays a
   expect(node.runtime.given).toEqual(['500m -> 1500m'])
 })
 
-test('a container whose policy asks for it starts anew, whatever its pod does with containers that end', async () => {
+test("the resize policy RestartContainer overrides the pod's restart policy", async () => {
   const resizePolicy = [{ resourceName: 'cpu', restartPolicy: 'RestartContainer' }]
   await run('web', '500m', { resizePolicy }, { restartPolicy: 'OnFailure' })
   await resize('web', '1')
@@ -80,7 +80,7 @@ test('a container whose policy asks for it starts anew, whatever its pod does wi
   expect(await condition('web', 'PodResizeInProgress')).toBeUndefined()
 })
 
-test('what the runtime cannot do is said and tried again', async () => {
+test('a runtime error is reported and retried', async () => {
   await run('web', '500m')
   node.runtime.fault = 'attempting to set container "c" memory limit (1) below current usage (2)'
   await resize('web', '1')
@@ -93,7 +93,7 @@ test('what the runtime cannot do is said and tried again', async () => {
   expect(await reasons('web')).toEqual(['ResizeStarted', 'ResizeError', 'ResizeCompleted'])
 })
 
-test('a kubelet that starts anew goes on with a resize that was asked for meanwhile', async () => {
+test('a restarted kubelet applies a resize that was requested while it was down', async () => {
   await run('web', '500m')
   await node.restart(() => resize('web', '1'))
   await node.turns(1_000)
@@ -101,7 +101,7 @@ test('a kubelet that starts anew goes on with a resize that was asked for meanwh
   expect(await cpuOf('web')).toEqual(['1', '1'])
 })
 
-test('a pod with resources of its own gets others as a whole (KEP-5419)', async () => {
+test('pod-level resources can be resized (KEP-5419)', async () => {
   const resources = { requests: { cpu: '500m' }, limits: { cpu: '1' } }
   await node.run('web', { resources, containers: [{ name: 'c', image: 'i' }] })
   expect((await get('web')).status).toMatchObject({ allocatedResources: { cpu: '500m' }, resources })

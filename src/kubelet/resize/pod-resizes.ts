@@ -12,15 +12,15 @@ import { resizeRefusal } from './refusal.js'
 import { allocatedPod, isOver, newResize, type Resize, resizeMessage } from './resize.js'
 
 /**
- * Brings changed requests and limits to pods that run (KEP-1287): first the node agrees, or lets the pod wait; then the runtime is told, or
- * the container starts anew where its resizePolicy says so. A pod that is not being resized costs nothing.
+ * Resizes running pods in place (KEP-1287). It first allocates the resources or defers the resize. It then updates each container through
+ * the runtime, or restarts it if its resizePolicy requires that. Other pods have no resize state.
  */
 export interface PodResizesOptions {
   readonly clock: Clock
   readonly runtime: Runtime
   readonly events: PodEvents
   wake(uid: string): void
-  /** Runs one thing at a time for a pod, and looks at the pod again when it is done. */
+  /** Runs one resize operation at a time for a pod, and syncs the pod afterward. */
   operate(record: PodRecord, run: () => Promise<void>, failed: (error: unknown) => void, succeeded: () => void): void
   restart(record: PodRecord, container: Container): void
 }
@@ -36,7 +36,7 @@ export class PodResizes {
     this.#options = options
   }
 
-  /** The API has a newer version of a pod than `record.pod`. */
+  /** Starts a resize if `next` has different resources from `record.pod`. */
   noticed(record: PodRecord, next: Pod): void {
     const { pod, admitted, isStatic } = record
     if (record.resize || !admitted || isStatic || pod.metadata.generation === next.metadata.generation) return
@@ -44,13 +44,13 @@ export class PodResizes {
     if (!isSame(givenBy(next), given)) record.resize = newResize(given)
   }
 
-  /** A pod that ran before this process may have been given other resources than its spec has now. */
+  /** Resumes a resize from before a kubelet restart. */
   adopted(record: PodRecord): void {
     const given = record.isStatic || isTerminalPhase(record.pod.status?.phase) ? undefined : givenByStatus(record.pod)
     if (given) record.resize = newResize(given)
   }
 
-  /** Something of a node has been given back: who waits for room is looked at, the most important first. */
+  /** Retries the node's deferred resizes in order of priority, after resources were freed. */
   freed(host: PodHost): void {
     if (this.#waiting.size === 0) return
     const rank = ({ pod }: PodRecord) => (pod.spec?.priority ?? 0) * 2 + (qosClassOf(pod) === 'Guaranteed' ? 1 : 0)
@@ -62,7 +62,7 @@ export class PodResizes {
     this.#waiting.delete(record)
   }
 
-  /** One step further. Says when it wants to be asked again at the latest. */
+  /** Advances the pod's resize. Returns the time of the next retry, or Infinity. */
   step(record: PodRecord, nowMs: number): number {
     const { resize } = record
     if (!resize) return Number.POSITIVE_INFINITY
@@ -109,7 +109,7 @@ export class PodResizes {
       const { name, resources = {} } = container
       const names = changedResources(resources, resize.actual.get(name))
       const current = currentAttempt(running, name)
-      // What does not run will be started with it.
+      // A container that is not running will start with the new resources.
       if (current?.state !== 'running') resize.actual.set(name, resources)
       if (current && resize.restarting.get(name) !== undefined && current.attempt !== resize.restarting.get(name)) {
         resize.restarting.delete(name)

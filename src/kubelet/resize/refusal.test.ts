@@ -6,7 +6,7 @@ import { resizeRefusal } from './refusal.js'
 const share = (cpu: string) =>
   shareOf({ metadata: { name: 'p' }, spec: { containers: [{ name: 'c', image: 'i', resources: { requests: { cpu } } }] } } as Pod)
 
-test('more than the node ever has is infeasible, more than it has left is deferred, and less is given', () => {
+test('a resize above the capacity is infeasible, and one above the free amount is deferred', () => {
   const usage = new NodeUsage()
   usage.add('web', share('500m'))
   usage.add('other', share('1'))

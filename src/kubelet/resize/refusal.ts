@@ -7,11 +7,11 @@ export interface ResizeQuestion {
   readonly wanted: PodShare
   readonly allocated: PodShare
   readonly node: Node
-  /** Of the node, this pod with what it was allocated among the others. */
+  /** The node's usage, including this pod's current allocation. */
   readonly usage: NodeUsage
 }
 
-/** Whether a node can give a pod what it now asks for; undefined: it can. What does not grow is never refused. Pure. */
+/** Returns why a resize does not fit on the node, or undefined if it does. A decrease always fits. */
 export function resizeRefusal({ wanted, allocated, node, usage }: ResizeQuestion): Omit<Refusal, 'generation'> | undefined {
   const had = new Map(allocated.requests)
   const grown = wanted.requests.filter(([name, amount]) => (name === 'cpu' || name === 'memory') && amount > (had.get(name) ?? 0))

@@ -2,26 +2,23 @@ import type { Pod, PodCondition, ResourceRequirements } from '../../api/types/co
 import type { passingConditions } from '../pods/conditions.js'
 import { type Given, givenBy, isSame, resizableContainers, withGiven } from './given.js'
 
-/**
- * The state of a pod's resize (KEP-1287): what the node has agreed to, and what its containers have by now. There is one from the
- * moment the spec asks for something else until the containers have it. Pure.
- */
+/** The allocated and actual resources of a pod during a resize (KEP-1287). It exists from the spec change until the resize is complete. */
 export interface Resize {
   allocated: Given
   readonly actual: Map<string, ResourceRequirements>
-  /** Why the node has not agreed yet. */
+  /** The reason that the resize has not been allocated. */
   pending: Refusal | undefined
-  /** Agreed to at this generation of the pod; `error`: what went wrong when it was last tried. */
+  /** The pod generation that was allocated, and the error of the last attempt to apply it. */
   progress: { readonly generation: number; readonly error?: string } | undefined
   retryAtMs: number
-  /** Containers that start anew for it, with the attempt that has to end: whatever their restart policy says. */
+  /** The containers that restart for the resize regardless of their restart policy, each with the attempt to stop. */
   readonly restarting: Map<string, number>
-  /** The pod as allocated, for as long as neither changes. */
+  /** The cached result of `allocatedPod`. */
   shown: { readonly of: Pod; readonly given: Given; readonly pod: Pod } | undefined
 }
 
 export interface Refusal {
-  /** Deferred: when others make room. Infeasible: never on this node. */
+  /** A Deferred resize may fit later. An Infeasible one never fits on this node. */
   readonly reason: 'Deferred' | 'Infeasible'
   readonly message: string
   readonly generation: number
@@ -39,7 +36,7 @@ export function newResize(given: ReadonlyMap<string, ResourceRequirements>): Res
   }
 }
 
-/** The pod with the resources that it has been allocated: what a runtime is told of. */
+/** Returns the pod with its allocated resources, which is the version that the runtime receives. */
 export function allocatedPod(pod: Pod, resize: Resize | undefined): Pod {
   if (!resize) return pod
   if (resize.shown?.of !== pod || resize.shown.given !== resize.allocated)
@@ -51,7 +48,7 @@ export function isOver(pod: Pod, { allocated, actual }: Resize): boolean {
   return isSame(allocated, actual) && isSame(givenBy(pod), allocated)
 }
 
-/** There while they are true, and gone after. */
+/** Returns PodResizePending and PodResizeInProgress, each only while it is true. */
 export function resizeConditions({ pending, progress }: Resize, old: readonly PodCondition[], at: string): PodCondition[] {
   const condition = (type: (typeof passingConditions)[number], generation: number, reason?: string, message?: string): PodCondition => ({
     type,
@@ -67,7 +64,7 @@ export function resizeConditions({ pending, progress }: Resize, old: readonly Po
   ]
 }
 
-/** What events of a resize say: the resources as JSON, which autoscalers read. */
+/** Returns the message of a resize event. It has the resources as JSON, which autoscalers read. */
 export function resizeMessage(what: string, pod: Pod, generation: number, error?: string): string {
   const of = (containers: ReturnType<typeof resizableContainers>) =>
     containers.map(({ name, resources: { limits, requests } = {} }) => ({

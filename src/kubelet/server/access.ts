@@ -1,6 +1,6 @@
 /**
- * What a request to a kubelet is called when the cluster is asked whether somebody may make it: a subresource of the node
- * (KEP-2862 for the finer ones; all else is `nodes/proxy`).
+ * Maps a kubelet request to authorization attributes on a Node subresource. Paths without their own subresource (KEP-2862) use
+ * `nodes/proxy`.
  */
 export interface NodeAttributes {
   readonly verb: string

@@ -1,20 +1,19 @@
 /**
- * Several byte streams over one WebSocket: each message begins with the number of its channel. How it is written, and what is told at the
- * end, is the subprotocol's: `channel.k8s.io` sends bytes, `base64.channel.k8s.io` text for clients that have no others, and with `v4.` or
- * `v5.` before them the end is told as a Status. Who names no subprotocol gets the first.
+ * Multiplexes byte streams over one WebSocket. Each message starts with its channel number. `channel.k8s.io`, the default, sends binary
+ * data, and `base64.channel.k8s.io` sends text. The `v4.` and `v5.` variants report the result as a Status.
  */
 import type { WebSocket } from 'ws'
 import type { ServerReply } from './request.js'
 
 const protocols = ['v5.channel.k8s.io', 'v4.channel.k8s.io', 'v4.base64.channel.k8s.io', 'channel.k8s.io', 'base64.channel.k8s.io']
-/** Bytes a peer may have waiting before writers are held back is ws's own matter; a message is bounded here. */
+/** Limits the size of one message. Buffering is left to the ws library. */
 export const messageBytesMax = 1_048_576
 const digitZero = 0x30
 
 export class ChannelSocket {
   readonly #socket: WebSocket
   readonly #isText: boolean
-  /** Whether the client reads a Status from the error channel; the older ones take a sentence, and silence for success. */
+  /** Whether the client expects a Status on the error channel. Older protocols get plain text on failure and nothing on success. */
   readonly takesStatus: boolean
 
   constructor(socket: WebSocket) {
@@ -48,7 +47,7 @@ export class ChannelSocket {
   }
 }
 
-/** Accepts the change of protocol. Undefined when the request asks for none, or for one that is not spoken; it is answered then. */
+/** Upgrades the connection to a WebSocket. Responds with 400 and returns undefined if the upgrade is missing or unsupported. */
 export async function acceptChannels(reply: ServerReply): Promise<ChannelSocket | undefined> {
   if (!reply.takeOver) {
     reply.respond(400, { 'content-type': 'text/plain; charset=utf-8' }, [Buffer.from('Upgrade request required\n')])

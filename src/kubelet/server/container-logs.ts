@@ -28,7 +28,7 @@ export async function serveContainerLogs(
     const waiting = waitingText(record, container)
     if (waiting && !isTrue(request.query.get('previous'))) throw new Error(waiting)
     chunks = runtime.logs(record.uid, container, optionsOf(request, clock.now()))[Symbol.asyncIterator]()
-    // A follower gets its headers before its first line; everybody else may still get an error.
+    // With `follow`, send the headers immediately. Otherwise read first, so that an error can still set the status code.
     first = follow ? { done: false, value: new Uint8Array() } : await chunks.next()
   } catch (error) {
     return replyText(reply, 400, messageOf(error))
@@ -39,7 +39,7 @@ export async function serveContainerLogs(
   sink.end()
 }
 
-/** Why a container has no log yet; undefined when it was started at least once. */
+/** Returns why a container has no log yet, or undefined if it has ever started. */
 function waitingText({ status, apiPod, pod }: PodRecord, container: string): string | undefined {
   const { containerStatuses = [], initContainerStatuses = [] } = status ?? apiPod?.status ?? {}
   const found = [...containerStatuses, ...initContainerStatuses].find(({ name }) => name === container)

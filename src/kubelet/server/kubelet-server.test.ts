@@ -33,7 +33,7 @@ beforeEach(async () => {
   await api.client
     .resource({ group: '', version: 'v1', resource: 'serviceaccounts' })
     .create({ metadata: { name: 'default', namespace: 'default' } })
-  // What the controllers give each namespace, and every pod mounts.
+  // Every pod mounts this ConfigMap, which a controller normally publishes.
   await api.client
     .resource(resources.configMaps)
     .create({ metadata: { name: 'kube-root-ca.crt', namespace: 'default' }, data: { 'ca.crt': '' } } as ConfigMap)
@@ -110,7 +110,7 @@ async function get(path: string, query = '', headers: Readonly<Record<string, st
   return { status, text }
 }
 
-test('logs: lines of a container, its end, with times; unknown pods and containers are told apart', async () => {
+test('logs support tailLines and timestamps, and distinguish unknown pods from unknown containers', async () => {
   const all = await get('/containerLogs/default/web/main')
   expect(all.status).toBe(200)
   expect(all.text.split('\n').length).toBeGreaterThan(1)
@@ -137,11 +137,11 @@ async function exec(path: string): Promise<{ out: string; status: { status: stri
   return { out, status }
 }
 
-test('exec over WebSocket: the scripted reply and the Status that says how it ended (remotecommand v5)', async () => {
+test('exec over WebSocket returns the scripted reply and a Status (remotecommand v5)', async () => {
   expect(await exec('/exec/default/web/main?command=cat&output=1')).toEqual({ out: 'hello\n', status: { metadata: {}, status: 'Success' } })
 })
 
-test('exec over WebSocket in every subprotocol that clients have: bytes or base64, the end as a Status, a sentence or nothing', async () => {
+test('exec over WebSocket supports the binary, base64 and legacy subprotocols', async () => {
   const messages = async (protocol: string[], container: string) => {
     const path = `/exec/default/web/${container}?command=cat&output=1`
     const socket = new WebSocket(`ws://127.0.0.1:${(http.address() as AddressInfo).port}${path}`, protocol)
@@ -160,7 +160,7 @@ test('exec over WebSocket in every subprotocol that clients have: bytes or base6
   await expect(messages(['unknown'], 'main')).rejects.toThrow('400')
 })
 
-test('port-forward as kubectl asks for it, by SPDY streams in a WebSocket: a simulated pod says that nothing listens', async () => {
+test('port-forward to a simulated pod reports that nothing listens', async () => {
   const asked = { upgrade: 'websocket', 'sec-websocket-protocol': 'SPDY/3.1+portforward.k8s.io' }
   expect(await get('/portForward/default/web', '', asked)).toEqual({
     status: 400,
@@ -168,7 +168,7 @@ test('port-forward as kubectl asks for it, by SPDY streams in a WebSocket: a sim
   })
 })
 
-test("logs of the machine itself: files, lists with relative links, and nothing above the machine's logs", async () => {
+test('/logs serves files and directory listings, and blocks path traversal', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'logs-'))
   mkdirSync(join(directory, 'pods'))
   writeFileSync(join(directory, 'kubelet.log'), 'line\n')
@@ -201,7 +201,7 @@ test('stats: usage of each container, of its pod and of its node', async () => {
   )
 })
 
-test('/metrics/cadvisor has what the runtime knows of simulated containers, under the labels of real ones', async () => {
+test('/metrics/cadvisor reports simulated containers with the usual labels', async () => {
   const { status, text } = await get('/metrics/cadvisor')
   expect(status).toBe(200)
   const labels = /container="main",id="",image="[^"]*nginx[^"]*",name="[^"]+",namespace="default",pod="web"/

@@ -1,7 +1,6 @@
 /**
- * What a kubelet answers: logs, exec, attach and port-forward of its pods, what runs, and what it uses. Whoever listens has
- * authenticated the caller and asked whether it may (access.ts). One serves any number of nodes: a pod is found by its name, a node
- * by the address that was asked.
+ * Serves the kubelet API: logs, exec, attach, port-forward, pod lists and statistics. The listener authenticates and authorizes each
+ * request first (access.ts). One server can handle many nodes, and selects the node by the request's host.
  */
 import { setImmediate } from 'node:timers/promises'
 import type { Clock } from '../../base/clock.js'
@@ -25,11 +24,11 @@ export interface KubeletServerOptions {
   readonly clock: Clock
   readonly runtime: Runtime
   readonly workers: PodWorkers
-  /** The nodes that it answers for. */
+  /** Returns the nodes that this server handles. */
   nodes(): Iterable<NodeRecord>
-  /** The directory of a real node's own logs, if it shows them. */
+  /** The directory to serve at /logs, if that is enabled. */
   readonly systemLogs?: string
-  /** What was measured of a real node, and of its pods' disks. */
+  /** The statistics of a real node and its pods' volumes. */
   readonly measured?: MeasuredNode
   readonly probes?: { text(): string }
   /** True if enableDebuggingHandlers is false. */
@@ -41,7 +40,7 @@ export interface MeasuredNode {
   /** Updates the values that `node` returns. */
   refresh(): Promise<void>
   diskOf(uid: string): readonly VolumeStats[]
-  /** What its cgroups say. */
+  /** Reads usage from the cgroups. */
   readonly usage: Pick<ContainerUsage, 'ofMachine' | 'ofPod'>
   /** Measures volumes for /metrics. */
   volumes(): Promise<void>
@@ -58,14 +57,14 @@ export class KubeletServer {
     this.#startedAtMs = options.clock.now()
   }
 
-  /** What the cluster is asked whether the caller may do. */
+  /** Returns the authorization attributes of a request. */
   attributesOf(request: ServerRequest): NodeAttributes {
     const [, , namespace = '', name = ''] = request.path.split('/')
     const node = this.#options.workers.find(namespace, name)?.host.name ?? this.#nodeOf(request)?.name ?? ''
     return nodeAttributes(request.method, request.path, node)
   }
 
-  /** False: not one of the kubelet's paths. */
+  /** Handles a request. Returns false if the path is unknown. */
   async handle(request: ServerRequest, reply: ServerReply): Promise<boolean> {
     const [, verb = '', namespace = '', pod = '', third = ''] = request.path.split('/')
     if (this.#options.withoutDebugging && debuggingPaths.has(verb)) {
@@ -116,7 +115,7 @@ export class KubeletServer {
     const { probes } = this.#options
     if (page === 'resource') replyText(reply, 200, await this.#resourceMetrics(request))
     else if (page === 'cadvisor') replyText(reply, 200, await this.#cadvisor(request))
-    // Where probes are simulated the page is empty: one that is missing would count as a kubelet that is down.
+    // Simulated nodes serve an empty page, because Prometheus would mark the target as down after a 404.
     else if (page === 'probes') replyText(reply, 200, probes?.text() ?? '')
     else return false
     return true
@@ -137,7 +136,7 @@ export class KubeletServer {
       const running = runtime.pod(uid)
       const ofGroups = (await measured?.usage.ofPod(pod, running)) ?? []
       groups.push(...ofGroups, ...toldUsage(pod, running, runtime.stats(uid), ofGroups))
-      // A node has many, and others want to be served meanwhile.
+      // Yield between pods, so that other requests are not blocked.
       if (measured) await setImmediate()
     }
     const machine = {
@@ -196,7 +195,7 @@ export class KubeletServer {
     )
   }
 
-  /** The node that was asked: the only one, or the one whose address the request names. */
+  /** Returns the only node, or the node that matches the request's host. */
   #nodeOf(request: ServerRequest): NodeRecord | undefined {
     const nodes = [...this.#options.nodes()]
     if (nodes.length === 1) return nodes[0]
@@ -230,7 +229,7 @@ export class KubeletServer {
 const onlyChannels =
   'this node does not support port forwarding over SPDY. Use a WebSocket client (v4.channel.k8s.io) that lists the ports in the query string.'
 
-/** The streams that a command is to have: standard input only when somebody will write to it. */
+/** Returns the streams that the query requests. Standard input is included only if the client will send it. */
 function asked({ stdin, ...streams }: CommandStreams, query: URLSearchParams): Streams & { readonly tty: boolean } {
   const wanted = isTrue(query.get('input')) || isTrue(query.get('stdin'))
   return { ...streams, ...(wanted ? { stdin } : {}), tty: isTrue(query.get('tty')) }

@@ -1,30 +1,30 @@
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 
-/** One request to a kubelet, authenticated and authorized by whoever listens. */
+/** A kubelet request that the listener has authenticated and authorized. */
 export interface ServerRequest {
   readonly method: string
   readonly path: string
   readonly query: URLSearchParams
   /** Values of a header by its lower-case name. */
   headerValues(name: string): readonly string[]
-  /** Aborted when the caller has gone. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal
 }
 
 export interface ServerSink {
-  /** False when the reader is slower than the writer: wait for `drained` before much more. */
+  /** Returns false if the buffer is full. The caller should then wait for `drained`. */
   write(chunk: Uint8Array): boolean
   drained(): Promise<void>
   end(): void
   onClose(fn: () => void): void
 }
 
-/** Where the answer goes. One of the functions is called, once. */
+/** Sends the response. A handler calls exactly one of these functions. */
 export interface ServerReply {
   respond(status: number, headers: Readonly<Record<string, string>>, chunks: readonly Uint8Array[]): void
   stream(status: number, headers: Readonly<Record<string, string>>): ServerSink
-  /** Takes the connection over; only there when the request asks to change the protocol. */
+  /** Takes over the connection. It is present only for an upgrade request. */
   readonly takeOver?: () => { readonly socket: Duplex; readonly head: Uint8Array; readonly message: IncomingMessage }
 }
 

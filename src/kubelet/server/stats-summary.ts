@@ -2,7 +2,7 @@ import { timestamp } from '../../base/clock.js'
 import type { ContainerStats, Runtime } from '../runtime.js'
 import type { PodRecord } from '../worker/pod-record.js'
 
-/** /stats/summary and /metrics/resource: what a node and its pods use, as metrics servers read it. Pure but for the runtime. */
+/** Renders node and pod usage as /stats/summary and /metrics/resource. */
 
 export interface StatsInput {
   readonly runtime: Runtime
@@ -11,9 +11,9 @@ export interface StatsInput {
   readonly memoryBytes: number
   readonly records: Iterable<PodRecord>
   readonly nowMs: number
-  /** What was measured of a real node; without it the node uses what its pods do. */
+  /** The statistics of a real node. Without them, node usage is the sum over its pods. */
   readonly node?: NodeStats
-  /** What a pod has on the node's disk. */
+  /** Returns the usage of a pod's local volumes. */
   readonly diskOf?: (uid: string) => readonly VolumeStats[]
 }
 
@@ -106,7 +106,7 @@ function nodeSummary(node: NodeStats, time: string): object {
   }
 }
 
-/** Volumes on the node's disk, and all that a pod has there. */
+/** Returns a pod's local volume usage and total ephemeral storage usage. */
 function diskSummary(
   containers: readonly ContainerStats[],
   volumes: readonly VolumeStats[] | undefined,

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import type { ByteStream } from '../runtime.js'
 import { serveSpdyTunnel } from './streams.js'
 
-test('a SPDY connection inside a WebSocket is accepted by the name that kubectl gives it, and carried both ways', async () => {
+test("tunnels SPDY through a WebSocket with kubectl's subprotocol name", async () => {
   const echo = async ({ incoming, write }: ByteStream) => {
     for await (const chunk of incoming) write(chunk)
   }

@@ -1,4 +1,4 @@
-/** exec, attach and port-forward over the channels of a WebSocket. SPDY is spoken by neither side of this: port-forward hands it on. */
+/** Serves exec, attach and port-forward over WebSocket channels. SPDY port forwarding is passed to the runtime unparsed. */
 import type { WebSocket } from 'ws'
 import { Incoming } from '../incoming.js'
 import type { ByteStream, ExitStatus } from '../runtime.js'
@@ -8,14 +8,14 @@ import type { ServerReply, ServerRequest } from './request.js'
 const channel = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const
 const tunnelProtocol = 'SPDY/3.1+portforward.k8s.io'
 
-/** Whether the client brings SPDY streams of its own: in a WebSocket, as kubectl does, or instead of HTTP. */
+/** Returns whether the client uses SPDY, either directly or tunneled through a WebSocket as kubectl does. */
 export function bringsSpdy(request: ServerRequest): boolean {
   const upgrade = request.headerValues('upgrade').join(',').toLowerCase()
   if (upgrade === 'spdy/3.1') return true
   return upgrade === 'websocket' && request.headerValues('sec-websocket-protocol').join(',').includes(tunnelProtocol)
 }
 
-/** Joins the client's SPDY connection, which is not looked into, with what takes its streams. */
+/** Upgrades the connection and passes its raw SPDY bytes to `join`. */
 export async function serveSpdyTunnel(reply: ServerReply, join: (connection: ByteStream) => Promise<void>): Promise<void> {
   if (!reply.takeOver)
     return reply.respond(400, { 'content-type': 'text/plain; charset=utf-8' }, [Buffer.from('Upgrade request required\n')])
@@ -24,7 +24,7 @@ export async function serveSpdyTunnel(reply: ServerReply, join: (connection: Byt
   if (message.headers.upgrade?.toLowerCase() === 'websocket') {
     const { WebSocketServer } = await import('ws')
     const server = new WebSocketServer({ noServer: true, maxPayload: messageBytesMax, perMessageDeflate: false })
-    // Its slash is none of a protocol's name by RFC 6455, and ws refuses it: ws is not to see it, nor to choose it.
+    // RFC 6455 forbids the slash in this subprotocol name and ws rejects it, so the header is handled here.
     delete message.headers['sec-websocket-protocol']
     server.on('headers', (lines) => lines.push(`Sec-WebSocket-Protocol: ${tunnelProtocol}`))
     const client = await new Promise<WebSocket>((resolve) => server.handleUpgrade(message, socket, Buffer.from(head), resolve))
@@ -55,7 +55,7 @@ export interface CommandStreams {
   readonly signal: AbortSignal
 }
 
-/** Runs a command on the streams of a connection, tells how it ended, and closes. */
+/** Runs a command on the socket's channels, reports its result and closes the socket. */
 export async function serveCommand(socket: ChannelSocket, run: (streams: CommandStreams) => Promise<ExitStatus>): Promise<void> {
   const stdin = new Incoming<Uint8Array>()
   const resizes = new Incoming<{ width: number; height: number }>()
@@ -118,7 +118,7 @@ function failureOf(error: unknown): EndStatus {
   return { metadata: {}, status: 'Failure', message, reason: 'InternalError', code: 500 }
 }
 
-/** One forwarded port a pair of channels: data and errors. Each begins with the port's number. */
+/** Forwards each port over a data channel and an error channel. Both start with the port number. */
 export function servePorts(
   socket: ChannelSocket,
   ports: readonly number[],

@@ -1,4 +1,4 @@
-/** GET /logs/…: the files below the machine's /var/log, and lists of its directories as a page with links. */
+/** Serves the host's /var/log at /logs, with HTML directory listings. */
 import { createReadStream } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { join, posix } from 'node:path'
@@ -6,14 +6,14 @@ import { replyText, type ServerReply } from './request.js'
 
 const htmlEntities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&#34;', "'": '&#39;' }
 
-/** `path`: as it was asked for, "/logs/pods/". */
+/** `path` is the request path, such as "/logs/pods/". */
 export async function serveSystemLogs(directory: string, path: string, reply: ServerReply): Promise<void> {
-  // An absolute path cannot lead out of its root.
+  // Normalizing an absolute path removes every "..", which prevents path traversal.
   const inside = posix.normalize(`/${path.slice('/logs'.length)}`)
   const found = await stat(join(directory, inside)).catch(() => undefined)
   if (!found || !(found.isFile() || found.isDirectory())) return replyText(reply, 404, '404 page not found\n')
   if (found.isFile()) return sendFile(join(directory, inside), reply)
-  // Links of the list are relative.
+  // The listing's relative links need the trailing slash.
   if (!path.endsWith('/')) return reply.respond(301, { location: `${posix.basename(path)}/` }, [])
   const entries = await readdir(join(directory, inside), { withFileTypes: true })
   const names = entries.map((entry) => (entry.isDirectory() ? `${entry.name}/` : entry.name)).sort()
@@ -30,7 +30,7 @@ async function sendFile(file: string, reply: ServerReply): Promise<void> {
   try {
     for await (const chunk of stream as AsyncIterable<Buffer>) if (!sink.write(chunk)) await sink.drained()
   } catch {
-    // The reader has gone, or the file: what has been sent stands.
+    // The client disconnected or the read failed. The status has already been sent.
   }
   sink.end()
 }

@@ -9,7 +9,7 @@ const pod = (name: string, priority?: number): Pod => ({
 const shape = (groups: ReturnType<typeof shutdownGroups>) =>
   groups.map(({ pods, graceSeconds }) => [pods.map(({ metadata }) => metadata.name), graceSeconds])
 
-test('critical pods end last, with the time that is kept for them (KEP-2000)', () => {
+test('critical pods stop last, with their reserved grace period (KEP-2000)', () => {
   const periods = { shutdownGracePeriodMs: 30_000, criticalGracePeriodMs: 10_000, byPriority: [] }
   expect(shape(shutdownGroups([pod('dns', 2_000_000_000), pod('a'), pod('b', 5)], periods))).toEqual([
     [['a', 'b'], 20],
@@ -18,7 +18,7 @@ test('critical pods end last, with the time that is kept for them (KEP-2000)', (
   expect(shutdownSeconds(periods)).toBe(30)
 })
 
-test('steps by priority take pods from their priority up; those below the first belong to it (KEP-2712)', () => {
+test('pods are grouped by priority, and those below the lowest group join it (KEP-2712)', () => {
   const byPriority = [
     { priority: 1_000, shutdownGracePeriodSeconds: 20 },
     { priority: 0, shutdownGracePeriodSeconds: 60 },

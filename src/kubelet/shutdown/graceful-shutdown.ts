@@ -3,7 +3,8 @@ import type { NodeState } from '../nodes/node-object.js'
 import type { Verdict } from '../pods/status.js'
 
 /**
- * Graceful node shutdown (KEP-2000, KEP-2712): pods end in groups from the least priority up, each group with its share of the time. Pure.
+ * Plans a graceful node shutdown (KEP-2000, KEP-2712). Pods terminate in groups from the lowest priority up, each with its own grace
+ * period.
  */
 export interface ShutdownPeriods {
   readonly shutdownGracePeriodMs: number
@@ -23,7 +24,7 @@ export function shutdownGroups(pods: readonly Pod[], periods: ShutdownPeriods): 
   const groups = steps.map(({ graceSeconds }) => ({ pods: [] as Pod[], graceSeconds }))
   for (const pod of pods) {
     const priority = pod.spec?.priority ?? 0
-    // The step of the greatest priority that is not above the pod's; below all of them, the first.
+    // Choose the highest group that does not exceed the pod's priority, or else the lowest group.
     const index = Math.max(
       0,
       steps.findLastIndex((step) => step.priority <= priority),
@@ -44,12 +45,12 @@ function stepsOf({ shutdownGracePeriodMs, criticalGracePeriodMs, byPriority }: S
   ]
 }
 
-/** How long the machine has to be held up. */
+/** Returns how long the host's shutdown must be delayed. */
 export function shutdownSeconds(periods: ShutdownPeriods): number {
   return stepsOf(periods).reduce((sum, { graceSeconds }) => sum + graceSeconds, 0)
 }
 
-/** What a pod's status says that a shutdown ended. A pod's own grace counts where it is shorter. */
+/** Returns the failure for a pod that a shutdown terminates. The pod's own grace period applies if it is shorter. */
 export function shutdownVerdict(pod: Pod, graceSeconds: number): Verdict {
   const message = 'Pod was terminated in response to imminent node shutdown.'
   return {

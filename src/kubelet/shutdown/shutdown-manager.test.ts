@@ -35,7 +35,7 @@ function setUp() {
   return { clock, told, running, manager, hear: (isEnding: boolean) => hear(isEnding) }
 }
 
-test('pods end in their order, each group with its time, and the machine goes down when the last has (KEP-2000)', async () => {
+test('pods terminate group by group, and the inhibitor lock is released after the last (KEP-2000)', async () => {
   const { clock, told, running, manager, hear } = setUp()
   expect(manager.refusal()).toBeUndefined()
   hear(true)
@@ -45,14 +45,14 @@ test('pods end in their order, each group with its time, and the machine goes do
   running.delete('app')
   await clock.advance(200)
   expect(told.at(-1)).toBe('end dns in 10')
-  // It does not end: its time is over, and the machine's patience too.
+  // The pod does not exit, so the lock is released when its grace period ends.
   await clock.advance(9_000)
   expect(told.at(-1)).toBe('end dns in 10')
   await clock.advance(2_000)
   expect(told.at(-1)).toBe('release')
 })
 
-test('a shutdown that is called off lets pods in again, and is waited for anew', async () => {
+test('a canceled shutdown admits pods again and retakes the inhibitor lock', async () => {
   const { clock, told, manager, hear } = setUp()
   hear(true)
   hear(false)
@@ -62,7 +62,7 @@ test('a shutdown that is called off lets pods in again, and is waited for anew',
   expect(told.at(-1)).toBe('hold')
 })
 
-test('what logind says is read from the lines of busctl', () => {
+test("logind's signals are parsed from busctl output", () => {
   const line = (member: string, data: unknown[]) => JSON.stringify({ type: 'signal', member, payload: { type: 'b', data } })
   expect(endingOf(line('PrepareForShutdown', [true]))).toBe(true)
   expect(endingOf(line('PrepareForShutdown', [false]))).toBe(false)

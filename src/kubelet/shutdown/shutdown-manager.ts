@@ -13,7 +13,7 @@ import {
   shuttingDown,
 } from './graceful-shutdown.js'
 
-/** Ends the pods of a machine that is about to go down, while the machine waits (KEP-2000): group by group, the least important first. */
+/** Delays a host shutdown and terminates its pods group by group, lowest priority first (KEP-2000). */
 export interface ShutdownNotice {
   open(seconds: number, heard: (isEnding: boolean) => void): Promise<void>
   hold(): void
@@ -25,7 +25,7 @@ export interface ShutdownHost {
   pods(): readonly Pod[]
   evict(uid: string, verdict: Verdict): void
   isActive(uid: string): boolean
-  /** The Ready condition is another one now. */
+  /** Called when the Ready condition changes. */
   changed(): void
   event(message: string): void
 }
@@ -45,7 +45,7 @@ export class ShutdownManager {
     this.#options = options
   }
 
-  /** Does nothing when no time is set aside for it. */
+  /** Does nothing if no shutdown grace period is configured. */
   start(host: ShutdownHost): void {
     const { notice, periods, logger } = this.#options
     const seconds = shutdownSeconds(periods)
@@ -63,7 +63,7 @@ export class ShutdownManager {
       )
   }
 
-  /** For the node's status; undefined: it is not going down. */
+  /** Returns the Ready condition during a shutdown, and undefined otherwise. */
   state(): NodeState | undefined {
     return this.#isEnding ? shuttingDown : undefined
   }
@@ -87,7 +87,7 @@ export class ShutdownManager {
       const untilMs = clock.monotonic() + graceSeconds * 1_000
       while (this.#isEnding && clock.monotonic() < untilMs && uids.some((uid) => host.isActive(uid))) await clock.sleep(pollMs)
     }
-    // What their statuses say is on its way.
+    // Allow time for the final status updates.
     await clock.sleep(pollMs * 5)
     if (this.#isEnding) notice.release()
   }

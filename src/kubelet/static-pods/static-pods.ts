@@ -9,9 +9,9 @@ import type { PodWorkers } from '../worker/pod-workers.js'
 import type { WriteQueue } from '../write-queue.js'
 
 /**
- * Pods that a node runs from manifests, and their mirrors in the API. The manifest is the truth: the pods run whether the API is
- * there or not, a mirror that is deleted or out of date is made again, and one without a manifest is removed. A changed manifest
- * is another pod: it starts when the one before it has ended.
+ * Runs static pods and maintains their mirror pods. Manifests are the source of truth, so the pods run without an API server. A deleted or
+ * outdated mirror pod is recreated, and an orphaned one is deleted. After a manifest changes, the new pod starts when the old one has
+ * terminated.
  */
 export interface StaticPodsOptions {
   readonly host: PodHost
@@ -23,12 +23,12 @@ export interface StaticPodsOptions {
 
 export class StaticPods {
   readonly #options: StaticPodsOptions
-  /** What the manifests want, by "namespace/name". */
+  /** The desired pods by "namespace/name". */
   #wanted = new Map<string, Pod>()
-  /** The uid that runs (or still ends) under a name. */
+  /** The UID of the running or terminating pod for each name. */
   readonly #active = new Map<string, string>()
   readonly #mirrors = new Map<string, Pod>()
-  /** Before the manifests have been read, a mirror without one means nothing. */
+  /** Mirror pods cannot be treated as orphaned until the manifests have been read. */
   #read = false
 
   constructor(options: StaticPodsOptions) {
@@ -49,7 +49,7 @@ export class StaticPods {
     this.syncMirrors()
   }
 
-  /** A pod has been forgotten: what waited for its end can begin. */
+  /** Starts the replacement of a static pod that has been removed. */
   forgotten({ uid, isStatic, pod }: PodRecord): void {
     const name = nameOf(pod)
     if (!isStatic || this.#active.get(name) !== uid) return
@@ -116,7 +116,7 @@ export class StaticPods {
       await pods.create(mirrorOf(pod, host.node.metadata))
     } catch (error) {
       if (hasReason(error, 'AlreadyExists')) return
-      // The namespace is made by the API server itself, soon after it has come up.
+      // Throw a retryable error, because the API server creates the namespace soon after it starts.
       if (hasReason(error, 'NotFound')) throw new Error(error.message, { cause: error })
       throw error
     }
@@ -135,7 +135,7 @@ function isMirrorOf(mirror: Pod, pod: Pod): boolean {
   return mirror.metadata.annotations?.[configMirrorAnnotation] === pod.metadata.annotations?.[configHashAnnotation]
 }
 
-/** The object that shows a static pod in the API: owned by the node, so that it goes with it. */
+/** Returns a static pod's mirror pod. The Node owns it, so it is garbage-collected with the Node. */
 function mirrorOf({ metadata, spec }: Pod, node: { readonly name?: string; readonly uid?: string }): Pod {
   const { name, namespace, labels, annotations } = metadata
   return {

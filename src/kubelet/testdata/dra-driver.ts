@@ -15,10 +15,10 @@ const identifier = sparseMessage({ poolName: string(1), deviceName: string(2) })
 const deviceHealth = sparseMessage({ device: nested(1, identifier), health: int(2), message: string(5) })
 const healthReport = sparseMessage({ devices: repeated(1, deviceHealth) })
 
-/** A driver of dynamic resources, as a kubelet finds it: one device a claim, named after the claim. */
+/** A fake DRA driver that prepares one device per claim, named after the claim. */
 export class FakeDraDriver {
   readonly calls: string[] = []
-  /** What the kubelet said of the registration; '' is well. */
+  /** The kubelet's registration error, or '' on success. */
   registration: string | undefined
   #report: (health: { readonly device: string; readonly health: number; readonly message?: string }) => void = () => undefined
   /** Makes every claim fail. */
@@ -65,7 +65,7 @@ export class FakeDraDriver {
     )
   }
 
-  /** Tells how a device is: 1 well, 2 not. */
+  /** Reports a device's health, where 1 is healthy and 2 is unhealthy. */
   tell(device: string, health: number, message = ''): void {
     this.#report({ device, health, message })
   }

@@ -17,7 +17,7 @@ export class SimKubelet<R extends SimRuntime = SimRuntime> {
   readonly api: TestApiServer
   readonly runtime: R
   readonly #more: More
-  /** Of the present process. */
+  /** The metrics of the current kubelet instance. */
   metrics = new Metrics()
   #kubelet: Kubelet
 
@@ -54,7 +54,7 @@ export class SimKubelet<R extends SimRuntime = SimRuntime> {
     })
   }
 
-  /** The kubelet's process ends; `meanwhile` happens; the next one takes over what runs. */
+  /** Stops the kubelet, runs `meanwhile`, and starts a new kubelet on the same runtime. */
   async restart(meanwhile: () => Promise<void>): Promise<void> {
     await this.#kubelet.stop()
     await meanwhile()

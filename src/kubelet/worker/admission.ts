@@ -6,14 +6,14 @@ import { preempted } from '../pods/preemption.js'
 import type { Verdict } from '../pods/status.js'
 import type { PodRecord } from './pod-record.js'
 
-/** Why a pod that lost its place to a critical one has ended. */
+/** The failure of a pod that was preempted for a critical pod. */
 export const preemption: Verdict = {
   reason: 'Preempting',
   message: 'Preempted in order to admit critical pod',
   disruption: 'Pod was preempted by Kubelet to accommodate a critical pod.',
 }
 
-/** Whether a node lets a pod in, and who has to go for it: a critical pod is not refused for want of resources. */
+/** Admits or rejects a pod. If a critical pod lacks resources, it returns the pods to preempt. */
 export function admissionOf(
   admission: Admission,
   host: PodRecord['host'],

@@ -9,9 +9,9 @@ import { statusPatch } from '../pods/status-patch.js'
 import type { RuntimePod } from '../runtime.js'
 import { isNewer, type PodRecord } from './pod-record.js'
 
-/** A pod as the API has it, beside what its worker knows. */
+/** Reconciles a pod's record with its API object. */
 
-/** Deletes a pod object whose containers have ended; that it has gone or been replaced is fine. */
+/** Deletes a pod whose containers have exited. It succeeds if the pod was already deleted or replaced. */
 export async function deletePod(pods: ResourceClient<Pod>, pod: Pod): Promise<void> {
   const { namespace = '', name = '', uid = '' } = pod.metadata
   try {
@@ -21,7 +21,7 @@ export async function deletePod(pods: ResourceClient<Pod>, pod: Pod): Promise<vo
   }
 }
 
-/** What the API has to hear; undefined: it has it all. */
+/** Returns the status patch, or undefined if the API object is up to date. */
 export function patchOf({ apiPod, status }: PodRecord) {
   return apiPod && status ? statusPatch(apiPod.metadata.uid ?? '', apiPod.status ?? {}, status) : undefined
 }
@@ -60,7 +60,7 @@ function kubeletStatus(status: PodStatus): PodStatus {
   return { ...rest, conditions: conditions.filter(({ type }) => own.has(type)) }
 }
 
-/** The status as last computed, with the conditions of others as the API has them. */
+/** Returns the last computed status, plus the conditions that other clients own. */
 export function knownStatus({ status, apiPod }: PodRecord): PodStatus {
   if (!status) return apiPod?.status ?? {}
   const foreign = (apiPod?.status?.conditions ?? []).filter(({ type }) => !own.has(type))
@@ -68,7 +68,7 @@ export function knownStatus({ status, apiPod }: PodRecord): PodStatus {
   return { ...status, conditions: [...(status.conditions ?? []), ...foreign] }
 }
 
-/** A container that is being started is shown as it was until it runs: nobody learns anything from the moments between. */
+/** Keeps a starting container's waiting reason until it runs, because the intermediate states are not informative. */
 export function keepWaiting(record: PodRecord, runtime: RuntimePod | undefined, waiting: Map<string, Waiting>): void {
   const { containerStatuses = [], initContainerStatuses = [] } = knownStatus(record)
   for (const { name, state } of [...initContainerStatuses, ...containerStatuses]) {
@@ -78,7 +78,7 @@ export function keepWaiting(record: PodRecord, runtime: RuntimePod | undefined, 
   }
 }
 
-/** A container that ran under an earlier process, or before its pod started anew, goes on counting. */
+/** Returns the restart count to continue from after a kubelet restart or RestartAllContainers. */
 export function restartsBefore(record: PodRecord, container: string): number {
   return Math.max(restartsIn(record.apiPod?.status, container), restartsIn(record.status, container))
 }

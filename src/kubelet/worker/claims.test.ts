@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { SimRuntime } from '../runtimes/sim/sim-runtime.js'
 import { SimKubelet } from '../testdata/sim-kubelet.js'
 
-/** KEP-4381: devices are free for others as soon as the API says that their pod is over. */
-test('nobody hears of a pod’s end before its claims are given back, and a driver that is away is asked again', async () => {
+/** Devices can be reallocated as soon as the API shows that their pod has terminated (KEP-4381). */
+test('a termination is reported only after the claims are unprepared, which is retried while the driver is down', async () => {
   const held = new Set<string>()
   let isAway = true
   const claims = {

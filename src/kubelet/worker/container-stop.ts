@@ -2,7 +2,7 @@ import type { Container } from '../../api/types/core-v1.js'
 import type { ContainerStop } from '../pods/plan.js'
 import type { PodRecord } from './pod-record.js'
 
-/** Why a container is ended: what its event says, and how long it may take. */
+/** The reason for stopping a container, which determines its event message and grace period. */
 export type StopReason = ContainerStop['why'] | 'resized'
 
 export const stopMessages: Readonly<Record<StopReason, (name: string) => string>> = {
@@ -14,10 +14,10 @@ export const stopMessages: Readonly<Record<StopReason, (name: string) => string>
 }
 
 const defaultGraceSeconds = 30
-/** A pod that has left the API already is not waited for: upstream's least grace period, in seconds. */
+/** A pod that no longer exists in the API gets upstream's minimum grace period. */
 const leastGraceMs = 1_000
 
-/** A probe that gives a container up may grant it another time than its pod does (KEP-2238), unless the pod itself ends. */
+/** Returns a container's grace period. A failed probe can override the pod's value (KEP-2238), unless the pod is terminating. */
 export function graceMsOf({ gone, isStatic, pod, verdict }: PodRecord, container: Container, why: StopReason): number {
   if (verdict?.graceSeconds !== undefined) return verdict.graceSeconds * 1000
   if (gone && !isStatic) return leastGraceMs

@@ -18,42 +18,42 @@ export interface PodWorkersOptions {
   readonly writes: WriteQueue
   readonly pods: ResourceClient<Pod>
   readonly recorder: EventRecorder
-  /** Default: the runtime itself says. `observe` is told of a pod's containers at each look. */
+  /** Defaults to the results that the runtime reports. `observe` is called on each sync. */
   readonly probes?: ProbeResults & { observe(pod: Pod, runtime: RuntimePod | undefined): void }
-  /** What pods need of the API before they start; not looked at when left out. */
+  /** Checks that ConfigMaps and Secrets exist. Without it, nothing is checked. */
   readonly references?: References
-  /** How long a status that says only that a pod is about to start waits for more news. */
+  /** How long to delay a Pending status, so that it can be combined with the next update. */
   readonly statusDelayMs?: number
   /**
-   * 'always': what became of each container is written before a deleted pod leaves, as upstream does. 'when-kept': only when
-   * finalizers keep the object, so that a deletion costs one call.
+   * With 'always', a deleted pod's final status is written before its removal, as upstream does. With 'when-kept', it is written only if
+   * the pod has finalizers, which saves a request.
    */
   readonly finalStatus?: 'always' | 'when-kept'
-  /** How many events may be written; upstream's eventRecordQPS and eventBurst when left out. */
+  /** The event rate limit. Defaults to upstream's eventRecordQPS and eventBurst. */
   readonly eventAllowance?: TokenBucketOptions
-  /** The longest wait between restarts of a container; upstream's five minutes when left out. */
+  /** The maximum restart backoff. Defaults to five minutes. */
   readonly restartMsMax?: number | undefined
-  /** Why the node takes no such pod now (it is short of something, or shutting down); asked after everything else allows it. */
+  /** Returns the reason to reject a pod, such as node pressure or shutdown. It runs after the other admission checks pass. */
   readonly refuses?: (pod: Pod) => Verdict | undefined
   readonly claims?: PodClaims
-  /** How the devices of a container are. `wakeAll` when that changes. */
+  /** Returns the health of a container's devices. Call `wakeAll` when it changes. */
   readonly devices?: (pod: Pod, container: Container) => readonly ResourceStatus[]
-  /** Told when a pod is forgotten. If a restore has brought the pod back in the meantime, the caller must observe it again. */
+  /** Called when a pod's record is removed. If a restore has brought the pod back, the caller must observe it again. */
   readonly onForget?: (record: PodRecord) => void
   readonly observer?: PodObserver
 }
 
-/** Hears what becomes of pods, to count it. */
+/** Receives pod lifecycle events for metrics. */
 export interface PodObserver {
-  /** Something has begun that takes time: `key` names a container, or is one of pod-record.ts. */
+  /** Called when an operation starts. `key` is a container name or a key from pod-record.ts. */
   begun(record: PodRecord, key: string, end: Promise<unknown>): void
-  /** A pod was looked at, since then (of the monotonic clock). */
+  /** Called after each sync, with its monotonic start time. */
   looked(record: PodRecord, sinceMs: number): void
-  /** Its status was made anew. */
+  /** Called after a new status is computed. */
   computed(record: PodRecord, before: PodStatus, after: PodStatus): void
 }
 
-/** What the cluster gives to others as soon as it hears that a pod is over (dynamic resources, KEP-4381). */
+/** The pods' ResourceClaims, which the cluster can reallocate as soon as a termination is reported (KEP-4381). */
 export interface PodClaims {
   holds(uid: string): boolean
   unprepare(uid: string): Promise<void>

@@ -6,7 +6,7 @@ import { configMirrorAnnotation } from '../../api/well-known.js'
 import type { Notice } from '../runtime.js'
 import type { PodRecord } from './pod-record.js'
 
-/** Reasons of the events that a kubelet writes about pods: upstream's (pkg/kubelet/events). */
+/** The reasons of pod events, from pkg/kubelet/events. */
 export type PodEventReason =
   | 'Pulled'
   | 'Created'
@@ -22,7 +22,7 @@ export type PodEventReason =
   | 'FailedKillPod'
   | 'NetworkNotReady'
   | 'DeadlineExceeded'
-  // Why a pod was refused is its event's reason too.
+  // Any admission failure reason is also an event reason.
   | (string & {})
 
 const warnings = new Set([
@@ -41,8 +41,7 @@ const warnings = new Set([
 const kubeletAllowance: TokenBucketOptions = { perSecond: 50, burst: 100 }
 
 /**
- * Events about pods, told to the recorder where the node tells any. What is beyond the allowance of the process is not told; bad
- * news has an allowance of its own.
+ * Records pod events for nodes that have them enabled. Events beyond the process's rate limit are dropped. Warnings have a separate limit.
  */
 export class PodEvents {
   readonly #recorder: EventRecorder
@@ -61,7 +60,7 @@ export class PodEvents {
     if (record.host.tellsEvents) this.notice(record, { reason, message, warning })
   }
 
-  /** Of a container of the pod, which the message need not name. */
+  /** Records an event whose field path identifies one container. */
   tellOf(container: string, record: PodRecord, reason: PodEventReason, message: string, warning = warnings.has(reason)): void {
     if (record.host.tellsEvents) this.notice(record, { reason, message, warning, container })
   }
@@ -80,14 +79,14 @@ function fieldPathOf({ spec }: Pod, container: string): string | undefined {
   return list && `spec.${list}{${container}}`
 }
 
-/** A static pod is known by its own uid, as its mirror's annotation has it: `kubectl describe` looks there. */
+/** A static pod's events use its own UID, which `kubectl describe` reads from the mirror pod's annotation. */
 function about({ pod, uid, isStatic }: PodRecord): Pod {
   if (!isStatic) return { apiVersion: 'v1', kind: 'Pod', metadata: pod.metadata }
   const { [configMirrorAnnotation]: _, ...annotations } = pod.metadata.annotations ?? {}
   return { apiVersion: 'v1', kind: 'Pod', metadata: { ...pod.metadata, annotations, uid } }
 }
 
-/** "NAME_NAMESPACE(UID)", as messages name a pod. */
+/** Formats a pod as "NAME_NAMESPACE(UID)" for messages. */
 export function podText({ metadata }: Pod): string {
   return `${metadata.name}_${metadata.namespace}(${metadata.uid})`
 }

@@ -4,20 +4,20 @@ import type { RestartBackoff } from '../pods/restart-backoff.js'
 import type { Verdict } from '../pods/status.js'
 import type { Resize } from '../resize/resize.js'
 
-/** A node as its pods see it. One a kubelet; a fleet has thousands. */
+/** The node state that pod workers need. A kubelet has one, and a fleet can have thousands. */
 export interface PodHost {
   readonly name: string
   readonly hostIps: readonly string[]
-  /** The Node as last seen; undefined before it is registered or while the API is away. */
+  /** The last observed Node. It is undefined before registration and after deletion. */
   readonly node: Node | undefined
   readonly usage: NodeUsage
-  /** Whether pods with an address of their own can be started yet. */
+  /** Whether pods that need a pod IP can start. */
   readonly networkReady: boolean
   /** Whether events are written about its pods. */
   readonly tellsEvents: boolean
   /** Whether its pods wait for the ConfigMaps and Secrets that they name. */
   readonly checksReferences: boolean
-  /** What ran before this process took the node over has not survived. */
+  /** True if containers from before this process managed the node have not survived. */
   readonly rebooted: boolean
 }
 
@@ -28,19 +28,19 @@ export interface StartFailure {
   readonly failures: number
   readonly failedAtMs: number
   readonly retryAtMs: number
-  /** The image was on the node: what failed was to be allowed its use. */
+  /** True if the image was already present, so the pull was only to verify the pod's credentials. */
   readonly hadImage: boolean
-  /** The second half of an image's back-off has been told. */
+  /** Whether the ImagePullBackOff events have been recorded. */
   told: boolean
 }
 
-/** All that is known of one pod. Mutable, owned by PodWorkers. */
+/** The mutable state of one pod, which PodWorkers owns. */
 export interface PodRecord {
-  /** Of the pod as the runtime knows it: the API's uid, or the hash of a static pod's manifest. */
+  /** The pod's UID in the runtime. For a static pod, it is the hash of the manifest. */
   readonly uid: string
   readonly host: PodHost
   readonly isStatic: boolean
-  /** What is to run: the API's object, or the static pod of a manifest. */
+  /** The desired pod, from the API or from a manifest. */
   pod: Pod
   /** The object that carries the status: the pod itself, or the mirror of a static pod. */
   apiPod: Pod | undefined
@@ -49,28 +49,28 @@ export interface PodRecord {
   backoff: RestartBackoff | undefined
   startFailures: Map<string, StartFailure> | undefined
   verdict: Verdict | undefined
-  /** While its containers have other resources than its spec asks for. */
+  /** Set while the containers' resources differ from the spec. */
   resize: Resize | undefined
   admitted: boolean
   adopted: boolean
-  /** What its volumes need is there. */
+  /** True once the ConfigMaps and Secrets of the pod's volumes have been checked. */
   mounted: boolean
-  /** No longer in the API, or its manifest is gone: end it and forget it. */
+  /** True if the API object or the manifest was removed, so the pod must be stopped and cleaned up. */
   gone: boolean
-  /** Operations under way: container names, or the keys below. */
+  /** The operations in progress, by container name or by one of the keys below. */
   busy: Set<string> | undefined
-  /** Containers that were asked to end, and with how much time. */
+  /** The grace period of each container that is stopping. */
   stopping: Map<string, number> | undefined
-  /** The sandbox has been given back. */
+  /** True once the sandbox has been released. */
   sandboxEnded: boolean
-  /** Since when a status waits for company. */
+  /** The time since which a status update has been delayed. */
   unwrittenSinceMs: number | undefined
   deleteSent: boolean
-  /** When `sync` is wanted next. */
+  /** The time of the next scheduled sync. */
   dueMs: number
 }
 
-/** Keys of what is done for a pod as a whole; no container can have such a name. */
+/** The keys of pod-level operations. They cannot collide with container names. */
 export const sandboxKey = '/sandbox'
 export const mountKey = '/mount'
 export const networkKey = '/network'
@@ -109,19 +109,19 @@ export function isNewer(a: Pod, b: Pod): boolean {
   return left.length === right.length ? left > right : left.length > right.length
 }
 
-/** The API has it all: nothing is kept twice. */
+/** Drops the computed status once the API object has it, to save memory. */
 export function settled(record: PodRecord): void {
   record.unwrittenSinceMs = undefined
   record.status = undefined
 }
 
-/** Something could not be started. */
+/** Records a failed operation for backoff. */
 export function fail(record: PodRecord, key: string, failure: StartFailure): void {
   record.startFailures ??= new Map()
   record.startFailures.set(key, failure)
 }
 
-/** The pod is to be looked at again at this time at the latest. */
+/** Schedules a sync no later than `atMs`. */
 export function wanted(record: PodRecord, atMs: number): void {
   record.dueMs = Math.min(record.dueMs, atMs)
 }

@@ -50,7 +50,7 @@ export class PodReporter {
         // The watch can overtake the response. Otherwise the response is current, even with the lower version of a restored store.
         if (record.apiPod === before || !record.apiPod || !isNewer(record.apiPod, written)) this.#options.onWritten(record, written)
       } catch (error) {
-        // It has been replaced or deleted meanwhile: the watch will say so.
+        // The pod was deleted or replaced, which the watch will report.
         if (!hasReason(error, 'NotFound') && !hasReason(error, 'Conflict')) throw error
         return
       }

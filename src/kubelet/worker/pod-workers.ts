@@ -39,7 +39,7 @@ import {
 import { PodReporter } from './pod-reporter.js'
 import { hasImage, imageCame, mountRetry, noFailures, sandboxFailure, startFailed, waitingOf } from './start-failures.js'
 
-/** Simulated probes: the runtime itself says. */
+/** Without a prober, the runtime supplies the probe results. */
 const runtimeSays: ProbeResults = {
   started: (container) => container.started ?? container.state === 'running',
   ready: (container) => container.ready ?? container.state === 'running',
@@ -47,14 +47,15 @@ const runtimeSays: ProbeResults = {
 }
 
 const sandboxRetryMs = 10_000
-/** What is wrong with an image has been told already: the container's own event names the reason alone. */
+/** An earlier event has the details of these errors, so the Failed event has only the reason. */
 const imageReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ErrImageNeverPull', 'InvalidImageName'])
 
 /**
- * Drives every pod of this process towards what the API (or a manifest) says. A pod is looked at when something happened to it:
- * the API changed, the runtime reported, its time on the agenda came. Each look is synchronous, asks the pure plan what is next
- * and starts it; nothing waits inside. Guarantees: containers of a deleted pod end before it leaves the API; a status is written
- * when it differs from what the API has and not otherwise; one write at a time for a pod.
+ * Syncs every pod of this process with its spec. An API change, a runtime event or a timer triggers a sync. Each sync computes the next
+ * actions and starts them without waiting.
+ *
+ * A deleted pod's containers exit before the pod is removed from the API. A status is written only if it changed, and each pod has at most
+ * one write in flight.
  */
 export class PodWorkers {
   readonly #options: PodWorkersOptions
@@ -62,7 +63,7 @@ export class PodWorkers {
   readonly #probes: ProbeResults
   readonly #reporter: PodReporter
   readonly #records = new Map<string, PodRecord>()
-  /** "namespace/name" → uid of the one that was seen last. */
+  /** The UID of the latest pod for each "namespace/name". */
   readonly #names = new Map<string, string>()
   readonly #agenda: Agenda<string>
   readonly #resizes: PodResizes
@@ -104,18 +105,18 @@ export class PodWorkers {
     return this.#records.values()
   }
 
-  /** The API shows this pod on a node of ours. */
+  /** Handles an added or updated pod on one of this process's nodes. */
   observed(pod: Pod, host: PodHost): void {
     const uid = pod.metadata.uid ?? ''
     const record = this.#records.get(uid)
     if (!record) {
       this.#add(newRecord(uid, host, withApiSource(pod), pod, false))
     } else {
-      // An event that the answer to our own write has overtaken says nothing new.
+      // Ignore a watch event that is older than the response to the kubelet's own write.
       if (record.apiPod && isNewer(record.apiPod, pod)) return
       const isOwnWrite = record.apiPod?.metadata.resourceVersion === pod.metadata.resourceVersion
       this.#update(record, pod)
-      // What the answer has told already. The object is taken all the same: the cache keeps it anyhow.
+      // The write's response already triggered a sync. The update above only shares the informer's copy of the object.
       if (isOwnWrite) return
     }
     this.wake(uid)
@@ -143,7 +144,7 @@ export class PodWorkers {
     this.#names.set(keyOf(record.pod), record.uid)
   }
 
-  /** The pod is in the API no more. */
+  /** Handles the removal of a pod from the API, or of its manifest. */
   vanished(uid: string): void {
     const record = this.#records.get(uid)
     if (!record) return
@@ -151,7 +152,7 @@ export class PodWorkers {
     this.wake(uid)
   }
 
-  /** A static pod is to run. `mirror`: the object that shows it in the API, if there is one. */
+  /** Adds a static pod, with its mirror pod if that exists. */
   addStatic(pod: Pod, host: PodHost, mirror: Pod | undefined): void {
     const uid = pod.metadata.uid ?? ''
     if (this.#records.has(uid)) return
@@ -168,19 +169,19 @@ export class PodWorkers {
     this.wake(uid)
   }
 
-  /** Forgets the pods of a node that is no longer ours; nothing is written. Its machine is gone, and so are its containers. */
+  /** Removes the pods and containers of a node that this process no longer runs. It makes no API writes. */
   async dropHost(name: string): Promise<void> {
-    // All at once: the node may be taken up again before the runtime is done with the first of them.
+    // Remove all records before the first await, because the node may be added again in the meantime.
     await Promise.all([...this.#records.values()].filter(({ host }) => host.name === name).map((record) => this.#forget(record)))
   }
 
-  /** What a probe of a container has found. */
+  /** Records a probe event for a container. */
   tell(uid: string, container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void {
     const record = this.#records.get(uid)
     if (record) this.#events.tellOf(container, record, reason, message)
   }
 
-  /** Ends a pod for the node's sake. Its status says so at once, its object stays. */
+  /** Terminates a pod and immediately reports the reason in its status. The API object is not deleted. */
   evict(uid: string, verdict: Verdict): void {
     const record = this.#records.get(uid)
     if (!record || record.verdict) return
@@ -197,7 +198,7 @@ export class PodWorkers {
     queueMicrotask(() => this.#drain())
   }
 
-  /** What held pods back as a whole may be over. */
+  /** Syncs all pods after a node-wide change, such as the network becoming ready. */
   wakeAll(): void {
     for (const uid of this.#records.keys()) this.wake(uid)
   }
@@ -259,7 +260,7 @@ export class PodWorkers {
     const { claims } = this.#options
     if (!runs && (ending || isTerminalPhase(record.status?.phase)) && claims?.holds(record.uid)) {
       if (idle) this.#must(record, claimsKey, 'FailedUnprepareDynamicResources', () => claims.unprepare(record.uid))
-      // Until then nobody hears of its end.
+      // Do not report the termination until the claims are unprepared.
       record.status = undefined
       if (Number.isFinite(record.dueMs)) this.#agenda.set(record.uid, record.dueMs)
       return
@@ -327,7 +328,7 @@ export class PodWorkers {
   #carryOut(record: PodRecord, plan: PodPlan, nowMs: number): ReadonlyMap<string, Waiting> {
     this.#stopContainers(record, plan.stop)
     const { forget } = plan
-    // What is about to start would outlive the others.
+    // Wait for pending starts, because those containers would miss the restart.
     if (forget && !record.busy?.size)
       this.#must(record, restartKey, 'RemoveContainerError', async () => {
         await this.#options.runtime.forgetContainers(record.uid, forget)
@@ -365,7 +366,7 @@ export class PodWorkers {
     return waiting
   }
 
-  /** What has to be done for a pod before it can go on: tried again until it is. */
+  /** Runs an operation that blocks the pod's progress, and retries it until it succeeds. */
   #must(record: PodRecord, key: string, reason: string, run: () => Promise<void>): void {
     const { clock, logger } = this.#options
     const failure = record.startFailures?.get(key)
@@ -411,7 +412,7 @@ export class PodWorkers {
     return false
   }
 
-  /** True when nothing has to be waited for. */
+  /** Returns true if the pod's volumes need no check. Otherwise it starts or schedules the check. */
   #mount(record: PodRecord, nowMs: number): boolean {
     const { references, clock } = this.#options
     const { pod, host } = record
@@ -456,7 +457,7 @@ export class PodWorkers {
       fail(record, name, startFailed(before, { reason, message: messageOf(error), hadImage }, clock.now()))
       const tell = (message: string) => this.#events.tellOf(name, record, 'Failed', message)
       if (reason === 'ErrImagePull') tell(`Failed to pull image "${container.image}": ${messageOf(error)}`)
-      // What a hook said may be secret: the container's own status has it.
+      // A hook's output may contain secrets, so it appears only in the container status.
       if (reason !== 'PostStartHookError') tell(`Error: ${imageReasons.has(reason) ? reason : withSimulationAdvice(error)}`)
     }
     this.#operate(record, name, start, failed, (report) => {
@@ -468,7 +469,7 @@ export class PodWorkers {
     })
   }
 
-  /** Starts something of the runtime's that takes time; at most one at once for a container. */
+  /** Starts an asynchronous operation, unless one with the same key is in progress. */
   #operate<T>(
     record: PodRecord,
     key: string,
@@ -533,7 +534,7 @@ export class PodWorkers {
     record.status = computed
   }
 
-  /** A pod that has ended takes nothing of its node any more; its logs stay until it is deleted. */
+  /** Frees a terminated pod's node resources. Its logs remain until it is deleted. */
   #release(record: PodRecord): void {
     if (record.sandboxEnded) return
     record.sandboxEnded = true
@@ -543,7 +544,7 @@ export class PodWorkers {
     })
   }
 
-  /** What the pod took of its node may be what others wait for. */
+  /** Frees the pod's requests, which may unblock deferred resizes. */
   #giveBack({ host, uid }: PodRecord): void {
     host.usage.delete(uid)
     this.#resizes.freed(host)

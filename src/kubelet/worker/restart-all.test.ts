@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { SimRuntime } from '../runtimes/sim/sim-runtime.js'
 import { SimKubelet } from '../testdata/sim-kubelet.js'
 
-/** KEP-5532: a container's end can have all of its pod start anew, where the pod is. */
+/** Tests RestartAllContainers, in which one container's exit restarts the whole pod in place (KEP-5532). */
 let node: SimKubelet
 beforeEach(async () => {
   node = await SimKubelet.start((options) => new SimRuntime(options))
@@ -18,7 +18,7 @@ const once = {
   'sim.quorate.dev/watcher.failures': '1',
 }
 
-test('init containers run again, then all others; the pod keeps its address and was never over', async () => {
+test('init containers run again before the others, and the pod keeps its IP and phase', async () => {
   const spec = {
     restartPolicy: 'Never' as const,
     initContainers: [{ name: 'init', image: 'i' }],
@@ -52,7 +52,7 @@ test('init containers run again, then all others; the pod keeps its address and 
   expect(status?.conditions?.find(({ type }) => type === 'AllContainersRestarting')).toMatchObject({ status: 'False' })
 })
 
-test('other codes, and pods without such a rule, end as ever', async () => {
+test('other exit codes do not restart the pod', async () => {
   const other = { ...once, 'sim.quorate.dev/watcher.exit-code': '7' }
   await node.run('web', { restartPolicy: 'Never', containers: [{ name: 'main', image: 'i' }, trigger] }, other)
   await node.turns(10_000)

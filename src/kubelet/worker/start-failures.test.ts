@@ -11,13 +11,13 @@ const waits = (reason: string) => {
   })
 }
 
-test('an image that cannot be had is asked for ever less often, everything else every ten seconds: what was mended shows soon', () => {
+test('image pulls back off exponentially, and other failures are retried every ten seconds', () => {
   expect(waits('ErrImagePull')).toEqual([10, 20, 40, 80, 160, 300, 300])
   for (const reason of ['CreateContainerConfigError', 'FailedCreatePodSandBox', 'NetworkNotReady'])
     expect(waits(reason)).toEqual([10, 10, 10, 10, 10, 10, 10])
 })
 
-test('an image that has come without a registry is not waited for, unless it is to be pulled each time', () => {
+test('an imported image ends the backoff, unless the pull policy is Always', () => {
   const failure = (more: object = {}) => startFailed(undefined, { reason: 'ErrImagePull', message: '', ...more }, 0)
   const came = (image: string, imagePullPolicy: 'Always' | 'IfNotPresent' = 'IfNotPresent', more: object = {}) =>
     imageCame(failure(more), { name: 'c', image, imagePullPolicy }, () => [
@@ -25,12 +25,12 @@ test('an image that has come without a registry is not waited for, unless it is 
     ])
   expect([came('app'), came('docker.io/library/app:latest'), came('reg:5000/b:1')]).toEqual([true, true, true])
   expect([came('app:2'), came('b:1'), came('App'), came('app', 'Always')]).toEqual([false, false, false, false])
-  // It was there, and not his to use: the registry has to say so.
+  // The image was already present, so the registry must still verify the pod's credentials.
   expect(came('app', 'IfNotPresent', { hadImage: true })).toBe(false)
   expect(came('app', 'IfNotPresent', { reason: 'CreateContainerError' })).toBe(false)
 })
 
-test('what a runtime says of volumes and claims is told as it is; a volume that is yet to be attached is waited for in silence', () => {
+test('volume and claim errors are reported unchanged, and a pending attachment has no event', () => {
   const told = (reason: string) => sandboxFailure(new RuntimeError(reason, 'why'))
   expect(told('FailedMount')).toMatchObject({ reason: 'FailedMount', message: 'why', isTold: true })
   expect(told('FailedPrepareDynamicResources')).toMatchObject({ message: 'why', isTold: true })

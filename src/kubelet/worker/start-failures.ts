@@ -6,18 +6,18 @@ import { notAttached } from '../volumes/pod-resources.js'
 import type { Waiting } from '../pods/status.js'
 import type { StartFailure } from './pod-record.js'
 
-/** What follows when something could not be started: when it is tried again, and what the API shows until then. Pure. */
+/** Computes the retry time and the waiting state after a failed start. */
 export const noFailures: ReadonlyMap<string, Waiting> = new Map()
 
-/** Registries are asked further and further apart. */
+/** Image pulls back off exponentially. */
 const imageRetry = { firstMs: 10_000, lastMs: 300_000 }
-/** What is mended on the node or in the API shows soon, however long it took: upstream's workers try again after ten seconds. */
+/** Other failures are retried every ten seconds, as upstream does, so that a fix takes effect quickly. */
 const syncRetry = { firstMs: 10_000, lastMs: 10_000 }
 /** Upstream's back-off of volume operations. */
 export const mountRetry = { firstMs: 500, lastMs: 122_000 }
 /**
- * What kept a pod from having a sandbox. A runtime of real containers mounts the volumes and prepares the claims itself: its word on them
- * is told as it is, and volumes are tried again sooner.
+ * Classifies a runPod error. A real runtime also mounts volumes and prepares claims, and those errors keep their own reason and message.
+ * Volume errors are retried sooner.
  */
 export function sandboxFailure(error: unknown) {
   const message = messageOf(error)
@@ -27,7 +27,7 @@ export function sandboxFailure(error: unknown) {
   return { reason: 'FailedCreatePodSandBox', message: `Failed to create pod sandbox: ${message}`, isTold: true }
 }
 
-/** How long the failure itself is shown before the wait for the next try is. */
+/** How long the status shows ErrImagePull before it changes to ImagePullBackOff. */
 const shownMs = 5_000
 
 export function startFailed(
@@ -46,7 +46,7 @@ export function hasImage(images: readonly RuntimeImage[], image: string): boolea
   return images.some(({ names }) => names.includes(listed))
 }
 
-/** Whether an image that could not be pulled has come by another way since (`ctr images import`): it is not waited for then. */
+/** Returns whether an image has appeared since its pull failed, for example through `ctr images import`. That ends the backoff. */
 export function imageCame(
   failure: StartFailure,
   { image = '', imagePullPolicy }: Container,
@@ -55,7 +55,7 @@ export function imageCame(
   return failure.reason === 'ErrImagePull' && !failure.hadImage && imagePullPolicy !== 'Always' && hasImage(images(), image)
 }
 
-/** What the API shows now, and when that changes. */
+/** Returns the container's waiting state and the time of its next change. */
 export function waitingOf(failure: StartFailure, container: Container, nowMs: number): { state: Waiting; atMs: number } {
   const { reason, message, failedAtMs, retryAtMs } = failure
   if (reason !== 'ErrImagePull') return { state: { reason, message }, atMs: retryAtMs }

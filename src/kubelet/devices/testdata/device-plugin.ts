@@ -5,9 +5,9 @@ import { realClock } from '../../../base/real-clock.js'
 import type { GrpcServer } from '../../../base/node/grpc/listen.js'
 import { serveGrpc } from '../../../base/node/grpc/server.js'
 
-/** A device plugin of tests: devices that are only names, each shown to its container by a variable and a device file. */
+/** A fake device plugin that exposes each device through an environment variable and a device file. */
 export class FakeDevicePlugin {
-  /** Method, then the ids it was asked for. */
+  /** The method and device IDs of each call. */
   readonly calls: string[] = []
   readonly #directory: string
   readonly #resource: string
@@ -16,7 +16,7 @@ export class FakeDevicePlugin {
   #changed: () => void = () => undefined
   #server: GrpcServer | undefined
 
-  /** `directory`: …/device-plugins; `devices`: id → whether it is healthy. */
+  /** `directory` is the device-plugins directory. `devices` maps each ID to whether the device is healthy. */
   constructor(directory: string, resource: string, devices: Readonly<Record<string, boolean>>) {
     this.#directory = directory
     this.#resource = resource
@@ -52,7 +52,7 @@ export class FakeDevicePlugin {
     )
   }
 
-  /** As a plugin does at its start and at the kubelet's. Rejects with the kubelet's refusal. */
+  /** Registers with the kubelet, and rejects with the kubelet's error. */
   async register(version = 'v1beta1', resource = this.#resource): Promise<void> {
     const kubelet = new GrpcClient({ clock: realClock(), socketPath: join(this.#directory, 'kubelet.sock') })
     const request = message((text) => {
@@ -121,7 +121,7 @@ function flag(field: number): Uint8Array {
   return writer.finish()
 }
 
-/** Ids are at the first field, in an AllocateRequest one message deeper. */
+/** The IDs are in field 1, which an AllocateRequest nests one level deeper. */
 function idsOf(request: Uint8Array): string[] {
   const reader = new ProtoReader(request)
   const ids: string[] = []

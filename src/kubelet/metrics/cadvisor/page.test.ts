@@ -4,7 +4,7 @@ import { cadvisorPage } from './page.js'
 const machine = { id: 'm', systemUuid: 's', bootId: 'b', kernelVersion: '6', osVersion: 'Debian', cpus: 2, memoryBytes: 1024 }
 const own = { id: '/kubepods/pod1', namespace: 'default', pod: 'web' }
 
-test("groups have cAdvisor's labels, and no line for what is not known", () => {
+test("uses cAdvisor's labels, and omits unknown values", () => {
   const text = cadvisorPage({
     machine,
     nowMs: 0,

@@ -1,4 +1,4 @@
-/** The page /metrics/cadvisor: what containers use, under cAdvisor's names and labels. Pure. */
+/** Renders /metrics/cadvisor with cAdvisor's metric names and labels. */
 import { escapeLabel } from '../../../base/metrics.js'
 import type { GroupUsage, InterfaceUse, LabelledUsage, Traffic } from './usage.js'
 
@@ -17,9 +17,9 @@ export interface CadvisorInput {
 }
 
 type Type = 'counter' | 'gauge'
-/** The value of a group; undefined: it has none. */
+/** A metric with at most one sample per cgroup. */
 type Single = readonly [name: string, type: Type, help: string, value: (usage: GroupUsage, nowMs: number) => number | undefined]
-/** One value for each thing that the label names. */
+/** A metric with one sample per cgroup and value of an extra label. */
 type Several = readonly [
   name: string,
   type: Type,
@@ -96,7 +96,7 @@ const singles: readonly Single[] = [
     ],
   ]),
   ['container_spec_cpu_period', 'gauge', 'Length of a CPU quota period, in microseconds.', ({ limits }) => limits?.cpuPeriodUs],
-  // As upstream has it: without a quota there is no series.
+  // As upstream, a cgroup without a quota has no series.
   [
     'container_spec_cpu_quota',
     'gauge',
@@ -153,7 +153,7 @@ export function cadvisorPage({ machine, groups, nowMs }: CadvisorInput): string 
   const family = (name: string, type: Type, help: string, samples: readonly string[]) => {
     if (samples.length > 0) lines.push(`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...samples)
   }
-  // The labels of a group are in dozens of lines.
+  // Format each cgroup's labels once, because dozens of lines use them.
   const labelled = groups.map((group) => ({ usage: group.usage, labels: labelsOf(group) }))
   const { kernelVersion, osVersion } = machine
   const versions = { cadvisorRevision: '', cadvisorVersion: '', dockerVersion: '', kernelVersion, osVersion }

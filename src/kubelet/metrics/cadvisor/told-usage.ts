@@ -2,7 +2,7 @@ import type { Pod } from '../../../api/types/core-v1.js'
 import type { ContainerStats, RuntimePod } from '../../runtime.js'
 import { bareId, type LabelledUsage } from './usage.js'
 
-/** What the runtime itself tells of containers without a cgroup of their own: simulated ones, and components of this package. */
+/** Returns the runtime's usage for containers without their own cgroup, which are simulated containers and Quorate components. */
 export function toldUsage(
   { metadata: { namespace = '', name: pod = '' } }: Pod,
   running: RuntimePod | undefined,

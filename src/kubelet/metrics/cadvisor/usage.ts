@@ -1,10 +1,10 @@
-/** What is known of a group of processes, as cAdvisor tells it: a container, a pod, a class of pods or the machine. What is not known is left out. */
+/** The cAdvisor statistics of a container, a pod, a QoS class or the host. Unknown values are omitted. */
 export interface GroupUsage {
   readonly startedAtMs?: number | undefined
   readonly cpuSeconds?: number | undefined
   readonly cpuUserSeconds?: number | undefined
   readonly cpuSystemSeconds?: number | undefined
-  /** While it has a quota of CPU time. */
+  /** Present only if the cgroup has a CPU quota. */
   readonly throttling?: Throttling | undefined
   readonly memoryUsageBytes?: number | undefined
   readonly memoryWorkingSetBytes?: number | undefined
@@ -34,7 +34,7 @@ export interface Pressure {
   readonly stalledSeconds: number
 }
 
-/** 0: none. */
+/** A limit of 0 means unlimited. */
 export interface GroupLimits {
   readonly cpuShares?: number | undefined
   readonly cpuPeriodUs?: number | undefined
@@ -45,7 +45,7 @@ export interface GroupLimits {
 }
 
 export interface DiskUse {
-  /** "/dev/sda"; from a group's own files it comes as "8:0". */
+  /** A path such as "/dev/sda", or numbers such as "8:0" before they are resolved. */
   readonly device: string
   readonly readBytes: number
   readonly reads: number
@@ -74,9 +74,9 @@ export interface FileSystemUse {
   readonly inodesFree: number
 }
 
-/** A group with cAdvisor's labels; those that do not apply are empty. */
+/** A cgroup's usage with cAdvisor's labels. Labels that do not apply are empty. */
 export interface LabelledUsage {
-  /** Its cgroup. */
+  /** The cgroup path. */
   readonly id: string
   /** The runtime's id of a container. */
   readonly name?: string
@@ -87,7 +87,7 @@ export interface LabelledUsage {
   readonly usage: GroupUsage
 }
 
-/** "containerd://ID" → "ID". */
+/** Converts "containerd://ID" to "ID". */
 export function bareId(id: string): string {
   return id.slice(id.indexOf('://') + 3)
 }
