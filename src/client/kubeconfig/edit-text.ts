@@ -168,7 +168,7 @@ class Editor {
       if (from < to) this.#splices.push({ from: lead, to, text: '' })
       const indent = this.#column(key.range[0])
       if (Object.keys(value).length > 0) return this.#insertLines(to, value, Array.isArray(value) && !this.#indentSeq ? indent : indent + 2)
-      // An empty list goes on the line of its key, in front of any comment.
+      // An empty list is written on its key's line, before any comment.
       const comment = this.#text.slice(key.range[1], lead).search(/\s+#/)
       const at = comment < 0 ? lead : key.range[1] + comment
       this.#splices.push({ from: at, to: at, text: ` ${JSON.stringify(value)}` })

@@ -1,4 +1,4 @@
-/** A client for what runs in a pod: as the pod's service account, at the address that its environment names. */
+/** Creates an in-cluster client from the pod's ServiceAccount token and environment. */
 import { readFileSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Client } from '../client.js'
@@ -12,7 +12,7 @@ export function connectInCluster(deps: HostedDeps, userAgent: string): Client {
   return connectAccess(inClusterAccess(deps), deps, { userAgent })
 }
 
-/** Throws QuorateError where this is no pod. */
+/** Throws QuorateError outside a pod. */
 export function inClusterAccess({ env = process.env, resolvePath }: HostedDeps): ClusterAccess {
   const [host, port] = [env.KUBERNETES_SERVICE_HOST, env.KUBERNETES_SERVICE_PORT]
   if (!host || !port)

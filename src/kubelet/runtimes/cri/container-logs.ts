@@ -115,7 +115,7 @@ async function compress(path: string): Promise<void> {
   try {
     await pipeline(createReadStream(path), createGzip(), createWriteStream(`${path}.tmp`))
   } catch {
-    // On a full disk the file stays uncompressed. Rotation must continue, because it is what removes old files.
+    // On a full disk the file stays uncompressed. Rotation must continue, because it removes old files.
     return rmSync(`${path}.tmp`, { force: true })
   }
   renameSync(`${path}.tmp`, `${path}.gz`)
