@@ -1,5 +1,6 @@
 /** The parts of a URL in the form that sockets and headers need. */
 import { unescape as percentDecode } from 'node:querystring'
+import { joinHostPort, withoutBrackets } from '../../base/host-port.js'
 
 const defaultPorts: Readonly<Record<string, number>> = { 'http:': 80, 'https:': 443, 'socks5:': 1080, 'socks5h:': 1080 }
 
@@ -10,11 +11,11 @@ export interface Address {
 }
 
 export function addressOf({ protocol, hostname, port }: URL): Address {
-  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || defaultPorts[protocol]) }
+  return { host: withoutBrackets(hostname), port: Number(port || defaultPorts[protocol]) }
 }
 
 export function addressText({ host, port }: Address): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`
+  return joinHostPort(host, port)
 }
 
 export interface Login {

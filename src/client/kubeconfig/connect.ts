@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import type { OutgoingHttpHeaders } from 'node:http'
 import { decodeText } from '../../base/decode-text.js'
 import { messageOf } from '../../base/errors.js'
+import { withoutBrackets } from '../../base/host-port.js'
 import { type Client, ConnectionError, type Transport, type TransportRequest, type TransportStream } from '../client.js'
 import { httpsTransport, type TlsOptions } from '../https/transport.js'
 import { type ReadWebSocket, readWebSocket } from '../https/web-socket.js'
@@ -76,7 +77,7 @@ export function bareTransport(file: string, deps: HostedDeps): Transport {
 
 export function accessTransport(access: ClusterAccess, deps: HostedDeps, renewedPair?: string): Transport {
   const { hostname, port, host } = new URL(access.server)
-  const bare = hostname.replace(/^\[|\]$/g, '')
+  const bare = withoutBrackets(hostname)
   const wire = httpsTransport({
     url: access.server,
     proxy: access.proxy,

@@ -1,6 +1,7 @@
 /** Creates an in-cluster client from the pod's ServiceAccount token and environment. */
 import { readFileSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { joinHostPort } from '../../base/host-port.js'
 import type { Client } from '../client.js'
 import type { HostedDeps } from '../hosted.js'
 import { connectAccess } from './connect.js'
@@ -22,7 +23,7 @@ export function inClusterAccess({ env = process.env, resolvePath }: HostedDeps):
       { remedy: 'Outside a pod, pass --kubeconfig.' },
     )
   return {
-    server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    server: `https://${joinHostPort(host, port)}`,
     ca: read(resolvePath(`${serviceAccount}/ca.crt`)),
     tokenFile: resolvePath(`${serviceAccount}/token`),
     insecureSkipVerify: false,

@@ -5,10 +5,11 @@
  *
  * The election ends when leadership is lost, and the component must then stop.
  */
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Lease, LeaseSpec } from '../../api/types/coordination-v1.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { assert, messageOf } from '../../base/errors.js'
+import { untilAborted } from '../../base/until-aborted.js'
 import type { Client } from '../client.js'
 import type { EventRecorder } from '../event-recorder.js'
 import { resources } from '../resources.js'
@@ -178,7 +179,8 @@ class Election implements LeaderElection {
     // Using half the deadline leaves time to try another server if this one hangs.
     const cancel = clock.timer(Math.min(limitMs, this.#renewDeadlineMs / 2), () => attempt.abort(new Error('the Lease request timed out')))
     try {
-      const held = await orAborted(this.#attempt(signal), signal)
+      // An in-process transport ignores the signal, but the attempt must still end in time.
+      const held = await untilAborted(this.#attempt(signal), signal)
       this.#failures = 0
       return held
     } catch (error) {
@@ -210,15 +212,10 @@ class Election implements LeaderElection {
     return this.#write(lease, signal)
   }
 
-  async #read(signal: AbortSignal): Promise<Lease | undefined> {
+  #read(signal: AbortSignal): Promise<Lease | undefined> {
     const { namespace, name } = this.#options
-    try {
-      // Candidates poll often, so they read from the watch cache. A stale read only makes the update conflict.
-      return await this.#leases().get(namespace, name, { signal, resourceVersion: '0' })
-    } catch (error) {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    }
+    // Candidates poll often, so they read from the watch cache. A stale read only makes the update conflict.
+    return ignoreNotFound(this.#leases().get(namespace, name, { signal, resourceVersion: '0' }))
   }
 
   async #write(before: Lease | undefined, signal: AbortSignal): Promise<boolean> {
@@ -240,7 +237,7 @@ class Election implements LeaderElection {
     const limit = new AbortController()
     const cancel = clock.timer(this.#retryPeriodMs, () => limit.abort(new Error('the Lease request timed out')))
     try {
-      await orAborted(this.#giveBack(lease, limit.signal), limit.signal)
+      await untilAborted(this.#giveBack(lease, limit.signal), limit.signal)
       logger.info('Released the Lease', { lease: this.#leaseName })
     } catch (error) {
       logger.warn('Failed to release the Lease', { lease: this.#leaseName, error: messageOf(error) })
@@ -276,14 +273,4 @@ class Election implements LeaderElection {
   get #leaseName(): string {
     return `${this.#options.namespace}/${this.#options.name}`
   }
-}
-
-/** Rejects on abort even if the transport ignores the signal. */
-function orAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const onAbort = () => reject(signal.reason as Error)
-    if (signal.aborted) onAbort()
-    signal.addEventListener('abort', onAbort, { once: true })
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort))
-  })
 }

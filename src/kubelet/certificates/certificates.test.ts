@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { CertificateSigningRequest } from '../../api/types/certificates-v1.js'
+import { dayMs } from '../../base/duration.js'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
@@ -19,7 +20,6 @@ import { requestCertificate } from './request.js'
 import { CertificateRotation, renewalMs } from './rotation.js'
 import { storedPair } from '../../pki/key-pair-store.js'
 
-const dayMs = 24 * 3_600_000
 let dir: string
 let clock: VirtualClock
 let authority: KeyPair

@@ -1,5 +1,6 @@
 /** Logs on the node why the cluster rejects a kubelet's client certificate, because the API server responds only with "Unauthorized". */
 import { X509Certificate } from 'node:crypto'
+import { nodeUserPrefix } from '../../api/well-known.js'
 import { readCertificateNames } from '../../pki/certificate-names.js'
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
@@ -22,8 +23,8 @@ export function certificateFault({ cert, ca, nodeName, nowMs }: CertificateCheck
   if (ca !== undefined && !isSignedBy(cert, ca))
     return `the kubelet's client certificate is not signed by the CA in its kubeconfig: its issuer is "${oneLine(own.issuer)}"`
   const { commonName, organizations } = readCertificateNames(own)
-  const [name, group] = [`CN=system:node:${nodeName}`, 'O=system:nodes']
-  if (commonName !== `system:node:${nodeName}` || !organizations.includes('system:nodes'))
+  const [name, group] = [`CN=${nodeUserPrefix}${nodeName}`, 'O=system:nodes']
+  if (commonName !== `${nodeUserPrefix}${nodeName}` || !organizations.includes('system:nodes'))
     return `the kubelet's client certificate has the subject "${oneLine(own.subject)}", but this node needs ${name} and ${group}`
   return undefined
 }

@@ -1,5 +1,6 @@
 /** Submits a CertificateSigningRequest and waits for the certificate. */
 import type { CertificateSigningRequest, CertificateSigningRequestSpec } from '../../api/types/certificates-v1.js'
+import { nodeUserPrefix } from '../../api/well-known.js'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
 import { sh } from '../../base/shell-word.js'
@@ -23,7 +24,7 @@ const grantTimeoutMs = 15 * 60_000
 /** Throws QuorateError RequestDenied, or RequestNotGranted if the CSR is not signed in time. */
 export async function requestCertificate(client: Client, wish: CertificateWish, clock: Clock, signal: AbortSignal): Promise<KeyPair> {
   const { nodeName, signerName, dnsNames = [], ipAddresses = [] } = wish
-  const names = { commonName: `system:node:${nodeName}`, organizations: ['system:nodes'], dnsNames, ipAddresses }
+  const names = { commonName: `${nodeUserPrefix}${nodeName}`, organizations: ['system:nodes'], dnsNames, ipAddresses }
   const { request, key } = await createRequest(names)
   const requests = client.resource<CertificateSigningRequest>(resources.certificateSigningRequests)
   const usages: CertificateSigningRequestSpec['usages'] = [

@@ -1,4 +1,5 @@
 import type { Service } from '../../api/types/core-v1.js'
+import { joinHostPort } from '../../base/host-port.js'
 
 /**
  * Builds {NAME}_SERVICE_HOST, {NAME}_SERVICE_PORT and the legacy Docker link variables, like pkg/kubelet/envvars. They cover the Services
@@ -35,7 +36,7 @@ export function serviceVariables(services: readonly Service[]): Map<string, stri
     if (first) variables.set(`${prefix}_SERVICE_PORT`, String(first.port))
     for (const { name, port } of ports) if (name) variables.set(`${prefix}_SERVICE_PORT_${variableName(name)}`, String(port))
     ports.forEach(({ port, protocol = 'TCP' }, index) => {
-      const url = `${protocol.toLowerCase()}://${ip.includes(':') ? `[${ip}]` : ip}:${port}`
+      const url = `${protocol.toLowerCase()}://${joinHostPort(ip, port)}`
       const link = `${prefix}_PORT_${port}_${protocol}`
       if (index === 0) variables.set(`${prefix}_PORT`, url)
       variables.set(link, url)

@@ -1,3 +1,4 @@
+import { isReady } from '../../api/conditions.js'
 import type { Node } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import type { Metrics } from '../../base/metrics.js'
@@ -34,12 +35,11 @@ export class NodeStart {
   }
 
   /** Records registration and readiness from an observed Node. */
-  seen({ metadata, status }: Node): void {
-    const createdMs = Date.parse(metadata.creationTimestamp ?? '')
+  seen(node: Node): void {
+    const createdMs = Date.parse(node.metadata.creationTimestamp ?? '')
     // API timestamps are truncated to seconds.
     if (!(createdMs + 1_000 > this.#startedMs)) return
     this.#registeredMs ??= this.#clock.now()
-    const isReady = status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True')
-    if (isReady) this.#readyMs ??= this.#clock.now()
+    if (isReady(node)) this.#readyMs ??= this.#clock.now()
   }
 }

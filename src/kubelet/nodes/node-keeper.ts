@@ -1,3 +1,4 @@
+import { findCondition } from '../../api/conditions.js'
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
 import type { Random } from '../../base/random.js'
@@ -320,7 +321,7 @@ export class NodeKeeper {
 }
 
 function readyOf(status: NodeStatus | undefined): string | undefined {
-  return status?.conditions?.find(({ type }) => type === 'Ready')?.status
+  return findCondition({ status }, 'Ready')?.status
 }
 
 /** Returns the status of a user-created Node, keeping its own capacity, allocatable resources and addresses. */

@@ -1,5 +1,5 @@
 import type { ConfigMap, Container, EnvVar, Pod, Secret, Volume } from '../../api/types/core-v1.js'
-import { hasReason } from '../../api/status.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { Clock } from '../../base/clock.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
@@ -96,16 +96,13 @@ export class References {
 
   async #ask(kind: Kind, namespace: string, name: string, key: string): Promise<readonly string[] | undefined> {
     const of = kind === 'secret' ? resources.secrets : resources.configMaps
-    try {
-      const { data, binaryData } = await this.#client.resource<ConfigMap & Pick<Secret, 'data'>>(of).get(namespace, name)
-      const keys = [...Object.keys(data ?? {}), ...Object.keys(binaryData ?? {})]
-      if (this.#known.size >= rememberedMax) this.#known.clear()
-      this.#known.set(key, { keys, untilMs: this.#clock.now() + rememberMs })
-      return keys
-    } catch (error) {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    }
+    const object = await ignoreNotFound(this.#client.resource<ConfigMap & Pick<Secret, 'data'>>(of).get(namespace, name))
+    if (!object) return undefined
+    const { data, binaryData } = object
+    const keys = [...Object.keys(data ?? {}), ...Object.keys(binaryData ?? {})]
+    if (this.#known.size >= rememberedMax) this.#known.clear()
+    this.#known.set(key, { keys, untilMs: this.#clock.now() + rememberMs })
+    return keys
   }
 }
 

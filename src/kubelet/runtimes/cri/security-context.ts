@@ -1,6 +1,5 @@
 import type { AnyContainer } from '../../../api/pods/containers.js'
 import type {
-  Container,
   Pod,
   PodSecurityContext,
   SeccompProfile,
@@ -152,9 +151,4 @@ function profileOf({ type, localhostProfile = '' }: SeccompProfile | AppArmorPro
   const known = profileType[(type ?? 'Unconfined') as keyof typeof profileType] ?? profileType.Unconfined
   if (known !== profileType.Localhost) return { profileType: known }
   return { profileType: known, localhostRef: dir === '' ? localhostProfile : `${dir}/${localhostProfile}` }
-}
-
-/** Returns true unless the container is ephemeral. */
-export function isOrdinary(pod: Pod, container: AnyContainer): container is Container {
-  return !(pod.spec?.ephemeralContainers ?? []).some(({ name }) => name === container.name)
 }

@@ -3,7 +3,7 @@
  * kept, because their drivers take a moment to register again and volumes cannot attach without them.
  */
 import { sameJson } from '../../../api/same-json.js'
-import { hasReason } from '../../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../../api/status.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import type { CSINode, CSINodeDriver } from '../../../api/types/storage-v1.js'
 import type { Client } from '../../../client/client.js'
@@ -69,10 +69,7 @@ export class CsiNode {
   async #writeCsiNode({ metadata: { uid = '' } }: Node): Promise<void> {
     const name = this.#name
     const csiNodes = this.#client.resource<CSINode>(resources.csiNodes)
-    const old = await csiNodes.get('', name).catch((error: unknown) => {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    })
+    const old = await ignoreNotFound(csiNodes.get('', name))
     const oldDrivers = old?.spec.drivers ?? []
     const entries = new Map<string, CSINodeDriver | undefined>(oldDrivers.map((entry) => [entry.name, entry]))
     for (const [driver, info] of this.#drivers) entries.set(driver, info && entryOf(driver, info))

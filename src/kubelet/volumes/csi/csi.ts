@@ -5,7 +5,7 @@ import { Buffer } from 'node:buffer'
 import type { CSIPersistentVolumeSource, Pod, Secret } from '../../../api/types/core-v1.js'
 import type { CSIDriver as CsiDriverObject, VolumeAttachment } from '../../../api/types/storage-v1.js'
 import { allContainers } from '../../../api/pods/containers.js'
-import { hasReason } from '../../../api/status.js'
+import { ignoreNotFound } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
@@ -178,13 +178,7 @@ async function attachment(
 ): Promise<Readonly<Record<string, string>>> {
   if (data.volumeLifecycleMode === 'Ephemeral' || object?.spec?.attachRequired === false) return {}
   const name = `csi-${sha256(data.volumeHandle + data.driverName + nodeName)}`
-  const found = await client
-    .resource<VolumeAttachment>(resources.volumeAttachments)
-    .get('', name)
-    .catch((error: unknown) => {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    })
+  const found = await ignoreNotFound(client.resource<VolumeAttachment>(resources.volumeAttachments).get('', name))
   if (found?.status?.attachError?.errorCode === resourceExhausted && object?.spec?.nodeAllocatableUpdatePeriodSeconds) {
     // With the corrected limit, the scheduler places the pod's replacement on another node (KEP-4876).
     await drivers.update(data.driverName)
@@ -201,14 +195,8 @@ async function attachment(
   return found.status.attachmentMetadata ?? {}
 }
 
-async function driverObject(client: Client, name: string): Promise<CsiDriverObject | undefined> {
-  return client
-    .resource<CsiDriverObject>(resources.csiDrivers)
-    .get('', name)
-    .catch((error: unknown) => {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    })
+function driverObject(client: Client, name: string): Promise<CsiDriverObject | undefined> {
+  return ignoreNotFound(client.resource<CsiDriverObject>(resources.csiDrivers).get('', name))
 }
 
 /** Returns the volume context that `podInfoOnMount` adds. */

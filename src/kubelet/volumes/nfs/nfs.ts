@@ -1,4 +1,5 @@
 import { mkdir } from 'node:fs/promises'
+import { withBrackets } from '../../../base/host-port.js'
 import type { Mounter } from '../mounter.js'
 import type { VolumeType } from '../volume-type.js'
 
@@ -14,7 +15,7 @@ export function nfsVolume(mounter: Mounter | undefined): VolumeType {
       const readOnly = spec.readOnly || source.readOnly === true
       if (!(await mounter.mounts()).some(({ path }) => path === directory)) {
         await mkdir(directory, { recursive: true, mode: 0o750 })
-        const server = source.server.includes(':') ? `[${source.server}]` : source.server
+        const server = withBrackets(source.server)
         const options = [...(spec.persistent?.spec?.mountOptions ?? []), ...(readOnly ? ['ro'] : [])]
         await mounter.mount({ source: `${server}:${source.path}`, target: directory, type: 'nfs', options })
       }

@@ -1,4 +1,4 @@
-import { hasReason } from '../../../api/status.js'
+import { ignoreNotFound } from '../../../api/status.js'
 import type { ConfigMap, Pod, Secret } from '../../../api/types/core-v1.js'
 import type { Clock } from '../../../base/clock.js'
 import type { Logger } from '../../../base/logger.js'
@@ -99,13 +99,8 @@ export class ObjectWatch {
     return this.#ask(kind, namespace, name)
   }
 
-  async #ask(kind: ObjectKind, namespace: string, name: string): Promise<Value | undefined> {
-    try {
-      return await this.#resource(kind).get(namespace, name)
-    } catch (error) {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    }
+  #ask(kind: ObjectKind, namespace: string, name: string): Promise<Value | undefined> {
+    return ignoreNotFound(this.#resource(kind).get(namespace, name))
   }
 
   #synced(informer: SharedInformer<Value>): Promise<boolean> {

@@ -1,5 +1,6 @@
 import type { TokenRequest } from '../../../api/types/authentication-v1.js'
 import type { Clock } from '../../../base/clock.js'
+import { dayMs } from '../../../base/duration.js'
 import type { Random } from '../../../base/random.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
@@ -24,7 +25,6 @@ export interface Token {
   readonly refreshAtMs: number
 }
 
-const dayMs = 86_400_000
 const jitterMs = 10_000
 
 export class TokenManager {
