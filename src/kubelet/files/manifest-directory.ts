@@ -19,7 +19,7 @@ export interface ManifestDirectoryOptions {
   readonly logger: Logger
   /** The fileCheckFrequency setting. */
   readonly rescanMs?: number
-  /** Called with all pods, first and after each change. */
+  /** Called with all pods at the start and after each change. */
   onPods(pods: readonly Pod[]): void
 }
 

@@ -53,7 +53,7 @@ export class PodStarts {
     if (!isStateful(pod)) this.#sli.observe([], Math.max(0, tookMs - coveredMs(start.pulls) - initMs(pod)) / 1000)
   }
 
-  /** An image was pulled for a pod. */
+  /** Records an image pull for a pod. */
   pulled(uid: string, fromMs: number, toMs: number): void {
     this.#starts.get(uid)?.pulls.push([fromMs, toMs])
   }
@@ -63,7 +63,7 @@ export class PodStarts {
   }
 }
 
-/** Pulls may overlap. */
+/** Returns the total time spent pulling, counting overlapping pulls once. */
 function coveredMs(pulls: Start['pulls']): number {
   let covered = 0
   let untilMs = Number.NEGATIVE_INFINITY

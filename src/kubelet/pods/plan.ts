@@ -53,7 +53,7 @@ interface Draft {
   backingOff: { container: string; delayMs: number; untilMs: number }[]
 }
 
-/** The plan for a pod that is meant to run. */
+/** Returns the next actions for a pod that should be running. */
 export function planRun(view: PodView): PodPlan {
   if (!view.runtime) return { sandbox: true, start: [], stop: [], backingOff: [] }
   // Containers that outlive their sandbox have lost its shared namespaces.

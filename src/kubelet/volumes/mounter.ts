@@ -13,7 +13,7 @@ export interface Mounter {
 }
 
 export interface MountRequest {
-  /** "tmpfs", a device, a directory with the option "bind", "server:/path". */
+  /** The source is "tmpfs", a device, a directory to bind-mount or "server:/path". */
   readonly source: string
   readonly target: string
   readonly type?: string

@@ -170,7 +170,7 @@ describe('the volumes of a node', () => {
     expect((await stat(path)).mode & 0o777).toBe(0o777)
     await writeFile(join(path, 'kept'), 'x')
     await volumes.stop()
-    // A restarted kubelet finds it as it is.
+    // The contents survive a kubelet restart.
     volumes = open()
     expect(await readdir(await placed(pod))).toEqual(['kept'])
     await volumes.tearDown('uid-1')

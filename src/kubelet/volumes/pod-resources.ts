@@ -56,7 +56,7 @@ export interface Mount {
 export interface Device {
   readonly containerPath: string
   readonly hostPath: string
-  /** "r" or "mrw", as the CRI has it. */
+  /** The CRI device permissions, "r" or "mrw". */
   readonly permissions: string
 }
 

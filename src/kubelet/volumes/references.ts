@@ -14,7 +14,7 @@ type Kind = keyof typeof kindNames
 export interface Need {
   readonly kind: Kind
   readonly name: string
-  /** Keys that it must have. */
+  /** The keys that the object must have. */
   readonly keys: readonly string[]
 }
 

@@ -11,7 +11,7 @@ afterEach(() => node.stop())
 
 const rule = { action: 'RestartAllContainers', exitCodes: { operator: 'In', values: [88] } }
 const trigger = { name: 'watcher', image: 'i', restartPolicy: 'Never', restartPolicyRules: [rule] }
-/** The watcher ends with 88 once, ten seconds after it began. */
+/** The watcher container exits once with code 88, after ten seconds. */
 const once = {
   'sim.quorate.dev/watcher.exit-after': '10s',
   'sim.quorate.dev/watcher.exit-code': '88',

@@ -5,7 +5,7 @@ import type { CriClient } from './api/client.js'
 import { ContainerStops } from './container-stops.js'
 import type { ContainerEntry } from './pod-cache.js'
 
-/** Docs: Container Lifecycle Hooks, Pod Lifecycle (Termination). */
+/** Tests the rules of the "Container Lifecycle Hooks" and "Pod Lifecycle" pages on kubernetes.io. */
 let clock: VirtualClock
 let told: string[]
 

@@ -33,7 +33,7 @@ export class Housekeeping {
     this.#options = options
   }
 
-  /** Settles after the first round. */
+  /** Starts the loop, and resolves after its first iteration. */
   async run(): Promise<void> {
     const { clock, logger, stats } = this.#options
     try {

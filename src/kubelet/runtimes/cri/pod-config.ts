@@ -79,7 +79,7 @@ export interface ContainerFacts {
   readonly users: UserNamespace
   /** The settings for the container's devices. */
   readonly grants?: readonly DeviceGrant[]
-  /** The file that becomes its termination message. */
+  /** The host path of the termination message file. */
   readonly messageFile: string
   readonly node: NodeResources
   readonly security: Pick<SecurityContextInput, 'seccompDefault' | 'seccompDir' | 'targetId'>

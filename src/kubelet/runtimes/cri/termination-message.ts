@@ -23,7 +23,7 @@ export function terminationMessage(status: CriContainerStatus, logPath: string):
   return message || undefined
 }
 
-/** The text of a line in the CRI's format. */
+/** Returns the message of a CRI-format log line. */
 function textOf(line: string): string {
   const match = /^\S+ (?:stdout|stderr) (\S+) (.*)$/.exec(line)
   if (!match) return ''

@@ -128,7 +128,7 @@ describe('CSI drivers', () => {
     expect(driver.methods()).toEqual(['NodeUnpublishVolume'])
     await type().tearDown(second.directory)
     expect(driver.methods()).toEqual(['NodeUnpublishVolume', 'NodeUnpublishVolume', 'NodeUnstageVolume'])
-    // A second time there is nothing to do.
+    // A second teardown does nothing.
     await type().tearDown(second.directory)
     expect(driver.methods()).toHaveLength(3)
   })

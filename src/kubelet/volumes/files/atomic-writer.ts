@@ -10,7 +10,7 @@ export interface FileEntry {
   readonly data: Uint8Array
   /** Permission bits. */
   readonly mode: number
-  /** Owner, when it is not root. */
+  /** The owner's UID. Defaults to root. */
   readonly uid?: number
 }
 

@@ -15,7 +15,7 @@ export interface MemoryFilesOptions {
   readonly mounter: Mounter
 }
 
-/** linux/magic.h */
+/** TMPFS_MAGIC from linux/magic.h. */
 const tmpfsMagic = 0x01021994
 
 export class MemoryFiles {

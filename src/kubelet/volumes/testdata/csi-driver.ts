@@ -99,7 +99,7 @@ export class FakeCsiDriver {
   }
 }
 
-/** Fields that hold bytes, as text. */
+/** Returns a message's length-delimited fields as strings. */
 function fieldsOf(bytes: Uint8Array): Map<number, string[]> {
   const fields = new Map<number, string[]>()
   const reader = new ProtoReader(bytes)

@@ -21,7 +21,7 @@ export interface TokenWanted {
 export interface Token {
   readonly token: string
   readonly expiresAtMs: number
-  /** When to ask for the next one. */
+  /** The time at which to refresh the token. */
   readonly refreshAtMs: number
 }
 

@@ -8,7 +8,7 @@ export interface NamespaceOption {
 }
 
 export interface UserNamespace {
-  /** `pod` or `node`. */
+  /** Either `namespaceMode.pod` or `namespaceMode.node`. */
   readonly mode: number
   readonly uids?: readonly IdMapping[]
   readonly gids?: readonly IdMapping[]

@@ -31,7 +31,7 @@ export interface SpdyStream {
   end(): void
 }
 
-/** Takes a stream that the peer opens. */
+/** Handles a stream that the peer opens. */
 export type AcceptStream = (headers: ReadonlyMap<string, string>, stream: SpdyStream) => SpdyHandlers
 
 export class SpdyConnection {
