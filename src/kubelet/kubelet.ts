@@ -73,7 +73,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
   const informers = informerFactory({ client, clock, logger, random, signal })
   const node = new NodeRecord(options.node, {
     registers: options.registerNode ?? true,
-    tellsEvents: true,
+    recordsEvents: true,
     checksReferences: options.simulation !== undefined,
     rebooted: true,
     networkDueMs: 0,
@@ -87,7 +87,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
       random,
       probe,
       onChange: (uid) => workers.wake(uid),
-      tell: (uid, container, reason, message) => workers.tell(uid, container, reason, message),
+      recordEvent: (uid, container, reason, message) => workers.recordEvent(uid, container, reason, message),
       answered(target, result, seconds) {
         const record = workers.get(target.uid)
         if (record) metrics?.probes.answered(record, target, result, seconds)

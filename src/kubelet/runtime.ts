@@ -85,7 +85,7 @@ export interface Runtime {
 
 export interface StartReport {
   /** True if the runtime has already reported the image pull and the container start through `notices`. */
-  readonly told: boolean
+  readonly eventsRecorded: boolean
 }
 
 export interface CommandResult {

@@ -47,8 +47,8 @@ async function ask(options: KubeletBootstrap, deps: HostedDeps, signal: AbortSig
   for (let failures = 0; ; failures++) {
     const client = connectKubeconfig(options.bootstrapKubeconfig, deps, { userAgent: 'kubelet' })
     try {
-      const wish = { nodeName: options.nodeName, signerName: 'kubernetes.io/kube-apiserver-client-kubelet' } as const
-      writeCredentials(options, await requestCertificate(client, wish, clock, signal), deps)
+      const template = { nodeName: options.nodeName, signerName: 'kubernetes.io/kube-apiserver-client-kubelet' } as const
+      writeCredentials(options, await requestCertificate(client, template, clock, signal), deps)
       logger.info('Received a client certificate', { node: options.nodeName })
       return
     } catch (error) {

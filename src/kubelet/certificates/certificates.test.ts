@@ -77,9 +77,9 @@ describe('rotation', () => {
         return Promise.reject(new ConnectionError('the connection was lost'))
       },
     })
-    const wish = { nodeName: 'worker-1', signerName: 'kubernetes.io/kube-apiserver-client-kubelet' } as const
+    const template = { nodeName: 'worker-1', signerName: 'kubernetes.io/kube-apiserver-client-kubelet' } as const
     let pair: KeyPair | undefined
-    const done = requestCertificate(client, wish, clock, new AbortController().signal).then((granted) => (pair = granted))
+    const done = requestCertificate(client, template, clock, new AbortController().signal).then((granted) => (pair = granted))
     await until(() => lost === 3)
     await grantAll(1)
     await until(() => pair !== undefined)
@@ -97,7 +97,7 @@ describe('rotation', () => {
       certDir: dir,
       name: 'kubelet-client',
       pair: await leaf(1),
-      wish: () => ({ nodeName: 'worker-1', signerName: 'kubernetes.io/kube-apiserver-client-kubelet' }),
+      template: () => ({ nodeName: 'worker-1', signerName: 'kubernetes.io/kube-apiserver-client-kubelet' }),
       renewed: (pair) => renewed.push(pair),
     })
     rotation.start()
@@ -126,7 +126,7 @@ describe('rotation', () => {
       certDir: dir,
       name: 'kubelet-server',
       pair: undefined,
-      wish: () => ({
+      template: () => ({
         nodeName: 'worker-1',
         signerName: 'kubernetes.io/kubelet-serving',
         dnsNames: ['worker-1'],

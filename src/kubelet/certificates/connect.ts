@@ -60,10 +60,10 @@ function open(
   if (!cert || !key) return { transport: kubeconfigTransport(kubeconfig, deps, { observe }), pair: undefined }
   const store = currentFile(resolvePath(certDir), 'kubelet-client')
   const pair = currentPair({ pair: { cert, key }, files: [], store, ca }, deps)
-  const fault = () => certificateFault({ cert: pair()?.cert ?? cert, ca, nodeName, nowMs: clock.now() })
+  const findProblem = () => certificateFault({ cert: pair()?.cert ?? cert, ca, nodeName, nowMs: clock.now() })
   const transport = kubeconfigTransport(kubeconfig, deps, {
     renewedPair: store,
-    observe: (wire, host) => observe(explainRefusals(wire, { clock, logger, fault }), host),
+    observe: (wire, host) => observe(explainRefusals(wire, { clock, logger, findProblem }), host),
   })
   return { transport, pair: pair() }
 }

@@ -47,7 +47,7 @@ export function kubeletCertificates(options: KubeletCertificatesOptions): Kubele
       ...common,
       name: 'kubelet-client',
       pair: known,
-      wish: () => ({ nodeName, signerName: 'kubernetes.io/kube-apiserver-client-kubelet' }),
+      template: () => ({ nodeName, signerName: 'kubernetes.io/kube-apiserver-client-kubelet' }),
     })
     own.start()
   }
@@ -57,7 +57,7 @@ export function kubeletCertificates(options: KubeletCertificatesOptions): Kubele
           ...common,
           name: 'kubelet-server',
           pair: serving,
-          wish: () => ({ nodeName, signerName: 'kubernetes.io/kubelet-serving', ...namesOf(addresses()) }),
+          template: () => ({ nodeName, signerName: 'kubernetes.io/kubelet-serving', ...namesOf(addresses()) }),
           renewed: ({ cert, key }) => server?.setCertificate(cert, key),
         })
       : undefined

@@ -41,13 +41,13 @@ const remedy =
 /** Wraps a transport to log the certificate's problem after a 401 or 403. */
 export function explainRefusals(
   transport: Transport,
-  { clock, logger, fault }: { readonly clock: Clock; readonly logger: Logger; fault(): string | undefined },
+  { clock, logger, findProblem }: { readonly clock: Clock; readonly logger: Logger; findProblem(): string | undefined },
 ): Transport {
   let saidAtMs = Number.NEGATIVE_INFINITY
   const explain = (status: number) => {
     if ((status !== 401 && status !== 403) || clock.monotonic() - saidAtMs < repeatMs) return
     saidAtMs = clock.monotonic()
-    const reason = fault()
+    const reason = findProblem()
     if (reason) logger.error('The API server rejects this kubelet because its client certificate is invalid', { reason, remedy })
   }
   const seen = async <R extends { readonly status: number }>(answer: Promise<R>): Promise<R> => {

@@ -22,8 +22,8 @@ const pauseMsMax = 500
 const grantTimeoutMs = 15 * 60_000
 
 /** Throws QuorateError RequestDenied, or RequestNotGranted if the CSR is not signed in time. */
-export async function requestCertificate(client: Client, wish: CertificateWish, clock: Clock, signal: AbortSignal): Promise<KeyPair> {
-  const { nodeName, signerName, dnsNames = [], ipAddresses = [] } = wish
+export async function requestCertificate(client: Client, template: CertificateWish, clock: Clock, signal: AbortSignal): Promise<KeyPair> {
+  const { nodeName, signerName, dnsNames = [], ipAddresses = [] } = template
   const names = { commonName: `${nodeUserPrefix}${nodeName}`, organizations: ['system:nodes'], dnsNames, ipAddresses }
   const { request, key } = await createRequest(names)
   const requests = client.resource<CertificateSigningRequest>(resources.certificateSigningRequests)

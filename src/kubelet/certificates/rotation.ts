@@ -21,7 +21,7 @@ export interface RotationOptions {
   /** The current pair. If it is undefined, a certificate is requested immediately. */
   readonly pair: KeyPair | undefined
   /** Called for each CSR, because the node's addresses can change. */
-  wish(): CertificateWish
+  template(): CertificateWish
   renewed?(pair: KeyPair): void
 }
 
@@ -74,11 +74,11 @@ export class CertificateRotation {
   }
 
   async #renew(): Promise<void> {
-    const { client, clock, logger, certDir, name, wish, renewed } = this.#options
+    const { client, clock, logger, certDir, name, template, renewed } = this.#options
     const { signal } = this.#ending
     for (let failures = 0; !signal.aborted; failures++) {
       try {
-        const pair = await requestCertificate(client, wish(), clock, signal)
+        const pair = await requestCertificate(client, template(), clock, signal)
         storePair(certDir, name, pair, clock.now())
         this.#cert = pair.cert
         this.#dueMs = this.#dueOf(pair.cert)

@@ -133,7 +133,7 @@ describe('claims of pods (KEP-4381)', () => {
     expect(other && claims.healthOf(mine, other)).toEqual([])
     const told = (health: number, message: string, shown: object) =>
       vi.waitFor(() => {
-        driver.tell('mine', health, message)
+        driver.reportHealth('mine', health, message)
         shows(shown)
       }, 10_000)
     await told(1, '', { health: 'Healthy' })

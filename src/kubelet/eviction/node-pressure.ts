@@ -27,7 +27,7 @@ export interface NodePressureOptions {
 
 export interface PressureHost {
   readonly nodeName: string
-  evict(uid: string, verdict: Verdict): void
+  evict(uid: string, podFailure: Verdict): void
   /** Returns whether the pod still has running containers or volumes. */
   isActive(uid: string): boolean
   /** Called when the conditions change. */

@@ -160,7 +160,7 @@ class RunningFleet implements Fleet {
     this.#drop(name)
     const record = new NodeRecord(description, {
       registers,
-      tellsEvents: registers,
+      recordsEvents: registers,
       checksReferences: registers,
       rebooted: this.#wereOff.delete(name),
       now: () => clock.now(),

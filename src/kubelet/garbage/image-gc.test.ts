@@ -17,7 +17,7 @@ function setUp(more: { maxAgeMs?: number; availableBytes?: number } = {}) {
     lowPercent: 80,
     minAgeMs: 120_000,
     maxAgeMs: more.maxAgeMs ?? 0,
-    onFault: (_reason, message) => faults.push(message),
+    onWarning: (_reason, message) => faults.push(message),
     store: {
       images: () => Promise.resolve([...images]),
       inUse: () => Promise.resolve(new Set(used)),

@@ -30,7 +30,7 @@ export interface ImageCollectorOptions {
   readonly minAgeMs: number
   /** 0 disables the maximum age. */
   readonly maxAgeMs: number
-  readonly onFault?: (reason: string, message: string) => void
+  readonly onWarning?: (reason: string, message: string) => void
 }
 
 interface Seen {
@@ -145,6 +145,6 @@ export class ImageCollector {
 
   #fault(message: string): void {
     this.#options.logger.warn('Image garbage collection failed', { error: message })
-    this.#options.onFault?.('FreeDiskSpaceFailed', message)
+    this.#options.onWarning?.('FreeDiskSpaceFailed', message)
   }
 }

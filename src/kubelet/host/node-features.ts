@@ -173,7 +173,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     },
     onInUse: () => kubelet?.keeper.stateChanged(options.nodeName),
     changed: (plugin, operation, change) => counted.volumeChanged(plugin, operation, change),
-    onFault: warn,
+    onWarning: warn,
   })
   await volumes.recognise()
   const pressure = new NodePressure({
@@ -274,7 +274,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
       const { workers, keeper, nodeEvent } = started
       const runs = (uid: string) => of.pod(uid)?.containers.some(isActive) ?? false
       const host = {
-        evict: (uid: string, verdict: Verdict) => workers.evict(uid, verdict),
+        evict: (uid: string, podFailure: Verdict) => workers.evict(uid, podFailure),
         changed: () => keeper.stateChanged(options.nodeName),
       }
       pressure.start({
@@ -342,7 +342,7 @@ function tellOfMemory({ clock, logger }: HostedDeps, victim: (victim: OomVictim)
 function activePods(kubelet: Kubelet | undefined): Pod[] {
   const records = kubelet ? [...kubelet.workers.records()] : []
   const running = records.filter(
-    ({ verdict, gone, status, apiPod }) => !verdict && !gone && !isTerminalPhase((status ?? apiPod?.status)?.phase),
+    ({ podFailure, gone, status, apiPod }) => !podFailure && !gone && !isTerminalPhase((status ?? apiPod?.status)?.phase),
   )
   return running.map(({ pod }) => pod)
 }
@@ -372,7 +372,7 @@ function imageCollector(
     lowPercent: configuration.imageGCLowThresholdPercent,
     minAgeMs: configuration.imageMinimumGCAge,
     maxAgeMs: configuration.imageMaximumGCAge,
-    onFault: (reason, message) => kubelet.nodeEvent('Warning', reason, message),
+    onWarning: (reason, message) => kubelet.nodeEvent('Warning', reason, message),
   })
 }
 

@@ -126,7 +126,8 @@ export class PluginWatcher {
     const { connect, resolve, logger, handlers } = this.#options
     const registrar = connect(path)
     const ask = (method: string, request: Uint8Array) => registrar.call(`/pluginregistration.Registration/${method}`, request, callMs)
-    const tell = (error = '') => ask('NotifyRegistrationStatus', registrationStatus.encode({ pluginRegistered: error === '', error }))
+    const notifyStatus = (error = '') =>
+      ask('NotifyRegistrationStatus', registrationStatus.encode({ pluginRegistered: error === '', error }))
     try {
       const { type = '', name = '', endpoint = path, supportedVersions = [] } = pluginInfo.decode(await ask('GetInfo', new Uint8Array()))
       try {
@@ -135,10 +136,10 @@ export class PluginWatcher {
         const letGo = await handler.take({ name, endpoint: resolve(endpoint.replace(/^unix:\/\//, '')), versions: supportedVersions })
         this.#sockets.set(path, { inode, letGo })
       } catch (error) {
-        await tell(messageOf(error)).catch(() => undefined)
+        await notifyStatus(messageOf(error)).catch(() => undefined)
         throw error
       }
-      await tell()
+      await notifyStatus()
       logger.info('Registered a plugin', { type, name, endpoint })
     } finally {
       registrar.close()

@@ -62,6 +62,6 @@ export function presentMetrics(metrics: Metrics, { runtime, records }: Present):
     'kubelet_active_pods',
     'Pods that the kubelet counts when it admits a new pod. Static pods are counted separately.',
     ['static'],
-    byOrigin(({ gone, verdict, sandboxEnded }) => !gone && !verdict && !sandboxEnded),
+    byOrigin(({ gone, podFailure, sandboxEnded }) => !gone && !podFailure && !sandboxEnded),
   )
 }

@@ -76,7 +76,7 @@ export class PodMetrics implements PodObserver {
     }
   }
 
-  looked(record: PodRecord, sinceMs: number): void {
+  synced(record: PodRecord, sinceMs: number): void {
     const known = this.#pods.get(record.uid)
     const { generation } = record.pod.metadata
     const next = known ?? { firstSeenMs: sinceMs, generation, work: undefined }
@@ -117,7 +117,7 @@ function isLeaving({ gone, pod }: PodRecord): boolean {
 }
 
 function workType(record: PodRecord, known: Known | undefined): WorkType {
-  if (isLeaving(record) || record.verdict) return 'kill'
+  if (isLeaving(record) || record.podFailure) return 'kill'
   if (!known) return 'create'
   return known.generation === record.pod.metadata.generation ? 'sync' : 'update'
 }

@@ -29,7 +29,7 @@ async function renewalGapsMs(nodes: number): Promise<number[]> {
   const keeper = new NodeKeeper({ ...deps, client: restClient(transport), writes: new WriteQueue(deps), leaseWrites: new WriteQueue(deps) })
   const options = {
     registers: false,
-    tellsEvents: false,
+    recordsEvents: false,
     checksReferences: false,
     rebooted: false,
     networkDueMs: 0,

@@ -166,8 +166,9 @@ export class NodeKeeper {
   }
 
   #needsStatus(record: NodeRecord, node: Node): boolean {
-    const isTold = saysWhatIs(node, record.description)
-    if (!isTold || !record.registers) return !isTold || node.status?.nodeInfo?.kubeletVersion !== record.description.info.kubeletVersion
+    const isCurrent = saysWhatIs(node, record.description)
+    if (!isCurrent || !record.registers)
+      return !isCurrent || node.status?.nodeInfo?.kubeletVersion !== record.description.info.kubeletVersion
     const patch = nodeStatusPatch(node.status ?? {}, statusOfNode(record.description, node.status, this.#options.clock.now()))
     return Object.keys(patch).length > 1 || this.#missingMetadata(record, node) !== undefined
   }

@@ -12,7 +12,7 @@ export class NodeRecord implements PodHost {
   readonly description: NodeDescription
   /** True if this process registers the Node, and false if it only sends heartbeats for a user-created one. */
   readonly registers: boolean
-  readonly tellsEvents: boolean
+  readonly recordsEvents: boolean
   readonly checksReferences: boolean
   readonly rebooted: boolean
   node: Node | undefined
@@ -33,7 +33,7 @@ export class NodeRecord implements PodHost {
     description: NodeDescription,
     options: {
       registers: boolean
-      tellsEvents: boolean
+      recordsEvents: boolean
       checksReferences: boolean
       rebooted: boolean
       networkDueMs: number
@@ -43,7 +43,7 @@ export class NodeRecord implements PodHost {
     this.name = description.name
     this.description = description
     this.registers = options.registers
-    this.tellsEvents = options.tellsEvents
+    this.recordsEvents = options.recordsEvents
     this.checksReferences = options.checksReferences
     this.rebooted = options.rebooted
     this.networkDueMs = options.networkDueMs

@@ -32,7 +32,7 @@ function statusWith(pod: Pod, states: RuntimeContainer[] | undefined, more: Part
     runtime,
     probes,
     waiting: new Map(),
-    verdict: undefined,
+    podFailure: undefined,
     ending: false,
     hostIps: ['172.18.0.2'],
     nowMs,
@@ -88,8 +88,8 @@ describe('the status of a pod', () => {
   })
 
   test('becomes terminal only after the last container exits, and stays terminal', () => {
-    const verdict = { reason: 'DeadlineExceeded', message: 'too long' }
-    const input = { verdict, ending: true, old: { phase: 'Running' as const } }
+    const podFailure = { reason: 'DeadlineExceeded', message: 'too long' }
+    const input = { podFailure, ending: true, old: { phase: 'Running' as const } }
     expect(statusWith(podOf(['a']), [state('a')], input)).toMatchObject({ phase: 'Running', reason: 'DeadlineExceeded' })
     expect(statusWith(podOf(['a']), [exited('a', 143)], input).phase).toBe('Failed')
     expect(statusWith(podOf(['a']), [state('a')], { old: { phase: 'Failed' } }).phase).toBe('Failed')

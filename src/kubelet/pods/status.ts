@@ -46,7 +46,7 @@ export interface StatusInput {
   readonly probes: ProbeResults
   readonly waiting: ReadonlyMap<string, Waiting>
   /** Set if the kubelet rejected or failed the pod. */
-  readonly verdict: Verdict | undefined
+  readonly podFailure: Verdict | undefined
   /** Set during a resize, when `pod` has the allocated resources. */
   readonly resize?: Resize | undefined
   /** True if the pod is terminating, so no container will start. */
@@ -59,9 +59,9 @@ export interface StatusInput {
 
 /** Computes the fields of a pod's status that the kubelet owns. */
 export function statusOf(input: StatusInput): PodStatus {
-  const { pod, old, runtime, verdict } = input
+  const { pod, old, runtime, podFailure } = input
   const at = timestamp(input.nowMs)
-  if (verdict && !runtime && !old.containerStatuses) return rejected(pod, verdict, old.startTime ?? at)
+  if (podFailure && !runtime && !old.containerStatuses) return rejected(pod, podFailure, old.startTime ?? at)
   const inits = pod.spec?.initContainers ?? []
   const init = inits.map((container) => containerStatusOf(input, container, true))
   const containers = (pod.spec?.containers ?? []).map((container) => containerStatusOf(input, container, false))
@@ -69,7 +69,7 @@ export function statusOf(input: StatusInput): PodStatus {
   const restartsAll = !input.ending && restartSources(pod, runtime).length > 0
   // Container exits during RestartAllContainers do not affect the phase.
   const own = () => phaseOf(pod, { initContainerStatuses: init, containerStatuses: containers }, input.ending)
-  const phase = verdict ? 'Failed' : restartsAll ? (old.phase ?? 'Running') : own()
+  const phase = podFailure ? 'Failed' : restartsAll ? (old.phase ?? 'Running') : own()
   const settled = settlePhase(phase, old.phase, runtime)
   const ips = runtime && runtime.ips.length > 0 ? runtime.ips : (old.podIPs ?? []).map(({ ip }) => ip)
   const before = old.conditions ?? []
@@ -80,8 +80,8 @@ export function statusOf(input: StatusInput): PodStatus {
   return {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase: settled,
-    conditions: verdict?.disruption ? [...conditions, disruptionOf(verdict.disruption, before, at)] : conditions,
-    ...(verdict ? { reason: verdict.reason, message: verdict.message } : {}),
+    conditions: podFailure?.disruption ? [...conditions, disruptionOf(podFailure.disruption, before, at)] : conditions,
+    ...(podFailure ? { reason: podFailure.reason, message: podFailure.message } : {}),
     hostIP: input.hostIps[0],
     hostIPs: input.hostIps.map((ip) => ({ ip })),
     ...(ips.length > 0 ? { podIP: ips[0], podIPs: ips.map((ip) => ({ ip })) } : {}),
@@ -188,7 +188,7 @@ function notStarted(
   if (forgotten) return restartedWithAll(container, forgotten)
   if (old?.state?.terminated && (!waiting || input.ending)) return old
   const hasInits = (input.pod.spec?.initContainers?.length ?? 0) > 0
-  const isLost = input.ending && !input.verdict && wasReached(input, container)
+  const isLost = input.ending && !input.podFailure && wasReached(input, container)
   const state: ContainerState = isLost
     ? neverStarted
     : { waiting: waiting ?? { reason: hasInits ? 'PodInitializing' : 'ContainerCreating' } }

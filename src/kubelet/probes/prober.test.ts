@@ -41,7 +41,7 @@ function setUp() {
     probe: () =>
       world.unasked ? Promise.reject(new NoVerdict('no runtime')) : world.down ? Promise.reject(new Error('refused')) : Promise.resolve(),
     onChange: () => void world.changes++,
-    tell: (_, __, ___, message) => void world.failures.push(message),
+    recordEvent: (_, __, ___, message) => void world.failures.push(message),
   })
   return { clock, world, prober }
 }
@@ -72,7 +72,7 @@ test('a warning from a successful probe is reported', async () => {
     random: seededRandom(1),
     onChange: () => undefined,
     probe: async () => 'Probe terminated redirects',
-    tell: (_, container, reason, message) => void told.push(`${container} ${reason}: ${message}`),
+    recordEvent: (_, container, reason, message) => void told.push(`${container} ${reason}: ${message}`),
   })
   prober.observe({ ...pod, spec: { containers: [{ name: 'main', readinessProbe: probe }] } }, runtimePod(running('1')))
   await clock.advance(1_000)

@@ -20,7 +20,7 @@ export interface ProberOptions {
   /** Called when a container's probe result changes. */
   onChange(uid: string): void
   /** Records upstream's event for a failure or a warning. */
-  tell(uid: string, container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void
+  recordEvent(uid: string, container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void
   /** Called after every probe, for metrics. */
   answered?(target: ProbeTarget, result: ProbeResult, seconds: number): void
 }
@@ -174,9 +174,9 @@ export class Prober implements ProbeResults {
     const result = failure ? (failure instanceof NoVerdict ? 'unknown' : 'failed') : 'successful'
     this.#options.answered?.(target, result, (clock.monotonic() - sinceMs) / 1000)
     if (failure instanceof NoVerdict)
-      this.#options.tell(uid, container.name, 'Unhealthy', `${kind} probe errored and resulted in unknown state: ${failure.message}`)
+      this.#options.recordEvent(uid, container.name, 'Unhealthy', `${kind} probe errored and resulted in unknown state: ${failure.message}`)
     else {
-      if (warning) this.#options.tell(uid, container.name, 'ProbeWarning', `${kind} probe warning: ${warning}`)
+      if (warning) this.#options.recordEvent(uid, container.name, 'ProbeWarning', `${kind} probe warning: ${warning}`)
       this.#answered(watched, failure?.message)
     }
   }
@@ -205,7 +205,7 @@ export class Prober implements ProbeResults {
     } else {
       watched.successes = 0
       watched.failures++
-      this.#options.tell(watched.uid, watched.container.name, 'Unhealthy', `${watched.kind} probe failed: ${failure}`)
+      this.#options.recordEvent(watched.uid, watched.container.name, 'Unhealthy', `${watched.kind} probe failed: ${failure}`)
       if (watched.failures < failureThreshold) return
       if (watched.kind === 'Startup') watched.gaveUp = true
       else if (!watched.good) return

@@ -69,7 +69,7 @@ export class PodResizes {
     this.#allocate(record, resize)
     this.#actuate(record, resize, nowMs)
     if (resize.progress && resize.restarting.size === 0 && isSame(resize.allocated, resize.actual)) {
-      this.#tell(record, 'ResizeCompleted', 'completed', resize.progress.generation)
+      this.#recordEvent(record, 'ResizeCompleted', 'completed', resize.progress.generation)
       resize.progress = undefined
     }
     if (isOver(record.pod, resize) && resize.restarting.size === 0) record.resize = undefined
@@ -91,13 +91,13 @@ export class PodResizes {
       const isNews = resize.pending?.message !== refusal.message || resize.pending.generation !== generation
       resize.pending = { ...refusal, generation }
       if (refusal.reason === 'Deferred') this.#waiting.add(record)
-      if (isNews) this.#tell(record, `Resize${refusal.reason}`, refusal.reason, generation, refusal.message)
+      if (isNews) this.#recordEvent(record, `Resize${refusal.reason}`, refusal.reason, generation, refusal.message)
       return
     }
     Object.assign(resize, { allocated: wanted, pending: undefined, progress: { generation }, retryAtMs: 0 })
     host.usage.delete(uid)
     host.usage.add(uid, share)
-    this.#tell(record, 'ResizeStarted', 'started', generation)
+    this.#recordEvent(record, 'ResizeStarted', 'started', generation)
     this.freed(host)
   }
 
@@ -141,7 +141,7 @@ export class PodResizes {
         const { generation = 0, error: known } = resize.progress ?? {}
         resize.progress = { generation, error: messageOf(error) }
         resize.retryAtMs = clock.now() + retryMs
-        if (known !== messageOf(error)) this.#tell(record, 'ResizeError', 'error', generation, messageOf(error))
+        if (known !== messageOf(error)) this.#recordEvent(record, 'ResizeError', 'error', generation, messageOf(error))
       },
       () => {
         for (const { name, resources = {} } of changed) resize.actual.set(name, resources)
@@ -149,7 +149,7 @@ export class PodResizes {
     )
   }
 
-  #tell(record: PodRecord, reason: string, what: string, generation: number, error?: string): void {
-    this.#options.events.tell(record, reason, resizeMessage(what, record.pod, generation, error), error !== undefined)
+  #recordEvent(record: PodRecord, reason: string, what: string, generation: number, error?: string): void {
+    this.#options.events.recordEvent(record, reason, resizeMessage(what, record.pod, generation, error), error !== undefined)
   }
 }

@@ -23,7 +23,7 @@ export interface ShutdownNotice {
 
 export interface ShutdownHost {
   pods(): readonly Pod[]
-  evict(uid: string, verdict: Verdict): void
+  evict(uid: string, podFailure: Verdict): void
   isActive(uid: string): boolean
   /** Called when the Ready condition changes. */
   changed(): void

@@ -66,7 +66,7 @@ export class FakeDraDriver {
   }
 
   /** Reports a device's health, where 1 is healthy and 2 is unhealthy. */
-  tell(device: string, health: number, message = ''): void {
+  reportHealth(device: string, health: number, message = ''): void {
     this.#report({ device, health, message })
   }
 

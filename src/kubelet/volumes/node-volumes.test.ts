@@ -33,7 +33,7 @@ describe('the volumes of a node', () => {
       clusterDomain: 'cluster.local',
       resolve: (path: string) => join(root, path),
       node: { allocatable: () => ({ cpu: '2', memory: '1Gi' }), hostIps: () => ['192.0.2.1'] },
-      onFault: (_, reason, message) => void faults.push(`${reason}: ${message}`),
+      onWarning: (_, reason, message) => void faults.push(`${reason}: ${message}`),
     })
   beforeEach(async () => {
     api = await testApiServer(realClock(), { authentication: { ...authentication, serviceAccounts } })

@@ -54,7 +54,7 @@ export interface NodeVolumesOptions {
   /** Whether the runtime supports recursive read-only mounts (KEP-3857). */
   readonly recursiveReadOnly?: boolean
   /** Records a Warning event for a volume error that is not thrown. */
-  readonly onFault?: (pod: Pod, reason: string, message: string) => void
+  readonly onWarning?: (pod: Pod, reason: string, message: string) => void
   /** Called when `volumesInUse` changes. */
   readonly onInUse?: () => void
   readonly onStop?: () => void
@@ -295,7 +295,7 @@ export class NodeVolumes implements PodResources {
     const [first = failures[0], ...others] = failures.filter(
       (failure) => failure instanceof RuntimeError && failure.reason === 'FailedMount',
     )
-    for (const other of others) this.#options.onFault?.(pod, 'FailedMount', messageOf(other))
+    for (const other of others) this.#options.onWarning?.(pod, 'FailedMount', messageOf(other))
     if (first) throw first
     return volumes
   }
@@ -435,20 +435,20 @@ export class NodeVolumes implements PodResources {
         if (type.expand && spec.persistent && !spec.readOnly) await this.#expand(state.pod, spec, type)
         if (!type.follows && !type.requiresRemount?.(spec)) continue
         await this.#setUpOne(state.pod, { ...spec, volume: volumeOf(state.pod, spec) }, type).catch((error: unknown) => {
-          const { onFault, logger } = this.#options
+          const { onWarning, logger } = this.#options
           logger.warn('Failed to update the files of a volume', { pod: state.pod.metadata.name, error: messageOf(error) })
-          onFault?.(state.pod, 'FailedMount', messageOf(error))
+          onWarning?.(state.pod, 'FailedMount', messageOf(error))
         })
       }
     })
   }
 
   async #expand(pod: Pod, spec: VolumeSpec, type: VolumeType): Promise<void> {
-    const { client, onFault } = this.#options
+    const { client, onWarning } = this.#options
     const expand = async (bytes: number) => type.expand?.(this.#requestOf(pod, spec, type), bytes)
     await expandClaimed(client, { pod, volume: spec.volume, expand }).catch((error: unknown) => {
       const message = `NodeExpandVolume.NodeExpandVolume failed for volume "${specName(spec)}" : ${messageOf(error)}`
-      onFault?.(pod, 'VolumeResizeFailed', message)
+      onWarning?.(pod, 'VolumeResizeFailed', message)
     })
   }
 

@@ -32,7 +32,7 @@ export interface PodResourcesOptions {
   /** CSI drivers of this node, where it has any. */
   readonly csi?: Pick<CsiVolumeOptions, 'nodeName' | 'drivers' | 'isReported' | 'hasSeLinux'>
   readonly onInUse?: () => void
-  readonly onFault?: (pod: Pod, reason: string, message: string) => void
+  readonly onWarning?: (pod: Pod, reason: string, message: string) => void
   readonly changed?: NodeVolumesOptions['changed']
 }
 
@@ -48,8 +48,8 @@ export function openPodResources(options: PodResourcesOptions): NodeVolumes {
   const objects = new ObjectWatch({ client, clock, random, logger, onChange: (uids) => volumes.objectsChanged(uids) })
   const tokens = new TokenManager({ client, clock, random })
   const withMounter = mounter ? { mounter } : {}
-  const csi = options.csi ? [csiVolume({ client, tokens, rootDir, onFault: options.onFault, ...options.csi })] : []
-  const { recursiveReadOnly, onFault, onInUse, changed } = options
+  const csi = options.csi ? [csiVolume({ client, tokens, rootDir, onWarning: options.onWarning, ...options.csi })] : []
+  const { recursiveReadOnly, onWarning, onInUse, changed } = options
   const volumes: NodeVolumes = new NodeVolumes({
     client,
     clock,
@@ -70,7 +70,7 @@ export function openPodResources(options: PodResourcesOptions): NodeVolumes {
     ...withMounter,
     ownFiles: options.mounter === 'none',
     ...(recursiveReadOnly === undefined ? {} : { recursiveReadOnly }),
-    ...(onFault ? { onFault } : {}),
+    ...(onWarning ? { onWarning } : {}),
     ...(onInUse ? { onInUse } : {}),
     ...(changed ? { changed } : {}),
     onStop: () => ending.abort(new Error('the kubelet has been stopped')),

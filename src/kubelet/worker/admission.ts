@@ -18,15 +18,15 @@ export function admissionOf(
   admission: Admission,
   host: PodRecord['host'],
   records: Iterable<PodRecord>,
-): { readonly verdict?: Verdict | undefined; readonly leaving?: readonly string[] } {
+): { readonly podFailure?: Verdict | undefined; readonly leaving?: readonly string[] } {
   const { pod, isStatic } = admission
-  const verdict = refusalOf(admission)
-  if (!verdict || !(isStatic || isCritical(pod))) return { verdict }
+  const podFailure = refusalOf(admission)
+  if (!podFailure || !(isStatic || isCritical(pod))) return { podFailure }
   const shortage = shortageOf(admission)
-  if (shortage.size === 0) return { verdict }
+  if (shortage.size === 0) return { podFailure }
   const other = refusalOf({ ...admission, isGivenRoom: true })
-  if (other) return { verdict: other }
-  const occupants = [...records].filter((record) => record.host === host && record.admitted && !record.verdict && mayGo(record, pod))
+  if (other) return { podFailure: other }
+  const occupants = [...records].filter((record) => record.host === host && record.admitted && !record.podFailure && mayGo(record, pod))
   const leaving = preempted(
     occupants.map((record) => ({ uid: record.uid, pod: record.pod, share: shareOf(record.pod) })),
     shortage,
@@ -34,7 +34,7 @@ export function admissionOf(
   if (leaving) return { leaving: leaving.map(({ uid }) => uid) }
   const missing = [...shortage].map(([name, amount]) => `(res: ${name}, q: ${amount}), `).join('')
   const message = `Unexpected error while attempting to recover from admission failure: preemption: error finding a set of pods to preempt: no set of running pods found to reclaim resources: [${missing}]`
-  return { verdict: { reason: 'UnexpectedAdmissionError', message } }
+  return { podFailure: { reason: 'UnexpectedAdmissionError', message } }
 }
 
 function mayGo({ isStatic, pod }: PodRecord, critical: Pod): boolean {

@@ -18,8 +18,8 @@ const defaultGraceSeconds = 30
 const leastGraceMs = 1_000
 
 /** Returns a container's grace period. A failed probe can override the pod's value (KEP-2238), unless the pod is terminating. */
-export function graceMsOf({ gone, isStatic, pod, verdict }: PodRecord, container: Container, why: StopReason): number {
-  if (verdict?.graceSeconds !== undefined) return verdict.graceSeconds * 1000
+export function graceMsOf({ gone, isStatic, pod, podFailure }: PodRecord, container: Container, why: StopReason): number {
+  if (podFailure?.graceSeconds !== undefined) return podFailure.graceSeconds * 1000
   if (gone && !isStatic) return leastGraceMs
   if (why === 'all-restart') return 0
   const probe = { liveness: container.livenessProbe, startup: container.startupProbe, resized: undefined, 'pod-ends': undefined }[why]

@@ -48,7 +48,7 @@ export interface PodObserver {
   /** Called when an operation starts. `key` is a container name or a key from pod-record.ts. */
   begun(record: PodRecord, key: string, end: Promise<unknown>): void
   /** Called after each sync, with its monotonic start time. */
-  looked(record: PodRecord, sinceMs: number): void
+  synced(record: PodRecord, sinceMs: number): void
   /** Called after a new status is computed. */
   computed(record: PodRecord, before: PodStatus, after: PodStatus): void
 }

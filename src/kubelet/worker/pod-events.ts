@@ -56,13 +56,19 @@ export class PodEvents {
     this.#warnings = new TokenBucket(allowance, clock.now())
   }
 
-  tell(record: PodRecord, reason: PodEventReason, message: string, warning = warnings.has(reason)): void {
-    if (record.host.tellsEvents) this.notice(record, { reason, message, warning })
+  recordEvent(record: PodRecord, reason: PodEventReason, message: string, warning = warnings.has(reason)): void {
+    if (record.host.recordsEvents) this.notice(record, { reason, message, warning })
   }
 
   /** Records an event whose field path identifies one container. */
-  tellOf(container: string, record: PodRecord, reason: PodEventReason, message: string, warning = warnings.has(reason)): void {
-    if (record.host.tellsEvents) this.notice(record, { reason, message, warning, container })
+  recordContainerEvent(
+    container: string,
+    record: PodRecord,
+    reason: PodEventReason,
+    message: string,
+    warning = warnings.has(reason),
+  ): void {
+    if (record.host.recordsEvents) this.notice(record, { reason, message, warning, container })
   }
 
   /** Records a runtime's notice, also on a node that records no routine events. */

@@ -14,7 +14,7 @@ export interface PodHost {
   /** Whether pods that need a pod IP can start. */
   readonly networkReady: boolean
   /** Whether events are written about its pods. */
-  readonly tellsEvents: boolean
+  readonly recordsEvents: boolean
   /** Whether its pods wait for the ConfigMaps and Secrets that they name. */
   readonly checksReferences: boolean
   /** True if containers from before this process managed the node have not survived. */
@@ -31,7 +31,7 @@ export interface StartFailure {
   /** True if the image was already present, so the pull was only to verify the pod's credentials. */
   readonly hadImage: boolean
   /** Whether the ImagePullBackOff events have been recorded. */
-  told: boolean
+  eventsRecorded: boolean
 }
 
 /** The mutable state of one pod, which PodWorkers owns. */
@@ -48,7 +48,7 @@ export interface PodRecord {
   status: PodStatus | undefined
   backoff: RestartBackoff | undefined
   startFailures: Map<string, StartFailure> | undefined
-  verdict: Verdict | undefined
+  podFailure: Verdict | undefined
   /** Set while the containers' resources differ from the spec. */
   resize: Resize | undefined
   admitted: boolean
@@ -88,7 +88,7 @@ export function newRecord(uid: string, host: PodHost, pod: Pod, apiPod: Pod | un
     status: undefined,
     backoff: undefined,
     startFailures: undefined,
-    verdict: undefined,
+    podFailure: undefined,
     resize: undefined,
     admitted: false,
     adopted: false,

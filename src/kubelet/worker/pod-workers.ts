@@ -176,17 +176,17 @@ export class PodWorkers {
   }
 
   /** Records a probe event for a container. */
-  tell(uid: string, container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void {
+  recordEvent(uid: string, container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void {
     const record = this.#records.get(uid)
-    if (record) this.#events.tellOf(container, record, reason, message)
+    if (record) this.#events.recordContainerEvent(container, record, reason, message)
   }
 
   /** Terminates a pod and immediately reports the reason in its status. The API object is not deleted. */
-  evict(uid: string, verdict: Verdict): void {
+  evict(uid: string, podFailure: Verdict): void {
     const record = this.#records.get(uid)
-    if (!record || record.verdict) return
-    record.verdict = verdict
-    this.#events.tell(record, verdict.reason, verdict.message, true)
+    if (!record || record.podFailure) return
+    record.podFailure = podFailure
+    this.#events.recordEvent(record, podFailure.reason, podFailure.message, true)
     this.wake(uid)
   }
 
@@ -220,7 +220,7 @@ export class PodWorkers {
       const sinceMs = this.#options.clock.monotonic()
       try {
         this.#sync(record)
-        this.#options.observer?.looked(record, sinceMs)
+        this.#options.observer?.synced(record, sinceMs)
       } catch (error) {
         this.#options.logger.error('Failed to sync a pod', { pod: podText(record.pod), error: messageOf(error) })
         this.#agenda.set(uid, this.#options.clock.now() + sandboxRetryMs)
@@ -241,7 +241,7 @@ export class PodWorkers {
       if (!record.admitted) this.#admit(record)
       this.#checkDeadline(record, nowMs)
     }
-    const ending = record.gone || ended || record.verdict !== undefined || record.pod.metadata.deletionTimestamp !== undefined
+    const ending = record.gone || ended || record.podFailure !== undefined || record.pod.metadata.deletionTimestamp !== undefined
     let waiting: ReadonlyMap<string, Waiting> = noFailures
     if (ending && record.busy?.size) runtime.cancelStarts?.(record.uid)
     if (ending) this.#stopContainers(record, planStop({ pod: record.pod, runtime: runtime.pod(record.uid) }).stop)
@@ -303,10 +303,10 @@ export class PodWorkers {
     const share = shareOf(pod)
     const runs = this.#options.runtime.pod(uid)?.containers.some(isActive) ?? false
     const admission = node && admissionOf({ pod, share, node, usage, isStatic, runs }, host, this.#records.values())
-    const verdict = admission?.verdict ?? this.#options.refuses?.(pod)
-    if (verdict) {
-      record.verdict = { ...verdict, message: `Pod was rejected: ${verdict.message}` }
-      this.#events.tell(record, verdict.reason, verdict.message, true)
+    const podFailure = admission?.podFailure ?? this.#options.refuses?.(pod)
+    if (podFailure) {
+      record.podFailure = { ...podFailure, message: `Pod was rejected: ${podFailure.message}` }
+      this.#events.recordEvent(record, podFailure.reason, podFailure.message, true)
       return
     }
     for (const leaving of admission?.leaving ?? []) this.evict(leaving, preemption)
@@ -317,12 +317,12 @@ export class PodWorkers {
   #checkDeadline(record: PodRecord, nowMs: number): void {
     const seconds = record.pod.spec?.activeDeadlineSeconds
     const startTime = (record.status ?? record.apiPod?.status)?.startTime
-    if (seconds === undefined || record.verdict) return
+    if (seconds === undefined || record.podFailure) return
     const atMs = (startTime ? Date.parse(startTime) : nowMs) + seconds * 1000
     if (atMs > nowMs) return wanted(record, atMs)
     const message = 'Pod was active on the node longer than the specified deadline'
-    record.verdict = { reason: 'DeadlineExceeded', message }
-    this.#events.tell(record, 'DeadlineExceeded', message)
+    record.podFailure = { reason: 'DeadlineExceeded', message }
+    this.#events.recordEvent(record, 'DeadlineExceeded', message)
   }
 
   #carryOut(record: PodRecord, plan: PodPlan, nowMs: number): ReadonlyMap<string, Waiting> {
@@ -346,7 +346,12 @@ export class PodWorkers {
         )
       )
         continue
-      this.#events.tellOf(container, record, 'BackOff', `Back-off restarting failed container ${container} in pod ${podText(record.pod)}`)
+      this.#events.recordContainerEvent(
+        container,
+        record,
+        'BackOff',
+        `Back-off restarting failed container ${container} in pod ${podText(record.pod)}`,
+      )
     }
     for (const start of plan.start) {
       const { name, image } = start.container
@@ -355,10 +360,10 @@ export class PodWorkers {
         const { state, atMs } = waitingOf(failure, start.container, nowMs)
         waiting.set(name, state)
         wanted(record, atMs)
-        if (state.reason === 'ImagePullBackOff' && !failure.told) {
-          failure.told = true
-          this.#events.tellOf(name, record, 'BackOff', `Back-off pulling image "${image}"`, false)
-          this.#events.tellOf(name, record, 'Failed', 'Error: ImagePullBackOff')
+        if (state.reason === 'ImagePullBackOff' && !failure.eventsRecorded) {
+          failure.eventsRecorded = true
+          this.#events.recordContainerEvent(name, record, 'BackOff', `Back-off pulling image "${image}"`, false)
+          this.#events.recordContainerEvent(name, record, 'Failed', 'Error: ImagePullBackOff')
         }
       } else this.#startContainer(record, start, nowMs)
     }
@@ -393,9 +398,9 @@ export class PodWorkers {
     this.#operate(record, sandboxKey, run, (error) => {
       if (error instanceof RuntimeError && error.reason === attachLimitExceeded)
         return this.evict(record.uid, { reason: error.reason, message: `Pod was rejected: ${error.message}` })
-      const { reason, message, retry, isTold } = sandboxFailure(error)
+      const { reason, message, retry, needsEvent } = sandboxFailure(error)
       fail(record, sandboxKey, startFailed(failure, { reason, message }, this.#options.clock.now(), retry))
-      if (isTold) this.#events.tell(record, reason, message)
+      if (needsEvent) this.#events.recordEvent(record, reason, message)
     })
   }
 
@@ -406,7 +411,7 @@ export class PodWorkers {
     const failure = record.startFailures?.get(networkKey)
     if (!failure || failure.retryAtMs <= nowMs) {
       fail(record, networkKey, startFailed(failure, { reason: 'NetworkNotReady', message: fault }, nowMs))
-      this.#events.tell(record, 'NetworkNotReady', `network is not ready: ${fault}`)
+      this.#events.recordEvent(record, 'NetworkNotReady', `network is not ready: ${fault}`)
     }
     wanted(record, record.startFailures?.get(networkKey)?.retryAtMs ?? nowMs)
     return false
@@ -425,12 +430,12 @@ export class PodWorkers {
     const failed = (error: unknown) => {
       const message = messageOf(error)
       fail(record, mountKey, startFailed(failure, { reason: 'FailedMount', message }, clock.now(), mountRetry))
-      this.#events.tell(record, 'FailedMount', withSimulationAdvice(error))
+      this.#events.recordEvent(record, 'FailedMount', withSimulationAdvice(error))
     }
     this.#operate(
       record,
       mountKey,
-      () => references.mount(pod, (message) => this.#events.tell(record, ignoredReferenceReason, message, true)),
+      () => references.mount(pod, (message) => this.#events.recordEvent(record, ignoredReferenceReason, message, true)),
       failed,
       () => {
         record.mounted = true
@@ -447,7 +452,7 @@ export class PodWorkers {
     record.stopping?.delete(name)
     const checks = references?.covers(record.pod) && record.host.checksReferences && environmentNeeds(container).length > 0
     const run = () => runtime.startContainer(allocatedPod(record.pod, record.resize), container, attempt)
-    const ignored = (message: string) => this.#events.tellOf(name, record, ignoredReferenceReason, message, true)
+    const ignored = (message: string) => this.#events.recordContainerEvent(name, record, ignoredReferenceReason, message, true)
     const start = references && checks ? () => references.environment(record.pod, container, ignored).then(run) : run
     const failed = (error: unknown) => {
       if (error instanceof RuntimeError && error.reason === 'StartCanceled') return
@@ -455,17 +460,17 @@ export class PodWorkers {
       const before = record.startFailures?.get(name)
       const hadImage = reason === 'ErrImagePull' && hasImage(runtime.images(), container.image ?? '')
       fail(record, name, startFailed(before, { reason, message: messageOf(error), hadImage }, clock.now()))
-      const tell = (message: string) => this.#events.tellOf(name, record, 'Failed', message)
-      if (reason === 'ErrImagePull') tell(`Failed to pull image "${container.image}": ${messageOf(error)}`)
+      const recordEvent = (message: string) => this.#events.recordContainerEvent(name, record, 'Failed', message)
+      if (reason === 'ErrImagePull') recordEvent(`Failed to pull image "${container.image}": ${messageOf(error)}`)
       // A hook's output may contain secrets, so it appears only in the container status.
-      if (reason !== 'PostStartHookError') tell(`Error: ${imageReasons.has(reason) ? reason : withSimulationAdvice(error)}`)
+      if (reason !== 'PostStartHookError') recordEvent(`Error: ${imageReasons.has(reason) ? reason : withSimulationAdvice(error)}`)
     }
     this.#operate(record, name, start, failed, (report) => {
       record.startFailures?.delete(name)
-      if (report?.told) return
-      this.#events.tellOf(name, record, 'Pulled', `Container image "${container.image}" already present on machine`)
-      this.#events.tellOf(name, record, 'Created', 'Container created')
-      this.#events.tellOf(name, record, 'Started', 'Container started')
+      if (report?.eventsRecorded) return
+      this.#events.recordContainerEvent(name, record, 'Pulled', `Container image "${container.image}" already present on machine`)
+      this.#events.recordContainerEvent(name, record, 'Created', 'Container created')
+      this.#events.recordContainerEvent(name, record, 'Started', 'Container started')
     })
   }
 
@@ -510,7 +515,7 @@ export class PodWorkers {
     const asked = record.stopping?.get(name)
     if (asked !== undefined && asked <= graceMs) return
     ;(record.stopping ??= new Map()).set(name, graceMs)
-    if (asked === undefined) this.#events.tellOf(name, record, 'Killing', stopMessages[why](name))
+    if (asked === undefined) this.#events.recordContainerEvent(name, record, 'Killing', stopMessages[why](name))
     this.#options.runtime.stopContainer(record.uid, name, graceMs)
   }
 
@@ -524,7 +529,7 @@ export class PodWorkers {
       runtime: this.#options.runtime.pod(record.uid),
       probes: this.#probes,
       waiting,
-      verdict: record.verdict,
+      podFailure: record.podFailure,
       ending,
       hostIps: record.host.hostIps,
       devices: devices && ((container) => devices(record.pod, container)),

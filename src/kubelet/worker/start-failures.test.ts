@@ -32,9 +32,9 @@ test('an imported image ends the backoff, unless the pull policy is Always', () 
 
 test('volume and claim errors are reported unchanged, and a pending attachment has no event', () => {
   const told = (reason: string) => sandboxFailure(new RuntimeError(reason, 'why'))
-  expect(told('FailedMount')).toMatchObject({ reason: 'FailedMount', message: 'why', isTold: true })
-  expect(told('FailedPrepareDynamicResources')).toMatchObject({ message: 'why', isTold: true })
-  expect(told('VolumeNotAttached')).toMatchObject({ isTold: false })
-  const other = { reason: 'FailedCreatePodSandBox', message: 'Failed to create pod sandbox: why', isTold: true }
+  expect(told('FailedMount')).toMatchObject({ reason: 'FailedMount', message: 'why', needsEvent: true })
+  expect(told('FailedPrepareDynamicResources')).toMatchObject({ message: 'why', needsEvent: true })
+  expect(told('VolumeNotAttached')).toMatchObject({ needsEvent: false })
+  const other = { reason: 'FailedCreatePodSandBox', message: 'Failed to create pod sandbox: why', needsEvent: true }
   expect([told('anything'), sandboxFailure(new Error('why'))]).toEqual([other, other])
 })

@@ -22,9 +22,9 @@ export const mountRetry = { firstMs: 500, lastMs: 122_000 }
 export function sandboxFailure(error: unknown) {
   const message = messageOf(error)
   const reason = error instanceof RuntimeError ? error.reason : ''
-  if (reason === 'FailedMount' || reason === notAttached) return { reason, message, retry: mountRetry, isTold: reason !== notAttached }
-  if (reason === 'FailedPrepareDynamicResources') return { reason, message, isTold: true }
-  return { reason: 'FailedCreatePodSandBox', message: `Failed to create pod sandbox: ${message}`, isTold: true }
+  if (reason === 'FailedMount' || reason === notAttached) return { reason, message, retry: mountRetry, needsEvent: reason !== notAttached }
+  if (reason === 'FailedPrepareDynamicResources') return { reason, message, needsEvent: true }
+  return { reason: 'FailedCreatePodSandBox', message: `Failed to create pod sandbox: ${message}`, needsEvent: true }
 }
 
 /** How long the status shows ErrImagePull before it changes to ImagePullBackOff. */
@@ -38,7 +38,7 @@ export function startFailed(
 ): StartFailure {
   const failures = (before?.failures ?? 0) + 1
   const waitMs = Math.min(firstMs * 2 ** Math.min(failures - 1, 10), lastMs)
-  return { reason, message, failures, failedAtMs: nowMs, retryAtMs: nowMs + waitMs, hadImage, told: false }
+  return { reason, message, failures, failedAtMs: nowMs, retryAtMs: nowMs + waitMs, hadImage, eventsRecorded: false }
 }
 
 export function hasImage(images: readonly RuntimeImage[], image: string): boolean {

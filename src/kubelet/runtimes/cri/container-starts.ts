@@ -50,7 +50,7 @@ interface Surroundings {
   readonly images: Images
   readonly sandboxes: Sandboxes
   readonly poller: Pick<Poller, 'entryOf'>
-  tell(uid: string, notice: Notice): void
+  recordEvent(uid: string, notice: Notice): void
 }
 
 type Tell = (reason: string, message: string, warning: boolean) => void
@@ -96,17 +96,20 @@ export class ContainerStarts {
     const sandbox = entry?.sandboxes[0]
     if (!entry || !sandbox?.ready) throw new RuntimeError('CreateContainerError', 'the pod has no sandbox')
     if (entry.containers.some(({ view }) => view.name === container.name && view.attempt === attempt)) return
-    const tell: Tell = (reason, message, warning) => this.#around.tell(uid, { container: container.name, reason, message, warning })
+    const recordEvent: Tell = (reason, message, warning) =>
+      this.#around.recordEvent(uid, { container: container.name, reason, message, warning })
     const sandboxConfig = await this.#around.sandboxes.configOf(pod, sandbox.attempt)
     const component = this.#componentOf(container)
-    const ensured = component ? this.#rootImage(container, sandbox.id) : this.#around.images.ensure(pod, container, sandboxConfig, tell)
+    const ensured = component
+      ? this.#rootImage(container, sandbox.id)
+      : this.#around.images.ensure(pod, container, sandboxConfig, recordEvent)
     const { image, message } = await untilAborted(ensured, canceled)
-    tell('Pulled', message, false)
+    recordEvent('Pulled', message, false)
     const criId = await this.#create(entry, sandbox.id, { pod, container, attempt, image, sandboxConfig, component })
-    tell('Created', 'Container created', false)
+    recordEvent('Created', 'Container created', false)
     await this.#start(entry, sandbox.id, criId, container)
-    tell('Started', 'Container started', false)
-    await untilAborted(this.#postStart(entry, criId, { pod, container }, tell), canceled)
+    recordEvent('Started', 'Container started', false)
+    await untilAborted(this.#postStart(entry, criId, { pod, container }, recordEvent), canceled)
   }
 
   #componentOf({ image = '' }: AnyContainer): ComponentImage | undefined {
@@ -194,7 +197,12 @@ export class ContainerStarts {
     throw new RuntimeError('RunContainerError', wordsOf(failure), { cause: failure })
   }
 
-  async #postStart(entry: PodEntry, criId: string, { pod, container }: { pod: Pod; container: AnyContainer }, tell: Tell): Promise<void> {
+  async #postStart(
+    entry: PodEntry,
+    criId: string,
+    { pod, container }: { pod: Pod; container: AnyContainer },
+    recordEvent: Tell,
+  ): Promise<void> {
     const hook = container.lifecycle?.postStart
     if (!hook) return
     const { client, clock } = this.#options
@@ -203,8 +211,8 @@ export class ContainerStarts {
       await runHook(hook, { pod: podText(pod), container, podIp: entry.ips[0] ?? '', exec }, clock, hookMsMax)
     } catch (error) {
       // The hook's output may contain secrets, so it goes in the container status but not in events.
-      tell('FailedPostStartHook', 'PostStartHook failed', true)
-      tell('Killing', 'FailedPostStartHook', false)
+      recordEvent('FailedPostStartHook', 'PostStartHook failed', true)
+      recordEvent('Killing', 'FailedPostStartHook', false)
       await client.stopContainer(criId, pod.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds).catch(() => undefined)
       throw new RuntimeError('PostStartHookError', messageOf(error), { cause: error })
     }

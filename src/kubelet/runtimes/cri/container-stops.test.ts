@@ -29,7 +29,7 @@ function stopsOf(hookMs: number): ContainerStops {
     logger: silentLogger,
     find: () => entry,
     podIp: () => '',
-    tell: () => undefined,
+    recordEvent: () => undefined,
     specOf: () => ({ name: 'main', lifecycle: { preStop: { exec: { command: ['x'] } } } }),
     stopped: async () => undefined,
   })

@@ -18,7 +18,7 @@ export interface ContainerStopsOptions {
   find(uid: string, name: string): ContainerEntry | undefined
   specOf(uid: string, name: string): AnyContainer | undefined
   podIp(uid: string): string
-  tell(uid: string, notice: Notice): void
+  recordEvent(uid: string, notice: Notice): void
   /** Called after the runtime has stopped the container. */
   stopped(uid: string, entry: ContainerEntry): Promise<void>
 }
@@ -74,14 +74,14 @@ export class ContainerStops {
   }
 
   async #carryOut(stop: Stop, name: string): Promise<void> {
-    const { clock, logger, specOf, tell } = this.#options
+    const { clock, logger, specOf, recordEvent } = this.#options
     const hook = specOf(stop.uid, name)?.lifecycle?.preStop
     if (hook && stop.deadlineMs > clock.monotonic()) {
       stop.hook = 'runs'
       await Promise.race([this.#preStop(stop, name), hurried(stop)]).catch((error: unknown) => {
         // The hook's output may contain secrets, so it must not appear in events.
         logger.error('PreStop hook failed', { container: name, error: messageOf(error) })
-        tell(stop.uid, { container: name, reason: 'FailedPreStopHook', message: 'PreStopHook failed', warning: true })
+        recordEvent(stop.uid, { container: name, reason: 'FailedPreStopHook', message: 'PreStopHook failed', warning: true })
       })
     }
     stop.hook = 'done'

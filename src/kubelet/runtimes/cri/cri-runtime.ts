@@ -92,7 +92,7 @@ export class CriRuntime implements Runtime {
     this.version = options.version
     const { client, clock, logger, pullSecrets, pullRecords, serializePulls: serialize, rotation, relisted, onPulled } = options
     const cache = this.#cache
-    const tell = (uid: string, notice: Notice) => this.#notice(uid, notice)
+    const recordEvent = (uid: string, notice: Notice) => this.#notice(uid, notice)
     const poller = new Poller({
       client,
       clock,
@@ -122,14 +122,14 @@ export class CriRuntime implements Runtime {
     })
     this.#sandboxes = new Sandboxes(
       { ...options, cache },
-      { poller, tell, handlers: () => this.#health.status?.runtimeHandlers, changed: (uid) => this.#handler(uid) },
+      { poller, recordEvent, handlers: () => this.#health.status?.runtimeHandlers, changed: (uid) => this.#handler(uid) },
     )
-    this.#starts = new ContainerStarts({ ...options, cache }, { poller, tell, images: this.#images, sandboxes: this.#sandboxes })
+    this.#starts = new ContainerStarts({ ...options, cache }, { poller, recordEvent, images: this.#images, sandboxes: this.#sandboxes })
     this.#stops = new ContainerStops({
       client,
       clock,
       logger,
-      tell,
+      recordEvent,
       find: (uid, name) => this.#current(uid, name),
       specOf: (uid, name) => containerIn(this.#specs.get(uid), name),
       podIp: (uid) => cache.get(uid)?.ips[0] ?? '',
@@ -261,7 +261,7 @@ export class CriRuntime implements Runtime {
   async startContainer(pod: Pod, container: AnyContainer, attempt: number): Promise<StartReport> {
     this.#specs.set(pod.metadata.uid ?? '', pod)
     await this.#tracked(this.#starts.start(pod, container, attempt))
-    return { told: true }
+    return { eventsRecorded: true }
   }
 
   #credentials({ metadata }: Pod, { credentials, missing }: PullSecrets): readonly Credential[] {
@@ -272,10 +272,11 @@ export class CriRuntime implements Runtime {
 
   /** Ensures that the image of an image volume is present, and returns its ID. Throws RuntimeError. */
   async ensureImage(pod: Pod, image: string, imagePullPolicy: AnyContainer['imagePullPolicy']): Promise<string> {
-    const tell = (reason: string, message: string, warning: boolean) => this.#notice(pod.metadata.uid ?? '', { reason, message, warning })
+    const recordEvent = (reason: string, message: string, warning: boolean) =>
+      this.#notice(pod.metadata.uid ?? '', { reason, message, warning })
     const wanted = { name: '', image, ...(imagePullPolicy ? { imagePullPolicy } : {}) }
-    const ensured = await this.#images.ensure(pod, wanted, await this.#sandboxes.configOf(pod, 0), tell)
-    tell('Pulled', ensured.message, false)
+    const ensured = await this.#images.ensure(pod, wanted, await this.#sandboxes.configOf(pod, 0), recordEvent)
+    recordEvent('Pulled', ensured.message, false)
     return ensured.image.id
   }
 

@@ -52,11 +52,11 @@ export class Images {
     pod: Pod,
     container: AnyContainer,
     sandbox: PodSandboxConfig,
-    tell: (reason: string, message: string, warning: boolean) => void,
+    recordEvent: (reason: string, message: string, warning: boolean) => void,
   ): Promise<EnsuredImage> {
     const { service } = this.#options
     const { image: asked = '' } = container
-    const name = this.#nameOf(asked, tell)
+    const name = this.#nameOf(asked, recordEvent)
     const policy = container.imagePullPolicy ?? (name.full.endsWith(':latest') ? 'Always' : 'IfNotPresent')
     const present = policy === 'Always' ? undefined : await service.imageStatus(name.full)
     if (present && !(await this.#mustPull(pod, name, present)))
@@ -64,10 +64,10 @@ export class Images {
     if (policy === 'Never') {
       // An image that the pod may not use gets the same message, which hides that it is present.
       const message = `Container image "${asked}" is not present with pull policy of Never`
-      tell('ErrImageNeverPull', message, true)
+      recordEvent('ErrImageNeverPull', message, true)
       throw new RuntimeError('ErrImageNeverPull', message)
     }
-    return this.#pull(pod, asked, name, sandbox, tell)
+    return this.#pull(pod, asked, name, sandbox, recordEvent)
   }
 
   async #mustPull(pod: Pod, name: ImageName, { id }: CriImage): Promise<boolean> {
@@ -76,11 +76,11 @@ export class Images {
     return (await records?.mustPull(name.full, id, secrets)) ?? false
   }
 
-  #nameOf(asked: string, tell: (reason: string, message: string, warning: boolean) => void): ImageName {
+  #nameOf(asked: string, recordEvent: (reason: string, message: string, warning: boolean) => void): ImageName {
     try {
       return parseImageName(asked)
     } catch (error) {
-      tell('InspectFailed', messageOf(error), true)
+      recordEvent('InspectFailed', messageOf(error), true)
       throw error
     }
   }
@@ -90,10 +90,10 @@ export class Images {
     asked: string,
     name: ImageName,
     sandbox: PodSandboxConfig,
-    tell: (reason: string, message: string, warning: boolean) => void,
+    recordEvent: (reason: string, message: string, warning: boolean) => void,
   ): Promise<EnsuredImage> {
     const { clock, service, pullSecrets, nodeCredentials, records, serialize = true } = this.#options
-    tell('Pulling', `Pulling image "${asked}"`, false)
+    recordEvent('Pulling', `Pulling image "${asked}"`, false)
     const askedMs = clock.monotonic()
     const credentials = [(await pullSecrets?.(pod)) ?? [], nodeCredentials?.() ?? []].flatMap((source) => credentialsFor(name, source))
     let beganMs = askedMs

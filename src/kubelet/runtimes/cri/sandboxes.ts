@@ -45,7 +45,7 @@ interface Surroundings {
   readonly poller: Pick<Poller, 'ipsOf'>
   /** Returns the runtime's handlers and their features. */
   handlers(): RuntimeStatus['runtimeHandlers'] | undefined
-  tell(uid: string, notice: Notice): void
+  recordEvent(uid: string, notice: Notice): void
   changed(uid: string): void
 }
 
@@ -109,7 +109,7 @@ export class Sandboxes {
     try {
       const before = cache.get(uid)?.sandboxes ?? []
       if (before.length > 0)
-        this.#around.tell(uid, {
+        this.#around.recordEvent(uid, {
           reason: 'SandboxChanged',
           message: 'Pod sandbox changed, it will be killed and re-created.',
           warning: false,

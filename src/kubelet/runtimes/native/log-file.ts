@@ -77,7 +77,7 @@ export class LogFile {
     this.#write('')
     this.#closed = true
     this.#closeFile()
-    this.#tell()
+    this.#notify()
   }
 
   /** Calls `fn` after each write and at the end. */
@@ -89,7 +89,7 @@ export class LogFile {
   #writeLines(stream: LogStream, tag: 'F' | 'P', lines: readonly string[]): boolean {
     if (lines.length === 0) return true
     const isWritten = this.#write(this.#format(stream, tag, lines))
-    this.#tell()
+    this.#notify()
     return isWritten
   }
 
@@ -130,7 +130,7 @@ export class LogFile {
     }
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const fn of this.#listeners) fn()
   }
 }

@@ -31,7 +31,7 @@ export interface CsiVolumeOptions {
   /** True if SELinux is enabled on the host. */
   readonly hasSeLinux?: boolean
   /** Records a Warning event for a pod. */
-  readonly onFault?: ((pod: Pod, reason: string, message: string) => void) | undefined
+  readonly onWarning?: ((pod: Pod, reason: string, message: string) => void) | undefined
   /** Returns whether the Node's status lists the volume as in use, which prevents its detachment. Defaults to true. */
   isReported?(volume: string): boolean
 }
@@ -100,7 +100,7 @@ async function setUp(options: CsiVolumeOptions, request: VolumeRequest): Promise
   })
   if (options.hasSeLinux && !request.isRemount && expectsContextMount(volume, request)) {
     const message = `Volume "${specName(spec)}" is relabeled recursively, because this kubelet cannot mount with an SELinux context. Set seLinuxChangePolicy to Recursive to accept that.`
-    options.onFault?.(pod, 'SELinuxMountUnsupported', message)
+    options.onWarning?.(pod, 'SELinuxMountUnsupported', message)
   }
   if (request.fsGroup && !spec.block && !readOnly && !capability.mount?.group && ownedByGroup(volume, spec))
     await setOwnership(targetPath, { fsGroup: request.fsGroup.id, policy: request.fsGroup.policy, readOnly })

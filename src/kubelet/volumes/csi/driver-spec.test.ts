@@ -61,7 +61,7 @@ beforeEach(async () => {
     mounter: 'none',
     node: { allocatable: () => ({}), hostIps: () => [] },
     csi: { nodeName: 'n1', drivers, hasSeLinux: true },
-    onFault: (_pod, reason) => warnings.push(reason),
+    onWarning: (_pod, reason) => warnings.push(reason),
   })
   await drivers.take({ name, endpoint: join(root, 'csi.sock'), versions: ['1.0.0'] })
 })

@@ -23,14 +23,14 @@ export async function streamCommand(url: string, shape: CommandShape, streams: S
 }
 
 async function converse(connection: SpdyConnection, shape: CommandShape, streams: Streams): Promise<ExitStatus> {
-  const verdict: Uint8Array[] = []
+  const statusChunks: Uint8Array[] = []
   const read = (streamtype: string, take: (chunk: Uint8Array) => void) =>
     new Promise<void>((resolve) => {
       // The write side can stay open, because the server does not wait for it to close.
       connection.open({ streamtype }, { data: take, end: resolve })
     })
   // The server accepts streams in order, and starts the command when all expected streams are open.
-  const over = [read('error', (chunk) => verdict.push(Buffer.from(chunk)))]
+  const over = [read('error', (chunk) => statusChunks.push(Buffer.from(chunk)))]
   if (shape.stdin) void pump(streams.stdin, connection.open({ streamtype: 'stdin' }, { data: () => undefined, end: () => undefined }))
   if (shape.stdout) over.push(read('stdout', (chunk) => streams.stdout(chunk)))
   if (shape.stderr && !shape.tty) over.push(read('stderr', (chunk) => streams.stderr(chunk)))
@@ -39,7 +39,7 @@ async function converse(connection: SpdyConnection, shape: CommandShape, streams
     void pumpSizes(streams.resizes, resize)
   }
   await Promise.all(over)
-  return statusOf(Buffer.concat(verdict).toString('utf8'))
+  return statusOf(Buffer.concat(statusChunks).toString('utf8'))
 }
 
 interface Sink {
