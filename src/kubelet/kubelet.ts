@@ -33,7 +33,7 @@ export interface KubeletOptions extends ComponentDeps {
   /** --register-node */
   readonly registerNode?: boolean
   /** Returns the reason to reject a pod, such as node pressure or shutdown. */
-  readonly refuses?: (pod: Pod) => Verdict | undefined
+  readonly admissionCheck?: (pod: Pod) => Verdict | undefined
   /** The DRA claims, which are unprepared before a pod's termination is reported. */
   readonly claims?: PodClaims
   readonly devices?: PodWorkersOptions['devices']
@@ -104,7 +104,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     references: new References(client, clock, options.simulation),
     recorder,
     ...(prober ? { probes: prober } : {}),
-    ...(options.refuses ? { refuses: options.refuses } : {}),
+    ...(options.admissionCheck ? { admissionCheck: options.admissionCheck } : {}),
     ...(options.claims ? { claims: options.claims } : {}),
     ...(options.devices ? { devices: options.devices } : {}),
     restartMsMax: options.restartMsMax,

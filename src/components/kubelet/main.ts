@@ -210,7 +210,7 @@ async function start(
     ...(simulation ? { simulation: { isSimulated: (pod: Pod) => !inProcess(pod), permissive: flags.bool(permissivePodsFlag.name) } } : {}),
     ...(features
       ? {
-          refuses: (pod: Pod) => features.refuses(pod),
+          admissionCheck: (pod: Pod) => features.admissionCheck(pod),
           claims: features.claims,
           csiNode: features.csiNode,
           devices: (pod: Pod, container: Container) => [

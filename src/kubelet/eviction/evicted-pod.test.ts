@@ -30,7 +30,7 @@ function begin(bootID: string): Kubelet {
     logger: silentLogger,
     client: api.client,
     runtime: new SimRuntime({ clock, version: '0' }),
-    refuses: () => (refused ? { reason: 'Evicted', message: 'The node had condition: [DiskPressure]. ' } : undefined),
+    admissionCheck: () => (refused ? { reason: 'Evicted', message: 'The node had condition: [DiskPressure]. ' } : undefined),
     node: {
       name: 'n1',
       ips: ['192.0.2.1'],

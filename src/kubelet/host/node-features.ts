@@ -92,7 +92,7 @@ export interface NodeFeatures {
   /** Records a Warning event for a pod. */
   warn(pod: Pod, reason: string, message: string): void
   /** Returns the reason to reject a pod at admission, if any. */
-  refuses(pod: Pod): Verdict | undefined
+  admissionCheck(pod: Pod): Verdict | undefined
   /** Returns the parent cgroup of a pod's sandbox. */
   cgroupParent(pod: Pod): string
   /** Creates or updates the pod's cgroup. The runtime calls it before it creates the sandbox. */
@@ -233,7 +233,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
       pressure.conditions().map((state) => (state.type === 'Ready' ? (shutdown.state() ?? options.ready?.() ?? state) : state)),
     devices: plugins.manager,
     claims: dynamic.claims,
-    refuses: (pod) =>
+    admissionCheck: (pod) =>
       shutdown.refusal() ??
       sysctlRefusal(pod, configuration.allowedUnsafeSysctls) ??
       appArmorRefusal(pod, hasAppArmor) ??

@@ -34,7 +34,7 @@ export interface PodWorkersOptions {
   /** The maximum restart backoff. Defaults to five minutes. */
   readonly restartMsMax?: number | undefined
   /** Returns the reason to reject a pod, such as node pressure or shutdown. It runs after the other admission checks pass. */
-  readonly refuses?: (pod: Pod) => Verdict | undefined
+  readonly admissionCheck?: (pod: Pod) => Verdict | undefined
   readonly claims?: PodClaims
   /** Returns the health of a container's devices. Call `wakeAll` when it changes. */
   readonly devices?: (pod: Pod, container: Container) => readonly ResourceStatus[]

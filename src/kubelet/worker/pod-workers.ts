@@ -303,7 +303,7 @@ export class PodWorkers {
     const share = shareOf(pod)
     const runs = this.#options.runtime.pod(uid)?.containers.some(isActive) ?? false
     const admission = node && admissionOf({ pod, share, node, usage, isStatic, runs }, host, this.#records.values())
-    const podFailure = admission?.podFailure ?? this.#options.refuses?.(pod)
+    const podFailure = admission?.podFailure ?? this.#options.admissionCheck?.(pod)
     if (podFailure) {
       record.podFailure = { ...podFailure, message: `Pod was rejected: ${podFailure.message}` }
       this.#events.recordEvent(record, podFailure.reason, podFailure.message, true)
