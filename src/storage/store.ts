@@ -26,11 +26,6 @@ export interface Store {
    * it has not changed. A store that has only one form omits this method.
    */
   isStale?(key: string): Promise<boolean>
-  /**
-   * Converts a value to its stored form without writing it, so that a dry run fails if the real write would. A store whose conversion
-   * cannot fail omits this method.
-   */
-  rehearse?(value: Uint8Array): Promise<void>
   /** Returns the current revision, using a linearizable read. */
   revision(): Promise<number>
   /** Requests a progress batch on every open watch, like etcd's WatchProgressRequest. It does not wait for the batches. */
