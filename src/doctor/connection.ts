@@ -33,6 +33,11 @@ export const connection: Check<Connection> = {
   id: 'connection',
   area: 'control-plane',
   title: 'an API server that is unreachable or belongs to a different cluster',
+  explanation: {
+    reads: 'The kubeconfig and the result of a connection to its server.',
+    manually: 'Send one request, and read the error of the connection or the TLS handshake.',
+    commands: ['kubectl get --raw /api -v=6'],
+  },
   async run(asked) {
     const { evidence, because = asked.behind, ...problem } = await whatFails(asked)
     return [{ ...problem, evidence: [evidence], about: [{ kind: 'APIServer', namespace: '', name: asked.server }], because }]

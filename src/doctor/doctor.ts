@@ -132,6 +132,11 @@ const stranger: Check<ClusterAccess & { readonly behind: readonly Subject[] }> =
   id: 'credentials',
   area: 'control-plane',
   title: 'credentials that the API server rejects',
+  explanation: {
+    reads: "The API server's response to the credentials in the kubeconfig.",
+    manually: 'Ask the API server which user it sees.',
+    commands: ['kubectl auth whoami'],
+  },
   run: async (access) => [
     {
       cause: `the API server at ${new URL(access.server).host} rejects the credentials in the kubeconfig`,

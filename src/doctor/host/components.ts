@@ -20,6 +20,11 @@ export const sharedParts: Check<Hosts> = {
   id: 'shared-parts',
   area: 'control-plane',
   title: 'a local cluster whose store or load balancer is down',
+  explanation: {
+    reads: "The processes of a local cluster's store and load balancer, and their logs.",
+    manually: 'Check that both processes are running.',
+    commands: ['quorate status'],
+  },
   run: async ({ shared }) => shared.filter(({ isServing }) => !isServing).map(sharedPartFinding),
 }
 
@@ -39,6 +44,11 @@ export const components: Check<Hosts> = {
   id: 'components',
   area: 'control-plane',
   title: 'static pods on hosts that are not running or not ready',
+  explanation: {
+    reads: 'The health of the kubelet and the static pods on each host, and their logs.',
+    manually: 'On the host, list the containers and read the log of one that has exited.',
+    commands: ['crictl ps -a', 'crictl logs CONTAINER'],
+  },
   run: async ({ hosts }) =>
     Promise.all(
       hosts.filter(({ isOn }) => isOn).flatMap((host) => host.components.filter(isReported).map((component) => findingOf(host, component))),

@@ -8,6 +8,11 @@ export const machines: Check<Hosts> = {
   id: 'machines',
   area: 'node',
   title: 'hosts of a local cluster that are powered off, paused or partitioned',
+  explanation: {
+    reads: 'The state of the hosts of a local cluster.',
+    manually: 'Check that every node is running.',
+    commands: ['quorate status'],
+  },
   async run({ hosts }) {
     const isolated = grouped(
       hosts.filter(({ isOn, isolation }) => isOn && isolation),

@@ -40,6 +40,11 @@ export const podNetworkProbe: Check<Probing> = {
   id: 'probe-pod-network',
   area: 'network',
   title: 'pods that cannot reach other pods (needs --probe)',
+  explanation: {
+    reads: 'The results of connections between temporary pods.',
+    manually: 'Connect from a pod to the address of a pod on another node.',
+    commands: ['kubectl get pods -A -o wide', 'kubectl exec POD -n NAMESPACE -- nc -vz POD_IP PORT'],
+  },
   async run({ scratch, stations }) {
     const attempts = (await Promise.all([tryPodsOnOneNode(scratch, stations), tryPodsAcrossNodes(scratch, stations)])).flat()
     const failed = attempts.filter(hasFailed)
@@ -66,6 +71,11 @@ export const serviceProbe: Check<Probing> = {
   id: 'probe-services',
   area: 'network',
   title: 'cluster IPs that pods cannot reach (needs --probe)',
+  explanation: {
+    reads: 'The results of connections from temporary pods to cluster IPs.',
+    manually: 'Connect to the cluster IP, then to a pod. If only the pod responds, check kube-proxy.',
+    commands: ['kubectl exec POD -n NAMESPACE -- nc -vz CLUSTER_IP PORT'],
+  },
   async run({ cluster, scratch, stations }) {
     const attempts = await tryServices(scratch, stations)
     const failed = attempts.filter(hasFailed)
@@ -104,6 +114,11 @@ export const dnsProbe: Check<Probing> = {
   id: 'probe-dns',
   area: 'network',
   title: 'Service names that pods cannot resolve (needs --probe)',
+  explanation: {
+    reads: 'The results of DNS lookups in temporary pods.',
+    manually: 'Resolve a Service name from a pod.',
+    commands: ['kubectl run test --rm -i --restart=Never --image=busybox -- nslookup kubernetes.default.svc.cluster.local'],
+  },
   async run({ cluster, scratch, stations }) {
     const lookups = await tryLookups(scratch, stations)
     const failed = lookups.filter(hasFailed)

@@ -34,6 +34,11 @@ export const targetPortProbe: Check<Probing> = {
   id: 'probe-target-ports',
   area: 'network',
   title: 'Services whose pods do not listen on the targetPort (needs --probe)',
+  explanation: {
+    reads: 'Services, pods and the results of connections to their ports.',
+    manually: 'Compare the targetPort with the ports on which the pod listens.',
+    commands: ['kubectl describe service NAME -n NAMESPACE', 'kubectl exec POD -n NAMESPACE -- netstat -ltn'],
+  },
   async run(probing) {
     const { scratch, stations } = probing
     const all = await targetsOf(probing)

@@ -17,6 +17,11 @@ export const accessDenied: Check = {
   id: 'access-denied',
   area: 'application',
   title: 'pods whose ServiceAccount is denied a request by RBAC',
+  explanation: {
+    reads: 'Pods, their logs, ServiceAccounts, roles and bindings.',
+    manually: "Find the forbidden request in the log, and list the permissions of the pod's ServiceAccount.",
+    commands: ['kubectl auth can-i --list -n NAMESPACE --as=system:serviceaccount:NAMESPACE:NAME'],
+  },
   async run(cluster) {
     const logs = (await workloadLogs(cluster)).map(async (each) => ({ ...each, denials: await denialsOf(cluster, each) }))
     const denied = (await Promise.all(logs)).filter(({ denials }) => denials.length > 0)

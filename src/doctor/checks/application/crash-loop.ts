@@ -31,6 +31,11 @@ export const crashLoop: Check = {
   id: 'crash-loop',
   area: 'application',
   title: 'containers that keep crashing or cannot start',
+  explanation: {
+    reads: 'Pods, their events, LimitRanges and the logs of crashed containers.',
+    manually: 'Read the exit code and reason under Last State, then the log of the previous run.',
+    commands: ['kubectl describe pod POD -n NAMESPACE', 'kubectl logs POD -n NAMESPACE --previous'],
+  },
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const containers = (await containersSeen(cluster)).filter(({ pod }) => !isStatic(pod))

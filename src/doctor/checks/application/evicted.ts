@@ -24,6 +24,11 @@ export const evicted: Check = {
   id: 'evicted',
   area: 'application',
   title: 'pods that were evicted or rejected by their node',
+  explanation: {
+    reads: 'Pods.',
+    manually: 'Read the reason and message in the status of each failed pod.',
+    commands: ['kubectl get pods -A --field-selector=status.phase=Failed', 'kubectl describe pod POD -n NAMESPACE'],
+  },
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const ended = (await cluster.list(resources.pods)).flatMap((pod) => endOf(pod, cluster.nowMs) ?? [])

@@ -22,6 +22,11 @@ export const imagePull: Check = {
   id: 'image-pull',
   area: 'application',
   title: 'containers whose image cannot be pulled',
+  explanation: {
+    reads: 'Pods, their events and the names of Secrets.',
+    manually: "Find the container that waits with ErrImagePull or ImagePullBackOff. The Failed event has the registry's error.",
+    commands: ['kubectl describe pod POD -n NAMESPACE'],
+  },
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const waiting = (await containersSeen(cluster)).filter(({ status }) => reasons.has(status?.state?.waiting?.reason ?? ''))

@@ -27,6 +27,11 @@ export const initBlocked: Check = {
   id: 'init-blocked',
   area: 'application',
   title: 'init containers that block their pod from starting',
+  explanation: {
+    reads: 'Pods, Services and the logs of running init containers.',
+    manually: 'Find the init container that is still running, and read its log to see which dependency it waits for.',
+    commands: ['kubectl logs POD -n NAMESPACE -c CONTAINER'],
+  },
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const running = (await containersSeen(cluster)).filter((seen) => isInit(seen) && runsMs(seen, cluster.nowMs) > unknownMs)

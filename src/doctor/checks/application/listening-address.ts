@@ -26,6 +26,11 @@ export const listeningAddress: Check = {
   id: 'listening-address',
   area: 'application',
   title: 'servers that listen only on 127.0.0.1, or on another port than their probe or Service uses',
+  explanation: {
+    reads: 'Pods, their logs and Services.',
+    manually: 'Find the address that the server logs as it starts. Compare it with the ports of its probes and the targetPort.',
+    commands: ['kubectl logs POD -n NAMESPACE', 'kubectl describe service NAME -n NAMESPACE'],
+  },
   async run(cluster) {
     const [workloads, servers] = await Promise.all([workloadLogs(cluster), servicesWithPods(cluster)])
     const pairs = servers.flatMap((server) => server.pods.map((pod) => ({ uid: pod.metadata.uid ?? '', server })))

@@ -36,6 +36,11 @@ export const missingConfig: Check = {
   id: 'missing-config',
   area: 'application',
   title: 'pods that reference a missing ConfigMap, Secret or key',
+  explanation: {
+    reads: 'Pods, their events, ConfigMaps and the names of Secrets.',
+    manually: "Compare the names and keys in the pod's env, envFrom and volumes with the objects in its namespace.",
+    commands: ['kubectl describe pod POD -n NAMESPACE', 'kubectl get configmaps,secrets -n NAMESPACE'],
+  },
   async run(cluster) {
     const all = await cluster.list(resources.pods)
     const writerOf = simulatedWriters(all)

@@ -27,6 +27,11 @@ export const notReady: Check = {
   id: 'not-ready',
   area: 'application',
   title: 'running containers whose readiness or startup probe keeps failing',
+  explanation: {
+    reads: 'Pods, their events and the logs of unready containers.',
+    manually: "Compare the probe's port and path with those that the application serves. The Unhealthy event has the probe's result.",
+    commands: ['kubectl describe pod POD -n NAMESPACE'],
+  },
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const unready = (await containersSeen(cluster)).flatMap((seen): readonly Unready[] => {

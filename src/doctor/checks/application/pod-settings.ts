@@ -20,6 +20,11 @@ export const podSettings: Check = {
   id: 'pod-settings',
   area: 'application',
   title: 'logged errors that a pod field causes (variables, mounts, security context, ports, DNS policy)',
+  explanation: {
+    reads: 'Pods, Services and the logs of failing containers.',
+    manually: 'Find the variable, path or port in the logged error, and look it up in the pod spec.',
+    commands: ['kubectl logs POD -n NAMESPACE --previous', 'kubectl get pod POD -n NAMESPACE -o yaml'],
+  },
   async run(cluster) {
     const [pods, services, workload] = await Promise.all([
       cluster.list(resources.pods),

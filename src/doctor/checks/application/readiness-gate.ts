@@ -21,6 +21,11 @@ export const readinessGate: Check = {
   id: 'readiness-gate',
   area: 'application',
   title: 'pods that are not ready only because of a readiness gate',
+  explanation: {
+    reads: 'Pods.',
+    manually: 'Look for a readiness gate whose condition is missing or not True.',
+    commands: ['kubectl describe pod POD -n NAMESPACE'],
+  },
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const gated = (await cluster.list(resources.pods)).filter(isToRun).flatMap((pod) => gatesOf(pod, cluster.nowMs))

@@ -13,6 +13,11 @@ export const roleBindings: Check = {
   id: 'role-bindings',
   area: 'application',
   title: 'bindings that grant a running pod nothing because their role or subject does not exist',
+  explanation: {
+    reads: 'Pods, ServiceAccounts, roles and bindings.',
+    manually: 'Check that the role and the subjects of each binding exist in the right namespace.',
+    commands: ['kubectl get rolebindings,roles,serviceaccounts -n NAMESPACE -o wide'],
+  },
   async run(cluster) {
     const pods = (await cluster.list(resources.pods)).filter(
       (pod) => isToRun(pod) && accountOf(pod).name !== 'default' && ageMs(cluster.nowMs, pod) > startMs,

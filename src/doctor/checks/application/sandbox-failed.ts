@@ -30,6 +30,11 @@ export const sandboxFailed: Check = {
   id: 'sandbox-failed',
   area: 'application',
   title: 'pods whose sandbox cannot be created (network plugin, RuntimeClass, memory limit)',
+  explanation: {
+    reads: 'Pods and their events.',
+    manually: 'Read the FailedCreatePodSandBox event, which has the error of the runtime or the network plugin.',
+    commands: ['kubectl describe pod POD -n NAMESPACE'],
+  },
   async run(cluster) {
     const waiting = (await cluster.list(resources.pods)).filter(
       (pod) =>

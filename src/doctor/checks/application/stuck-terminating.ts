@@ -25,6 +25,11 @@ export const stuckTerminating: Check = {
   id: 'stuck-terminating',
   area: 'application',
   title: 'pods stuck in Terminating',
+  explanation: {
+    reads: 'Pods, their events and nodes.',
+    manually: 'Check whether the pod has finalizers, and whether its node is Ready.',
+    commands: ['kubectl get pod POD -n NAMESPACE -o yaml', 'kubectl get nodes'],
+  },
   async run(cluster) {
     const pods = (await cluster.list(resources.pods)).filter((pod) => lateMs(pod, cluster.nowMs) > patienceMs)
     if (pods.length === 0) return []

@@ -13,6 +13,11 @@ export const tinyMemory: Check = {
   id: 'tiny-memory',
   area: 'application',
   title: 'memory and ephemeral-storage requests and limits with a mistyped unit, such as 512m',
+  explanation: {
+    reads: 'Pods.',
+    manually: 'Check the suffix of each memory quantity. Mi means mebibytes, but m means thousandths of a byte.',
+    commands: ['kubectl describe pod POD -n NAMESPACE'],
+  },
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const mistyped = (await containersSeen(cluster)).flatMap((seen) => {

@@ -16,6 +16,11 @@ export const unavailableApis: Check = {
   id: 'api-services',
   area: 'control-plane',
   title: 'aggregated APIs that are unavailable',
+  explanation: {
+    reads: 'APIServices, and their Services and endpoints.',
+    manually: 'Look for False in the AVAILABLE column.',
+    commands: ['kubectl get apiservices'],
+  },
   async run(cluster) {
     const services = await cluster.list(resources.apiServices)
     const ill = services.filter(

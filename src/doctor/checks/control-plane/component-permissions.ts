@@ -42,6 +42,11 @@ export const componentPermissions: Check = {
   id: 'component-permissions',
   area: 'control-plane',
   title: 'a scheduler or controller manager without its default RBAC permissions',
+  explanation: {
+    reads: 'ClusterRoles, ClusterRoleBindings and the mirror pods of the control plane.',
+    manually: 'Check that the scheduler and the controller manager still have their default bindings.',
+    commands: ['kubectl auth can-i list pods -A --as system:kube-scheduler', 'kubectl get clusterrolebindings'],
+  },
   async run(cluster) {
     const pods = await staticPods(cluster)
     const podsOf = (component: string) => pods.filter((pod) => componentOf(pod) === component)

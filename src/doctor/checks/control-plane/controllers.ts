@@ -14,6 +14,11 @@ export const controllers: Check = {
   id: 'controllers',
   area: 'control-plane',
   title: 'workloads that no controller has reconciled',
+  explanation: {
+    reads: 'Deployments, StatefulSets and DaemonSets.',
+    manually: 'Check that status.observedGeneration catches up with metadata.generation.',
+    commands: ['kubectl get deployment NAME -n NAMESPACE -o yaml', 'kubectl logs -n kube-system -l component=kube-controller-manager'],
+  },
   async run(cluster) {
     const isUntouched = (object: Observed) =>
       !object.metadata.deletionTimestamp &&

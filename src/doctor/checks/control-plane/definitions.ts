@@ -15,6 +15,11 @@ export const definitions: Check = {
   id: 'definitions',
   area: 'control-plane',
   title: 'CRDs that are not established or whose conversion webhook is down',
+  explanation: {
+    reads: 'CRDs, and the Services of their conversion webhooks.',
+    manually: 'Read the Established and NamesAccepted conditions.',
+    commands: ['kubectl describe crd NAME'],
+  },
   async run(cluster) {
     const all = await cluster.list(resources.customResourceDefinitions)
     const settled = all.filter(({ metadata }) => cluster.nowMs - Date.parse(metadata.creationTimestamp ?? '') > youngMs)

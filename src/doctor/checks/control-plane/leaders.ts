@@ -23,6 +23,11 @@ export const leaders: Check = {
   id: 'leaders',
   area: 'control-plane',
   title: 'a scheduler or controller manager without an active leader',
+  explanation: {
+    reads: 'The Leases of the scheduler and the controller manager, and their pods.',
+    manually: 'Check that each Lease has a holder and a recent renewTime.',
+    commands: ['kubectl get leases kube-scheduler kube-controller-manager -n kube-system -o yaml'],
+  },
   async run(cluster) {
     const [leases, ageOf, pods] = await Promise.all([cluster.list(resources.leases), leaseAges(cluster), staticPods(cluster)])
     const lost = Object.entries(duties).map(async ([component, duty]) => {

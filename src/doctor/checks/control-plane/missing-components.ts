@@ -12,6 +12,11 @@ export const missingComponents: Check = {
   id: 'missing-components',
   area: 'control-plane',
   title: 'control plane nodes with a missing or unreadable static pod manifest',
+  explanation: {
+    reads: 'Control plane nodes and their mirror pods.',
+    manually: 'Check that each control plane node has the same static pods.',
+    commands: ['kubectl get pods -n kube-system -l tier=control-plane -o wide'],
+  },
   async run(cluster) {
     const [pods, nodes] = await Promise.all([staticPods(cluster), cluster.list(resources.nodes)])
     const settled = nodes.filter(({ metadata }) => cluster.nowMs - Date.parse(metadata.creationTimestamp ?? '') > youngMs)

@@ -14,6 +14,11 @@ export const redundancy: Check = {
   id: 'redundancy',
   area: 'control-plane',
   title: 'a control plane or etcd cluster that cannot tolerate another node failure',
+  explanation: {
+    reads: 'Control plane nodes and their pods.',
+    manually: 'Count the ready API servers and etcd members. etcd needs more than half of its members.',
+    commands: ['kubectl get pods -n kube-system -l tier=control-plane -o wide'],
+  },
   async run(cluster) {
     const [pods, nodes] = await Promise.all([staticPods(cluster), cluster.list(resources.nodes)])
     const planes = controlPlaneNodes(pods)

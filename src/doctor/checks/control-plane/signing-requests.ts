@@ -19,6 +19,11 @@ export const signingRequests: Check = {
   id: 'signing-requests',
   area: 'control-plane',
   title: 'kubelet certificate signing requests that are not approved or not signed',
+  explanation: {
+    reads: 'CertificateSigningRequests.',
+    manually: 'Look for requests from kubelets that are Pending, or Approved but not Issued.',
+    commands: ['kubectl get csr'],
+  },
   async run(cluster) {
     const requests = (await cluster.list(resources.certificateSigningRequests)).filter(({ spec }) => spec.signerName in consequences)
     const createdMs = ({ metadata }: CertificateSigningRequest) => Date.parse(metadata.creationTimestamp ?? '')

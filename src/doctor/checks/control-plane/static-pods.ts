@@ -23,6 +23,11 @@ export const staticPodCrashes: Check = {
   id: 'static-pods',
   area: 'control-plane',
   title: 'control plane static pods that crash or never become ready',
+  explanation: {
+    reads: 'The mirror pods of the control plane and their logs.',
+    manually: 'Find the pod that restarts or is not ready, and read the log of its previous run.',
+    commands: ['kubectl get pods -n kube-system -l tier=control-plane', 'kubectl logs POD -n NAMESPACE --previous'],
+  },
   async run(cluster) {
     const pods = (await staticPods(cluster)).filter(isToRun)
     const findings = pods.flatMap((pod) =>

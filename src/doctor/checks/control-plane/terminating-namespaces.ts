@@ -15,6 +15,11 @@ export const terminatingNamespaces: Check = {
   id: 'terminating-namespaces',
   area: 'control-plane',
   title: 'namespaces stuck in Terminating',
+  explanation: {
+    reads: 'Namespaces, pods and APIServices.',
+    manually: "Read the namespace's conditions, which name the remaining objects and finalizers.",
+    commands: ['kubectl get namespace NAME -o yaml'],
+  },
   async run(cluster) {
     const namespaces = await cluster.list(resources.namespaces)
     const stuck = namespaces.filter(({ metadata }) => cluster.nowMs - Date.parse(metadata.deletionTimestamp ?? '') > usualMs)

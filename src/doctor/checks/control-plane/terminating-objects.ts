@@ -43,6 +43,11 @@ export const terminatingObjects: Check = {
   id: 'terminating-objects',
   area: 'control-plane',
   title: 'deleted objects that a finalizer still holds',
+  explanation: {
+    reads: 'The metadata of objects of every kind, including custom resources.',
+    manually: 'For an object with a deletionTimestamp, find the controller that owns each of its finalizers.',
+    commands: ['kubectl get KIND NAME -n NAMESPACE -o yaml'],
+  },
   async run(cluster) {
     const groups = grouped(await heldObjects(cluster), ({ subject, finalizers }) =>
       // Each protected volume has its own user.

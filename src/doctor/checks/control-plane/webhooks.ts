@@ -51,6 +51,15 @@ export const webhooks: Check = {
   id: 'webhooks',
   area: 'control-plane',
   title: 'admission webhooks whose Service is unavailable or whose caBundle is invalid',
+  explanation: {
+    reads:
+      'Webhook configurations, their Services and endpoints, namespaces and events. If the pods are simulated, it also sends a GET through the Service proxy.',
+    manually: 'Check that the Service of each webhook has ready endpoints, and that caBundle holds the CA of its certificate.',
+    commands: [
+      'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations -o yaml',
+      'kubectl get endpointslices -n NAMESPACE',
+    ],
+  },
   async run(cluster) {
     const ill = await illOf(cluster, await configured(cluster))
     const together = grouped(ill, ({ configuration, webhook, fault }) => `${subjectText(configuration)} ${webhook.failurePolicy} ${fault}`)

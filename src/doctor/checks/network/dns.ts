@@ -22,6 +22,11 @@ export const dns: Check = {
   id: 'dns',
   area: 'network',
   title: 'cluster DNS that is missing, has no ready pods, or runs on only one node',
+  explanation: {
+    reads: 'Services, pods and workloads.',
+    manually: 'Check that the DNS Service exists, and that its pods are ready on more than one node.',
+    commands: ['kubectl get services,pods -n kube-system -l k8s-app=kube-dns -o wide'],
+  },
   async run(cluster) {
     const [services, pods, addons] = await Promise.all([
       cluster.list(resources.services),

@@ -33,6 +33,11 @@ export const gatewayRoutes: Check = {
   id: 'gateway-routes',
   area: 'network',
   title: 'Gateway API routes that cannot attach to their Gateway or use their backends',
+  explanation: {
+    reads: 'Routes, Gateways, ReferenceGrants, Services and namespaces.',
+    manually: "Read the route's Accepted and ResolvedRefs conditions. Compare its parentRefs with the Gateway's listeners.",
+    commands: ['kubectl describe httproute NAME -n NAMESPACE', 'kubectl describe gateways -A'],
+  },
   async run(cluster) {
     // Without this request, a user with few permissions would be told that an API which is not installed could not be checked.
     if ((await cluster.text(`/apis/${gatewayGroup}`)).status === 404) return []

@@ -13,6 +13,11 @@ export const gateways: Check = {
   id: 'gateways',
   area: 'network',
   title: 'Gateways whose class, certificate or listeners are not usable',
+  explanation: {
+    reads: 'Gateways, GatewayClasses, ReferenceGrants and the names of Secrets.',
+    manually: 'Read the conditions of the Gateway, its listeners and its class.',
+    commands: ['kubectl describe gateways -A', 'kubectl get gatewayclasses'],
+  },
   async run(cluster) {
     if ((await cluster.text(`/apis/${gatewayGroup}`)).status === 404) return []
     const all = (await gatewayObjects<Gateway>(cluster.list, 'gateways')).filter(

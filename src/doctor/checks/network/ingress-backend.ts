@@ -19,6 +19,11 @@ export const ingressBackend: Check = {
   id: 'ingress-backend',
   area: 'network',
   title: 'Ingresses that route to a Service or port that does not exist',
+  explanation: {
+    reads: 'Ingresses and Services.',
+    manually: 'Compare the name and port of each backend with the Services in the same namespace.',
+    commands: ['kubectl describe ingress NAME -n NAMESPACE', 'kubectl get services -n NAMESPACE'],
+  },
   async run(cluster) {
     const services = new Map((await cluster.list(resources.services)).map((service) => [keyOf(service), service]))
     const backends = (await cluster.list(resources.ingresses)).flatMap((ingress) =>

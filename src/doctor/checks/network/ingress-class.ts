@@ -20,6 +20,11 @@ export const ingressClass: Check = {
   id: 'ingress-class',
   area: 'network',
   title: 'Ingresses whose IngressClass is not set or does not exist',
+  explanation: {
+    reads: 'Ingresses and IngressClasses.',
+    manually: 'For an Ingress without an address, check that its class exists.',
+    commands: ['kubectl get ingresses,ingressclasses -A'],
+  },
   async run(cluster) {
     const classes = await cluster.list(resources.ingressClasses)
     const isKnown = (ingress: Ingress) => {

@@ -16,6 +16,11 @@ export const ingressConflict: Check = {
   id: 'ingress-conflict',
   area: 'network',
   title: 'Ingresses that route the same host and path to different Services',
+  explanation: {
+    reads: 'Ingresses.',
+    manually: 'Look for two Ingresses of one class that have the same host and path.',
+    commands: ['kubectl describe ingresses -A'],
+  },
   async run(cluster) {
     const ingresses = (await cluster.list(resources.ingresses)).filter(
       (each) =>

@@ -21,6 +21,11 @@ export const ingressTls: Check = {
   id: 'ingress-tls',
   area: 'network',
   title: 'Ingresses whose TLS Secret does not exist',
+  explanation: {
+    reads: 'Ingresses and the names of Secrets.',
+    manually: 'Check that each secretName under tls exists in the same namespace.',
+    commands: ['kubectl describe ingress NAME -n NAMESPACE', 'kubectl get secrets -n NAMESPACE'],
+  },
   async run(cluster) {
     const named = (await cluster.list(resources.ingresses))
       .filter(needsSecret)

@@ -23,6 +23,11 @@ export const loadBalancer: Check = {
   id: 'load-balancer',
   area: 'network',
   title: 'Services of type LoadBalancer that have no external address',
+  explanation: {
+    reads: 'Services and their events.',
+    manually: "Look for a pending external IP, and read the Service's events.",
+    commands: ['kubectl get services -A', 'kubectl describe service NAME -n NAMESPACE'],
+  },
   async run(cluster) {
     const waiting = (await cluster.list(resources.services)).filter(
       (service) =>

@@ -21,6 +21,11 @@ export const networkPolicyApi: Check = {
   id: 'network-policy-api',
   area: 'network',
   title: 'NetworkPolicies that keep pods from the API server',
+  explanation: {
+    reads: "NetworkPolicies, pods, their logs and the API server's EndpointSlice.",
+    manually: 'Check that an egress rule allows the address and port of the API server. A policy never sees the address of its Service.',
+    commands: ['kubectl get endpointslice kubernetes -n default', 'kubectl describe networkpolicies -n NAMESPACE'],
+  },
   async run(cluster) {
     if ((await cluster.list(resources.networkPolicies)).length === 0) return []
     const service = await unlessForbidden(readObject<Service>(cluster, '/api/v1/namespaces/default/services/kubernetes'))

@@ -19,6 +19,11 @@ export const networkPolicyDns: Check = {
   id: 'network-policy-dns',
   area: 'network',
   title: 'NetworkPolicies that block pods from reaching cluster DNS',
+  explanation: {
+    reads: 'NetworkPolicies, pods, namespaces and the DNS Service.',
+    manually: 'For the egress policies that select a pod, check that a rule allows port 53/UDP to the DNS pods.',
+    commands: ['kubectl describe networkpolicies -n NAMESPACE'],
+  },
   async run(cluster) {
     const policiesOf = await policiesFor(cluster, 'Egress')
     const bound = (await cluster.list(resources.pods)).flatMap((pod) => {

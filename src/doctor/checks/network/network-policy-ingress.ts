@@ -19,6 +19,14 @@ export const networkPolicyIngress: Check = {
   id: 'network-policy-ingress',
   area: 'network',
   title: 'NetworkPolicies that keep the ingress controller from a backend',
+  explanation: {
+    reads: 'Ingresses, Services, pods, namespaces and NetworkPolicies.',
+    manually: "Check that a policy on the backend's pods admits the namespace and labels of the ingress controller's pods.",
+    commands: [
+      'kubectl describe networkpolicies -n NAMESPACE',
+      'kubectl get pods -A -l app.kubernetes.io/name=ingress-nginx --show-labels',
+    ],
+  },
   async run(cluster) {
     const [ingresses, policies] = await Promise.all([cluster.list(resources.ingresses), cluster.list(resources.networkPolicies)])
     if (ingresses.length === 0 || policies.length === 0) return []

@@ -24,6 +24,11 @@ export const networkPolicyPeers: Check = {
   id: 'network-policy-peers',
   area: 'network',
   title: 'NetworkPolicy rules whose selectors narrowly miss their peers',
+  explanation: {
+    reads: 'NetworkPolicies, pods, workloads and namespaces.',
+    manually: 'Compare each podSelector and namespaceSelector with the labels of the intended peer.',
+    commands: ['kubectl describe networkpolicies -n NAMESPACE', 'kubectl get namespaces,pods -A --show-labels'],
+  },
   async run(cluster) {
     const policies = (await cluster.list(resources.networkPolicies)).filter((each) => msSince(cluster.nowMs, changedAt(each)) > graceMs)
     if (policies.length === 0) return []

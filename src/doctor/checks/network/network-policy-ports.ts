@@ -24,6 +24,11 @@ export const networkPolicyPorts: Check = {
   id: 'network-policy-ports',
   area: 'network',
   title: "NetworkPolicy rules that allow a Service's port instead of its targetPort",
+  explanation: {
+    reads: 'NetworkPolicies, Services and pods.',
+    manually: 'Check that each rule names the port of the pod. A policy never sees the port of the Service.',
+    commands: ['kubectl describe networkpolicies,services -n NAMESPACE'],
+  },
   async run(cluster) {
     const policies = await cluster.list(resources.networkPolicies)
     if (policies.length === 0) return []

@@ -12,6 +12,11 @@ export const networkPolicy: Check = {
   id: 'network-policy',
   area: 'network',
   title: 'NetworkPolicies that block all traffic to a Service',
+  explanation: {
+    reads: 'NetworkPolicies, Services and pods.',
+    manually: "For the policies that select the Service's pods, check that an ingress rule allows the target port.",
+    commands: ['kubectl describe networkpolicies -n NAMESPACE'],
+  },
   async run(cluster) {
     const policiesOf = await policiesFor(cluster, 'Ingress')
     const closed = (await servicesWithPods(cluster)).flatMap((seen) =>

@@ -19,6 +19,11 @@ export const nodeNetwork: Check = {
   id: 'node-network',
   area: 'network',
   title: 'nodes whose pod network or kube-proxy is not working',
+  explanation: {
+    reads: 'Nodes and the pods of the network add-ons.',
+    manually: "Check the node's conditions, and that its kube-proxy and pod network pods are ready.",
+    commands: ['kubectl describe node NODE', 'kubectl get pods -A -o wide'],
+  },
   async run(cluster) {
     const [nodes, pods] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods)])
     const workload = await workloadOf(cluster)

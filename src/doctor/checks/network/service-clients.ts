@@ -37,6 +37,11 @@ export const serviceClients: Check = {
   id: 'service-clients',
   area: 'network',
   title: 'pods that call a Service by a wrong name or port, or that a NetworkPolicy keeps from it',
+  explanation: {
+    reads: 'Pods, their logs and ConfigMaps, Services, workloads and NetworkPolicies.',
+    manually: "Compare the addresses in the client's variables with the names and ports of the Services, and with the NetworkPolicies.",
+    commands: ['kubectl describe pod POD -n NAMESPACE', 'kubectl get services,networkpolicies -n NAMESPACE'],
+  },
   async run(cluster) {
     const [workloads, services, servers, blockedPath] = await Promise.all([
       workloadLogs(cluster),

@@ -13,6 +13,11 @@ export const serviceForeignPods: Check = {
   id: 'service-foreign-pods',
   area: 'network',
   title: 'Services whose selector also matches pods that do not serve their ports',
+  explanation: {
+    reads: 'Services and pods.',
+    manually: 'List the pods that the selector matches, and check that all of them serve the port.',
+    commands: ['kubectl get pods -n NAMESPACE -l SELECTOR'],
+  },
   async run(cluster) {
     const [services, ownerOf] = await Promise.all([servicesWithPods(cluster), workloadOf(cluster)])
     return services.filter(({ service }) => !isHeadless(service)).flatMap((seen) => findingsOf(seen, ownerOf))

@@ -17,6 +17,11 @@ export const serviceNoEndpoints: Check = {
   id: 'service-no-endpoints',
   area: 'network',
   title: 'Services with no ready pods',
+  explanation: {
+    reads: 'Services and pods.',
+    manually: "Check that the Service's EndpointSlices have a ready endpoint.",
+    commands: ['kubectl describe endpointslices -n NAMESPACE -l kubernetes.io/service-name=NAME'],
+  },
   async run(cluster) {
     const dead = (await servicesWithPods(cluster)).filter(
       ({ service, pods }) =>

@@ -17,6 +17,11 @@ export const servicePorts: Check = {
   id: 'service-ports',
   area: 'network',
   title: 'Services whose targetPort matches no container port',
+  explanation: {
+    reads: 'Services and pods.',
+    manually: "Compare the Service's targetPort and protocol with the container ports.",
+    commands: ['kubectl describe service NAME -n NAMESPACE', 'kubectl describe pod POD -n NAMESPACE'],
+  },
   async run(cluster) {
     // Clients of a headless Service choose the port themselves.
     const seen = (await servicesWithPods(cluster)).filter(({ service }) => !isHeadless(service))

@@ -21,6 +21,11 @@ export const serviceSelector: Check = {
   id: 'service-selector',
   area: 'network',
   title: 'Services whose selector matches no pods',
+  explanation: {
+    reads: 'Services, pods and workloads.',
+    manually: "Compare the Service's selector with the labels of the pods in its namespace.",
+    commands: ['kubectl get services -n NAMESPACE -o wide', 'kubectl get pods -n NAMESPACE --show-labels'],
+  },
   async run(cluster) {
     const [services, pods] = await Promise.all([cluster.list(resources.services), cluster.list(resources.pods)])
     const templates = await templatesOf(cluster)

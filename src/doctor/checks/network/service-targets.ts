@@ -19,6 +19,12 @@ export const serviceTargets: Check = {
   id: 'service-targets',
   area: 'network',
   title: 'Services whose manual endpoints or externalName lead nowhere',
+  explanation: {
+    reads: 'Services and their endpoints.',
+    manually:
+      'For a Service without a selector, compare its ports with those of its endpoints. For an ExternalName Service, check that the name exists.',
+    commands: ['kubectl describe service NAME -n NAMESPACE', 'kubectl get endpointslices -n NAMESPACE'],
+  },
   async run(cluster) {
     const manual = (await cluster.list(resources.services)).filter(
       (service) => !selectsPods(service) && keyOf(service) !== 'default/kubernetes' && ageMs(cluster.nowMs, service) > graceMs,

@@ -35,6 +35,11 @@ export const nodeNotReady: Check = {
   id: 'node-not-ready',
   area: 'node',
   title: 'nodes that are NotReady or have stopped reporting',
+  explanation: {
+    reads: 'Nodes, their Leases and their events.',
+    manually: 'Read the Ready condition. Unknown means that the kubelet has stopped reporting, so read its log on the host.',
+    commands: ['kubectl describe node NODE', 'journalctl -u kubelet -n 50'],
+  },
   async run(cluster) {
     const nodes = (await cluster.list(resources.nodes)).filter(({ metadata }) => !metadata.deletionTimestamp)
     const silence = await silences(cluster)

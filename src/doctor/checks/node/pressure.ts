@@ -41,6 +41,11 @@ export const nodePressure: Check = {
   id: 'node-pressure',
   area: 'node',
   title: 'nodes under memory, disk or PID pressure',
+  explanation: {
+    reads: 'Nodes.',
+    manually: 'Read the MemoryPressure, DiskPressure and PIDPressure conditions.',
+    commands: ['kubectl describe node NODE'],
+  },
   async run(cluster) {
     const [nodes, pods] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods)])
     const evictedFrom = ({ metadata }: Node) =>

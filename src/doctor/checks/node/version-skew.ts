@@ -10,6 +10,11 @@ export const versionSkew: Check = {
   id: 'version-skew',
   area: 'node',
   title: 'kubelets that violate the version skew policy',
+  explanation: {
+    reads: 'Nodes and the version of the API server.',
+    manually: 'Check that no kubelet is newer than the API server, or more than three minor versions older.',
+    commands: ['kubectl version', 'kubectl get nodes'],
+  },
   async run(cluster) {
     const { status, body } = await cluster.text('/version')
     const { gitVersion = '' } = status === 200 ? (JSON.parse(body) as { readonly gitVersion?: string }) : {}

@@ -15,6 +15,11 @@ export const claimPending: Check = {
   id: 'claim-pending',
   area: 'storage',
   title: 'PVCs that are Pending or Lost, and PersistentVolumes that have failed',
+  explanation: {
+    reads: 'PVCs, their events, PersistentVolumes, StorageClasses and pods.',
+    manually: "Compare the PVC's class, size, access modes and volume mode with the available volumes and classes.",
+    commands: ['kubectl describe pvc NAME -n NAMESPACE', 'kubectl get persistentvolumes,storageclasses'],
+  },
   async run(cluster) {
     const [claims, volumes] = await Promise.all([cluster.list(resources.persistentVolumeClaims), cluster.list(resources.persistentVolumes)])
     const failed = volumes.filter(({ status }) => status?.phase === 'Failed').map(failedVolume)

@@ -25,6 +25,11 @@ export const mountFailed: Check = {
   id: 'mount-failed',
   area: 'storage',
   title: 'pods whose volumes cannot be attached or mounted',
+  explanation: {
+    reads: 'Pods, their events, PVCs, VolumeAttachments and nodes.',
+    manually: 'Read the FailedMount or FailedAttachVolume event, and check to which node the volume is attached.',
+    commands: ['kubectl describe pod POD -n NAMESPACE', 'kubectl get volumeattachments'],
+  },
   async run(cluster) {
     const pods = await cluster.list(resources.pods)
     const waiting = pods.filter((pod) => isToRun(pod) && pod.spec?.nodeName && pod.spec.volumes && !isStarted(pod))

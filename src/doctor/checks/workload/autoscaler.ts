@@ -19,6 +19,11 @@ export const autoscaler: Check = {
   id: 'autoscaler',
   area: 'application',
   title: 'HorizontalPodAutoscalers that cannot scale (missing metrics, requests or target)',
+  explanation: {
+    reads: 'HorizontalPodAutoscalers.',
+    manually: 'Read the AbleToScale and ScalingActive conditions, and check that pod metrics are available.',
+    commands: ['kubectl describe hpa NAME -n NAMESPACE', 'kubectl top pods -n NAMESPACE'],
+  },
   async run(cluster) {
     const autoscalers = await cluster.list(resources.horizontalPodAutoscalers)
     const problems = autoscalers.flatMap((each) => rivalry(cluster.nowMs, each, autoscalers) ?? problemOf(cluster.nowMs, each) ?? [])

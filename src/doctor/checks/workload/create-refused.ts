@@ -36,6 +36,11 @@ export const createRefused: Check = {
   id: 'create-refused',
   area: 'application',
   title: 'workloads whose pods are rejected (ResourceQuota, Pod Security, LimitRange, webhooks)',
+  explanation: {
+    reads: 'ReplicaSets, StatefulSets, DaemonSets, Jobs, their events, LimitRanges and webhook configurations.',
+    manually: 'The pods do not exist, so read the FailedCreate event of their controller.',
+    commands: ['kubectl get events -A --field-selector=reason=FailedCreate'],
+  },
   async run(cluster) {
     const short = (await shortOfPods(cluster)).filter(
       ({ object, message = '' }) => lasting.test(message) || msSince(cluster.nowMs, changedAt(object)) > graceMs,

@@ -25,6 +25,11 @@ export const cronJobSchedule: Check = {
   id: 'cronjob-schedule',
   area: 'application',
   title: 'CronJobs that miss their starting deadline, pile up Jobs or replace every run',
+  explanation: {
+    reads: 'CronJobs and their Jobs.',
+    manually: 'Compare the last schedule time with the schedule, startingDeadlineSeconds and concurrencyPolicy.',
+    commands: ['kubectl describe cronjob NAME -n NAMESPACE'],
+  },
   async run(cluster) {
     const [cronJobs, jobs, podsOf] = await Promise.all([
       cluster.list(resources.cronJobs),

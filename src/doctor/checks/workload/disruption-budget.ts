@@ -22,6 +22,11 @@ export const disruptionBudget: Check = {
   id: 'disruption-budget',
   area: 'application',
   title: 'PodDisruptionBudgets that overlap or can never allow an eviction',
+  explanation: {
+    reads: 'PodDisruptionBudgets, pods and nodes.',
+    manually: 'Look for a budget that allows no disruptions although all its pods are healthy, and for two budgets with the same pods.',
+    commands: ['kubectl get poddisruptionbudgets -A'],
+  },
   async run(cluster) {
     const budgets = (await cluster.list(resources.podDisruptionBudgets)).filter((each) => msSince(cluster.nowMs, changedAt(each)) > graceMs)
     if (budgets.length === 0) return []

@@ -18,6 +18,11 @@ export const jobFailed: Check = {
   id: 'job-failed',
   area: 'application',
   title: 'Jobs that failed in the last 24 hours with no successful run since',
+  explanation: {
+    reads: 'Jobs, their pods and the logs of failed containers.',
+    manually: "Read the Job's Failed condition and the log of its last pod.",
+    commands: ['kubectl describe job NAME -n NAMESPACE', 'kubectl logs job/NAME -n NAMESPACE'],
+  },
   async run(cluster) {
     const jobs = await cluster.list(resources.jobs)
     const runs = grouped(jobs, (job) => subjectText(ownerOf(job)))

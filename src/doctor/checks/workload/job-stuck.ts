@@ -22,6 +22,11 @@ export const jobStuck: Check = {
   id: 'job-stuck',
   area: 'application',
   title: 'Jobs that never finish, and CronJobs that they block',
+  explanation: {
+    reads: 'Jobs, CronJobs, their events and pods.',
+    manually: 'Look for a pod in which one container has completed while another keeps running, and for JobAlreadyActive events.',
+    commands: ['kubectl get cronjobs,jobs,pods -n NAMESPACE'],
+  },
   async run(cluster) {
     const [jobs, cronJobs, podsOf, workload] = await Promise.all([
       cluster.list(resources.jobs),

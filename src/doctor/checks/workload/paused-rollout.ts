@@ -15,6 +15,11 @@ export const pausedRollout: Check = {
   id: 'paused-rollout',
   area: 'application',
   title: 'rollouts that have been paused for more than 10 minutes, or before they created any pod',
+  explanation: {
+    reads: 'Deployments.',
+    manually: 'Look for spec.paused, and for fewer updated replicas than desired.',
+    commands: ['kubectl get deployment NAME -n NAMESPACE -o yaml'],
+  },
   async run(cluster) {
     const paused = (await cluster.list(resources.deployments)).filter(
       (deployment) =>

@@ -12,6 +12,11 @@ export const spreadSelector: Check = {
   id: 'spread-selector',
   area: 'application',
   title: 'topology spread constraints whose labelSelector matches no pods',
+  explanation: {
+    reads: 'Pods and workloads.',
+    manually: "Compare the labelSelector of each topology spread constraint with the pods' labels.",
+    commands: ['kubectl get pod POD -n NAMESPACE -o yaml'],
+  },
   async run(cluster) {
     const [pods, workload] = await Promise.all([cluster.list(resources.pods), workloadOf(cluster)])
     const constrained = pods.filter((pod) => isToRun(pod) && pod.spec?.topologySpreadConstraints?.length)

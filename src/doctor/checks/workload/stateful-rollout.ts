@@ -19,6 +19,11 @@ export const statefulRollout: Check = {
   id: 'stateful-rollout',
   area: 'application',
   title: 'StatefulSet rollouts that wait for a broken pod of an earlier revision, or that their update strategy holds',
+  explanation: {
+    reads: 'StatefulSets and pods.',
+    manually: 'Compare the revision of each pod with status.updateRevision, and check the type and partition of the update strategy.',
+    commands: ['kubectl get pods -n NAMESPACE -L controller-revision-hash', 'kubectl get statefulset NAME -n NAMESPACE -o yaml'],
+  },
   async run(cluster) {
     const [sets, podsOf] = await Promise.all([cluster.list(resources.statefulSets), controlledPods(cluster)])
     return sets.flatMap((set): Finding[] => {

@@ -25,6 +25,11 @@ export const statefulService: Check = {
   id: 'stateful-service',
   area: 'application',
   title: 'StatefulSets whose pods cannot be resolved because of their Service',
+  explanation: {
+    reads: 'StatefulSets, Services, pods and the logs of unready pods.',
+    manually: 'Check that serviceName names a headless Service that selects the pods.',
+    commands: ['kubectl get statefulsets,services -n NAMESPACE -o yaml'],
+  },
   async run(cluster) {
     const [sets, services, podsOf, pods] = await Promise.all([
       cluster.list(resources.statefulSets),

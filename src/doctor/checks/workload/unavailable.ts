@@ -28,6 +28,11 @@ export const unavailable: Check = {
   id: 'unavailable',
   area: 'application',
   title: 'workloads with too few ready replicas, and stuck rollouts',
+  explanation: {
+    reads: 'Deployments, StatefulSets, DaemonSets, ReplicaSets and pods.',
+    manually: 'Compare the ready and desired replicas, then describe a pod that is not ready.',
+    commands: ['kubectl get deployments,statefulsets,daemonsets -A', 'kubectl describe pod POD -n NAMESPACE'],
+  },
   async run(cluster) {
     const owner = await workloadOf(cluster)
     const pods = (await cluster.list(resources.pods)).filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')

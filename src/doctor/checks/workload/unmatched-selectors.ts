@@ -28,6 +28,11 @@ export const unmatchedSelectors: Check = {
   id: 'unmatched-selectors',
   area: 'application',
   title: 'NetworkPolicies and PodDisruptionBudgets whose selector narrowly misses its pods',
+  explanation: {
+    reads: 'NetworkPolicies, PodDisruptionBudgets, pods and workloads.',
+    manually: 'Compare each selector with the labels of the pods in its namespace.',
+    commands: ['kubectl describe networkpolicies,poddisruptionbudgets -n NAMESPACE', 'kubectl get pods -n NAMESPACE --show-labels'],
+  },
   async run(cluster) {
     const [policies, budgets] = await Promise.all([cluster.list(resources.networkPolicies), cluster.list(resources.podDisruptionBudgets)])
     const all = [

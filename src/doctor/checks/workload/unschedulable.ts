@@ -34,6 +34,11 @@ export const unschedulable: Check = {
   id: 'unschedulable',
   area: 'application',
   title: 'pods that cannot be scheduled (requests, labels, taints, PVCs)',
+  explanation: {
+    reads: 'Pods, their events, nodes, PVCs, PersistentVolumes and StorageClasses.',
+    manually: "Read the FailedScheduling event. Compare the pod's requests, selectors and tolerations with the nodes.",
+    commands: ['kubectl describe pod POD -n NAMESPACE', 'kubectl describe nodes'],
+  },
   async run(cluster) {
     const pods = await cluster.list(resources.pods)
     const waiting = pods.filter((pod): pod is Waiting => isToRun(pod) && pod.spec !== undefined && !pod.spec.nodeName)

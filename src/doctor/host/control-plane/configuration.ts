@@ -72,6 +72,11 @@ export const componentConfiguration: Check<Hosts> = {
   id: 'component-configuration',
   area: 'control-plane',
   title: 'a control plane component with a wrong command, image, flag, file, volume, port or probe',
+  explanation: {
+    reads: 'The static pod manifests on each host, the files that they name, and the logs of the components.',
+    manually: 'On the host, check that each path in a flag exists and is mounted, and that each address has a listener.',
+    commands: ['cat /etc/kubernetes/manifests/COMPONENT.yaml', 'crictl logs CONTAINER'],
+  },
   run: perHost(async (host, hosts) =>
     allFindings((await instancesOn(host)).filter(runsDirectly).map((instance) => inspect(instance, hosts))),
   ),

@@ -19,6 +19,11 @@ export const apiEndpoint: Check<Hosts> = {
   id: 'api-endpoint',
   area: 'control-plane',
   title: 'a virtual IP or load balancer that does not lead to the API servers',
+  explanation: {
+    reads: "The cluster's endpoint, and the manifests of the API servers and of the load balancer.",
+    manually: 'Request the health of each API server directly, then through the endpoint.',
+    commands: ['curl -k https://SERVER:PORT/livez'],
+  },
   async run(hosts) {
     const servers = (await allInstances(hosts)).filter(({ component, view }) => component === 'kube-apiserver' && view.canRun)
     const ready = servers.filter(({ host }) => host.components.some(({ name, isServing }) => name === 'kube-apiserver' && isServing))

@@ -29,6 +29,11 @@ export const staticPodManifests: Check<Hosts> = {
   id: 'manifests',
   area: 'control-plane',
   title: 'static pod manifests that are invalid, missing or duplicated',
+  explanation: {
+    reads: 'The static pod manifests on each host.',
+    manually: 'On the host, look for a missing file, a backup copy or invalid YAML. The kubelet logs the files that it rejects.',
+    commands: ['ls -l /etc/kubernetes/manifests', 'journalctl -u kubelet -n 50'],
+  },
   run: perHost(async (host, hosts) => {
     const files = await manifestFiles(host.view)
     const invalid = files.flatMap((file) =>

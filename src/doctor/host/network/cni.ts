@@ -18,6 +18,11 @@ export const cni: Check<Hosts> = {
   id: 'host-cni',
   area: 'network',
   title: 'CNI configurations, plugin binaries and address leases that keep pods from starting',
+  explanation: {
+    reads: 'The CNI configuration, plugin binaries and address leases on each host.',
+    manually: 'On the host, check that the first configuration file is valid, and that each plugin type in it has a binary.',
+    commands: ['cat /etc/cni/net.d/*', 'ls -l /opt/cni/bin'],
+  },
   run: perNode(async (context) => {
     const setup = await cniSetup(context)
     const fault = setup && (await faultOf(context, setup))

@@ -32,6 +32,11 @@ export const firewall: Check<Hosts> = {
   id: 'host-firewall',
   area: 'network',
   title: "firewall rules that drop traffic to the kubelet, between pods or on the overlay's port",
+  explanation: {
+    reads: 'The firewall rules of each host.',
+    manually: "On the host, look for rules that drop or reject forwarded packets, port 10250 or the overlay's port.",
+    commands: ['iptables-save', 'nft list ruleset'],
+  },
   run: perNode(async (context) => {
     if (!context.node) return []
     const [tables, flows] = await Promise.all([tablesOf(context), flowsOf(context)])

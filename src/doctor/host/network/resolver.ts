@@ -17,6 +17,11 @@ export const resolver: Check<Hosts> = {
   id: 'host-resolver',
   area: 'network',
   title: "a kubelet's resolv.conf that sends CoreDNS into a forwarding loop",
+  explanation: {
+    reads: "The kubelet's configuration file and the resolv.conf that it names.",
+    manually: 'On the host, check that the file in resolvConf has no nameserver on a loopback address, such as 127.0.0.53.',
+    commands: ['grep resolvConf /var/lib/kubelet/config.yaml', 'cat /etc/resolv.conf'],
+  },
   run: perKubelet(async (kubelet, { api }) => (api ? inspect(kubelet, api) : [])),
 }
 

@@ -17,6 +17,11 @@ export const routes: Check<Hosts> = {
   id: 'host-routes',
   area: 'network',
   title: 'nodes without a route to the pods of another node',
+  explanation: {
+    reads: 'The routes of each host, and the pod CIDRs of the nodes.',
+    manually: 'On the host, check that there is a route to the pod CIDR of every other node.',
+    commands: ['ip route'],
+  },
   run: perNode(inspect),
 }
 

@@ -16,6 +16,11 @@ export const sysctls: Check<Hosts> = {
   id: 'host-sysctls',
   area: 'network',
   title: 'nodes with IP forwarding or bridge netfilter turned off',
+  explanation: {
+    reads: 'The kernel settings of each host.',
+    manually: 'On the host, check that both settings are 1.',
+    commands: ['sysctl net.ipv4.ip_forward net.bridge.bridge-nf-call-iptables'],
+  },
   run: perNode(async (context) => {
     const { name, view } = context
     const valueOf = async (key: string) => (await view.file(`/proc/sys/${key.replaceAll('.', '/')}`))?.trim()

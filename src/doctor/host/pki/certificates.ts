@@ -17,6 +17,11 @@ export const certificates: Check<Hosts> = {
   id: 'host-certificates',
   area: 'control-plane',
   title: 'certificates, keys and kubeconfigs on the hosts that are invalid, expiring or inconsistent',
+  explanation: {
+    reads: 'The certificates, public keys and kubeconfigs on each host.',
+    manually: 'On the host, check the dates, subject and issuer of each certificate.',
+    commands: ['openssl x509 -noout -dates -subject -issuer -in FILE'],
+  },
   run: acrossHosts(async (survey) => {
     const hosts = await Promise.all(survey.nodes.map((node) => inspect(survey, node)))
     const intact = hosts.flatMap(({ node, intact }) => intact.map((credential) => ({ node, credential })))

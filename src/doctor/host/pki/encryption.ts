@@ -15,6 +15,11 @@ export const encryption: Check<Hosts> = {
   id: 'host-encryption',
   area: 'control-plane',
   title: 'encryption configurations that are invalid, differ between API servers, or cannot decrypt the stored data',
+  explanation: {
+    reads: 'The encryption configuration of each API server, with fingerprints in place of keys.',
+    manually: 'Check that every API server has the same keys, and that all Secrets can be read.',
+    commands: ['grep encryption-provider-config /etc/kubernetes/manifests/kube-apiserver.yaml', 'kubectl get secrets -A'],
+  },
   run: acrossHosts(async (survey) => {
     const reads = survey.nodes.map(readEncryptionFile)
     const files = (await Promise.all(reads.map(ifReadable))).flatMap((each) => each ?? [])

@@ -16,6 +16,11 @@ export const clock: Check<Hosts> = {
   id: 'host-clock',
   area: 'node',
   title: 'hosts whose clock is more than five minutes off',
+  explanation: {
+    reads: 'The clock of each host.',
+    manually: 'On the host, compare the time with a clock that you trust.',
+    commands: ['date -u', 'timedatectl'],
+  },
   run: perHost(async (host, { hosts, nowMs }) => {
     const timeMs = await timeOn(host)
     if (timeMs === undefined) return []

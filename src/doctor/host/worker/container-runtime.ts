@@ -24,6 +24,11 @@ export const containerRuntime: Check<Hosts> = {
   id: 'container-runtime',
   area: 'node',
   title: 'container runtimes that are down, lack the CRI plugin, or differ from the kubelet in socket or cgroup driver',
+  explanation: {
+    reads: "The runtime's systemd unit, socket and configuration, and the kubelet's configuration file.",
+    manually: 'On the host, check that the runtime responds, and that it uses the same socket and cgroup driver as the kubelet.',
+    commands: ['systemctl status containerd', 'crictl info'],
+  },
   run: perKubelet(async (kubelet) => {
     const { setup, node } = kubelet
     const endpoint = setup.setting('containerRuntimeEndpoint')?.value ?? (isUpstream(setup) ? `unix://${containerdSocket}` : '')

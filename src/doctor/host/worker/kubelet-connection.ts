@@ -21,6 +21,11 @@ export const kubeletConnection: Check<Hosts> = {
   id: 'kubelet-connection',
   area: 'node',
   title: 'kubelets that cannot reach the API server because of its address, a firewall or /etc/hosts',
+  explanation: {
+    reads: "The kubelet's kubeconfig and journal, and the host's network settings.",
+    manually: "On the host, check that the server in the kubelet's kubeconfig is the cluster's endpoint and responds.",
+    commands: ['grep server: /etc/kubernetes/kubelet.conf', 'curl -k https://SERVER:PORT/livez'],
+  },
   run: perKubelet(async (kubelet, all) => {
     const { node, view, setup, isolation } = kubelet
     const server = await kubeletServer(view, setup)

@@ -18,6 +18,11 @@ export const kubeletService: Check<Hosts> = {
   id: 'kubelet-service',
   area: 'node',
   title: 'kubelets that are stopped, or cannot start because of their unit, flags, files or port',
+  explanation: {
+    reads: "The kubelet's systemd unit, journal, flags and configuration file.",
+    manually: "On the host, check the unit's state, its command line and the last error in its journal.",
+    commands: ['systemctl status kubelet', 'systemctl cat kubelet', 'journalctl -u kubelet -n 50'],
+  },
   run: perHost(async (host, all) => {
     if (!host.view.canRun) return []
     const kubelet = await kubeletOn(host).catch((error: unknown) => withoutFiles(host, error))

@@ -16,6 +16,11 @@ export const kubeletSettings: Check<Hosts> = {
   id: 'kubelet-settings',
   area: 'node',
   title: 'kubelets with a wrong node name or staticPodPath',
+  explanation: {
+    reads: "The kubelet's flags and configuration file.",
+    manually: 'On the host, compare the hostname with the name of the Node, and check staticPodPath.',
+    commands: ['hostname', 'cat /var/lib/kubelet/kubeadm-flags.env /var/lib/kubelet/config.yaml'],
+  },
   run: perHost(async (host, all) => {
     if (!host.view.canRun) return directoryPodPath(host, all)
     const kubelet = await kubeletOn(host)

@@ -37,6 +37,11 @@ export const disk: Check<Hosts> = {
   id: 'host-disk',
   area: 'node',
   title: 'hosts that are out of disk space or inodes, or below an eviction threshold for them',
+  explanation: {
+    reads: 'The free space and inodes of each host.',
+    manually: 'On the host, check the file systems that hold the data of the kubelet, the runtime and etcd.',
+    commands: ['df -h', 'df -i'],
+  },
   run: perHost(async (host) => {
     const found = host.view.canRun ? await fileSystems(host.view, Object.keys(directories)) : [host.fileSystem ?? []].flat()
     const kubelet = await ifReadable(kubeletOn(host))
@@ -49,6 +54,11 @@ export const memory: Check<Hosts> = {
   id: 'host-memory',
   area: 'node',
   title: 'hosts whose available memory is below the eviction threshold',
+  explanation: {
+    reads: "The available memory of each host and the kubelet's eviction thresholds.",
+    manually: "On the host, compare the available memory with evictionHard in the kubelet's configuration.",
+    commands: ['free -m', 'cat /var/lib/kubelet/config.yaml'],
+  },
   run: perKubelet(async (kubelet) => {
     const { node, view } = kubelet
     const info = (await view.file('/proc/meminfo')) ?? ''

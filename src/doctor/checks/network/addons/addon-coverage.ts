@@ -18,6 +18,11 @@ export const addonCoverage: Check = {
   id: 'addon-coverage',
   area: 'network',
   title: 'nodes on which no DaemonSet runs kube-proxy or the pod network',
+  explanation: {
+    reads: 'Nodes, DaemonSets and pods.',
+    manually: 'Check that the node selector and tolerations of each network DaemonSet cover every node.',
+    commands: ['kubectl get daemonsets -A', 'kubectl get nodes --show-labels'],
+  },
   async run(cluster) {
     const [allNodes, pods] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods)])
     const nodes = allNodes.filter(needsAddons)

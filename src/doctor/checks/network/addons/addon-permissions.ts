@@ -34,6 +34,11 @@ export const addonPermissions: Check = {
   id: 'addon-permissions',
   area: 'network',
   title: 'CoreDNS, kube-proxy or the pod network without its ServiceAccount or RBAC permissions',
+  explanation: {
+    reads: 'The pods of the network add-ons, ServiceAccounts, roles and bindings.',
+    manually: "List the permissions of the add-on's ServiceAccount.",
+    commands: ['kubectl auth can-i --list --as=system:serviceaccount:kube-system:NAME'],
+  },
   async run(cluster) {
     const addons = await addonsOf(cluster)
     if (addons.length === 0 || !(await cluster.list(resources.nodes)).some(needsAddons)) return []

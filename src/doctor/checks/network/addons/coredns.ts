@@ -18,6 +18,12 @@ export const coredns: Check = {
   id: 'coredns',
   area: 'network',
   title: 'CoreDNS with a forwarding loop, an invalid or incomplete Corefile, or too few privileges',
+  explanation: {
+    reads: 'The CoreDNS pods, their logs and the Corefile.',
+    manually:
+      'Read the log for a loop, a parse error or a denied operation. Check that the Corefile has the kubernetes and forward plugins.',
+    commands: ['kubectl logs -n kube-system -l k8s-app=kube-dns', 'kubectl get configmap coredns -n kube-system -o yaml'],
+  },
   async run(cluster) {
     const [addons, services] = await Promise.all([addonsOf(cluster, 'dns'), cluster.list(resources.services)])
     const service = services.find(isDnsService)

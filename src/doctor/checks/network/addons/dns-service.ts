@@ -14,6 +14,11 @@ export const dnsService: Check = {
   id: 'dns-service',
   area: 'network',
   title: 'a DNS Service whose selector or ports do not lead to CoreDNS',
+  explanation: {
+    reads: 'The DNS Service and the CoreDNS pods.',
+    manually: "Compare the Service's selector and target ports with the pods.",
+    commands: ['kubectl describe service kube-dns -n kube-system', 'kubectl get pods -n kube-system --show-labels'],
+  },
   async run(cluster) {
     const [addons, services, pods] = await Promise.all([
       addonsOf(cluster, 'dns'),

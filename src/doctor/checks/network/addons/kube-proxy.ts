@@ -21,6 +21,11 @@ export const kubeProxy: Check = {
   id: 'kube-proxy',
   area: 'network',
   title: 'kube-proxy with a missing or invalid configuration, or with errors in its log',
+  explanation: {
+    reads: 'The kube-proxy pods, their logs and their ConfigMap.',
+    manually: 'Compare the --config flag with the keys of the ConfigMap, check the server in its kubeconfig, and read the log.',
+    commands: ['kubectl get daemonset,configmap kube-proxy -n kube-system -o yaml', 'kubectl logs -n kube-system -l k8s-app=kube-proxy'],
+  },
   async run(cluster) {
     const findings = (await addonsOf(cluster, 'proxy')).map(async (addon) => {
       const logs = await addonLogs(cluster, addon)

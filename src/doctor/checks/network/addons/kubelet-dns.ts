@@ -16,6 +16,11 @@ export const kubeletDns: Check = {
   id: 'kubelet-dns',
   area: 'network',
   title: 'kubelets whose clusterDNS or clusterDomain differs from the cluster DNS',
+  explanation: {
+    reads: "The kubelet's configuration file, the DNS Service and the Corefile.",
+    manually: 'Compare clusterDNS and clusterDomain on the host with the DNS Service.',
+    commands: ['grep -A1 -e clusterDNS -e clusterDomain /var/lib/kubelet/config.yaml', 'kubectl get service kube-dns -n kube-system'],
+  },
   async run(cluster) {
     const [services, daemonSets] = await Promise.all([cluster.list(resources.services), cluster.list(resources.daemonSets)])
     const service = services.find(isDnsService)

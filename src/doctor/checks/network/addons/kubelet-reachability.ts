@@ -69,6 +69,11 @@ export const kubeletReachability: Check = {
   id: 'kubelet-reachability',
   area: 'network',
   title: 'kubelets that the API server cannot reach, so that logs and exec fail',
+  explanation: {
+    reads: 'Nodes, and responses that the API server fetches from kubelets.',
+    manually: "Request the kubelet's health through the API server.",
+    commands: ['kubectl get --raw /api/v1/nodes/NODE/proxy/healthz'],
+  },
   async run(cluster) {
     const { answers, total } = await sampleKubelets(cluster)
     const failed = answers.flatMap(({ node, error }) =>

@@ -10,6 +10,11 @@ export const networkAddon: Check = {
   id: 'network-addon',
   area: 'network',
   title: 'pod network add-ons with a wrong kubeconfig or a known error in their log',
+  explanation: {
+    reads: 'The pods of the pod network, their logs and their ConfigMaps.',
+    manually: "Read the log of the add-on's pod on the affected node.",
+    commands: ['kubectl get pods -A -o wide', 'kubectl logs POD -n NAMESPACE --all-containers'],
+  },
   async run(cluster) {
     const findings = (await addonsOf(cluster, 'network')).map(async (addon) => {
       const logs = await addonLogs(cluster, addon)

@@ -26,6 +26,11 @@ export const podCidrs: Check = {
   id: 'pod-cidrs',
   area: 'network',
   title: 'nodes whose pod CIDR is missing or overlaps another network',
+  explanation: {
+    reads: 'Nodes and the address ranges of the cluster.',
+    manually: 'Check that each node has a pod CIDR that overlaps neither the Service range nor the addresses of the nodes.',
+    commands: ['kubectl get nodes -o custom-columns=NAME:.metadata.name,CIDR:.spec.podCIDR', 'kubectl get servicecidrs'],
+  },
   async run(cluster) {
     const addon = (await addonsOf(cluster, 'network')).find(usesPodCidr)
     if (!addon) return []

@@ -20,6 +20,11 @@ export const storeAlarms: Check<Hosts> = {
   id: 'store-alarms',
   area: 'control-plane',
   title: 'a store that has exceeded its quota or reports corrupt data',
+  explanation: {
+    reads: 'The alarms of the store.',
+    manually: 'List the alarms, and compare the size of the database with its quota. For another etcd cluster, use etcdctl alarm list.',
+    commands: ['quorate etcd status'],
+  },
   async run(hosts) {
     const answers = await etcdAnswers(hosts)
     requireAnswer(answers)

@@ -14,6 +14,11 @@ export const etcdMembers: Check<Hosts> = {
   id: 'etcd-members',
   area: 'control-plane',
   title: 'an etcd cluster without quorum, and members that are down, stale or part of another cluster',
+  explanation: {
+    reads: 'The etcd manifests and the status of each member.',
+    manually: 'Check that all members respond, and that they report the same cluster ID and leader.',
+    commands: ['etcdctl endpoint status --cluster -w table'],
+  },
   async run(hosts) {
     const seats = await rosterOf(hosts)
     // The shared-parts check covers the embedded store.
