@@ -3,7 +3,7 @@ import { StatusError } from '../api/status.js'
 import { ConnectionError } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import type { Check, Finding } from './check.js'
-import { failedReadinessChecks, isEtcdCheck } from './checks/control-plane/api-health.js'
+import { apiHealth, failedReadinessChecks, isEtcdCheck } from './checks/control-plane/api-health.js'
 import type { ClusterView } from './cluster-view.js'
 import type { Subject } from './subject.js'
 import { clipped } from './text.js'
@@ -53,9 +53,7 @@ export interface FailingServer {
 
 /** Explains why a server that responds returns no objects. */
 export const nothingReadable: Check<FailingServer> = {
-  id: 'api-health',
-  area: 'control-plane',
-  title: 'an API server that fails every list request',
+  ...apiHealth,
   async run({ server, cluster, failures, behind }) {
     const { host } = new URL(server)
     const about = [{ kind: 'APIServer', namespace: '', name: server }]

@@ -15,7 +15,18 @@ export interface Check<C = ClusterView> {
   readonly area: Area
   /** A noun phrase for the problems that the check detects. `quorate doctor --list` prints it. */
   readonly title: string
+  readonly explanation: Explanation
   run(context: C): Promise<readonly Finding[]>
+}
+
+/** The text of `quorate doctor --explain` for one check. The check's own title says which problems it detects. */
+export interface Explanation {
+  /** The objects and files that the check reads. */
+  readonly reads: string
+  /** How to find the same problem without the doctor, in full sentences. */
+  readonly manually: string
+  /** The commands for that. Words in capitals are placeholders. */
+  readonly commands: readonly string[]
 }
 
 /** One problem that a check has detected. */

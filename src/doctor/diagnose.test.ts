@@ -16,7 +16,13 @@ const finding = (cause: string, about: Subject[], because: Subject[] = [], more:
   remedy: '',
   ...more,
 })
-const check = (id: string, ...findings: Finding[]): Check<undefined> => ({ id, area: 'node', title: id, run: async () => findings })
+const check = (id: string, ...findings: Finding[]): Check<undefined> => ({
+  id,
+  area: 'node',
+  title: id,
+  explanation: { reads: '', manually: '', commands: [] },
+  run: async () => findings,
+})
 const diagnosisOf = async (...checks: Check<undefined>[]) => diagnose([await examine(checks, undefined)])
 
 test('what follows from another finding is told with its root, over any number of steps', async () => {

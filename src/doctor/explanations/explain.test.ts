@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
-import { checkSummaries, explain, explanations } from './explain.js'
+import { checkSummaries, explain } from './explain.js'
 
-test('every check has one explanation, and every explanation has a check', () => {
-  expect([...explanations.keys()].sort()).toEqual(checkSummaries.map(({ id }) => id).sort())
+test('every check has a unique ID', () => {
+  const ids = checkSummaries.map(({ id }) => id)
+  expect(ids).toEqual([...new Set(ids)])
 })
 
 test('an explanation includes the title of its check', () => {

@@ -1,38 +1,23 @@
 /** Describes the checks for `quorate doctor --list` and `--explain`. */
 import { QuorateError } from '../../base/errors.js'
-import type { Check } from '../check.js'
+import type { Check, Explanation } from '../check.js'
 import { checks } from '../checks/checks.js'
 import { isMisspelt } from '../checks/network/nearest-workload.js'
 import { accessChecks } from '../doctor.js'
 import { hostChecks } from '../host/checks.js'
 import { probeChecks } from '../probe/probe.js'
-import { applicationExplanations } from './application.js'
-import { controlPlaneExplanations } from './control-plane.js'
-import type { Explanation } from './explanation.js'
-import { networkExplanations } from './network.js'
-import { nodeExplanations } from './node.js'
 
 export type CheckSummary = Pick<Check, 'id' | 'area' | 'title'>
 
-/** Every check that can report a finding. */
-export const checkSummaries: readonly CheckSummary[] = [...checks, ...hostChecks, ...probeChecks, ...accessChecks].map(
-  ({ id, area, title }) => ({
-    id,
-    area,
-    title,
-  }),
-)
+const allChecks = [...checks, ...hostChecks, ...probeChecks, ...accessChecks]
 
-/** The explanations by check ID. A test keeps them in step with the checks. */
-export const explanations: ReadonlyMap<string, Explanation> = new Map(
-  Object.entries({ ...applicationExplanations, ...networkExplanations, ...nodeExplanations, ...controlPlaneExplanations }),
-)
+/** Every check that can report a finding. */
+export const checkSummaries: readonly CheckSummary[] = allChecks.map(({ id, area, title }) => ({ id, area, title }))
 
 /** Throws QuorateError TargetUnknown, which suggests similar IDs, if no check has this ID. */
 export function explain(id: string): CheckSummary & Explanation {
-  const summary = checkSummaries.find((each) => each.id === id)
-  const explanation = explanations.get(id)
-  if (summary && explanation) return { ...summary, ...explanation }
+  const check = allChecks.find((each) => each.id === id)
+  if (check) return { id, area: check.area, title: check.title, ...check.explanation }
   const similar = similarIds(id.toLowerCase())
   throw new QuorateError('TargetUnknown', `no check has the ID "${id}"`, {
     remedy: `${similar.length > 0 ? `Did you mean ${similar.join(', ')}? ` : ''}Run \`quorate doctor --list\` to list the checks.`,

@@ -13,6 +13,11 @@ export const apiHealth: Check = {
   id: 'api-health',
   area: 'control-plane',
   title: 'an API server that fails its readiness checks (/readyz)',
+  explanation: {
+    reads: "The API server's readiness checks.",
+    manually: 'Look for lines that start with [-].',
+    commands: ["kubectl get --raw '/readyz?verbose'"],
+  },
   async run(cluster) {
     const failed = failedReadinessChecks(await cluster.text('/readyz?verbose'))
     if (failed.length === 0) return []
