@@ -1,14 +1,17 @@
 /** Finds the word that a misspelled word was meant to be. */
 
-/** Returns the number of insertions, deletions, replacements and swaps of neighbors that turn one string into the other. */
-export function editDistance(a: string, b: string): number {
+/**
+ * Returns the number of insertions, deletions, replacements and swaps of neighbors that turn one string into the other.
+ * With a `swapCost` of 2, this is the Levenshtein distance.
+ */
+export function editDistance(a: string, b: string, { swapCost = 1 }: { readonly swapCost?: 1 | 2 } = {}): number {
   let beforeLast: readonly number[] = []
   let last = Array.from({ length: b.length + 1 }, (_, at) => at)
   for (let i = 1; i <= a.length; i++) {
     const row = [i]
     for (let j = 1; j <= b.length; j++) {
       const isSwap = a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]
-      const swapped = isSwap ? (beforeLast[j - 2] ?? 0) + 1 : Number.POSITIVE_INFINITY
+      const swapped = isSwap ? (beforeLast[j - 2] ?? 0) + swapCost : Number.POSITIVE_INFINITY
       row.push(Math.min((last[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1, (last[j - 1] ?? 0) + Number(a[i - 1] !== b[j - 1]), swapped))
     }
     beforeLast = last

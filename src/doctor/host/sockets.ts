@@ -1,20 +1,12 @@
 /** Inspects the TCP ports of a host, and tests connections from it. */
 import { addressOf } from '../../client/https/address.js'
+import { type Listener, listenersOf, listenState } from '../socket-table.js'
 import { type HostView, unreadable } from './view.js'
 
-/** A TCP socket that accepts connections. */
-export interface Listener {
-  readonly port: number
-  readonly inode: string
-}
-
-/** Reads the listening sockets from /proc, because not every host has `ss`. 0A is the kernel's code for the state LISTEN. */
+/** Reads the listening sockets from /proc, because not every host has `ss`. */
 export async function listeners(view: HostView): Promise<readonly Listener[]> {
-  const { stdout } = await view.run(['grep', '-hs', ' 0A ', '/proc/net/tcp', '/proc/net/tcp6'])
-  return stdout.split('\n').flatMap((line) => {
-    const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/)
-    return state === '0A' ? [{ port: Number.parseInt(local.split(':')[1] ?? '', 16), inode }] : []
-  })
+  const { stdout } = await view.run(['grep', '-hs', ` ${listenState} `, '/proc/net/tcp', '/proc/net/tcp6'])
+  return listenersOf(stdout)
 }
 
 export interface PortOwner {

@@ -6,8 +6,8 @@ import { startTestCluster, type TestCluster } from '../../test-pods/testdata/tes
 import { servicePorts } from '../checks/network/service-ports.js'
 import { type ClusterView, viewCluster } from '../cluster-view.js'
 import { type Diagnosis, diagnose, examine } from '../diagnose.js'
+import { listenersOf } from '../socket-table.js'
 import { probeCluster, withoutGuesses } from './probe.js'
-import { listenersOf } from './sockets.js'
 
 /** The behavior of a scripted network. By default, everything works. */
 interface Network {
@@ -140,7 +140,7 @@ test('a NetworkPolicy that rejects the test pod is not a wrong port', async () =
 test('the socket table shows listeners, and which IPv4 and IPv6 addresses are loopback', () => {
   const addresses = ['00000000', '0100007F', '7F01F40A', '0'.repeat(32), `${'0'.repeat(24)}01000000`, `${'0'.repeat(16)}FFFF00000100007F`]
   const established = '\n   9: 0501F40A:D431 0100600A:01BB 01 00000000:00000000'
-  expect(listenersOf(tableOf(addresses.map((address) => `${address}:0050`)) + established)).toEqual(
+  expect(listenersOf(tableOf(addresses.map((address) => `${address}:0050`)) + established)).toMatchObject(
     [false, true, false, false, true, true].map((isLoopback) => ({ port: 80, isLoopback })),
   )
 })

@@ -2,12 +2,9 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Scratch } from '../../test-pods/scratch.js'
 import { runInPod } from '../../test-pods/test-pods.js'
+import { type Listener, listenersOf } from '../socket-table.js'
 
-export interface Listener {
-  readonly port: number
-  /** True if the socket is bound to a loopback address, where a Service cannot reach it. */
-  readonly isLoopback: boolean
-}
+export type OpenPort = Pick<Listener, 'port' | 'isLoopback'>
 
 export interface Endpoint {
   readonly ip: string
@@ -35,20 +32,8 @@ export async function connectTo(scratch: Scratch, client: Pod, endpoints: readon
 }
 
 /** Reads the kernel's socket tables in the pod. Returns undefined if that is not possible, for example because the image has no `cat`. */
-export async function listenersIn(scratch: Scratch, pod: Pod): Promise<readonly Listener[] | undefined> {
+export async function listenersIn(scratch: Scratch, pod: Pod): Promise<readonly OpenPort[] | undefined> {
   const result = await runInPod(scratch, pod, 'cat', '/proc/net/tcp', '/proc/net/tcp6').catch(() => undefined)
   // Without IPv6 the second file does not exist, so the exit code does not matter.
   return result?.output.includes('local_address') ? listenersOf(result.output) : undefined
-}
-
-/** A row has the local address, the remote address and the state, where 0A is LISTEN. Addresses are little-endian 32-bit words. */
-const listening = /^ *\d+: ([0-9A-F]+):([0-9A-F]{4}) \S+ 0A /gm
-/** 127.0.0.0/8, the same mapped to IPv6, and ::1. */
-const loopback = /^((0{16}FFFF0000)?.{6}7F|0{24}01000000)$/
-
-export function listenersOf(table: string): readonly Listener[] {
-  return [...table.matchAll(listening)].map(([, address = '', port = '']) => ({
-    port: Number.parseInt(port, 16),
-    isLoopback: loopback.test(address),
-  }))
 }

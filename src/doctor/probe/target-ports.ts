@@ -15,7 +15,7 @@ import { servicesWithPods } from '../checks/network/services.js'
 import { PartlyChecked } from '../partly-checked.js'
 import { subjectOf } from '../subject.js'
 import type { Probing } from './probing.js'
-import { connectTo, type Endpoint, type Listener, listenersIn, type Reply } from './sockets.js'
+import { connectTo, type Endpoint, listenersIn, type OpenPort, type Reply } from './sockets.js'
 
 interface Target extends Endpoint {
   readonly service: Service
@@ -85,7 +85,7 @@ async function scanned(
   { cluster, scratch, stations }: Probing,
   { pod, ip }: Target,
   reply?: Reply,
-): Promise<readonly Listener[] | undefined> {
+): Promise<readonly OpenPort[] | undefined> {
   if (reply !== 'refused' || (await policiesFor(cluster, 'Ingress'))(pod).length > 0) return undefined
   const ports = [...new Set([...declared(pod).map(({ containerPort }) => containerPort), ...commonPorts])]
   const replies = await connectTo(
@@ -98,7 +98,7 @@ async function scanned(
   return listeners.length > 0 ? listeners : undefined
 }
 
-function findingsOf(target: Target, listeners: readonly Listener[], nowMs: number): readonly Finding[] {
+function findingsOf(target: Target, listeners: readonly OpenPort[], nowMs: number): readonly Finding[] {
   const { service, servicePort, pod, port } = target
   const reachable = [...new Set(listeners.filter(({ isLoopback }) => !isLoopback).map((each) => each.port))].sort((a, b) => a - b)
   if (reachable.includes(port)) return []

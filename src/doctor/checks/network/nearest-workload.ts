@@ -1,6 +1,7 @@
 /** Which workload a Service seems to mean that selects nothing. Rather none than a wrong one. */
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
+import { editDistance } from '../../typos.js'
 import type { Template } from './templates.js'
 
 export interface Near {
@@ -62,19 +63,5 @@ export function isMisspelt(a: string, b: string): boolean {
   const withoutNumbers = (text: string) => text.replaceAll(/\d+/g, '')
   if (withoutNumbers(a) === withoutNumbers(b)) return false
   const length = Math.max(a.length, b.length)
-  return a.toLowerCase() === b.toLowerCase() || editsBetween(a, b) <= (length < 4 ? 0 : length < 8 ? 1 : 2)
-}
-
-/** Letters to add, drop or change (Levenshtein). */
-function editsBetween(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index)
-  for (let at = 0; at < a.length; at++) {
-    const next = [at + 1]
-    for (let index = 1; index <= b.length; index++) {
-      const changed = (row[index - 1] ?? 0) + (a[at] === b[index - 1] ? 0 : 1)
-      next.push(Math.min(changed, (row[index] ?? 0) + 1, (next[index - 1] ?? 0) + 1))
-    }
-    row = next
-  }
-  return row[b.length] ?? 0
+  return a.toLowerCase() === b.toLowerCase() || editDistance(a, b, { swapCost: 2 }) <= (length < 4 ? 0 : length < 8 ? 1 : 2)
 }
