@@ -1,6 +1,7 @@
 /** Reads the settings of the host's container runtime. CRI does not standardize them, so only containerd's are known. */
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
+import { parse, TomlError } from 'smol-toml'
 import { realClock } from '../../base/real-clock.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
 import { pluginDirectoriesOf } from '../../network/cni/plugin-directories.js'
@@ -26,6 +27,11 @@ interface ContainerdConfig {
   readonly cni?: { readonly binDirs?: readonly string[] | null; readonly useInternalLoopback?: boolean }
   readonly sandboxImage?: string
   readonly restrictOOMScoreAdj?: boolean
+}
+
+interface ContainerdDump {
+  readonly grpc?: { readonly address?: string }
+  readonly plugins?: Readonly<Record<string, { readonly pinned_images?: { readonly sandbox?: string } }>>
 }
 
 const run = promisify(execFile)
@@ -62,12 +68,18 @@ export function settingsOf(info: Readonly<Record<string, string>>): RuntimeSetti
  * counts only if it describes the daemon at this socket.
  */
 export function sandboxImageInDump(dump: string, socket: string): string | undefined {
-  const value = (table: string, key: string) => {
-    const body = dump.split(/^\s*\[/m).find((section) => section.startsWith(`${table}]`))
-    return new RegExp(`^\\s*${key} = ['"](.+)['"]$`, 'm').exec(body ?? '')?.[1]
+  const { grpc, plugins } = parseDump(dump)
+  if (grpc?.address !== socket.replace(/^\/var\/run\//, '/run/')) return undefined
+  return plugins?.['io.containerd.cri.v1.images']?.pinned_images?.sandbox || undefined
+}
+
+function parseDump(dump: string): ContainerdDump {
+  try {
+    return parse(dump, { integersAsBigInt: 'asNeeded' })
+  } catch (error) {
+    if (error instanceof TomlError) return {}
+    throw error
   }
-  if (value('grpc', 'address') !== socket.replace(/^\/var\/run\//, '/run/')) return undefined
-  return value("plugins.'io.containerd.cri.v1.images'.pinned_images", 'sandbox')
 }
 
 /** Returns an empty string on a host without containerd. */

@@ -286,7 +286,7 @@ test('etcd is listed as not checked on a host without curl', async () => {
 })
 
 test('a stopped load balancer explains an endpoint that does not respond', async () => {
-  const files = { '/etc/kubernetes/admin.conf': 'server: https://10.0.0.100:8443' }
+  const files = { '/etc/kubernetes/admin.conf': 'clusters: [{name: kubernetes, cluster: {server: "https://10.0.0.100:8443"}}]' }
   const programs = { 'show haproxy': 'LoadState=loaded\nActiveState=inactive\nSubState=dead' }
   expect(await causesOn(controlPlane(1, { files, programs }))).toMatchObject([{ commands: ['systemctl enable --now haproxy'] }])
 })

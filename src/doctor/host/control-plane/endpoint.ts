@@ -5,6 +5,7 @@ import { componentSubject, machineSubject, processSubject } from '../../subject.
 import type { Hosts } from '../host.js'
 import { coversName, readPem } from '../pki/pem-files.js'
 import { unitOn } from '../systemd.js'
+import { serverIn } from '../worker/kubeconfig.js'
 import { cannotReach } from './curl.js'
 import { editScript, lineOf, replaceField, replaceText, setFlag } from './edits.js'
 import { defaultPkiDirectory } from './expected.js'
@@ -30,7 +31,7 @@ export const apiEndpoint: Check<Hosts> = {
     const [first] = ready
     if (hosts.api || !first) return []
     const kubeconfigs = await Promise.all(servers.map(({ view }) => view.file('/etc/kubernetes/admin.conf')))
-    const endpoint = addressOf(mostFrequent(kubeconfigs.map((text) => /\bserver: *(\S+)/.exec(text ?? '')?.[1])) ?? '')
+    const endpoint = addressOf(mostFrequent(kubeconfigs.map(serverIn)) ?? '')
     if (!endpoint || servers.some(({ flags }) => flags.get('advertise-address') === endpoint.host)) return []
     // An address that the API server's certificate lacks is a mistake in the kubeconfig.
     const [certificate] = (await readPem(first.view, `${defaultPkiDirectory}/apiserver.crt`)).certificates

@@ -1,6 +1,7 @@
 /** Finds the CNI configuration that containerd uses on a node. */
 import { messageOf } from '../../../base/errors.js'
 import { isRecord } from '../../../base/record.js'
+import { tomlSettings } from '../toml-settings.js'
 import { unreadable } from '../view.js'
 import type { NodeContext } from './node-context.js'
 
@@ -45,8 +46,8 @@ export async function cniSetup(context: NodeContext): Promise<CniSetup | undefin
   // The dump includes imported files and the defaults of this build, which differ between distributions.
   const { code, stdout } = await view.run(['containerd', 'config', 'dump'])
   if (code !== 0) return undefined
-  const values = (key: string) =>
-    [...(new RegExp(`^\\s*${key} = (.*)$`, 'm').exec(stdout)?.[1] ?? '').matchAll(/["']([^"', ]+)["']/g)].map(([, value = '']) => value)
+  const settings = tomlSettings(stdout)
+  const values = (key: string) => [settings(key)[0]].flat().filter((value): value is string => typeof value === 'string' && value !== '')
   const [confDir] = values('conf_dir')
   if (!confDir) return undefined
   const [first, ...ignored] = await configurationsIn(context, confDir)
@@ -54,7 +55,7 @@ export async function cniSetup(context: NodeContext): Promise<CniSetup | undefin
   return {
     confDir,
     binDirs: values('bin_dir').length > 0 ? values('bin_dir') : values('bin_dirs'),
-    needsLoopback: !/use_internal_loopback = true/.test(stdout),
+    needsLoopback: !settings('use_internal_loopback').includes(true),
     active: first === undefined ? undefined : parseCniFile(path, (await view.file(path)) ?? ''),
     ignored,
   }

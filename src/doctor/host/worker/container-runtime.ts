@@ -72,7 +72,8 @@ async function serviceDown(kubelet: Kubelet, unit: Unit): Promise<HostFault> {
 
 async function wrongSocket(kubelet: Kubelet, socket: string): Promise<HostFault> {
   const { node, view, setup } = kubelet
-  const configured = /^\s*\[grpc\][^[]*?^\s*address\s*=\s*["']([^"']+)/m.exec(await configOf(kubelet))?.[1]
+  const settings = await configOf(kubelet)
+  const configured = settings('address', 'grpc').find((value) => typeof value === 'string')
   const candidates = [...(configured ? [configured] : []), ...Object.values(sockets)]
   const existing = await Promise.all(candidates.map((path) => isSocket(kubelet, path)))
   const right = candidates.find((_, at) => existing[at])

@@ -3,6 +3,7 @@ import { clipped } from '../../text.js'
 import { replaceMatch } from '../scripts.js'
 import type { HostFault } from '../service-fault.js'
 import { journalOf, type Unit } from '../systemd.js'
+import { tomlSettings, type TomlSettings } from '../toml-settings.js'
 import { type Kubelet, setField, settingText } from './kubelet.js'
 import { isUpstream } from './kubelet-setup.js'
 
@@ -10,16 +11,17 @@ export const containerdConfig = '/etc/containerd/config.toml'
 export const restartBoth = 'systemctl restart containerd kubelet'
 const criName = `["'](io\\.containerd\\.grpc\\.v1\\.)?cri["']`
 
-/** Returns the configuration file without its comments. */
-export async function configOf({ view }: Kubelet): Promise<string> {
-  return ((await view.file(containerdConfig)) ?? '').replace(/^\s*#.*$/gm, '')
+export async function configOf({ view }: Kubelet): Promise<TomlSettings> {
+  return tomlSettings((await view.file(containerdConfig)) ?? '')
 }
 
 export async function criPlugin(kubelet: Kubelet, unit: Unit): Promise<HostFault | undefined> {
   const { node, view } = kubelet
   const { code, stdout } = await view.run(['ctr', 'plugins', 'ls'])
   const isLoaded = /^io\.containerd\.grpc\.v1\s+cri\s.*\bok\s*$/m.test(stdout)
-  if (new RegExp(`^\\s*disabled_plugins\\s*=\\s*\\[[^\\]]*${criName}`, 'm').test(await configOf(kubelet)))
+  const settings = await configOf(kubelet)
+  const disabled = settings('disabled_plugins').flat()
+  if (disabled.includes('cri') || disabled.includes('io.containerd.grpc.v1.cri'))
     return {
       cause: `disabled_plugins in ${containerdConfig} on ${node} turns off the CRI plugin, which the kubelet needs`,
       evidence: [isLoaded ? 'the plugin is loaded until containerd restarts' : 'the plugin is not loaded'],
@@ -43,12 +45,12 @@ export async function cgroupDriver(kubelet: Kubelet): Promise<HostFault | undefi
   // Quorate's kubelet always takes the driver from the runtime.
   if (!isUpstream(setup)) return undefined
   const dump = await view.run(['containerd', 'config', 'dump'])
-  const config = dump.code === 0 ? dump.stdout : await configOf(kubelet)
-  const theirs = /SystemdCgroup\s*=\s*true/.test(config) ? 'systemd' : 'cgroupfs'
+  const config = dump.code === 0 ? tomlSettings(dump.stdout) : await configOf(kubelet)
+  const theirs = config('SystemdCgroup').includes(true) ? 'systemd' : 'cgroupfs'
   const setting = setup.setting('cgroupDriver')
   const ours = setting?.value ?? 'cgroupfs'
   if (ours === theirs || setup.configFiles.some(({ document }) => !document) || (await asksRuntime(kubelet))) return undefined
-  const canSwitchRuntime = theirs === 'cgroupfs' && /SystemdCgroup/.test(await configOf(kubelet))
+  const canSwitchRuntime = theirs === 'cgroupfs' && (await configOf(kubelet))('SystemdCgroup').length > 0
   // With cgroup v1, pods still run under a cgroupfs runtime.
   const isTolerated = theirs === 'cgroupfs' && (await view.file('/sys/fs/cgroup/cgroup.controllers')) === undefined
   return {

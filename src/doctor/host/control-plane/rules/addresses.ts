@@ -2,6 +2,7 @@
 import type { Probe } from '../../../../api/types/core-v1.js'
 import { sh } from '../../../../base/shell-word.js'
 import { parseIp } from '../../../../api/ip.js'
+import { serverIn } from '../../worker/kubeconfig.js'
 import { cannotReach } from '../curl.js'
 import { lineOf, replaceField } from '../edits.js'
 import { listFlag, mostFrequent } from '../instances.js'
@@ -47,7 +48,7 @@ export const wrongSecurePort: Rule = async (site) => {
   if (component !== 'kube-apiserver' || port === '6443') return undefined
   // The port was changed in the whole manifest if both local clients still use another port of the same address.
   const kubeconfigs = await Promise.all(['scheduler', 'controller-manager'].map((name) => view.file(`/etc/kubernetes/${name}.conf`)))
-  const [first, second] = addressesOf(kubeconfigs.map((text) => /\bserver: *(\S+)/.exec(text ?? '')?.[1] ?? ''))
+  const [first, second] = addressesOf(kubeconfigs.map((text) => serverIn(text) ?? ''))
   if (!first || first.port !== second?.port || first.port === port || first.host !== flags.get('advertise-address')) return undefined
   if (!view.canRun || !(await cannotReach(site.view, first.host, first.port))) return undefined
   const problem = wrongFlag(site, 'secure-port', `but its clients connect to port ${first.port}`, first.port)
