@@ -1,6 +1,6 @@
 /**
- * The directory of the certificates. What is there already is used when it is good: an administrator may bring his own authority,
- * and may keep its key elsewhere (external CA: then every certificate that it signs must be there).
+ * Manages the certificates directory. Valid existing files are reused, so administrators can bring their own CA. If the CA's key is stored
+ * elsewhere (an external CA), every certificate that it signs must already exist.
  */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
@@ -14,14 +14,14 @@ import { type AuthoritySpec, authorities, type CertificateOwner, type LeafSpec }
 export type Outcome = 'made' | 'kept'
 
 const dayMs = 24 * 3600 * 1000
-/** Certificates may be read by everybody, keys by root alone: kubeadm's modes. */
+/** As in kubeadm, certificates are world-readable, and only root can read keys. */
 const certificateMode = 0o644
 
 export class CertificateDirectory {
   readonly #files: NodeFiles
   readonly #cluster: ClusterConfiguration
   readonly #nowMs: number
-  /** Of new certificates. */
+  /** The source of the keys for new certificates. */
   readonly keys: KeySource
 
   constructor(files: NodeFiles, cluster: ClusterConfiguration, nowMs: number, keys: KeySource = cluster.encryptionAlgorithm) {
@@ -54,7 +54,7 @@ export class CertificateDirectory {
     return 'made'
   }
 
-  /** Anew, whatever is there. `names` take the place of those that the owner would have. */
+  /** Generates the certificate, replacing any existing one. `names` overrides the names derived from the owner. */
   async makeLeaf(spec: LeafSpec, owner: CertificateOwner, names: Partial<LeafOptions> = {}): Promise<void> {
     const leaf = { ...spec.leaf(owner), ...names, nowMs: this.#nowMs, days: days(this.#cluster.certificateValidityPeriod), keys: this.keys }
     this.#writePair(spec.file, await createLeaf(this.authority(spec.authority), leaf))
@@ -71,7 +71,7 @@ export class CertificateDirectory {
     return 'made'
   }
 
-  /** Throws CertificateMissing: also when only the key is elsewhere (an external CA). */
+  /** Returns a CA's certificate and key. Throws CertificateMissing if either is missing, as the key of an external CA is. */
   authority(name: AuthoritySpec['name']): KeyPair {
     const { file } = specOf(name)
     const [cert, key] = [this.#read(`${file}.crt`), this.#read(`${file}.key`)]
@@ -90,12 +90,12 @@ export class CertificateDirectory {
     return this.#read(`${file}.crt`) !== undefined && this.#read(`${file}.key`) === undefined
   }
 
-  /** undefined when it is not there; throws CertificateUnusable when it cannot be read as one. */
+  /** Returns undefined if the file does not exist. Throws CertificateUnusable if it is not a certificate. */
   certificateOf(file: string): X509Certificate | undefined {
     return this.#read(`${file}.crt`) === undefined ? undefined : this.#certificate(`${file}.crt`)
   }
 
-  /** The certificate of an authority, whose key may be elsewhere. Throws CertificateMissing. */
+  /** Returns the certificate of a CA, which may be external. Throws CertificateMissing. */
   pemOf(name: AuthoritySpec['name']): string {
     return this.#read(`${specOf(name).file}.crt`) ?? this.authority(name).cert
   }
@@ -104,7 +104,7 @@ export class CertificateDirectory {
     return join(this.#cluster.certificatesDir, file)
   }
 
-  /** A certificate that is kept is in force, signed by our authority, and has the names that it needs. */
+  /** Checks that an existing certificate has not expired, is signed by its CA and has the required SANs. */
   #assertGood(spec: LeafSpec, owner: CertificateOwner): void {
     const certificate = this.#certificate(`${spec.file}.crt`)
     if (this.#read(`${spec.file}.key`) === undefined) throw this.#fault(`${spec.file}.key`, 'is missing, but its certificate exists')
@@ -126,7 +126,7 @@ export class CertificateDirectory {
   }
 
   #writePair(file: string, { cert, key }: KeyPair): void {
-    // The key first: a certificate without one would look like an external authority's.
+    // The key is written first, because a certificate without a key would look like an external CA.
     this.#write(`${file}.key`, key)
     this.#write(`${file}.crt`, cert, certificateMode)
   }

@@ -1,4 +1,4 @@
-/** When the certificates of a control plane run out (kubeadm certs check-expiration). */
+/** Reports when the certificates of a control plane node expire (kubeadm certs check-expiration). */
 import { X509Certificate } from 'node:crypto'
 import { currentUser, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import type { ClusterConfiguration } from '../config/types.js'
@@ -8,17 +8,17 @@ import { CertificateDirectory } from './directory.js'
 import { authorities, isOwn, leaves } from './specs.js'
 
 export interface Expiration {
-  /** As `certs renew` knows it: "apiserver", "admin.conf". */
+  /** The name that `certs renew` accepts, such as "apiserver" or "admin.conf". */
   readonly name: string
-  /** undefined: it is not there. */
+  /** Undefined if the certificate is missing. */
   readonly expiresAtMs: number | undefined
-  /** Name of the authority that signed it; of an authority undefined. */
+  /** The name of the signing CA. A CA has none. */
   readonly authority?: string
-  /** Its authority's key is not on this machine. */
+  /** True if the CA's key is not on this host. */
   readonly externallyManaged: boolean
 }
 
-/** Kubeconfigs with a certificate inside that is renewed here; the kubelet renews its own. */
+/** The kubeconfigs whose embedded certificate `certs renew` renews. The kubelet rotates its own. */
 export const renewedKubeconfigs: readonly KubeconfigName[] = ['admin', 'controller-manager', 'scheduler', 'super-admin']
 
 export function expirations(

@@ -1,6 +1,6 @@
 /**
- * Keys and signing requests for an authority whose key is elsewhere (kubeadm certs generate-csr): FILE.key and FILE.csr for each certificate,
- * and for each kubeconfig one with the key inside and FILE.conf.csr beside it. What is there is kept.
+ * Generates keys and CSRs for an external CA (kubeadm certs generate-csr). Each certificate gets FILE.key and FILE.csr. Each kubeconfig
+ * gets FILE.conf with an embedded key, and FILE.conf.csr. Existing keys and kubeconfigs are not replaced.
  */
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { createRequest } from '../../pki/certificates.js'
@@ -15,7 +15,7 @@ export interface RequestPlaces {
   readonly kubeconfigDir: string
 }
 
-/** Returns the requests that were written. */
+/** Returns the paths of the CSRs that were written. */
 export async function generateRequests(
   owner: CertificateOwner & KubeconfigOwner,
   { certificatesDir, kubeconfigDir }: RequestPlaces,
@@ -45,7 +45,7 @@ export async function generateRequests(
   return written
 }
 
-/** To be completed with the authority and the certificate that it signs. */
+/** Returns a kubeconfig to which the administrator must add the CA and the signed certificate. */
 function unsignedKubeconfig({
   user,
   server,

@@ -1,9 +1,9 @@
-/** Keys for everything that a command makes, so that they can be made side by side. */
+/** Counts the keys that a command needs, so that they can be generated in parallel. */
 import { KeyStock } from '../../pki/key-stock.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import { authorities, isOwn, leaves } from './specs.js'
 
-/** Beside certificates: service accounts have a key, and each kubeconfig has one. */
+/** The number of additional keys: the ServiceAccount signing key, and one for each kubeconfig. */
 const further = { init: 1 + 5, join: 3 }
 
 export function keysFor(verb: 'init' | 'join', cluster: ClusterConfiguration): KeyStock {

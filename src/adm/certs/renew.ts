@@ -1,6 +1,6 @@
 /**
- * Makes certificates anew, whatever time they have left (kubeadm certs renew). Whom and what they name is taken from those that are there:
- * the cluster's configuration may not be at hand.
+ * Renews certificates regardless of their remaining validity (kubeadm certs renew). The common name and SANs come from the existing
+ * certificates, because the cluster's configuration may be unavailable.
  */
 import type { X509Certificate } from 'node:crypto'
 import { currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
@@ -18,7 +18,7 @@ export function renewableNames(): string[] {
   return [...renewedKubeconfigs.map((name) => `${name}.conf`), ...leaves.map(({ name }) => name)].toSorted()
 }
 
-/** `name`: one of renewableNames. Returns whether there was something to renew. */
+/** Renews one of `renewableNames`. Returns false if the certificate does not exist. */
 export async function renew(name: string, owner: CertificateOwner & KubeconfigOwner, files: NodeFiles): Promise<boolean> {
   const directory = new CertificateDirectory(files, owner.cluster, owner.nowMs)
   const config = renewedKubeconfigs.find((each) => `${each}.conf` === name)

@@ -1,6 +1,6 @@
 /**
- * Certificates on their way to another control plane: AES-256-GCM under a key that only the administrator knows, the nonce before the
- * ciphertext and the tag behind it, as kubeadm seals them.
+ * Encrypts the certificates that control plane nodes share, using AES-256-GCM and a key that only the administrator knows. The layout is
+ * kubeadm's: nonce, ciphertext, tag.
  */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import { QuorateError } from '../../base/errors.js'
@@ -14,7 +14,7 @@ export function seal(plain: string, keyHex: string): Buffer {
   return Buffer.concat([nonce, cipher.update(plain, 'utf8'), cipher.final(), cipher.getAuthTag()])
 }
 
-/** Throws QuorateError CertificateKeyWrong when it was sealed with another key, or changed. */
+/** Throws QuorateError CertificateKeyWrong if the data was encrypted with another key or has been modified. */
 export function unseal(sealed: Uint8Array, keyHex: string): string {
   const nonce = sealed.subarray(0, nonceBytes)
   const tag = sealed.subarray(sealed.length - tagBytes)

@@ -1,12 +1,12 @@
 /**
- * The certificates of a control plane: their names as phases and `certs renew` know them, files below the certificates' directory,
- * who signs them, and what they say. As kubeadm makes them (kubeadm implementation details: certificates).
+ * Defines the name, file, CA and contents of each control plane certificate, as in kubeadm's "Implementation details". The phases and
+ * `certs renew` use these names.
  */
 import { parseCidr, formatIp, parseIp } from '../../api/ip.js'
 import type { LeafOptions } from '../../pki/certificates.js'
 import type { ApiEndpoint, ClusterConfiguration } from '../config/types.js'
 
-/** For whom certificates are made. */
+/** The node for which certificates are generated. */
 export interface CertificateOwner {
   readonly cluster: ClusterConfiguration
   readonly nodeName: string
@@ -17,10 +17,10 @@ export type AuthorityName = 'ca' | 'front-proxy-ca' | 'etcd-ca'
 
 export interface AuthoritySpec {
   readonly name: AuthorityName
-  /** File without its ending: "etcd/ca". */
+  /** The path in the certificates directory, without an extension, such as "etcd/ca". */
   readonly file: string
   readonly commonName: string
-  /** What it is for, as printed. */
+  /** A description for the command's output. */
   readonly purpose: string
 }
 
@@ -43,7 +43,7 @@ export const authorities: readonly AuthoritySpec[] = [
   { name: 'etcd-ca', file: 'etcd/ca', commonName: 'etcd-ca', purpose: 'the etcd CA' },
 ]
 
-/** With external etcd its authority and its certificates are somebody else's. */
+/** Returns whether Quorate manages this CA and its certificates. It does not manage those of an external etcd. */
 export function isOwn(authority: AuthorityName, { etcd }: ClusterConfiguration): boolean {
   return authority !== 'etcd-ca' || etcd.local !== undefined
 }
@@ -100,7 +100,7 @@ export const leaves: readonly LeafSpec[] = [
   },
 ]
 
-/** The first address of the Service range: the `kubernetes` Service. */
+/** Returns an address in the Service range. The default is the first, which belongs to the `kubernetes` Service. */
 export function serviceAddress(serviceSubnet: string, index = 1n): string {
   const cidr = parseCidr(serviceSubnet.split(',')[0]?.trim() ?? '')
   if (!cidr) throw new TypeError(`${serviceSubnet} is not a valid CIDR`)
@@ -131,7 +131,7 @@ function alternativeNames(names: readonly string[]): Pick<LeafOptions, 'dnsNames
   return { dnsNames: all.filter((name) => !parseIp(name)), ipAddresses: all.filter((name) => parseIp(name)) }
 }
 
-/** Of HOST, HOST:PORT or [HOST]:PORT. */
+/** Returns the host in HOST, HOST:PORT or [HOST]:PORT. */
 export function hostOf(hostPort: string): string {
   if (parseIp(hostPort)) return hostPort
   return hostPort.replace(/:\d+$/, '').replace(/^\[|\]$/g, '')

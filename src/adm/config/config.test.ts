@@ -19,8 +19,8 @@ function faultsOf(run: () => unknown): string {
   throw new Error('nothing was refused')
 }
 
-describe('a configuration that says nothing', () => {
-  it('takes its node from the machine: name in lower case, address of the default route', () => {
+describe('an empty configuration', () => {
+  it('defaults to the lowercase hostname and the address of the default route', () => {
     const { init, cluster } = load(`${head}kind: InitConfiguration\n`)
     expect(init.nodeRegistration.name).toBe('cp-1')
     expect(init.localAPIEndpoint).toEqual({ advertiseAddress: '10.0.0.11', bindPort: 6443 })
@@ -29,7 +29,7 @@ describe('a configuration that says nothing', () => {
 
   const reference = join(process.env.QUORATE_REFERENCE ?? '', 'facts/kubeadm/config-defaults.json')
   it.skipIf(!process.env.QUORATE_REFERENCE || !existsSync(reference))(
-    'means what kubeadm prints as its defaults (needs $QUORATE_REFERENCE)',
+    'has the defaults that kubeadm prints (needs $QUORATE_REFERENCE)',
     () => {
       const theirs = JSON.parse(readFileSync(reference, 'utf8')) as Record<string, Record<string, unknown>[]>
       const documentOf = (command: string, kind: string) => {
@@ -73,7 +73,7 @@ mode: nftables
     expect(loaded.kubeProxy).toMatchObject({ mode: 'nftables' })
   })
 
-  it('may have feature gates of kubeadm, in so far as they ask for what is done', () => {
+  it("may set kubeadm's feature gates only to supported values", () => {
     const gates = (text: string) => load(`${head}kind: ClusterConfiguration\nfeatureGates: { ${text} }\n`).cluster
     expect(gates('PublicKeysECDSA: true, NodeLocalCRISocket: true').encryptionAlgorithm).toBe('ECDSA-P256')
     expect(faultsOf(() => gates('RootlessControlPlane: true'))).toContain('only false is supported')
@@ -82,7 +82,7 @@ mode: nftables
     )
   })
 
-  it('of v1beta3 is brought up, with a warning', () => {
+  it('is converted from v1beta3, with a warning', () => {
     const loaded = load(`apiVersion: kubeadm.k8s.io/v1beta3
 kind: ClusterConfiguration
 apiServer: { timeoutForControlPlane: 6m0s, extraArgs: { v: "4" } }
@@ -94,7 +94,7 @@ etcd: { local: { extraArgs: { quota-backend-bytes: "1" } } }
     expect(loaded.warnings).toEqual([expect.stringContaining('config migrate')])
   })
 
-  it('is refused by a check with every unknown field and wrong type at once, by path', () => {
+  it('fails validation with the path of every unknown field and wrong type', () => {
     const message = faultsOf(() =>
       check(`${head}kind: ClusterConfiguration
 networking: { podSubnett: 10.0.0.0/8 }
@@ -111,7 +111,7 @@ certificateValidityPeriod: tomorrow
       expect(message).toContain(`ClusterConfiguration: ${fault}`)
   })
 
-  it('is refused when it is no YAML, has an unknown kind, the same kind twice or a key twice', () => {
+  it('is rejected for invalid YAML, an unknown kind, a duplicate kind or a duplicate key', () => {
     expect(faultsOf(() => load('a: ['))).toContain('kubeadm.yaml is not valid')
     expect(faultsOf(() => check('apiVersion: v1\nkind: Pod\n'))).toContain('unknown document type v1, Kind=Pod')
     expect(faultsOf(() => load(`${head}kind: InitConfiguration\n---\n${head}kind: InitConfiguration\n`))).toContain(
@@ -123,11 +123,11 @@ certificateValidityPeriod: tomorrow
     expect(faultsOf(() => check(kubelet))).toMatch(/KubeletConfiguration: .*clusterDoman/)
   })
 
-  it('may name its node with capitals: the name of a node has none', () => {
+  it('has its node name converted to lowercase', () => {
     expect(load(`${head}kind: InitConfiguration\nnodeRegistration: { name: Host-1 }\n`).init.nodeRegistration.name).toBe('host-1')
   })
 
-  it('is taken without what is not known: that is warned of', () => {
+  it('is loaded without its unknown fields and documents, with warnings', () => {
     const loaded = load(`${head}kind: ClusterConfiguration
 clusterName: a
 clusterName: b
@@ -153,7 +153,7 @@ kind: Deployment
       expect(loaded.warnings).toContainEqual(expect.stringContaining(doubt))
   })
 
-  it('that is for another command is refused, as the versions before v1beta3 are', () => {
+  it('is rejected if it is for another command or older than v1beta3', () => {
     const join = `${head}kind: JoinConfiguration\n`
     expect(faultsOf(() => load(join))).toContain('no InitConfiguration or ClusterConfiguration document found')
     const of = (kind: string) => ({ text: `${head}kind: ${kind}\n`, name: 'c.yaml' })
@@ -162,7 +162,7 @@ kind: Deployment
     expect(faultsOf(() => load('apiVersion: kubeadm.k8s.io/v1beta2\nkind: ClusterConfiguration\n'))).toContain('kubeadm v1.22')
   })
 
-  it('may say what kubeadm completes: a label for a version, any address, an endpoint without a port, names in capitals', () => {
+  it('may have values that kubeadm normalizes: a version label, a wildcard address, no endpoint port, uppercase SANs', () => {
     const { cluster, init } = load(`${head}kind: ClusterConfiguration
 kubernetesVersion: stable-1
 controlPlaneEndpoint: api.example.com
@@ -184,7 +184,7 @@ localAPIEndpoint: { advertiseAddress: 0.0.0.0, bindPort: 7443 }
   })
 })
 
-describe('rules beyond shape', () => {
+describe('semantic validation', () => {
   const cluster = (fields: string) => faultsOf(() => load(`${head}kind: ClusterConfiguration\n${fields}\n`))
   const init = (fields: string) => faultsOf(() => load(`${head}kind: InitConfiguration\n${fields}\n`))
 
@@ -219,7 +219,7 @@ describe('rules beyond shape', () => {
     ['certificateKey: abc', 'certificateKey: Invalid value: "<hidden>"'],
   ])('InitConfiguration: %s', (fields, expected) => expect(init(fields)).toContain(expected))
 
-  it('JoinConfiguration: discovery is by token with the authority’s hash, or by a file', () => {
+  it('JoinConfiguration: discovery needs a token with a CA hash, or a file', () => {
     const join = (fields: string) =>
       faultsOf(() => loadJoin({ text: `${head}kind: JoinConfiguration\n${fields}\n`, name: 'join.yaml' }, facts))
     expect(join('')).toContain('discovery: Required value')

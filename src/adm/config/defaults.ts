@@ -1,9 +1,9 @@
-/** What a configuration that leaves something out means: kubeadm's own defaults, and what the machine itself says. */
+/** Fills in the unset fields of a configuration from kubeadm's defaults and from facts about the host. */
 import { isRecord } from '../../base/record.js'
 import { kubernetesVersion } from '../../api/version.js'
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, NodeRegistration, ResetConfiguration, Timeouts } from './types.js'
 
-/** What of a machine its configuration takes when it does not say. */
+/** The facts about the host that serve as defaults. */
 export interface MachineFacts {
   readonly hostname: string
   /** Address of the interface with the default route. */
@@ -43,7 +43,7 @@ export const clusterDefaults = {
   scheduler: {},
 } as const
 
-/** Labels stand for the newest release, which is fetched by nobody here: that of this package. */
+/** A version label means the newest release. Quorate does not look it up, and uses the version that it serves. */
 const versionLabel = /^(stable|latest)(-1(\.\d+)?)?$/
 
 export function defaultCluster(given: Given): ClusterConfiguration {
@@ -57,14 +57,14 @@ export function defaultCluster(given: Given): ClusterConfiguration {
     apiServer: withSmallNames(present(apiServer)),
     etcd:
       isRecord(etcd) && isRecord(etcd.external)
-        ? // Both at once are refused by the validation.
+        ? // Both are passed on, so that validation can reject the combination.
           { external: etcd.external, ...(isRecord(etcd.local) ? { local: etcd.local } : {}) }
         : { local: { dataDir: '/var/lib/etcd', ...memberOf(etcd, 'local') } },
     networking: { dnsDomain: 'cluster.local', serviceSubnet: '10.96.0.0/12', ...present(networking) },
   } as unknown as ClusterConfiguration
 }
 
-/** Names of load balancers may have capitals; those of certificates have none. */
+/** Converts the SANs to lowercase, because the DNS names of load balancers can contain uppercase letters. */
 function withSmallNames({ certSANs, ...apiServer }: Record<string, unknown>): Record<string, unknown> {
   return Array.isArray(certSANs) ? { ...apiServer, certSANs: certSANs.map((name) => String(name).toLowerCase()) } : apiServer
 }
@@ -129,14 +129,14 @@ function defaultRegistration(given: unknown, { hostname }: MachineFacts): NodeRe
     imagePullPolicy: 'IfNotPresent',
     imagePullSerial: true,
     ...present(given),
-    // A name of a node has no capitals: what is given is brought there, as the machine's own is.
+    // Node names are lowercase, so a configured name is converted just like the hostname.
     name: String(present(given).name ?? hostname)
       .trim()
       .toLowerCase(),
   } as NodeRegistration
 }
 
-/** Without what is not set: null and '' mean the default, as in Go. */
+/** Returns the fields that are set. As in Go, null and '' mean the default. */
 function present(given: unknown): Record<string, unknown> {
   if (!isRecord(given)) return {}
   return Object.fromEntries(

@@ -1,7 +1,7 @@
 /**
- * Reads a configuration file: YAML documents of kubeadm, of the kubelet and of kube-proxy, in any order. What cannot be read is
- * refused as a whole, with every fault; what is not known is left out with a warning (kubeadm's rule). A document of the older v1beta3
- * is brought up to v1beta4 and said to be old.
+ * Reads a configuration file with YAML documents for kubeadm, the kubelet and kube-proxy, in any order. An invalid file is rejected with
+ * all its errors. As in kubeadm, unknown fields and documents are dropped with a warning. A v1beta3 document is converted to v1beta4, with
+ * a deprecation warning.
  */
 import { isStringInShape, type Shape, shaped } from '../../api/codec/config-shape.js'
 import { type FieldPath, parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
@@ -31,15 +31,14 @@ const kubeletApiVersion = 'kubelet.config.k8s.io/v1beta1'
 const proxyApiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
 const oldApiVersion = 'kubeadm.k8s.io/v1beta3'
 const endedApiVersions = new Set(['v1alpha1', 'v1alpha2', 'v1alpha3', 'v1beta1', 'v1beta2'].map((version) => `kubeadm.k8s.io/${version}`))
-/** Beyond this it is no configuration. */
 const textLengthMax = 4 * 2 ** 20
 
 export interface ReadOptions {
-  /** What is not known, and keys that are there twice, are faults: of a file that is checked or rewritten. Else they are warned of and left out. */
+  /** Treats unknown fields, unknown documents and duplicate keys as errors instead of warnings. Validation and migration set it. */
   readonly strict?: boolean
 }
 
-/** Throws QuorateError BadConfig. `source` is how the text is called in messages. */
+/** Throws QuorateError BadConfig. `source` names the file in messages. */
 export function readDocuments(text: string, source: string, { strict = false }: ReadOptions = {}): Documents {
   if (text.length > textLengthMax) throw badConfig(source, ['the file is larger than 4 MiB'])
   const kubeadm: Partial<Record<DocumentKind, Record<string, unknown>>> = {}
@@ -91,7 +90,7 @@ export function readDocuments(text: string, source: string, { strict = false }: 
   return { kubeadm, ...others, warnings }
 }
 
-/** `doubts`: keys that are there twice; the last one counts. */
+/** Appends a message to `strictErrors` for each duplicate key. The last value of such a key wins. */
 function parsed(text: string, source: string, doubts: string[]): Record<string, unknown>[] {
   let values: unknown[]
   try {
@@ -106,7 +105,7 @@ function parsed(text: string, source: string, doubts: string[]): Record<string, 
   return values
 }
 
-/** Returns whether a word stands in a string field of its configuration document. */
+/** Returns whether a YAML scalar is the value of a string field in its configuration document. */
 export function isStringInDocument({ document, path }: TypedWord): boolean {
   if (!isRecord(document)) return false
   // Version v1beta3 has maps of flags where v1beta4 has lists.

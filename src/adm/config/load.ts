@@ -25,11 +25,11 @@ interface Headed {
 }
 
 export interface ConfigSource {
-  /** The text of --config. */
+  /** The contents of the --config file. */
   readonly text?: string
-  /** How it is called in messages. */
+  /** The name of the source in messages. */
   readonly name: string
-  /** What flags say, as documents that lie over those of the file. */
+  /** The values of flags, as partial documents that override the file's. */
   readonly overrides?: {
     readonly init?: Record<string, unknown>
     readonly cluster?: Record<string, unknown>
@@ -39,7 +39,7 @@ export interface ConfigSource {
   }
 }
 
-/** Throws QuorateError BadConfig with every fault. */
+/** Throws QuorateError BadConfig with all validation errors. */
 export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit {
   const documents = read(source)
   const { InitConfiguration: init, ClusterConfiguration: cluster } = documents.kubeadm
@@ -75,7 +75,7 @@ export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: Joi
   }
 }
 
-/** Every document of a file, completed and judged. */
+/** Applies defaults to every document in a file, and validates the result. */
 export function validateAll(text: string, name: string, facts: MachineFacts): { warnings: readonly string[] } {
   const { kubeadm, kubelet, kubeProxy, endpoint, network, warnings } = readDocuments(text, name, { strict: true })
   if (!kubelet && !kubeProxy && !endpoint && !network && Object.keys(kubeadm).length === 0)
@@ -103,7 +103,7 @@ export function loadReset(source: ConfigSource): { reset: ResetConfiguration; wa
   return { reset: defaultReset(reset), warnings }
 }
 
-/** A file that is for something else would else mean the defaults. */
+/** Rejects a file that is meant for another command. Otherwise, the command would silently use the defaults. */
 function assertGiven({ text, name }: ConfigSource, kinds: string): void {
   if (text !== undefined) throw badConfig(name, [`no ${kinds} document found`])
 }
@@ -120,7 +120,7 @@ function refuse({ name }: ConfigSource, faults: readonly string[]): void {
   if (faults.length > 0) throw badConfig(name, faults)
 }
 
-/** Objects merge, everything else replaces. */
+/** Merges objects recursively. Any other value in `top` replaces the one in `base`. */
 function over(base: Record<string, unknown> | undefined, top: Record<string, unknown> | undefined): Record<string, unknown> {
   const result: Record<string, unknown> = { ...base }
   for (const [name, value] of Object.entries(top ?? {})) {

@@ -1,4 +1,4 @@
-/** v1beta3 to v1beta4 (kubeadm reference): extra arguments became lists, and the wait for the control plane moved to the timeouts. */
+/** Converts v1beta3 to v1beta4, in which extra arguments are lists and timeouts have their own section. */
 import { isRecord } from '../../base/record.js'
 import type { DocumentKind } from './schemas.js'
 import { kubeadmApiVersion } from './types.js'
@@ -15,19 +15,19 @@ export function fromV1beta3(kind: DocumentKind, document: Fields): Fields {
     for (const component of ['apiServer', 'controllerManager', 'scheduler'])
       change(next, component, (fields) => argList(fields, 'extraArgs'))
     change(next, 'etcd', (etcd) => change(etcd, 'local', (local) => argList(local, 'extraArgs')))
-    // It belongs to the machine that waits now: see oldStartTimeout.
+    // In v1beta4, this timeout is in the InitConfiguration. See oldStartTimeout.
     change(next, 'apiServer', (fields) => delete fields.timeoutForControlPlane)
   }
   return next
 }
 
-/** How long an old ClusterConfiguration lets the control plane take to start: InitConfiguration.timeouts.controlPlaneComponentHealthCheck now. */
+/** Returns the v1beta3 timeout that becomes InitConfiguration.timeouts.controlPlaneComponentHealthCheck. */
 export function oldStartTimeout({ apiServer }: Fields): string | undefined {
   const timeout = isRecord(apiServer) ? apiServer.timeoutForControlPlane : undefined
   return typeof timeout === 'string' ? timeout : undefined
 }
 
-/** Runs `edit` on a copy of an object member, if it is there. */
+/** Replaces an object field with an edited copy. Does nothing if the field is not an object. */
 function change(fields: Fields, member: string, edit: (copy: Fields) => unknown): void {
   const value = fields[member]
   if (!isRecord(value)) return

@@ -1,4 +1,4 @@
-/** Configuration documents as text: the defaults, and old files brought up. */
+/** Renders default and migrated configurations as YAML. */
 import { kubeProxyConfiguration } from '../../proxy/manifests.js'
 import { kubeletConfiguration } from '../kubelet/config.js'
 import { yamlDocuments } from '../output/yaml.js'
@@ -18,7 +18,7 @@ export type ComponentKind = keyof typeof components
 export const componentKinds = Object.keys(components) as ComponentKind[]
 
 export const defaultsOf = {
-  /** With documents of components, as --component-configs asks for them. */
+  /** `kinds` lists the additional documents that --component-configs requests. */
   init: (kinds: readonly ComponentKind[] = []): string =>
     yamlDocuments([
       headed('InitConfiguration', defaultInit({ bootstrapTokens: [{ token: exampleToken }] }, facts)),
@@ -33,7 +33,7 @@ export const defaultsOf = {
   upgrade: (): string => yamlDocuments([headed('UpgradeConfiguration', defaultUpgrade())]),
 }
 
-/** The same documents under the newest apiVersion. Throws QuorateError BadConfig. */
+/** Returns the documents converted to the newest apiVersion. Throws QuorateError BadConfig. */
 export function migrated(text: string, source: string): string {
   const { kubeadm, kubelet, kubeProxy, endpoint, network } = readDocuments(text, source, { strict: true })
   const own = Object.entries(kubeadm).map(([kind, document]) => headed(kind as DocumentKind, document))

@@ -4,10 +4,10 @@ import type { FieldError } from '../../api/status.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import type { ApiEndpoint, Arg } from './types.js'
 
-/** AES-256 in hex: what `certs certificate-key` prints. */
+/** An AES-256 key in hexadecimal, as printed by `certs certificate-key`. */
 const certificateKeyPattern = /^[0-9a-f]{64}$/i
 
-/** One CIDR, or one of each family, each judged by `judge`. */
+/** Validates a list of one CIDR, or one CIDR of each IP family, and calls `validate` on each. */
 export function cidrList(text: string, path: string, judge: (cidr: Cidr, part: string) => FieldError[]): FieldError[] {
   const parts = text.split(',').map((part) => part.trim())
   const cidrs = parts.map((part) => parseCidr(part))
@@ -37,7 +37,7 @@ function isLoopback(address: string): boolean {
   return address === '::1' || Boolean(loopback && ip && contains(loopback, ip))
 }
 
-/** HOST or HOST:PORT; an IPv6 host with a port is in brackets. */
+/** Validates HOST or HOST:PORT. An IPv6 address with a port must be in brackets. */
 export function hostPortFaults(text: string, path: string, needs: { port?: boolean } = {}): FieldError[] {
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]*))(?::(\d+))?$/.exec(text) ?? []
   const host = bracketed ?? plain ?? ''

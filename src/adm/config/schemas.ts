@@ -1,4 +1,4 @@
-/** The fields of kubeadm's documents, v1beta4, and of v1beta3 where they differ (kubeadm reference: configuration). */
+/** The fields of kubeadm's v1beta4 documents, as listed in its configuration reference. */
 import type { Shape } from '../../api/codec/config-shape.js'
 
 const strings: Shape = { list: 'string' }

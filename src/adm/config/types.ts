@@ -1,12 +1,12 @@
 /**
- * kubeadm's configuration, kubeadm.k8s.io/v1beta4 (kubeadm reference: configuration). These are the documents after defaults: what
- * upstream always has is not optional here. Durations are Go's ("24h0m0s").
+ * The types of kubeadm.k8s.io/v1beta4 after defaulting, so fields with a default are not optional. Durations are in Go's format, such as
+ * "24h0m0s".
  */
 import type { Taint } from '../../api/types/core-v1.js'
 
 export const kubeadmApiVersion = 'kubeadm.k8s.io/v1beta4'
 
-/** One flag of a component; several of one name are allowed. */
+/** A flag of a component. The same name can appear more than once. */
 export interface Arg {
   readonly name: string
   readonly value: string
@@ -20,7 +20,7 @@ export interface EnvVar {
 export interface NodeRegistration {
   readonly name: string
   readonly criSocket: string
-  /** undefined: the control-plane taint for control planes, none for workers; []: none. */
+  /** Defaults to the control plane taint on control plane nodes, and to none on workers. An empty list means no taints. */
   readonly taints?: readonly Taint[]
   readonly kubeletExtraArgs?: readonly Arg[]
   readonly ignorePreflightErrors?: readonly string[]
@@ -38,7 +38,7 @@ export interface BootstrapToken {
   readonly token: string
   readonly description?: string
   readonly ttl?: string
-  /** RFC 3339, instead of ttl. */
+  /** The expiration time in RFC 3339 format. It cannot be combined with `ttl`. */
   readonly expires?: string
   readonly usages: readonly string[]
   readonly groups: readonly string[]
@@ -114,7 +114,7 @@ export interface ClusterConfiguration {
   readonly etcd: Etcd
   readonly networking: { readonly serviceSubnet: string; readonly podSubnet?: string; readonly dnsDomain: string }
   readonly kubernetesVersion: string
-  /** HOST or HOST:PORT that stays when control planes come and go. */
+  /** A stable HOST or HOST:PORT that does not depend on any one control plane node. */
   readonly controlPlaneEndpoint?: string
   readonly apiServer: ApiServerComponent
   readonly controllerManager: ControlPlaneComponent

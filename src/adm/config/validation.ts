@@ -1,4 +1,4 @@
-/** What a configuration must keep beyond its shape; every fault at once, with its path (kubeadm's own rules). */
+/** Validates the values in a configuration by kubeadm's rules. It returns all errors, each with its field path. */
 import type { FieldError } from '../../api/status.js'
 import { kubernetesVersion as servedVersion } from '../../api/version.js'
 import { isSubdomain } from '../../api/validation/names.js'
@@ -20,13 +20,13 @@ const usages = ['signing', 'authentication']
 const tokenPattern = /^[a-z0-9]{6}\.[a-z0-9]{16}$/
 const groupPattern = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/
 const hashPattern = /^sha256:[0-9a-f]{64}$/i
-/** A Service range of IPv4 wider than this has more addresses than a cluster can hand out; of IPv6, than its allocator may keep. */
+/** The shortest prefixes of a Service range. A larger range has more addresses than the allocator can track. */
 const servicePrefixMin = { IPv4: 12, IPv6: 108 }
-/** kubeadm's least: the API, DNS and some more have a Service each. */
+/** kubeadm's minimum, which leaves room for the Services of the API server, DNS and a few others. */
 const serviceAddressesMin = 10
 /** The oldest minor version that the first release accepted. It does not rise as kubeadm's does, so that existing files keep working. */
 const minorVersionMin = 35
-/** A node's share of the pod network, as kube-controller-manager cuts it. */
+/** The prefix length of the pod CIDR that kube-controller-manager allocates to each node. */
 const nodeMask = { IPv4: 24, IPv6: 64 }
 
 export function initFaults({ bootstrapTokens, nodeRegistration, localAPIEndpoint, certificateKey }: InitConfiguration): FieldError[] {
@@ -109,7 +109,7 @@ function etcdFaults({ local, external }: ClusterConfiguration['etcd']): FieldErr
     return [...dir, ...argFaults(local.extraArgs, 'etcd.local.extraArgs')]
   }
   const path = 'etcd.external'
-  // A file may leave out what its type has.
+  // A file can omit fields that the type requires.
   const given: Partial<ExternalEtcd> = external ?? {}
   const { caFile, certFile, keyFile } = given
   const endpoints = given.endpoints ?? []
@@ -156,7 +156,7 @@ function discoveryFaults({ bootstrapToken, file, tlsBootstrapToken }: Discovery)
 
 export function tokenFaults({ token, usages: given, groups, ttl, expires }: BootstrapToken, path: string): FieldError[] {
   const faults: FieldError[] = []
-  // One that is not given is made later.
+  // A missing token is generated later.
   if (token && !tokenPattern.test(token)) faults.push(wrong(`${path}.token`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
   for (const [at, usage] of given.entries()) faults.push(...oneOf(`${path}.usages[${at}]`, usage, usages))
   for (const [at, group] of groups.entries())

@@ -28,7 +28,7 @@ async function info(ca: string, signedWith = secret): Promise<Record<string, str
   return { kubeconfig: text, [`jws-kubeconfig-${id}`]: await detachedSignature(text, { id, secret: signedWith }) }
 }
 
-/** Answers one after the other, the last one for ever. */
+/** Returns dependencies whose server sends these responses in order, and then repeats the last one. */
 function deps(
   answers: readonly (Record<string, string> | Error | number)[],
   aheadMs = 0,
@@ -66,7 +66,7 @@ const by = (hashes: string[] = []) => ({
 })
 
 describe('discovery by token', () => {
-  it('trusts what the token has signed and the hash pins, and then asks again over TLS', async () => {
+  it('verifies the signature and the CA hash, and then repeats the request over verified TLS', async () => {
     const made = deps([await info(caPem)])
     expect(await discover(by([authorityHash(caPem)]), '5m0s', made)).toMatchObject({ server: 'https://api.example:6443', caPem })
     expect(made.trusted).toEqual([undefined, caPem])
@@ -82,7 +82,7 @@ describe('discovery by token', () => {
     }
   })
 
-  it('refuses at once what another secret has signed, and an authority with another hash', async () => {
+  it('immediately rejects a wrong signature or CA hash', async () => {
     await expect(discover(by(), '5m0s', deps([await info(caPem, 'ffffffffffffffff')]))).rejects.toMatchObject({ code: 'TokenWrong' })
     await expect(discover(by([authorityHash(caPem)]), '5m0s', deps([await info(otherPem)]))).rejects.toMatchObject({
       code: 'AuthorityWrong',
@@ -96,7 +96,7 @@ describe('discovery by token', () => {
     expect(await found).toMatchObject({ caPem })
   })
 
-  it('gives up in the end and says what stood in the way', async () => {
+  it('times out with the last error', async () => {
     const made = deps([{ kubeconfig: kubeconfig(caPem) }])
     const found = expect(discover(by(), '10s', made)).rejects.toMatchObject({
       code: 'DiscoveryTimeout',
@@ -107,7 +107,7 @@ describe('discovery by token', () => {
     await found
   })
 
-  it('ends at once when certificates would not hold on this machine, by its clock, and says by how much it is wrong', async () => {
+  it('fails immediately on clock skew that invalidates certificates, and reports the amount', async () => {
     const answers = deps([await info(caPem)], 12 * 60_000)
     await expect(discover(by([authorityHash(caPem)]), '5m0s', answers)).rejects.toMatchObject({
       code: 'ClockSkew',
@@ -117,7 +117,7 @@ describe('discovery by token', () => {
     expect((await discover(by(), '5m0s', deps([await info(caPem)], -30_000))).skewMs).toBeCloseTo(30_000, -3)
   })
 
-  it('waits for a signature of a token that was just made, and not longer than one takes', async () => {
+  it('waits at most 30 seconds for the signature of a new token', async () => {
     const made = deps([{ kubeconfig: kubeconfig(caPem) }])
     const found = expect(discover(by(), '5m0s', made)).rejects.toMatchObject({ code: 'TokenUnknown' })
     await made.clock.advance(31_000)
@@ -126,7 +126,7 @@ describe('discovery by token', () => {
 })
 
 describe('discovery by file', () => {
-  it('takes what the file says', async () => {
+  it('uses the server in the file', async () => {
     expect(await discover({ file: { kubeConfigPath: '/root/cluster.conf' } }, '5m0s', deps([]))).toMatchObject({
       server: 'https://api.example:6443',
     })

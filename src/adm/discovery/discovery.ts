@@ -1,7 +1,7 @@
 /**
- * How a machine that knows only an address and a token finds the cluster that it is to join, and comes to trust it (kubeadm: token-based
- * discovery). kube-public/cluster-info is read without trust first; it counts when the token's signature vouches for it, and when the
- * authority in it is the one whose hash the administrator has given. Then the API is asked again, over TLS that this authority signs.
+ * Implements kubeadm's discovery, by which a node with only an address and a token establishes trust in a cluster. It first reads
+ * kube-public/cluster-info without TLS verification, and checks the token's signature and the pinned CA hash. It then reads the ConfigMap
+ * again over TLS that is verified with that CA.
  */
 import { createHmac, timingSafeEqual, X509Certificate } from 'node:crypto'
 import type { ConfigMap } from '../../api/types/core-v1.js'
@@ -18,27 +18,27 @@ export interface FoundCluster {
   /** https://HOST:PORT */
   readonly server: string
   readonly caPem: string
-  /** How far the clock of this machine is before that of the cluster; undefined: not known. */
+  /** How far this host's clock is ahead of the cluster's, if known. */
   readonly skewMs?: number
 }
 
 export interface DiscoveryDeps {
   readonly clock: Clock
-  /** A way to the API: with this authority, or without trust. */
+  /** Connects to the API server. Without `caPem`, the server's certificate is not verified. */
   connect(server: string, caPem: string | undefined): Transport
   /** Returns the content of the kubeconfig for file discovery. */
   read(path: string): Promise<Uint8Array | string>
 }
 
 const retryMs = 1_000
-/** A token that was just made is signed within seconds; one that has expired never. */
+/** How long to wait for a signature. A new token gets one within seconds, and an expired token never does. */
 const signatureMs = 30_000
-/** Kubernetes' signers date certificates back by so much. */
+/** The Kubernetes signers backdate certificates by this amount. */
 const skewMsMax = 5 * 60_000
 export const skewRemedy = 'Synchronize the clock with "timedatectl set-ntp true" or "chronyc makestep".'
 const clusterInfoPath = '/api/v1/namespaces/kube-public/configmaps/cluster-info'
 
-/** Tries until the timeout ("5m0s"). Throws QuorateError with what stood in the way last. */
+/** Retries until the timeout, such as "5m0s". Throws a QuorateError that includes the last failure. */
 export async function discover(discovery: Discovery, timeout: string, deps: DiscoveryDeps): Promise<FoundCluster> {
   if (discovery.file) return byFile(discovery.file.kubeConfigPath, deps)
   const token = discovery.bootstrapToken
@@ -49,7 +49,7 @@ export async function discover(discovery: Discovery, timeout: string, deps: Disc
     try {
       return await byToken(token, deps)
     } catch (error) {
-      // What an untrusted answer says will not become right by waiting; what is not there yet may.
+      // A missing server or object may still appear, but waiting does not fix a failed verification.
       if (!(error instanceof NotYet)) throw error
       unknownSinceMs = error.code === 'TokenUnknown' ? (unknownSinceMs ?? deps.clock.monotonic()) : undefined
       if (unknownSinceMs !== undefined && deps.clock.monotonic() - unknownSinceMs >= signatureMs) throw error
@@ -63,7 +63,7 @@ export async function discover(discovery: Discovery, timeout: string, deps: Disc
   }
 }
 
-/** Worth another try. */
+/** An error after which discovery tries again. */
 class NotYet extends QuorateError {}
 
 type ByToken = NonNullable<Discovery['bootstrapToken']>
@@ -76,7 +76,7 @@ async function byToken({ token, apiServerEndpoint, caCertHashes = [] }: ByToken,
   const found = { ...byClusterInfo(text), skewMs }
   if (caCertHashes.length === 0) return found
   const pinned = pinnedCas(found.caPem, caCertHashes)
-  // Whoever answered first may have been somebody else with the same text: now the connection itself proves it.
+  // An impostor could have replayed the first response. The second connection verifies the server itself.
   const again = verified((await clusterInfo(deps.connect(server, pinned), server)).info, token)
   if (again !== text)
     throw new QuorateError('ClusterInfoChanged', 'the cluster-info ConfigMap changed during discovery', {
@@ -85,7 +85,7 @@ async function byToken({ token, apiServerEndpoint, caCertHashes = [] }: ByToken,
   return found
 }
 
-/** Throws QuorateError ClockSkew when certificates of the cluster would not hold on this machine yet, or no more. */
+/** Throws QuorateError ClockSkew if the skew is large enough to make the cluster's certificates appear invalid on this host. */
 function skewOf(date: string | undefined, clock: Clock): number {
   const skewMs = date === undefined ? 0 : clock.now() - Date.parse(date)
   if (Math.abs(skewMs) > skewMsMax) throw new QuorateError('ClockSkew', skewText(skewMs), { remedy: skewRemedy })
@@ -115,7 +115,7 @@ async function clusterInfo(transport: Transport, server: string): Promise<{ info
   }
 }
 
-/** The kubeconfig of cluster-info, when a signature by this token says that it is genuine. */
+/** Returns the kubeconfig in cluster-info after verifying its signature with the token. */
 function verified({ data = {} }: ConfigMap, token: string): string {
   const [id = '', secret = ''] = token.split('.')
   const { kubeconfig } = data
@@ -174,7 +174,7 @@ function foundCluster(source: string, server: string | undefined, caPem = ''): F
   try {
     if (server && new X509Certificate(caPem).ca) return { server, caPem }
   } catch {
-    // Said below.
+    // The error below also covers an invalid certificate.
   }
   throw new QuorateError('ClusterInfoUnusable', `${source} does not contain an API server address and a CA certificate`, {
     remedy: 'Run "quorate init phase bootstrap-token" on a control plane node.',

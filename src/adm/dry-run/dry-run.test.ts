@@ -17,7 +17,7 @@ describe('--dry-run', () => {
   })
   afterEach(() => rmSync(root, { recursive: true }))
 
-  it('shows files as they would be, to those who read them later too, and leaves the disk alone', () => {
+  it('shows its changes to later reads, and does not modify the disk', () => {
     const files = dryFiles(nodeFiles(root))
     files.write('/etc/new/a.yaml', 'a: b\n', 0o644)
     files.write('/etc/new/a.key', '-----BEGIN PRIVATE KEY-----\nsecret\n')
@@ -30,7 +30,7 @@ describe('--dry-run', () => {
     expect(readdirSync(join(root, 'etc'))).toEqual(['old'])
   })
 
-  it('says what would be written, but no secrets', () => {
+  it('reports the files that would be written, without secrets', () => {
     const files = dryFiles(nodeFiles(root))
     files.write('/etc/a.yaml', 'a: b\n', 0o644)
     files.write('/etc/a.key', '-----BEGIN PRIVATE KEY-----\nsecret\n')
@@ -42,7 +42,7 @@ describe('--dry-run', () => {
     expect(report).not.toContain('secret')
   })
 
-  it('answers writes to the API as if they had been done', async () => {
+  it('simulates successful API writes', async () => {
     const lines: string[] = []
     const client = restClient(dryTransport(undefined, (line) => lines.push(line)))
     const made = await client.resource(resources.secrets).create({ kind: 'Secret', metadata: { name: 's', namespace: 'kube-system' } })

@@ -1,9 +1,9 @@
-/** The files of a machine as they would be: writes and removals stay in memory, and are told in the end. */
+/** The host's files during a dry run. Writes and removals stay in memory, and are reported at the end. */
 import { dirname } from 'node:path'
 import type { NodeFiles } from '../machine/node-files.js'
 
 export interface DryFiles extends NodeFiles {
-  /** What would be on disk, with the text of what is no secret. */
+  /** Describes the changes, including the contents of the files that hold no secrets. */
   report(): string[]
 }
 
@@ -15,7 +15,7 @@ interface Written {
 const secretPattern = /BEGIN [A-Z ]*PRIVATE KEY|client-key-data|\btoken:/
 
 export function dryFiles(real: NodeFiles): DryFiles {
-  /** undefined: removed. */
+  /** An undefined value marks a removed path. */
   const changed = new Map<string, Written | undefined>()
   const isRemoved = (path: string): boolean =>
     path !== '/' && ((changed.has(path) && changed.get(path) === undefined) || isRemoved(dirname(path)))
@@ -32,7 +32,7 @@ export function dryFiles(real: NodeFiles): DryFiles {
       if (namesBelow(path).length > 0) return 'directory'
       return isRemoved(path) ? undefined : real.kind(path)
     },
-    // It would have to write.
+    // Measuring the latency would write to the disk.
     syncMs: () => undefined,
     freeBytes: (directory) => real.freeBytes(directory),
     list(path) {

@@ -1,20 +1,17 @@
-/**
- * The API of a cluster that is asked and not changed: reads go through where there is a cluster, every write is said and answered as if it
- * had been done.
- */
+/** The API transport for a dry run. Reads go to the cluster if it exists. Writes are only printed, and get a simulated success response. */
 import type { KubeObject } from '../../api/object.js'
 import type { Transport, TransportRequest, TransportResponse } from '../../client/client.js'
 
 const verbs = { POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete' } as const
 const nodePattern = /\/api\/v1\/nodes\/([^/?]+)/
 
-/** `inner` undefined: the cluster is only being made. */
+/** `inner` is undefined if the cluster does not exist yet. */
 export function dryTransport(inner: Transport | undefined, say: (line: string) => void): Transport {
   return {
     async request(request) {
       if (request.method !== 'GET') return pretended(request, say)
       const answered = await inner?.request(request)
-      // The node that would have joined by now.
+      // In a real run, the Node would have registered by now.
       const [, name] = nodePattern.exec(request.path) ?? []
       if (name && (answered?.status ?? 404) === 404) return answer(200, { metadata: { name: decodeURIComponent(name) } })
       return answered ?? answer(404, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', reason: 'NotFound', code: 404 })

@@ -1,6 +1,6 @@
 /**
- * How the API servers of a cluster are reached when no load balancer of somebody else's is before them: a document of our own beside
- * kubeadm's, so that theirs stay as kubeadm reads them.
+ * EndpointConfiguration defines how clients reach the API servers without an external load balancer. It is a separate document, so that
+ * kubeadm can still read its own.
  */
 import { parseIp } from '../../api/ip.js'
 import type { FieldError } from '../../api/status.js'
@@ -14,9 +14,9 @@ export const endpointApiVersion = 'quorate.dev/v1alpha1'
 export const endpointKind = 'EndpointConfiguration'
 
 export interface EndpointConfiguration {
-  /** An address that one control plane holds at a time: they share its network. */
+  /** A virtual IP that one control plane node holds at a time. All control plane nodes must be in its network. */
   readonly virtualIP?: string
-  /** Each node has a load balancer of its own, by which its kubelet, kube-proxy and clients reach every API server. */
+  /** Runs a load balancer on each node, through which its kubelet, kube-proxy and clients reach all API servers. */
   readonly nodeLoadBalancer?: boolean
 }
 
@@ -28,7 +28,7 @@ export const endpointShape: Shape = {
 export const loadBalancerAddress = { host: '127.0.0.1', port: 6444 } as const
 export const loadBalancerUrl = `https://${loadBalancerAddress.host}:${loadBalancerAddress.port}`
 
-/** The cluster's configuration with what its endpoint asks for: a stable address, and names in the API servers' certificates. */
+/** Returns the cluster's configuration with the controlPlaneEndpoint and API server SANs that the endpoint requires. */
 export function withEndpoint(
   cluster: ClusterConfiguration,
   { virtualIP, nodeLoadBalancer }: EndpointConfiguration,
@@ -54,6 +54,6 @@ export function endpointFaultsOf(
   if (parseIp(virtualIP)?.family !== 'IPv4') return [wrong(path, virtualIP, 'must be an IPv4 address')]
   if (virtualIP === advertiseAddress) return [wrong(path, virtualIP, 'must be an unused address, not the address of this host')]
   const port = portOf(controlPlaneEndpoint) ?? bindPort
-  // The API servers themselves answer at the address.
+  // The API servers serve the virtual IP directly, so the ports must match.
   return port === bindPort ? [] : [wrong(path, virtualIP, `requires controlPlaneEndpoint to use the API server port, ${bindPort}`)]
 }

@@ -1,4 +1,4 @@
-/** The static pods by which a machine reaches the API servers, or is reached as one. */
+/** The static pods of the node-local load balancer and the virtual IP. */
 import { nativeImage } from '../../manifests/images.js'
 import { type StaticPod, staticPod } from '../../manifests/static-pod.js'
 import { kubeconfigPath } from '../kubeconfigs/kubeconfigs.js'
@@ -6,12 +6,12 @@ import { containerPod } from '../manifests/container-pod.js'
 import { kubeletCertificateDirectory, kubeletKubeconfigPath } from '../service/kubelet-service.js'
 import { loadBalancerAddress } from './configuration.js'
 
-/** What outlives a restart and belongs to no pod. */
+/** The directory for state that survives restarts and belongs to no pod. */
 export const stateDirectory = '/var/lib/quorate'
 
 const { host, port } = loadBalancerAddress
 
-/** `firstServer`: HOST:PORT by which the cluster is found until it has said which API servers it has. */
+/** `firstServer` is the HOST:PORT that the load balancer uses until it has discovered the API servers. */
 export function loadBalancerPod({ caFile, firstServer }: { caFile: string; firstServer: string }): StaticPod {
   const pod = staticPod({
     name: 'quorate-lb',
@@ -39,7 +39,7 @@ export function loadBalancerPod({ caFile, firstServer }: { caFile: string; first
 }
 
 export function virtualIpPod({ address, caFile, nodeName }: { address: string; caFile: string; nodeName: string }): StaticPod {
-  // It may write the Lease, and speaks with this machine's own API server: who has none that works must not hold the address.
+  // This kubeconfig can update the Lease and points to the local API server. A node whose API server is down must not hold the virtual IP.
   const kubeconfig = kubeconfigPath('controller-manager')
   const pod = staticPod({
     name: 'quorate-virtual-ip',

@@ -1,4 +1,4 @@
-/** What a cluster says of its endpoint to those who join, and what the parts of it may do. */
+/** The ConfigMap that publishes the EndpointConfiguration to joining nodes, and the RBAC objects of the endpoint's components. */
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import type { UnknownObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -21,7 +21,7 @@ export function endpointObjects(configuration: EndpointConfiguration): UnknownOb
       object: { ...head('v1', 'ConfigMap', configName, 'kube-system'), data: { [endpointKind]: document } },
       to: [group('system:nodes'), group(bootstrappers)],
     }),
-    // By it load balancers know the API servers.
+    // The load balancers discover the API servers from EndpointSlices.
     ...granted('quorate:api-servers', 'default', group('system:nodes'), {
       apiGroups: ['discovery.k8s.io'],
       resources: ['endpointslices'],
@@ -52,7 +52,7 @@ export function granted(name: string, namespace: string, subject: Subject, rule:
   ]
 }
 
-/** {} when the cluster was made without one, also by kubeadm itself. */
+/** Returns an empty configuration if the cluster has none, for example because kubeadm created it. */
 export async function readEndpointConfiguration(client: Client): Promise<EndpointConfiguration> {
   try {
     const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', configName)

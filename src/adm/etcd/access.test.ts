@@ -8,7 +8,7 @@ import { etcdAccess } from './access.js'
 const manifests = '/etc/kubernetes/manifests'
 const pki = '/etc/kubernetes/pki'
 
-describe('where etcd is', () => {
+describe('access to etcd', () => {
   let root: string
   let files: NodeFiles
   beforeEach(() => {
@@ -19,22 +19,22 @@ describe('where etcd is', () => {
   })
   afterEach(() => rmSync(root, { recursive: true }))
 
-  it('is what the API server of this machine uses', () => {
+  it('uses the settings of the local API server', () => {
     const flags = ['etcd-servers=https://a:2379,https://b:2379', `etcd-cafile=${pki}/etcd/ca.crt`]
     const client = [`etcd-certfile=${pki}/apiserver-etcd-client.crt`, `etcd-keyfile=${pki}/apiserver-etcd-client.key`]
     files.write(`${manifests}/kube-apiserver.yaml`, [...flags, ...client].map((flag) => `    - --${flag}\n`).join(''))
     const tls = { ca: 'etcd/ca.crt', cert: 'apiserver-etcd-client.crt', key: 'apiserver-etcd-client.key' }
     expect(etcdAccess({}, files)).toEqual({ endpoints: ['https://a:2379', 'https://b:2379'], tls })
-    // Other endpoints of the same cluster are asked with the same certificates.
+    // Explicit endpoints use the same certificates.
     expect(etcdAccess({ endpoints: ['c:2379'] }, files)).toEqual({ endpoints: ['https://c:2379'], tls })
   })
 
-  it('is the member that runs here, where there is no API server', () => {
+  it('uses the local member on a host without an API server', () => {
     files.write('/etc/etcd/etcd.env', `ETCD_ARGS="--advertise-client-urls=https://a:2379 --trusted-ca-file=${pki}/etcd/ca.crt"\n`)
     expect(etcdAccess({}, files)).toMatchObject({ endpoints: ['https://a:2379'], tls: { cert: 'etcd/healthcheck-client.crt' } })
   })
 
-  it('is to be said where nothing tells, with certificates that are there and belong together', () => {
+  it('otherwise requires valid endpoints, existing files, and a key with each certificate', () => {
     expect(() => etcdAccess({}, files)).toThrow(/cannot find the etcd endpoints/)
     expect(etcdAccess({ endpoints: ['http://a:2379'] }, files)).toEqual({ endpoints: ['http://a:2379'] })
     expect(() => etcdAccess({ endpoints: ['a:2379'], cacert: '/nowhere' }, files)).toThrow(/\/nowhere does not exist/)

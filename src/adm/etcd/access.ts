@@ -1,6 +1,6 @@
 /**
- * How the etcd of this machine's cluster is reached: by what the administrator says (etcdctl's flags and variables), else by what the API
- * server of this machine uses (kubeadm's manifest: stacked and external etcd alike), else by the member that runs here.
+ * Finds the endpoints and certificates of etcd. The sources, in order of precedence, are etcdctl's flags and variables, the local API
+ * server's manifest (for stacked and external etcd alike), and the local etcd member.
  */
 import { QuorateError } from '../../base/errors.js'
 import type { ChannelTls } from '../../base/node/grpc/channel.js'
@@ -13,7 +13,7 @@ export interface EtcdAccess {
   readonly tls?: ChannelTls
 }
 
-/** What is said on the command line, or found; certificates are files. */
+/** Settings from the command line or from a manifest. Certificates are file paths. */
 export interface EtcdAccessFlags {
   readonly endpoints?: readonly string[]
   readonly cacert?: string
@@ -21,7 +21,7 @@ export interface EtcdAccessFlags {
   readonly key?: string
 }
 
-/** Throws QuorateError EtcdUnknown when nothing says where etcd is, CertificateMissing when a file is not there. */
+/** Throws QuorateError EtcdUnknown if no endpoint is found, or CertificateMissing if a file does not exist. */
 export function etcdAccess(flags: EtcdAccessFlags, files: NodeFiles): EtcdAccess {
   const found = ofApiServer(files) ?? ofMember(files)
   const endpoints = (flags.endpoints ?? found?.endpoints ?? []).map((each) => (each.includes('://') ? each : `https://${each}`))
@@ -37,7 +37,7 @@ export function etcdAccess(flags: EtcdAccessFlags, files: NodeFiles): EtcdAccess
   if (wrong)
     throw new QuorateError('BadUsage', `--endpoints: ${wrong} is not a valid etcd URL`, { remedy: 'Use the format https://HOST:2379.' })
   if (endpoints.every((url) => url.startsWith('http:'))) return { endpoints }
-  // Certificates belong together: some that were given and some that were found would only confuse.
+  // The TLS files belong together, so explicit ones are never mixed with discovered ones.
   const isGiven = [flags.cacert, flags.cert, flags.key].some((file) => file !== undefined)
   return { endpoints, tls: tlsOf(isGiven ? flags : (found ?? {}), files) }
 }
@@ -54,7 +54,7 @@ function ofMember(files: NodeFiles): EtcdAccessFlags | undefined {
   const endpoints = member?.flag('advertise-client-urls')
   if (member === undefined || endpoints === undefined) return undefined
   const ca = member.flag('trusted-ca-file')
-  // kubeadm makes a client's certificate beside the member's own, for health checks.
+  // kubeadm generates a client certificate for health checks in the same directory.
   const client = ca?.replace(/[^/]+$/, 'healthcheck-client')
   return named(endpoints, [ca, client && `${client}.crt`, client && `${client}.key`])
 }

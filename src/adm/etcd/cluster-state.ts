@@ -1,4 +1,4 @@
-/** What the answers of the members say of their cluster: who leads, who is behind, and how many more may be lost. Values to values. */
+/** Pure functions that derive an etcd cluster's leader, replication lag and failure tolerance from the statuses of its members. */
 import { quorumOf, remainingLosses } from '../../base/quorum.js'
 import type { MemberStatus } from '../../storage/etcd/member-client.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
@@ -6,20 +6,20 @@ import type { EtcdMember } from '../../storage/etcd/members.js'
 export interface MemberAnswer {
   readonly member: EtcdMember
   readonly status?: MemberStatus
-  /** Why there is none. */
+  /** The reason why `status` is missing. */
   readonly fault?: string
 }
 
 export interface EtcdClusterState {
   readonly clusterId: string
-  /** Name of the leader; undefined: there is none. */
+  /** The name of the leader, if there is one. */
   readonly leader?: string
   readonly quorum: {
-    /** Members with a vote. */
+    /** The number of voting members. */
     readonly voters: number
     readonly needed: number
     readonly healthy: number
-    /** How many more may be lost; negative: the quorum is gone. */
+    /** The number of additional member failures that etcd can tolerate. It is negative if quorum is lost. */
     readonly margin: number
   }
   readonly members: readonly MemberState[]
@@ -32,7 +32,7 @@ export interface MemberState {
   readonly name: string
   readonly endpoints: readonly string[]
   readonly role: 'leader' | 'follower' | 'learner' | 'unknown'
-  /** It answers and has a leader. */
+  /** True if the member responds and has a leader. */
   readonly healthy: boolean
   readonly fault?: string
   readonly version?: string
@@ -41,7 +41,7 @@ export interface MemberState {
   readonly quotaBytes?: number
   readonly raftTerm?: number
   readonly raftIndex?: number
-  /** Entries of the log that others have and this one has not yet carried out. */
+  /** The number of Raft log entries that this member has not applied yet. */
   readonly lag?: number
 }
 
@@ -51,14 +51,14 @@ export function hexId(decimal: string): string {
 
 export function clusterStateOf(answers: readonly MemberAnswer[]): EtcdClusterState {
   const statuses = answers.flatMap(({ status }) => (status ? [status] : []))
-  // Of two that claim to lead, the one of the later term does (raft).
+  // If members report different leaders, the latest Raft term wins.
   const latest = statuses.filter(({ leaderId }) => leaderId !== '0').toSorted((a, b) => b.raftTerm - a.raftTerm)[0]
   const nameOf = (id: string) => answers.find(({ member }) => member.id === id)?.member.name || hexId(id)
   const indexMax = Math.max(0, ...statuses.map(({ raftIndex }) => raftIndex))
   const members = answers.map((answer) => memberState(answer, { leaderId: latest?.leaderId, indexMax }))
   const voters = members.filter((_, at) => !answers[at]?.member.isLearner)
   const healthy = voters.filter((member) => member.healthy).length
-  // Every member knows every alarm.
+  // Every member reports all alarms, so duplicates are removed.
   const alarms = new Map(statuses.flatMap((status) => status.alarms.map((each) => [`${each.memberId} ${each.alarm}`, each] as const)))
   return {
     clusterId: hexId(statuses[0]?.clusterId ?? '0'),

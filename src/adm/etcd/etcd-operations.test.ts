@@ -1,4 +1,4 @@
-/** What `quorate etcd` says and does, on real members: one of them, and then two, are lost. */
+/** Tests the operations of `quorate etcd` on real members, including the loss of one member and then two. */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -31,7 +31,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     rmSync(dir, { recursive: true })
   })
 
-  it('is told member by member: who leads, how full each is, and that one may be lost', async () => {
+  it('reports the leader, the quota of each member and the failure margin', async () => {
     const { members, quorum, leader, alarms } = await state()
     expect(quorum).toEqual({ voters: 3, needed: 2, healthy: 3, margin: 1 })
     expect(members.map(({ role }) => role).toSorted()).toEqual(['follower', 'follower', 'leader'])
@@ -41,7 +41,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     expect(alarms).toEqual([])
   })
 
-  it('is led by whom it is told, and by another one when nobody is named', async () => {
+  it('transfers leadership to the named member, or to any follower by default', async () => {
     const { from, to } = await moveLeader(undefined, options)
     expect(to).not.toBe(from)
     await vi.waitFor(async () => expect((await state()).leader).toBe(to))
@@ -53,7 +53,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     })
   })
 
-  it('is saved to a file that etcdctl reads as its own, and that is refused once a byte of it differs', async () => {
+  it('saves a snapshot that etcdctl can read, and detects a corrupted byte', async () => {
     const file = join(dir, 'backup.db')
     const saved = await saveSnapshot(file, options)
     expect(saved).toMatchObject({ hasQuorum: true, sizeBytes: expect.any(Number) })
@@ -76,7 +76,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     expect(readdirSync(dir).filter((name) => name.startsWith('shared.db'))).toEqual(['shared.db'])
   })
 
-  it('gives space back, the leader last', async () => {
+  it('defragments every member, and the leader last', async () => {
     const { leader } = await state()
     const order: string[] = []
     expect(await defragment(options, (member) => order.push(member))).toBe(0)
@@ -84,7 +84,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     expect(order.at(-1)).toBe(leader)
   })
 
-  it('has an alarm when a member is full: history gives its space back, and writes are taken again', { timeout: 60_000 }, async () => {
+  it('recovers from a NOSPACE alarm by compacting, defragmenting and disarming', { timeout: 60_000 }, async () => {
     const member = memberClient(cluster.endpoints[0] ?? '', options)
     const id = (await member.members())[0]?.id ?? ''
     const channel = new Channel({ url: cluster.endpoints[0] ?? '', clock: options.clock })
@@ -93,10 +93,10 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     for (let times = 0; times < 8; times++)
       await channel.unary(methods.put, putRequest.encode({ key: Buffer.from('again and again'), value }), 10_000)
     const sizes = async () => (await state()).members.map(({ dbSizeBytes = 0 }) => dbSizeBytes)
-    // History is in use: it stays while nobody is short of space.
+    // Without an alarm, defragmentation does not compact the history.
     expect(await defragment(options, () => undefined)).toBe(0)
     expect(Math.min(...(await sizes()))).toBeGreaterThan(8 * megabyte)
-    // As a member that is full does (AlarmRequest's action ACTIVATE).
+    // Raise the alarm as a full member does. Action 1 is ACTIVATE.
     await channel.unary(methods.alarm, alarmRequest.encode({ action: 1, memberId: id, alarm: 1 }), 5_000)
     channel.close()
     member.close()
@@ -107,7 +107,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     expect((await state()).alarms).toEqual([])
   })
 
-  it('goes on without one member, which is named; without two it says that nothing can be written', { timeout: 60_000 }, async () => {
+  it('tolerates and names one failed member, and reports lost quorum after two', { timeout: 60_000 }, async () => {
     await cluster.signal(2, 'SIGKILL')
     await healthy(2)
     const one = await state()
@@ -120,7 +120,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     await expect(changeMembers(options, (members, known) => members.remove(findMember(known, 'm2').id))).rejects.toMatchObject({
       code: 'NoQuorum',
     })
-    // What is left can still be saved, and the file says so.
+    // The remaining member can still provide a snapshot, and the result reports the lost quorum.
     expect(await saveSnapshot(join(dir, 'rest.db'), options)).toMatchObject({ member: 'm0', hasQuorum: false })
   })
 })

@@ -1,4 +1,4 @@
-/** What runs the etcd member of this machine: its kubelet, or a service of its own where only etcd runs. */
+/** Finds the service that runs the local etcd member: the kubelet, or a separate service on a dedicated etcd host. */
 import type { Clock } from '../../base/clock.js'
 import { kubeletService, machineService } from '../service/choose.js'
 import { withComponents } from '../service/components.js'

@@ -17,7 +17,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(root, { recursive: true }))
 
-it('an external cluster is a directory for each machine, and the key of its authority stays in one place', async () => {
+it('an external cluster has a directory for each host, and none of them contains the CA key', async () => {
   const files = nodeFiles(root)
   await createExternalCluster(members, { files, directory: '/out', nowMs })
   const read = (path: string) => files.read(`/out/${path}`) ?? ''
@@ -30,7 +30,7 @@ it('an external cluster is a directory for each machine, and the key of its auth
   const text = read('control-planes/kubeadm.yaml')
   expect(validateAll(text, 'kubeadm.yaml', { hostname: 'cp-1', address: '10.0.0.11' }).warnings).toEqual([])
   expect(text).toContain('https://10.0.0.23:2379')
-  // A later member is signed by the same authority.
+  // The same CA signs the certificates of a member that is added later.
   files.write('/out/control-planes/kubeadm.yaml', `${text}networking: { podSubnet: 10.244.0.0/16 }\n`)
   const later = await createExternalCluster([{ name: 'etcd-4', address: '10.0.0.24' }], { files, directory: '/out', nowMs })
   expect(later).toEqual(members.map(({ address }) => `https://${address}:2379`))
@@ -38,7 +38,7 @@ it('an external cluster is a directory for each machine, and the key of its auth
   expect(new X509Certificate(read('etcd-4/pki/etcd/peer.crt')).checkIssued(authority)).toBe(true)
 })
 
-it('a machine takes its directory in once, and its member is told of the others', async () => {
+it('a host installs only one member, whose flags list the other members', async () => {
   const files = nodeFiles(root)
   await createExternalCluster(members, { files, directory: '/out', nowMs })
   expect(installMember('/out/etcd-2', { files, version })).toEqual({ name: 'etcd-2', renewed: false })
@@ -58,7 +58,7 @@ it("a member is installed next to the data of the distribution's etcd package", 
   expect(files.read('/var/lib/etcd/default/member/wal/0.wal')).toBe('packaged')
 })
 
-it('a member that is there gets new certificates of the same authority, and stays who it is', async () => {
+it('reinstalling a member renews its certificates from the same CA and keeps its flags', async () => {
   const files = nodeFiles(root)
   await createExternalCluster(members, { files, directory: '/out', nowMs })
   installMember('/out/etcd-2', { files, version })
@@ -74,7 +74,7 @@ it('a member that is there gets new certificates of the same authority, and stay
   expect(read('/etc/etcd/etcd.env')).toBe(flags)
 })
 
-it('a member is told of another cluster by its flags, in a manifest and in a file of flags alike', () => {
+it("sets a member's flags in a manifest and in an environment file", () => {
   const flags = { 'initial-cluster': 'a=1,b=2', 'initial-cluster-state': 'existing' }
   expect(withMemberFlags('    - etcd\n    - --initial-cluster=b=2\n    - --name=b\n', flags)).toBe(
     '    - etcd\n    - --initial-cluster=a=1,b=2\n    - --initial-cluster-state=existing\n    - --name=b\n',

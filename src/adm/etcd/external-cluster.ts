@@ -1,6 +1,6 @@
 /**
- * An etcd cluster on machines of its own, for control planes elsewhere. One machine makes a directory for each member, and one for the API
- * servers; a member's machine takes its directory in. Certificates, names and flags are kubeadm's, so that its guide and ours agree.
+ * Sets up an external etcd cluster. One host generates a directory for each member and one for the API servers. Each etcd host then
+ * installs its directory. The certificates, names and flags match kubeadm's guide.
  */
 import { join } from 'node:path'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
@@ -35,9 +35,11 @@ const authorityDir = 'authority'
 const clientDir = 'control-planes'
 
 /**
- * Writes below `directory`: one directory a member, `control-planes/` with the client's certificate and a configuration for `init`, and
- * `authority/`, whose key signs members that come later. What is there already is kept, the configuration with what was added to it too.
- * Returns the endpoints of the cluster that these members come to later; [] when they are its first.
+ * Generates the following in `directory`, and keeps existing certificates and an existing configuration:
+ * - A directory for each member.
+ * - `control-planes/`, with the client certificate and a configuration for `init`.
+ * - `authority/`, with the CA key that signs the certificates of later members.
+ * Returns the endpoints of the existing cluster that these members join, or an empty list if they are its initial members.
  */
 export async function createExternalCluster(
   members: readonly ExternalMember[],
@@ -54,7 +56,7 @@ export async function createExternalCluster(
     }
     const owner = { cluster: cluster(dir), nodeName: name, endpoint: { advertiseAddress: address, bindPort: 0 } }
     for (const spec of leaves.filter((each) => names.includes(each.name))) await certificates.ensureLeaf(spec, owner)
-    // Who has it can make himself a client: it stays in one place.
+    // The CA key can issue client certificates, so it is stored in only one place.
     files.remove(join(cluster(dir).certificatesDir, `${authority.file}.key`))
   }
   const initialCluster = members.map((member) => ({ name: member.name, peerUrl: peerUrlOf(endpointOf(member)) }))
@@ -103,11 +105,11 @@ interface MemberDocument extends ExternalMember {
 
 export interface Installed {
   readonly name: string
-  /** It was this member already: its certificates alone are new. */
+  /** True if the member was already installed, so that only its certificates were replaced. */
   readonly renewed: boolean
 }
 
-/** Puts a member's certificates and flags where its service finds them. Throws QuorateError for another directory. */
+/** Installs a member's certificates and flags for its service. Throws QuorateError if `directory` is not a member's directory. */
 export function installMember(directory: string, { files, version }: { files: NodeFiles; version: EtcdVersion }): Installed {
   const text = files.read(join(directory, memberFile))
   if (text === undefined)

@@ -1,4 +1,4 @@
-/** The machine of an etcd member, for work that its member must stand still for: its data is set aside, never deleted. */
+/** Stops and starts the local etcd member for maintenance. Its data is moved aside, and never deleted. */
 import { mkdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../base/clock.js'
@@ -13,7 +13,7 @@ export interface MemberMachine {
   readonly files: NodeFiles
   readonly service: MachineService
   readonly clock: Clock
-  /** How etcd is reached with the certificates of this machine. */
+  /** The options for connecting to etcd with this host's certificates. */
   readonly survey: SurveyOptions
   say(line: string): void
 }
@@ -22,7 +22,7 @@ const pollMs = 200
 const endTimeoutMs = 20_000
 const startTimeoutMs = 120_000
 
-/** Of a member that was made by kubeadm's way. Throws QuorateError EtcdUnknown when its flags do not say. */
+/** Reads a member's name, URLs and data directory from the flags that kubeadm sets. Throws QuorateError EtcdUnknown if one is missing. */
 export function memberPlace({ flag }: OwnMember): { name: string; peerUrl: string; clientUrl: string; dataDir: string } {
   const required = (name: string) => {
     const value = flag(name)
@@ -37,7 +37,7 @@ export function memberPlace({ flag }: OwnMember): { name: string; peerUrl: strin
   }
 }
 
-/** Returns when the member does not answer any more. The control plane of the machine stops with it. */
+/** Stops the member and any control plane components on its host, and waits until the member no longer responds. */
 export async function stopMember({ member, service, clock, survey }: MemberMachine): Promise<void> {
   await service.stop()
   const { clientUrl } = memberPlace(member)
@@ -61,7 +61,7 @@ async function answers(url: string, survey: SurveyOptions): Promise<boolean> {
   }
 }
 
-/** Starts it with the data that is there, and waits until it takes reads that need the quorum. */
+/** Starts the member with its current data, and waits until it serves linearizable reads. */
 export async function startMember({ member, service, clock, survey }: MemberMachine): Promise<void> {
   await service.start()
   const { clientUrl } = memberPlace(member)
@@ -81,13 +81,13 @@ export async function startMember({ member, service, clock, survey }: MemberMach
   }
 }
 
-/** Takes the data of a stopped member out of its way; `undo` puts it back. */
+/** Moves a stopped member's data aside. `undo` moves it back. */
 export function setDataAside({ member, files, clock }: MemberMachine): { path: string | undefined; undo(): void } {
   const dir = files.locate(memberPlace(member).dataDir)
   const data = join(dir, 'member')
   mkdirSync(dir, { recursive: true, mode: 0o700 })
   if (!files.exists(join(memberPlace(member).dataDir, 'member'))) return { path: undefined, undo: () => undefined }
-  // Beside it: the directory may be a disk of its own.
+  // The data stays inside the data directory, which may be a separate file system.
   const path = `${data}-until-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
   renameSync(data, path)
   return { path, undo: () => renameSync(path, data) }

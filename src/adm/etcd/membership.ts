@@ -1,4 +1,4 @@
-/** How a control plane's etcd joins the members that are there, and leaves them. */
+/** Adds a control plane node's etcd member to the cluster, and removes it. */
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
@@ -12,10 +12,10 @@ import { ownMember } from './own-member.js'
 
 const clientUrlsAnnotation = 'kubeadm.kubernetes.io/etcd.advertise-client-urls'
 const retryMs = 200
-/** A little more than etcd takes to be sure of a member that has just come. */
+/** Slightly longer than etcd takes to consider a new member healthy. */
 export const removalTimeoutMs = 8_000
 
-/** Where the members are reached, by the static pods that say so. */
+/** Returns the client URLs of the members, from the annotations of their static pods. */
 export async function memberEndpoints(client: Client): Promise<string[]> {
   const { items } = await client
     .resource<Pod>(resources.pods)
@@ -23,7 +23,7 @@ export async function memberEndpoints(client: Client): Promise<string[]> {
   return items.flatMap(({ metadata }) => metadata.annotations?.[clientUrlsAnnotation]?.split(',') ?? [])
 }
 
-/** With the client certificate that health checks use, as kubeadm does. */
+/** Connects with the health check client certificate, as kubeadm does. */
 export function connectMembers(endpoints: readonly string[], files: NodeFiles, certificatesDir: string, clock: Clock): EtcdMembers {
   const read = (file: string) => {
     const text = files.read(`${certificatesDir}/etcd/${file}`)
@@ -35,8 +35,8 @@ export function connectMembers(endpoints: readonly string[], files: NodeFiles, c
 }
 
 /**
- * Adds a learner with this peer URL, or finds the one that an earlier try has added. Returns it and the others. Tries until the timeout
- * ("2m0s"): etcd refuses changes for its first five seconds with a member, and while one of them is dead.
+ * Adds a learner with this peer URL, or finds the one from an earlier attempt, and returns it with the other members. Retries until the
+ * timeout, because etcd rejects membership changes for five seconds after a member connects, and while a member is down.
  */
 export async function addMember(
   members: EtcdMembers,
@@ -50,7 +50,7 @@ export async function addMember(
   return { own, others: before.filter(({ id }) => id !== own.id) }
 }
 
-/** Gives a learner its vote once it has caught up. Throws QuorateError MemberNotPromoted after the timeout ("2m0s"). */
+/** Promotes a learner once it has caught up. Throws QuorateError MemberNotPromoted after the timeout, such as "2m0s". */
 export async function promoteMember(members: EtcdMembers, id: string, timeout: string, clock: Clock): Promise<void> {
   const deadline = clock.monotonic() + (parseDurationMs(timeout) ?? 0)
   for (;;) {
@@ -75,8 +75,8 @@ export async function promoteMember(members: EtcdMembers, id: string, timeout: s
 }
 
 /**
- * Takes the member of this machine out of its cluster, by its own word while it runs. Returns how many are left; the last one stays: a
- * cluster without members is none. Throws when the others could not go on (etcd's strict reconfiguration check) or cannot be asked.
+ * Removes the local member, which must be running, and returns the number of other members. The last member is never removed. Throws if the
+ * other members are unreachable or would lose quorum (etcd's strict reconfiguration check).
  */
 export async function leaveMembers(files: NodeFiles, certificatesDir: string, clock: Clock): Promise<number> {
   const member = ownMember(files)
@@ -85,7 +85,7 @@ export async function leaveMembers(files: NodeFiles, certificatesDir: string, cl
   const own = all.find(({ peerUrls }) => peerUrls.includes(peerUrl))
   const others = all.filter((each) => each !== own)
   if (!own || others.length === 0) return others.length
-  // By the others: a member that has removed itself answers nothing any more.
+  // The request goes to the other members, because a member that removes itself stops responding.
   await withMembers(
     others.flatMap(({ clientUrls }) => clientUrls),
     { files, certificatesDir, clock },
@@ -107,7 +107,7 @@ async function withMembers<T>(
   }
 }
 
-/** Tries until it succeeds or the time is over: etcd refuses changes for some seconds after the last one. */
+/** Retries until success or the timeout, because etcd rejects a membership change for a few seconds after the previous one. */
 export async function insist<T>(act: () => Promise<T>, clock: Clock, timeoutMs: number): Promise<T> {
   const deadline = clock.monotonic() + timeoutMs
   for (;;) {

@@ -1,4 +1,4 @@
-/** What an administrator does to an etcd cluster: snapshots, defragmentation, another leader, members that come and go. */
+/** The maintenance operations on an etcd cluster: snapshots, defragmentation, leadership transfer and membership changes. */
 import { randomBytes } from 'node:crypto'
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -13,13 +13,13 @@ import { memberClient, surveyMembers, type SurveyOptions } from './survey.js'
 
 export interface SavedSnapshot extends SnapshotInfo {
   readonly member: string
-  /** False: it was taken without a quorum, and may lack the last writes. */
+  /** False if the snapshot was taken without quorum, so that it may lack the latest writes. */
   readonly hasQuorum: boolean
 }
 
 /**
- * Writes the database of one member to a new file, whole or not at all, and reads it back. Of the members that are up to date it takes a
- * follower: the leader has enough to do.
+ * Atomically saves one member's database to a file, and verifies it. Among the up-to-date members, it prefers a follower to avoid loading
+ * the leader.
  */
 export async function saveSnapshot(path: string, options: SurveyOptions): Promise<SavedSnapshot> {
   const state = clusterStateOf(await surveyMembers(options))
@@ -61,8 +61,9 @@ function openFile(path: string): number {
 }
 
 /**
- * One member after another, the leader last: each stands still meanwhile. `done` is told of each. Returns how many failed. While the alarm
- * of a full database stands, history is cut first: API servers cannot, since they agree on it by a write.
+ * Defragments one member at a time, and the leader last, because a member blocks during defragmentation. Calls `done` for each, and returns
+ * the number of failures. During a NOSPACE alarm, it compacts first. The API servers cannot, because they coordinate compaction with a
+ * write.
  */
 export async function defragment(
   options: SurveyOptions,
@@ -78,7 +79,8 @@ export async function defragment(
     const client = memberClient(endpoints[0] ?? '', options)
     try {
       if (beforeBytes === undefined) throw new QuorateError('EtcdUnreachable', fault ?? 'the member is unreachable')
-      // A member waits only for a cut that it was asked for, and none can be asked for twice: so each has a revision of its own.
+      // A member waits only for a compaction that was sent to it, and a revision can be compacted only once. Each member therefore gets its
+      // own revision.
       if (isFull) await client.compact(present - (order.length - 1 - at))
       await client.defragment()
       done(name, { beforeBytes, afterBytes: (await client.status()).dbSizeBytes })
@@ -96,7 +98,7 @@ function leaderLast(a: MemberState, b: MemberState): number {
   return Number(a.role === 'leader') - Number(b.role === 'leader')
 }
 
-/** To this member (name or id), or to the follower that is least behind. Returns the names of the old and the new leader. */
+/** Transfers leadership to the member with this name or ID, or else to the follower with the least lag. Returns both leaders' names. */
 export async function moveLeader(target: string | undefined, options: SurveyOptions): Promise<{ from: string; to: string }> {
   const answers = await surveyMembers(options)
   const { members, quorum } = clusterStateOf(answers)
@@ -130,7 +132,7 @@ function noLeader(margin: number): QuorateError {
   })
 }
 
-/** Takes every alarm back. Returns which there were; when their cause is still there they come again. */
+/** Disarms all alarms and returns them. etcd raises an alarm again if its cause persists. */
 export async function disarm(options: SurveyOptions): Promise<readonly MemberAlarm[]> {
   const statuses = (await surveyMembers(options)).flatMap(({ status }) => (status ? [status] : []))
   const alarms = statuses[0]?.alarms ?? []
@@ -143,7 +145,7 @@ export async function disarm(options: SurveyOptions): Promise<readonly MemberAla
   }
 }
 
-/** By name, or by id as etcdctl prints it. Throws QuorateError TargetUnknown with the members that there are. */
+/** Finds a member by name or hexadecimal ID. Throws QuorateError TargetUnknown, which lists the members. */
 export function findMember(members: readonly EtcdMember[], target: string): EtcdMember {
   const found = members.filter(({ id, name }) => name === target || hexId(id) === target.toLowerCase())
   if (found.length === 1) return found[0] as EtcdMember
@@ -160,7 +162,7 @@ function membersOf(answers: readonly MemberAnswer[]): EtcdMember[] {
   return answers.map(({ member }) => member)
 }
 
-/** Changes who is a member, by any member that can: all that answer are asked. */
+/** Runs a membership change with a client for all healthy members. */
 export async function changeMembers<T>(
   options: SurveyOptions,
   change: (members: EtcdMembers, known: readonly EtcdMember[]) => Promise<T>,

@@ -1,10 +1,10 @@
 import type { NodeFiles } from '../machine/node-files.js'
 import { ownMember } from './own-member.js'
 
-/** etcd takes the place of a whole file of its log before it writes to it; where there is none it ends. */
+/** etcd preallocates each WAL file, and exits if the disk has no space for one. */
 const logFileBytes = 64 * 2 ** 20
 
-/** Why the member of this machine cannot write, in words; undefined: its disk has room, or there is no member here. */
+/** Returns a message if the local member's disk is full, or undefined if it has space or the host has no member. */
 export function ownDiskFault(files: NodeFiles): string | undefined {
   const directory = ownMember(files)?.flag('data-dir')
   if (directory === undefined) return undefined

@@ -1,14 +1,14 @@
-/** The etcd member of this machine, by the flags that it is run with: those of its static pod, or of its service where only etcd runs. */
+/** Reads the local etcd member's flags from its static pod, or from its service on a dedicated etcd host. */
 import type { NodeFiles } from '../machine/node-files.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 
 export const memberManifestPath = `${manifestDirectory}/etcd.yaml`
-/** ETCD_ARGS of a host without a kubelet. */
+/** The file that sets ETCD_ARGS on a host without a kubelet. */
 export const memberServicePath = '/etc/etcd/etcd.env'
 
 export interface OwnMember {
   readonly runsAs: 'pod' | 'service'
-  /** The value of a flag; undefined: it is not given. */
+  /** Returns the value of a flag, or undefined if it is not set. */
   flag(name: string): string | undefined
 }
 
@@ -37,7 +37,7 @@ export function flagIn(text: string, name: string): string | undefined {
   return lastFlag(text, name)?.[1]
 }
 
-/** With these flags set: each takes the place of the one there is, or comes after --initial-cluster, which every member has. */
+/** Returns the text with these flags set. A new flag is inserted after --initial-cluster, which every member has. */
 export function withMemberFlags(text: string, flags: Readonly<Record<string, string>>): string {
   return Object.entries(flags).reduce((before, [name, value]) => {
     const present = lastFlag(before, name)

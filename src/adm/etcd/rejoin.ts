@@ -1,6 +1,6 @@
 /**
- * Makes the member of this machine a new one of a cluster that runs: after that cluster was restored elsewhere, or when the data of this
- * member is damaged. It follows first, and votes once it has caught up.
+ * Adds the local member to a running cluster as a new member, after a restore on another host or after data corruption. It joins as a
+ * learner, and is promoted once it has caught up.
  */
 import { QuorateError } from '../../base/errors.js'
 import { remainingLosses } from '../../base/quorum.js'
@@ -11,7 +11,7 @@ import { addMember, promoteMember } from './membership.js'
 import { changeMembers } from './operations.js'
 import { memberClient, surveyMembers, type SurveyOptions } from './survey.js'
 
-/** `timeout`: for each step ("2m0s"). Nothing is changed unless the other members have a quorum. */
+/** Changes nothing unless the other members have quorum. `timeout`, such as "2m0s", applies to each step. */
 export async function rejoinCluster(machine: MemberMachine, timeout: string): Promise<void> {
   const { survey, member, say, clock } = machine
   const { name, peerUrl, clientUrl } = memberPlace(member)
@@ -20,7 +20,7 @@ export async function rejoinCluster(machine: MemberMachine, timeout: string): Pr
   const state = clusterStateOf(await surveyMembers(options))
   assertQuorumWithout(state, clientUrl)
   await changeMembers(options, async (members, known) => {
-    // While it still counts: of two members the other one could not do it alone.
+    // The old member is removed while it still votes. In a cluster of two, the other member has no quorum alone.
     for (const old of known.filter((each) => isOwn(each, peerUrl))) await members.remove(old.id)
     say('[rejoin] Stopping the etcd member and any control plane components on this host')
     await stopMember(machine)
@@ -40,7 +40,7 @@ function isOwn({ peerUrls }: EtcdMember, peerUrl: string): boolean {
   return peerUrls.includes(peerUrl)
 }
 
-/** Those of the given endpoints that have a leader, but for the member of this machine. */
+/** Returns the endpoints that have a leader, except for the local member's. */
 async function otherMembers(survey: SurveyOptions, ownUrl: string): Promise<string[]> {
   const clusters = new Map<string, string[]>()
   for (const url of survey.access.endpoints) {
@@ -50,7 +50,7 @@ async function otherMembers(survey: SurveyOptions, ownUrl: string): Promise<stri
       const { leaderId, clusterId } = await client.status()
       if (leaderId !== '0') clusters.set(clusterId, [...(clusters.get(clusterId) ?? []), url])
     } catch {
-      // Whoever does not answer is not asked further; when nobody does, that is said below.
+      // An unreachable member is skipped. If all are unreachable, the error below reports it.
     } finally {
       client.close()
     }

@@ -1,4 +1,4 @@
-/** A living cluster that has lost a member goes back to a snapshot: its other members stop, and what came later is gone. */
+/** Restores a snapshot to a running cluster that has lost a member. The other members stop, and later writes are discarded. */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -30,7 +30,7 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
     rmSync(dir, { recursive: true })
   })
 
-  it('is refused while the cluster lives, and by force leaves one member with what the file holds', { timeout: 60_000 }, async () => {
+  it("requires force while the cluster has quorum, and leaves one member with the snapshot's data", { timeout: 60_000 }, async () => {
     const survey: SurveyOptions = { access: { endpoints: cluster.endpoints }, clock, timeoutMs: 1_000 }
     const healthy = async () => clusterStateOf(await surveyMembers(survey)).quorum.healthy
     await vi.waitFor(async () => expect(await healthy()).toBe(3), { timeout: 20_000 })
@@ -55,7 +55,7 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
     await store.close()
   })
 
-  /** The machine of the first member. */
+  /** Returns the host of the first member. */
   function machineOf(survey: SurveyOptions, peerUrl: string): MemberMachine {
     const [clientUrl = ''] = cluster.endpoints
     const flags: Readonly<Record<string, string>> = {

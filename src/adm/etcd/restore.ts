@@ -1,6 +1,6 @@
 /**
- * Brings a cluster back from a snapshot, on one machine that has a member. It becomes a cluster of one, which serves at once; the other
- * members come back as new ones (`rejoin`). So no two machines must agree on what is restored, and an old member that returns is a stranger.
+ * Restores a snapshot on one member's host, as a single-member cluster that serves immediately. The other members then join as new ones
+ * (`rejoin`). Hosts therefore never need to agree on a snapshot, and an old member that returns is rejected.
  */
 import { execFile } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -21,13 +21,13 @@ const run = promisify(execFile)
 
 export interface RestoreOptions {
   readonly file: string
-  /** Also when the cluster is alive: what was written since the snapshot is given up. */
+  /** Restores even if the cluster has quorum, which discards all writes since the snapshot. */
   readonly force: boolean
-  /** False: the file is a copy of a member's database (member/snap/db), which has no checksum. */
+  /** Set to false for a copy of a member's database (member/snap/db), which has no checksum. */
   readonly checkDigest: boolean
 }
 
-/** Throws before anything is changed when the file is no snapshot, and when the cluster is alive without `force`. */
+/** Throws before changing anything if the file is not a snapshot, or if the cluster has quorum and `force` is not set. */
 export async function restoreCluster(machine: MemberMachine, options: RestoreOptions): Promise<SnapshotInfo> {
   const { say, files, member } = machine
   const info = readSnapshot(options.file, options)
@@ -42,7 +42,7 @@ export async function restoreCluster(machine: MemberMachine, options: RestoreOpt
         remedy: 'To restore the snapshot anyway, pass --force.',
       },
     )
-  // Else they would go on beside the restored cluster, as one of their own.
+  // Otherwise, the other members would keep running as a separate cluster.
   if (state && state.quorum.margin >= 0) await removeOthers(machine, state)
   say('[restore] Stopping the etcd member and any control plane components on this host')
   await stopMember(machine)
@@ -52,7 +52,7 @@ export async function restoreCluster(machine: MemberMachine, options: RestoreOpt
   try {
     say(`[restore] Restoring revision ${info.revision} to ${dataDir}`)
     const cluster = [`--name=${name}`, `--initial-cluster=${name}=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`]
-    // A name that no cluster has had: members of the old one are refused.
+    // A unique token makes the restored cluster reject members of the old one.
     const token = `--initial-cluster-token=restored-${randomBytes(8).toString('hex')}`
     const unchecked = options.checkDigest ? [] : ['--skip-hash-check=true']
     const args = ['snapshot', 'restore', options.file, ...cluster, token, `--data-dir=${restored}`, ...unchecked, ...tool.flags]
@@ -81,7 +81,7 @@ async function livingCluster({ survey }: MemberMachine): Promise<EtcdClusterStat
   return surveyMembers(survey).then(clusterStateOf, () => undefined)
 }
 
-/** The dead ones first: etcd refuses a change that would leave more dead than living members. */
+/** Removes unhealthy members first, because etcd rejects a change that would leave them in the majority. */
 async function removeOthers({ survey, member, say, clock }: MemberMachine, state: EtcdClusterState): Promise<void> {
   const { peerUrl } = memberPlace(member)
   const lives = ({ id }: EtcdMember) => state.members.some((each) => each.healthy && each.id === hexId(id))
@@ -89,7 +89,7 @@ async function removeOthers({ survey, member, say, clock }: MemberMachine, state
     const others = known.filter(({ peerUrls }) => !peerUrls.includes(peerUrl))
     for (const { id, name } of others.toSorted((a, b) => Number(lives(a)) - Number(lives(b)))) {
       say(`[restore] Removing ${name || 'an unstarted member'} from the current etcd cluster to stop it`)
-      // The one that is asked may be the one that goes, and its answer with it.
+      // The removed member may be the one that handles the request, so the response can be lost.
       const remove = async () => ((await members.list()).some((each) => each.id === id) ? members.remove(id) : undefined)
       await insist(remove, clock, removalTimeoutMs)
     }

@@ -1,4 +1,6 @@
-/** Asks every member of an etcd cluster at once, each for itself and with a bound, so that a dead one is named and delays nobody. */
+/**
+ * Queries all etcd members concurrently, each with its own timeout, so that a failed member is identified and does not delay the others.
+ */
 import { QuorateError } from '../../base/errors.js'
 import type { Clock } from '../../base/clock.js'
 import { MemberClient, memberFault } from '../../storage/etcd/member-client.js'
@@ -10,9 +12,9 @@ import type { MemberAnswer } from './cluster-state.js'
 export interface SurveyOptions {
   readonly access: EtcdAccess
   readonly clock: Clock
-  /** For one answer of one member. Default 5 s. */
+  /** The timeout of each request. Defaults to 5 seconds. */
   readonly timeoutMs?: number
-  /** What the machine itself knows to be wrong with its member. */
+  /** Returns a problem of the local member that is visible on this host. */
   readonly ownFault?: () => string | undefined
 }
 
@@ -22,7 +24,10 @@ export function memberClient(url: string, { access, ownFault: _, ...options }: S
   return new MemberClient({ url, ...options, ...(access.tls ? { tls: access.tls } : {}) })
 }
 
-/** In order of their names, by the first endpoint that answers. Throws QuorateError EtcdUnreachable that names each of them and why it does not. */
+/**
+ * Returns the members, sorted by name, from the first endpoint that responds. Throws QuorateError EtcdUnreachable with each endpoint's
+ * error.
+ */
 export async function findMembers(options: SurveyOptions): Promise<EtcdMember[]> {
   const faults: string[] = []
   for (const url of options.access.endpoints) {

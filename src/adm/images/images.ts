@@ -1,4 +1,4 @@
-/** What a configuration's control plane runs (kubeadm config images): components of this package, or images of a registry. */
+/** Lists and pulls the images of a configuration (kubeadm config images). Each is a built-in component or comes from a registry. */
 import type { Clock } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
@@ -10,16 +10,16 @@ import { imageOf } from '../manifests/manifests.js'
 
 export function imagesOf(cluster: ClusterConfiguration): string[] {
   const addons = [...(cluster.proxy.disabled ? [] : ['kube-proxy']), ...(cluster.dns.disabled ? [] : ['coredns'])]
-  // Members of etcd are the program of each machine.
+  // etcd needs no image, because members run the host's binary.
   return [...controlPlaneComponents.map((component) => imageOf(cluster, component)), ...addons.map(nativeImage)]
 }
 
-/** Whether the kubelet runs it without a container runtime's help. */
+/** Returns whether the image names a built-in component, which needs no pull. */
 export function isInPackage(image: string): boolean {
   return image.startsWith('quorate/')
 }
 
-/** Throws QuorateError PullFailed with the image that could not be had. */
+/** Throws QuorateError PullFailed, which names the image. */
 export async function pullImages(
   images: readonly string[],
   criSocket: string,

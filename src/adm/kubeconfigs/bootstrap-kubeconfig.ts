@@ -1,4 +1,4 @@
-/** The kubeconfig by which a machine with a token asks for its own certificate: `bootstrap-kubelet.conf`. */
+/** Builds bootstrap-kubelet.conf, whose token lets a kubelet request its client certificate. */
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import type { FoundCluster } from '../discovery/discovery.js'
 

@@ -18,7 +18,7 @@ export interface KubeconfigOwner {
   readonly nodeName: string
   readonly endpoint: ApiEndpoint
   readonly nowMs: number
-  /** Whether the machine reaches the API servers by a load balancer of its own. */
+  /** Whether the node reaches the API servers through a node-local load balancer. */
   readonly nodeLoadBalancer?: boolean
 }
 
@@ -29,7 +29,7 @@ export const kubeconfigDirectory = '/etc/kubernetes'
 interface Spec {
   readonly user: string
   readonly groups?: readonly string[]
-  /** `endpoint`: what stays when control planes go; `local`: this control plane's own API server; `node`: the node's way to any. */
+  /** `endpoint` is the control plane endpoint, and `local` is this node's API server. `node` prefers the node-local load balancer. */
   readonly server: 'endpoint' | 'local' | 'node'
   readonly purpose: string
 }
@@ -49,7 +49,7 @@ function specOf(name: KubeconfigName, nodeName: string): Spec {
   }
 }
 
-/** Where everybody reaches the API: the endpoint that was chosen, or the API server itself. */
+/** Returns the URL of the control plane endpoint, or of this API server if the cluster has none. */
 export function clusterUrl({ controlPlaneEndpoint }: ClusterConfiguration, endpoint: ApiEndpoint): string {
   if (!controlPlaneEndpoint) return localUrl(endpoint)
   return `https://${joinHostPort(hostOf(controlPlaneEndpoint), portOf(controlPlaneEndpoint) ?? defaultBindPort)}`
@@ -63,7 +63,7 @@ export function kubeconfigPath(name: KubeconfigName): string {
   return `${kubeconfigDirectory}/${name}.conf`
 }
 
-/** Makes the file, or keeps one that is there when it belongs to this cluster. */
+/** Creates the kubeconfig, or keeps an existing one that belongs to this cluster. */
 export async function ensureKubeconfig(
   name: KubeconfigName,
   { owner, certificates, files }: { owner: KubeconfigOwner; certificates: CertificateDirectory; files: NodeFiles },
@@ -99,7 +99,7 @@ export async function makeKubeconfig(
   })
 }
 
-/** Whom a kubeconfig is for, and where it leads. */
+/** Returns the user, groups and server of a kubeconfig. */
 export function kubeconfigSubject(
   name: KubeconfigName,
   owner: KubeconfigOwner,

@@ -1,4 +1,4 @@
-/** A kubeconfig for a further user (kubeadm kubeconfig user): a certificate in its name, or a token that there is. */
+/** Builds a kubeconfig for an additional user (kubeadm kubeconfig user), with a new client certificate or an existing token. */
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
@@ -8,16 +8,16 @@ import type { ClusterConfiguration } from '../config/types.js'
 
 export interface UserKubeconfig {
   readonly clientName: string
-  /** Its groups, of a certificate. */
+  /** The user's groups in the certificate. */
   readonly organizations: readonly string[]
-  /** "8760h0m0s", of a certificate. */
+  /** The validity period of the certificate, such as "8760h0m0s". */
   readonly validityPeriod: string
   readonly token?: string
 }
 
 const dayMs = 24 * 3600 * 1000
 
-/** `server`: https://HOST:PORT */
+/** `server` has the form https://HOST:PORT. */
 export async function userKubeconfigText(
   user: UserKubeconfig,
   { server, cluster, nowMs }: { server: string; cluster: ClusterConfiguration; nowMs: number },

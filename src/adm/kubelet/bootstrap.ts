@@ -1,4 +1,4 @@
-/** Asks for a kubelet's certificate in its place: for one that is to reach the API by a way that it opens itself. */
+/** Performs the TLS bootstrap on behalf of a kubelet that will reach the API through a load balancer that it has yet to start. */
 import type { Clock } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { silentLogger } from '../../base/logger.js'
@@ -12,7 +12,7 @@ interface ForKubelet {
   readonly files: NodeFiles
   readonly clock: Clock
   readonly join: JoinConfiguration
-  /** Of the kubeconfig that is written. */
+  /** The server to write into the kubelet's kubeconfig. */
   readonly server: string
 }
 

@@ -1,4 +1,7 @@
-/** The KubeletConfiguration of a cluster: what its network says, over what the administrator gave, over kubeadm's own choice. */
+/**
+ * Builds a cluster's KubeletConfiguration. The administrator's values override kubeadm's defaults and the values derived from the cluster's
+ * network.
+ */
 import { serviceAddress } from '../certs/specs.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import { manifestDirectory } from '../manifests/manifests.js'
@@ -7,7 +10,7 @@ import { merged } from '../../kubelet/configuration/read.js'
 
 type Given = Readonly<Record<string, unknown>>
 
-/** The tenth address of the Service range is DNS. */
+/** The DNS Service has the tenth address of the Service range. */
 const dnsIndex = 10n
 
 export function kubeletConfiguration(cluster: ClusterConfiguration, given: Given = {}): Given {

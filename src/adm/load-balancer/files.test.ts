@@ -17,7 +17,7 @@ const options: LoadBalancerOptions = {
 const link = Object.keys(networkInterfaces()).find((name) => name !== 'lo') ?? ''
 const text = (name: string, given = options) => loadBalancerFiles(given).find(({ path }) => path.endsWith(name))?.text ?? ''
 
-/** Exit status and words of a program that judges a file. */
+/** Runs a configuration checker on a file, and returns its exit status and output. */
 function judged(program: string, argv: readonly string[], file: string): { status: number | null; words: string } {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-lb-'))
   const path = join(dir, 'config')
@@ -28,7 +28,7 @@ function judged(program: string, argv: readonly string[], file: string): { statu
 }
 
 describe('the configuration of a load balancer', () => {
-  it.skipIf(!existsSync('/usr/sbin/haproxy'))('is good for HAProxy itself, as a package and as a pod (needs haproxy)', () => {
+  it.skipIf(!existsSync('/usr/sbin/haproxy'))('is accepted by HAProxy, as a package and as a pod (needs haproxy)', () => {
     for (const staticPods of [true, false]) {
       const { status, words } = judged('/usr/sbin/haproxy', ['-c', '-f'], text('haproxy.cfg', { ...options, staticPods }))
       expect(status, words).toBe(0)
@@ -36,7 +36,7 @@ describe('the configuration of a load balancer', () => {
     }
   })
 
-  it.skipIf(!existsSync('/usr/sbin/keepalived') || !link)('is good for keepalived itself (needs keepalived and a network)', () => {
+  it.skipIf(!existsSync('/usr/sbin/keepalived') || !link)('is accepted by keepalived (needs keepalived and a network)', () => {
     const { status, words } = judged(
       '/usr/sbin/keepalived',
       ['--config-test', '--use-file'],
@@ -45,7 +45,7 @@ describe('the configuration of a load balancer', () => {
     expect(status, words).toBe(0)
   })
 
-  it('is for control planes a pair of static pods that see the files', () => {
+  it('includes two static pods that mount the files on control plane nodes', () => {
     const pod = parse(text('manifests/haproxy.yaml')) as { spec: { hostNetwork: boolean; volumes: [{ hostPath: { path: string } }] } }
     expect(pod.spec).toMatchObject({ hostNetwork: true, volumes: [{ hostPath: { path: '/etc/haproxy/haproxy.cfg' } }] })
     expect(loadBalancerFiles({ ...options, staticPods: false })).toHaveLength(2)

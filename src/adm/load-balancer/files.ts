@@ -1,19 +1,19 @@
 /**
- * HAProxy and keepalived as the way to the API servers (kubeadm documentation: options for software load balancing), on machines of their own
- * or on the control planes: the same files on each of them.
+ * Generates HAProxy and keepalived configurations for the API servers, as in kubeadm's "Options for Software Load Balancing". Every load
+ * balancer host gets the same files, whether it is dedicated or a control plane node.
  */
 import { nodeFilePod } from './pods.js'
 
 export interface LoadBalancerOptions {
-  /** The address that keepalived moves between the machines, and the port that HAProxy listens on. */
+  /** The virtual IP that keepalived moves between hosts. HAProxy listens on `port`. */
   readonly virtualIp: string
   readonly port: number
   readonly servers: readonly { readonly name: string; readonly address: string }[]
-  /** The link that the address is put on: "eth0". */
+  /** The network interface for the virtual IP, such as "eth0". */
   readonly interface: string
-  /** 1 to 255: one a pair of programs in a network. */
+  /** The VRRP router ID, from 1 to 255. It must be unique to this load balancer in its network. */
   readonly routerId: number
-  /** As static pods of control planes; else for the packages of the machine. */
+  /** Whether HAProxy and keepalived run as static pods on control plane nodes, instead of from the host's packages. */
   readonly staticPods: boolean
 }
 
@@ -44,7 +44,7 @@ export function loadBalancerFiles(options: LoadBalancerOptions): ConfigFile[] {
   ]
 }
 
-/** Watches may be silent for long, so idle connections are kept; those of a server that falls are ended at once. */
+/** Idle connections stay open, because watches can be silent for a long time. Connections to a failed server are closed immediately. */
 function haproxyText({ port, servers, staticPods }: LoadBalancerOptions): string {
   const lines = servers.map(({ name, address }) => `    server ${name} ${address}`)
   return `global
@@ -74,7 +74,7 @@ ${lines.join('\n')}
 `
 }
 
-/** All begin alike: the protocol chooses, and who returns does not take the address from one that has it. */
+/** All hosts start as equal backups, and VRRP elects one. A host that recovers does not preempt the current holder. */
 function keepalivedText({ virtualIp, port, interface: link, routerId }: LoadBalancerOptions): string {
   const check = `/usr/bin/curl --silent --insecure --fail --max-time 2 --output /dev/null https://127.0.0.1:${port}/readyz`
   return `global_defs {

@@ -1,4 +1,4 @@
-/** A program of somebody else's image as a static pod in the network of its node, with one file of configuration. */
+/** Builds a static pod that runs a third-party image in the host network, with one configuration file. */
 import { manifestText } from '../../manifests/static-pod.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 import type { ConfigFile } from './files.js'
@@ -6,7 +6,7 @@ import type { ConfigFile } from './files.js'
 interface FilePodOptions {
   readonly name: string
   readonly image: string
-  /** Where the file is on the node, and where the program looks for it. */
+  /** The path of the file on the host. `at` is its path in the container. */
   readonly file: string
   readonly at: string
   readonly capabilities?: readonly string[]

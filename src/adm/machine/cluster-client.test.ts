@@ -3,7 +3,7 @@ import { VirtualClock } from '../../base/virtual-clock.js'
 import { ConnectionError, NotSent, type TransportRequest } from '../../client/client.js'
 import { asksAgain } from './cluster-client.js'
 
-/** Fails so many times, and counts what it is asked. */
+/** Returns a transport that counts its requests and fails the first `times` of them. */
 function failing(times: number, error: Error) {
   const counted = { asked: 0 }
   const request = async () => {
@@ -15,7 +15,7 @@ function failing(times: number, error: Error) {
 const get: TransportRequest = { method: 'GET', path: '/' }
 const post: TransportRequest = { method: 'POST', path: '/' }
 
-it('repeats what cannot do harm: reads, and writes that were never sent', async () => {
+it('retries only reads, and writes that were never sent', async () => {
   for (const [asked, error] of [
     [get, new ConnectionError('lost')],
     [post, new NotSent('refused')],
@@ -29,7 +29,7 @@ it('repeats what cannot do harm: reads, and writes that were never sent', async 
   expect(counted.asked).toBe(1)
 })
 
-it('goes on for as long as it is told to, and gives up at once where it is not', async () => {
+it('retries until the timeout, and fails without waiting if there is none', async () => {
   const clock = new VirtualClock()
   const late = failing(200, new NotSent('refused'))
   const answer = asksAgain(late.transport, clock, '1m0s').request(post)

@@ -1,4 +1,4 @@
-/** The cluster as an administrator of this machine sees it: by a kubeconfig that lies here. */
+/** Creates an API client from a kubeconfig on this host. */
 import type { Clock } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { silentLogger } from '../../base/logger.js'
@@ -14,15 +14,17 @@ const triesMax = 5
 const pauseMs = 200
 
 export interface ClusterClientOptions {
-  /** Where it is, when that is not what the file says. */
+  /** Overrides the server in the kubeconfig. */
   readonly server?: string
-  /** How long it is asked again while nobody can be reached: "1m0s" (timeouts.kubernetesAPICall). Default: some times at once. */
+  /**
+   * How long to retry while the server is unreachable, such as "1m0s" (timeouts.kubernetesAPICall). Defaults to a few immediate retries.
+   */
   readonly patience?: string
-  /** Lies between the client and the cluster: --dry-run. */
+  /** Wraps the transport. --dry-run uses it. */
   around?(transport: Transport): Transport
 }
 
-/** By the first of these files that is there. Throws QuorateError KubeconfigMissing. */
+/** Uses the first of these files that exists. Throws QuorateError KubeconfigMissing. */
 export function clusterClient(files: NodeFiles, paths: readonly string[], options: ClusterClientOptions = {}): Client {
   const path = paths.find((each) => files.exists(each))
   if (path === undefined)
@@ -48,8 +50,8 @@ export function accessClient(access: ClusterAccess, { server, patience, around }
 }
 
 /**
- * An API server that goes takes its connections with it, and a busy one is slow to take new ones. What only reads, and what was never
- * sent, asks again, through the same endpoint: some times, and for as long as `patience` ("1m0s") says.
+ * Retries reads and unsent requests at the same endpoint, because a stopping API server drops its connections and a busy one is slow to
+ * accept new ones. It retries a few times, and for at least the duration `patience`, such as "1m0s".
  */
 export function asksAgain(transport: Transport, clock: Clock, patience = '0s'): Transport {
   return {

@@ -1,4 +1,4 @@
-/** "unix:///run/containerd/containerd.sock", or a path: where that socket is. */
+/** Returns the path of a socket that is specified as a unix:// URL or as a path. */
 export function socketPath(criSocket: string): string {
   return criSocket.replace(/^unix:\/\//, '')
 }

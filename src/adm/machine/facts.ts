@@ -1,4 +1,4 @@
-/** What this machine says of itself where a configuration does not. */
+/** Detects the hostname, address and etcd version of this host. */
 import { execFileSync } from 'node:child_process'
 import { hostname, networkInterfaces } from 'node:os'
 import { type EtcdVersion, etcdVersionOf } from '../../manifests/etcd.js'
@@ -12,7 +12,7 @@ export function machineFacts(): MachineFacts {
   return { hostname: hostname(), address: defaultAddress() ?? '' }
 }
 
-/** The address that packets to the outside leave with; else the first that others could reach. */
+/** Returns the source address of the default route, or else the first address that other hosts could reach. */
 function defaultAddress(): string | undefined {
   try {
     const routes = JSON.parse(
@@ -25,7 +25,7 @@ function defaultAddress(): string | undefined {
     const address = route?.prefsrc ?? addressOf(route?.dev)
     if (address) return address
   } catch {
-    // No iproute2, or none of its routes: the interfaces tell enough.
+    // Without iproute2 or its routes, fall back to the list of interfaces.
   }
   return Object.keys(networkInterfaces()).map(addressOf).find(Boolean)
 }
@@ -36,10 +36,10 @@ function addressOf(device: string | undefined): string | undefined {
   return (outside.find(({ family }) => family === 'IPv4') ?? outside[0])?.address
 }
 
-/** Throws QuorateError EtcdMissing or EtcdUnusable with the way to get one. */
+/** Returns the installed version of etcd. Throws QuorateError EtcdMissing or EtcdUnusable, with installation advice. */
 export function machineEtcd(): EtcdVersion {
   let output: string
-  // The kubelet will run it: the one that this shell finds may be another.
+  // The kubelet will run etcd, and its PATH may find a different binary than this shell's.
   const env = { ...process.env, PATH: `${servicePath}:${process.env.PATH ?? ''}` }
   try {
     output = execFileSync('etcd', ['--version'], { encoding: 'utf8', env, stdio: ['ignore', 'pipe', 'ignore'] })

@@ -1,4 +1,4 @@
-/** What `init` or `join` has made of this machine, by the files that they have left. */
+/** Reads this node's settings from the files that `init` or `join` wrote. */
 import { QuorateError } from '../../base/errors.js'
 import { defaultCriSocket } from '../config/defaults.js'
 import { parseStoredConfig } from '../config/stored.js'
@@ -12,7 +12,7 @@ import type { NodeFiles } from './node-files.js'
 export interface InstalledNode {
   readonly name: string
   readonly criSocket: string
-  /** Where its API server is reached; undefined: it is a worker. */
+  /** The endpoint of the node's API server. A worker has none. */
   readonly endpoint?: ApiEndpoint
 }
 

@@ -1,4 +1,4 @@
-/** The files of the machine that is prepared. Paths are the machine's own; `--rootfs` puts them below another directory. */
+/** Accesses the files of the host that is being set up. With `--rootfs`, all paths are resolved under another directory. */
 import { chmodSync, closeSync, existsSync, fdatasyncSync, lstatSync, openSync, readdirSync, rmSync, statfsSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { dirname, join } from 'node:path'
@@ -6,22 +6,22 @@ import { readIfPresent, remove, writeFileWhole } from '../../base/node/files.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
 
 export interface NodeFiles {
-  /** Where a path really is. */
+  /** Returns the real path, including any `--rootfs` prefix. */
   locate(path: string): string
-  /** undefined when there is none. */
+  /** Returns undefined if the file does not exist. */
   read(path: string): string | undefined
   exists(path: string): boolean
   kind(path: string): 'file' | 'directory' | 'socket' | 'other' | undefined
-  /** How long a small write takes until it is on the disk of the nearest directory that is there; undefined when it cannot be told. */
+  /** Measures the latency of a small synced write in the directory or its nearest existing ancestor. Returns undefined on failure. */
   syncMs(directory: string): number | undefined
-  /** What root may still write to the disk of the nearest directory that is there; 0 also when no further file fits. */
+  /** Returns the space available to root in the directory or its nearest existing ancestor. Returns 0 if no inodes are free. */
   freeBytes(directory: string): number
-  /** Names in a directory; [] when there is none. */
+  /** Returns the names in a directory, or an empty list if it does not exist. */
   list(path: string): string[]
-  /** Whole or not at all. Default mode 0600. */
+  /** Writes the file atomically. The mode defaults to 0600. */
   write(path: string, text: string, mode?: number): void
   remove(path: string): void
-  /** Removes what is in a directory; the directory itself may be a mount. */
+  /** Removes only the contents of a directory, because the directory itself may be a mount point. */
   empty(path: string): void
 }
 
@@ -38,7 +38,7 @@ export function nodeFiles(rootfs = ''): NodeFiles {
     list: (path) => (existsSync(locate(path)) ? readdirSync(locate(path)) : []),
     write(path, text, mode = 0o600) {
       writeFileWhole(locate(path), text, { mode, durable: true })
-      // The mode of a new file is cut by the umask.
+      // The umask may have restricted the new file's mode.
       chmodSync(locate(path), mode)
     },
     remove: (path) => remove(locate(path)),
@@ -63,7 +63,7 @@ function freeBytes(directory: string): number {
   return files > 0 && ffree === 0 ? 0 : bfree * bsize
 }
 
-/** The median of a few. */
+/** Returns the median latency of several writes. */
 function syncMs(directory: string): number | undefined {
   const existing = nearest(directory)
   const file = join(existing, `.quorate-sync-${process.pid}`)

@@ -6,14 +6,14 @@ import { httpsTransport } from '../../client/https/transport.js'
 
 export interface ApiWait {
   readonly url: string
-  /** Of its authority, PEM. */
+  /** The certificate of the API server's CA. */
   readonly caPem: string
-  /** "4m0s" */
+  /** A duration such as "4m0s". */
   readonly timeout: string
   readonly clock: Clock
-  /** How people see what the machine's kubelet says. */
+  /** The command that shows the kubelet's log. */
   readonly logs: string
-  /** More that must be so; it throws while it is not. */
+  /** An additional condition, which throws until it is met. */
   also?(): Promise<unknown>
 }
 

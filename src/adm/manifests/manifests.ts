@@ -1,4 +1,4 @@
-/** The static pods that a configuration asks for, as files of the machine. */
+/** Generates and writes the static pod manifests for a configuration. */
 import { joinHostPort } from '../../base/host-port.js'
 import { controlPlanePod, type ControlPlaneComponentName } from '../../manifests/control-plane.js'
 import { etcdPod, type EtcdVersion } from '../../manifests/etcd.js'
@@ -14,7 +14,7 @@ export const manifestDirectory = '/etc/kubernetes/manifests'
 
 const etcdPorts = { client: 2379, peer: 2380, metrics: 2381 }
 
-/** Where machines keep the certificate authorities that they trust; each is mounted where it exists (kubeadm's list). */
+/** kubeadm's list of the directories in which hosts store trusted CAs. Each is mounted if it exists. */
 const hostAuthorities: readonly HostPath[] = [
   ['ca-certs', '/etc/ssl/certs', 'DirectoryOrCreate'],
   ['etc-ca-certificates', '/etc/ca-certificates', 'DirectoryOrCreate'],
@@ -64,7 +64,7 @@ export interface EtcdMember {
   readonly peerUrl: string
 }
 
-/** `others`: the members of a cluster that this one joins. */
+/** `others` lists the members of the existing cluster that this member joins. */
 export function memberPod(
   { cluster, nodeName, endpoint, startTimeout }: ManifestOwner,
   version: EtcdVersion,
@@ -91,7 +91,7 @@ export function memberPod(
   return containerPod(pod)
 }
 
-/** Where the other members reach the one of this endpoint's machine. */
+/** Returns the peer URL of the etcd member on the endpoint's host. */
 export function peerUrlOf({ advertiseAddress }: ApiEndpoint): string {
   return url(advertiseAddress, etcdPorts.peer)
 }
@@ -116,7 +116,7 @@ function etcdAccess({ etcd, certificatesDir: pki }: ClusterConfiguration) {
   }
 }
 
-/** Components of this package run without an image; who names a registry of his own wants what is there. */
+/** Returns the built-in component by default, or the image from a custom imageRepository. */
 export function imageOf({ imageRepository, kubernetesVersion }: ClusterConfiguration, component: string): string {
   if (imageRepository === clusterDefaults.imageRepository) return nativeImage(component)
   return `${imageRepository}/${component}:${kubernetesVersion.startsWith('v') ? '' : 'v'}${kubernetesVersion}`

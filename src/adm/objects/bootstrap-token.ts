@@ -30,14 +30,14 @@ export function tokenSecret({ token, description, ttl, expires, usages, groups }
 
 export interface KnownToken {
   readonly token: string
-  /** RFC 3339; undefined: for ever. */
+  /** The expiration time in RFC 3339 format, or undefined if the token never expires. */
   readonly expires: string | undefined
   readonly usages: readonly string[]
   readonly groups: readonly string[]
   readonly description: string
 }
 
-/** undefined when the Secret is no token that could be used. */
+/** Returns undefined if the Secret is not a usable bootstrap token. */
 export function tokenOf({ type, metadata, data = {} }: Secret): KnownToken | undefined {
   const text = (name: string) => Buffer.from(data[name] ?? '', 'base64').toString()
   const [id, secret] = [text('token-id'), text('token-secret')]

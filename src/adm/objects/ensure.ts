@@ -1,4 +1,4 @@
-/** Makes objects of a cluster, or brings those that are there to what they should be: kubeadm may be run again. */
+/** Creates or updates objects, so that phases can be run more than once. */
 import type { GroupVersionResource, KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import { type Client, ConnectionError } from '../../client/client.js'
@@ -17,18 +17,18 @@ const plurals: Readonly<Record<string, GroupVersionResource>> = {
   RoleBinding: resources.roleBindings,
 }
 
-/** Their pods need what the other objects say: who they are, what they may, how they are set. */
+/** The pods of these kinds depend on the ServiceAccounts, roles and ConfigMaps among the other objects. */
 const workloads: readonly (string | undefined)[] = ['Deployment', 'DaemonSet']
 const triesMax = 5
 
-/** All at once, workloads after the others. */
+/** Creates or updates the objects concurrently, and the workloads after all others. */
 export async function ensureObjects(client: Client, objects: readonly KubeObject[]): Promise<void> {
   const ensureAll = (some: readonly KubeObject[]) => Promise.all(some.map((object) => insist(() => ensureObject(client, object))))
   await ensureAll(objects.filter(({ kind }) => !workloads.includes(kind)))
   await ensureAll(objects.filter(({ kind }) => workloads.includes(kind)))
 }
 
-/** For writes that may be carried out twice: one whose answer was lost is repeated. */
+/** Retries an idempotent write after a lost connection or a conflict. */
 export async function insist(ensure: () => Promise<unknown>): Promise<void> {
   for (let triesLeft = triesMax; ; triesLeft--)
     try {
@@ -46,7 +46,7 @@ async function ensureObject(client: Client, object: KubeObject): Promise<void> {
   try {
     await access.create(object)
   } catch (error) {
-    // A Service that is there holds its own address, so that a second one of its name is invalid before it is a second one.
+    // An existing Service already holds its cluster IP, so creating it again fails with Invalid instead of AlreadyExists.
     if (!hasReason(error, 'AlreadyExists') && !hasReason(error, 'Invalid')) throw error
     const { metadata } = await access.get(namespace, name).catch((reason: unknown) => {
       throw hasReason(reason, 'NotFound') ? error : reason

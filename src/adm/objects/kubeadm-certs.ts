@@ -1,4 +1,7 @@
-/** kube-system/kubeadm-certs: what a further control plane needs to have in common, sealed; it goes after two hours with its token. */
+/**
+ * The Secret kube-system/kubeadm-certs holds the encrypted certificates and keys that control plane nodes share. It is deleted with its
+ * token after two hours.
+ */
 import type { UnknownObject } from '../../api/object.js'
 import { QuorateError } from '../../base/errors.js'
 import { bootstrappers, group, head, published } from '../../manifests/bootstrap-objects.js'
@@ -10,7 +13,7 @@ import { authorityHash } from '../tokens/join-command.js'
 export const kubeadmCertsName = 'kubeadm-certs'
 export const sharedCertificatesTtl = '2h0m0s'
 
-/** Key in the Secret → file: below the certificates' directory, or a path of its own. */
+/** Maps each key in the Secret to the path of its file. */
 export function sharedFiles({ etcd, certificatesDir }: ClusterConfiguration): Readonly<Record<string, string>> {
   const own = ['ca.crt', 'ca.key', 'front-proxy-ca.crt', 'front-proxy-ca.key', 'sa.key', 'sa.pub']
   const below = (file: string) => `${certificatesDir}/${file}`
@@ -24,7 +27,7 @@ export function sharedFiles({ etcd, certificatesDir }: ClusterConfiguration): Re
   return { ...Object.fromEntries(own.map((file) => [file, below(file)])), ...etcdFiles }
 }
 
-/** `owner`: the token's Secret that they are to go with. Throws when a file is missing. */
+/** `owner` is the token Secret with which the certificates are garbage collected. Throws if a file is missing. */
 export function kubeadmCertsObjects(
   cluster: ClusterConfiguration,
   files: NodeFiles,
@@ -52,7 +55,7 @@ export function kubeadmCertsObjects(
   })
 }
 
-/** Writes what was shared. Throws QuorateError CertificateKeyWrong before anything is written. */
+/** Decrypts and writes the shared files. If the key is wrong, it throws QuorateError CertificateKeyWrong before writing any. */
 export function writeShared(
   data: Readonly<Record<string, string>>,
   { cluster, files, keyHex }: { cluster: ClusterConfiguration; files: NodeFiles; keyHex: string },
@@ -65,8 +68,8 @@ export function writeShared(
 }
 
 /**
- * Before a further control plane makes certificates of its own: with authorities that it made too it would be a stranger to the others.
- * Keys of authorities may be elsewhere (an external CA). `caPem`: the cluster's authority.
+ * Checks that a joining control plane node has the shared files, and that its CA is the cluster's (`caPem`). Otherwise, it would generate
+ * CAs that the other nodes do not trust. CA keys may be missing, to allow for an external CA.
  */
 export function assertShared({ cluster, files, caPem }: { cluster: ClusterConfiguration; files: NodeFiles; caPem: string }): void {
   const shared = sharedFiles(cluster)

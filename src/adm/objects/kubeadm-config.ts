@@ -1,4 +1,4 @@
-/** kube-system/kubeadm-config: what the cluster was made with, for those who join, upgrade and reset. */
+/** The ConfigMap kube-system/kubeadm-config stores the ClusterConfiguration for `join`, `upgrade` and `reset`. */
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'

@@ -5,7 +5,7 @@ import { expirationOutput, imagesOutput, tokenOutput, upgradePlanOutput } from '
 
 const apiVersion = 'output.kubeadm.k8s.io/v1alpha3'
 
-it('shows a certificate that is there, and one that is missing', () => {
+it('shows an existing certificate and a missing one', () => {
   const nowMs = Date.UTC(2026, 0, 1)
   const leaf = { name: 'apiserver', expiresAtMs: nowMs + 90_500, authority: 'ca', externallyManaged: false }
   const lost = { name: 'front-proxy-ca', expiresAtMs: undefined, externallyManaged: true }
@@ -28,13 +28,13 @@ it('shows a certificate that is there, and one that is missing', () => {
   )
 })
 
-it('leaves out what a token does not have', () => {
+it('omits the unset fields of a token', () => {
   const token = { token: 'abcdef.0123456789abcdef', expires: undefined, usages: ['signing'], groups: [], description: '' }
   expect(tokenOutput(token)).toEqual({ kind: 'BootstrapToken', apiVersion, token: token.token, usages: ['signing'] })
   expect(imagesOutput(['a'])).toEqual({ kind: 'Images', apiVersion, images: ['a'] })
 })
 
-it('names what an upgrade changes, node by node, and nothing when there is nothing', () => {
+it('lists the upgrades for each node, and omits an empty list', () => {
   const [old, target] = ['v1.36.0+quorate.0.1.0', 'v1.36.0+quorate.0.2.0'].map((text) => parseVersion(text) as Version) as [
     Version,
     Version,

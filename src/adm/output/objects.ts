@@ -1,4 +1,4 @@
-/** What commands print for scripts: kubeadm's own objects of output.kubeadm.k8s.io/v1alpha3, with their fields in its order. */
+/** Builds machine-readable output as kubeadm's output.kubeadm.k8s.io/v1alpha3 objects, with the same field order. */
 import type { Expiration } from '../certs/expiration.js'
 import type { KnownToken } from '../objects/bootstrap-token.js'
 import type { UpgradePlan } from '../upgrade/plan.js'
@@ -12,7 +12,7 @@ export interface OutputObject {
 
 const apiVersion = 'output.kubeadm.k8s.io/v1alpha3'
 
-/** Of `token list`: one object a token. */
+/** Returns the output of `token list` for one token. */
 export function tokenOutput({ token, description, expires, usages, groups }: KnownToken): OutputObject {
   return {
     kind: 'BootstrapToken',
@@ -25,12 +25,12 @@ export function tokenOutput({ token, description, expires, usages, groups }: Kno
   }
 }
 
-/** Of `config images list`. */
+/** Returns the output of `config images list`. */
 export function imagesOutput(images: readonly string[]): OutputObject {
   return { kind: 'Images', apiVersion, images }
 }
 
-/** Of `certs check-expiration`. */
+/** Returns the output of `certs check-expiration`. */
 export function expirationOutput(
   { leaves, authorities }: { readonly leaves: readonly Expiration[]; readonly authorities: readonly Expiration[] },
   nowMs: number,
@@ -51,7 +51,7 @@ export function expirationOutput(
   }
 }
 
-/** Of `upgrade plan`: the one version that there is to go to, by what changes on each node. */
+/** Returns the output of `upgrade plan`: the only available version, with the components that change on each node. */
 export function upgradePlanOutput({ target, nodes }: UpgradePlan): OutputObject {
   const components = nodes
     .filter(({ isBehind }) => isBehind)

@@ -19,7 +19,7 @@ const patches = (files: Readonly<Record<string, string>>) => {
 const pod = { spec: { containers: [{ name: 'kube-apiserver', image: 'a', command: ['kube-apiserver', '--v=1'] }], hostNetwork: true } }
 
 describe('--patches', () => {
-  it('merges by the keys of Kubernetes’ lists unless the name says otherwise, in the order of the names', () => {
+  it('applies patches in file name order, as strategic merge patches by default', () => {
     const set = patches({
       'kube-apiserver1.yaml': 'spec: { containers: [{ name: kube-apiserver, image: b }] }',
       'kube-apiserver2+merge.json': '{"spec":{"hostNetwork":null}}',
@@ -31,7 +31,7 @@ describe('--patches', () => {
     })
   })
 
-  it('takes several patches of one file, and patches of the kubelet’s configuration', () => {
+  it('applies several patches from one file, and patches the KubeletConfiguration', () => {
     const set = patches({ 'kubeletconfiguration.yaml': 'maxPods: 50\n---\nevictionHard: { memory.available: 1Gi }\n' })
     expect(set.apply('kubeletconfiguration', { maxPods: 110 })).toEqual({ maxPods: 50, evictionHard: { 'memory.available': '1Gi' } })
   })
@@ -42,7 +42,7 @@ describe('--patches', () => {
     expect(spec.template.spec.containers).toEqual([{ ...pod.spec.containers[0], image: 'b' }])
   })
 
-  it('refuses a name, a text and a patch that do not fit, with the file', () => {
+  it('rejects an invalid file name, syntax or patch, and names the file', () => {
     expect(() => patches({ 'kube-proxy.yaml': 'a: b' })).toThrow(/kube-proxy\.yaml is not a valid patch file name/)
     rmSync(join(root, 'patches/kube-proxy.yaml'))
     expect(() => patches({ 'etcd.yaml': 'a: [' })).toThrow(/etcd\.yaml cannot be parsed/)

@@ -1,6 +1,6 @@
 /**
- * `--patches DIRECTORY` (kubeadm documentation: customizing with patches): files TARGET[SUFFIX][+TYPE].yaml|json, in the order of their names.
- * TYPE is strategic (the default), merge or json; a file may hold several patches.
+ * Implements kubeadm's `--patches DIRECTORY`. Files are named TARGET[SUFFIX][+TYPE].yaml or .json, and are applied in name order. TYPE is
+ * strategic (the default), merge or json. A file may hold several patches.
  */
 import { isStringInSchema } from '../../api/codec/yaml/string-fields.js'
 import { parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
@@ -38,14 +38,14 @@ interface FilePatch {
 export interface PatchSet {
   /** The targets that have at least one patch. */
   readonly targets: ReadonlySet<PatchTarget>
-  /** The object as the administrator wants it. Throws QuorateError BadPatch with the file that does not fit. */
+  /** Returns the patched object. Throws QuorateError BadPatch, which names the file that cannot be applied. */
   apply<T extends object>(target: PatchTarget, object: T): T
 }
 
-/** By the length of the name: "kube-controller-manager0" begins with no shorter target. */
+/** No target is a prefix of another, so the order of the alternatives does not matter. */
 const filePattern = new RegExp(`^(${patchTargets.join('|')})([^.+]*)(?:\\+(strategic|merge|json))?\\.(yaml|json)$`)
 
-/** Throws QuorateError BadPatch for a name or a text that is none. */
+/** Throws QuorateError BadPatch if a file has an invalid name or cannot be parsed. */
 export function readPatches(files: NodeFiles, directory: string): PatchSet {
   if (files.kind(directory) !== 'directory') throw bad(directory, 'is not a directory')
   const all = files
@@ -102,7 +102,7 @@ function applied({ file, target, type, patches }: FilePatch, object: JsonValue):
   }
 }
 
-/** The lists of a KubeletConfiguration have no keys: both kinds of merge are one there. */
+/** The lists in a KubeletConfiguration have no merge keys, so its strategic merge patches are plain merge patches. */
 function schemaOf(target: PatchTarget): StructSchema | undefined {
   if (target === 'kubeletconfiguration') return undefined
   if (target === 'corednsdeployment') return kindCodec({ group: 'apps', version: 'v1', kind: 'Deployment' })?.schema

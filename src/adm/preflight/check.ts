@@ -1,21 +1,21 @@
 /**
- * Checks of a machine before it is changed: each is a value with kubeadm's id, and every one is run, so that all failures are said at once.
- * `--ignore-preflight-errors` turns failures into warnings by id.
+ * Runs preflight checks before a host is changed. All checks run, so that all failures are reported together. `--ignore-preflight-errors`
+ * turns failures into warnings by ID.
  */
 import { QuorateError } from '../../base/errors.js'
 
 export interface Check<C> {
-  /** As kubeadm knows it: "IsPrivilegedUser"; "Port-6443" where the port is the administrator's choice. */
+  /** kubeadm's ID, such as "IsPrivilegedUser". A function computes an ID that depends on the configuration, such as "Port-6443". */
   readonly id: string | ((context: C) => string)
-  /** What is wrong and how it is mended; undefined: nothing. */
+  /** Returns the problem and its fix, or undefined if the check passes. */
   run(context: C): Finding | undefined | Promise<Finding | undefined>
 }
 
 export interface Finding {
   readonly cause: string
-  /** The command or the step that mends it. */
+  /** The command or step that fixes the problem. */
   readonly remedy: string
-  /** Not good, but no reason to stop. */
+  /** True if the problem does not stop the command. */
   readonly warning?: boolean
 }
 
@@ -26,7 +26,7 @@ export interface Report {
   readonly warnings: readonly string[]
 }
 
-/** Throws QuorateError PreflightFailed with every failure that is not ignored ("all" ignores each). */
+/** Throws QuorateError PreflightFailed with every failure that is not ignored. The ID "all" ignores every check. */
 export async function runChecks<C>(checks: readonly Check<C>[], context: C, ignored: readonly string[]): Promise<Report> {
   const quiet = new Set(ignored.map((id) => id.toLowerCase()))
   const warnings: string[] = []

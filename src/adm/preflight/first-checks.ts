@@ -1,4 +1,4 @@
-/** What the first control plane of a cluster must find around it: those that join later are told by the cluster. */
+/** The preflight checks that run only on the first control plane node. Later nodes get these settings from the cluster. */
 import type { ExternalEtcd } from '../config/types.js'
 import { type Check, fail } from './check.js'
 import type { ControlPlanePreflight } from './init-checks.js'
@@ -32,7 +32,7 @@ export const firstChecks: readonly Check<FirstPreflight>[] = [
   },
 ]
 
-/** Missing ones are a failure of their own. */
+/** A separate check reports missing files. */
 function hasFiles({ caFile, certFile, keyFile }: ExternalEtcd, files: { exists(path: string): boolean }): boolean {
   return [caFile, certFile, keyFile].every((file) => !file || files.exists(file))
 }

@@ -1,4 +1,4 @@
-/** What a machine must be like before it becomes a control plane, or joins (kubeadm's preflight checks, by their ids). */
+/** The preflight checks of `init` and `join`, with kubeadm's IDs. */
 import { type IpFamily, parseCidr, parseIp } from '../../api/ip.js'
 import type { ClusterConfiguration, NodeRegistration } from '../config/types.js'
 import { clusterDataIn } from '../etcd/data-directory.js'
@@ -16,7 +16,7 @@ import { cniPluginsCheck, cniVersionCheck, oomScoreCheck, sandboxImageCheck } fr
 export interface PreflightContext {
   readonly machine: CheckedMachine
   readonly node: NodeRegistration
-  /** Of the addresses that the cluster has, as far as they are known here. None: IPv4. */
+  /** The IP families that the cluster is known to use. Defaults to IPv4. */
   readonly families?: ReadonlySet<IpFamily>
   /** Whether the cluster uses the built-in pod network. It is undefined on a joining node that cannot find out. */
   readonly builtInNetwork?: boolean | undefined
@@ -28,7 +28,7 @@ export interface ControlPlanePreflight extends PreflightContext {
   readonly bindPort: number
 }
 
-/** Of addresses, and of ranges as the configuration has them ("10.96.0.0/12,fd00::/108"); names say nothing. */
+/** Returns the IP families of addresses and of CIDR lists such as "10.96.0.0/12,fd00::/108". DNS names are ignored. */
 export function familiesOf(texts: readonly (string | undefined)[]): ReadonlySet<IpFamily> {
   const parts = texts.flatMap((text) => text?.split(',') ?? [])
   return new Set(parts.flatMap((part) => (parseCidr(part.trim()) ?? parseIp(part.trim()))?.family ?? []))
@@ -37,7 +37,7 @@ export function familiesOf(texts: readonly (string | undefined)[]): ReadonlySet<
 const kubeletPort = 10_250
 const cpuCountMin = 2
 const configBytesMin = 100 * 2 ** 20
-/** Two of its write-ahead logs, a database that begins, and a snapshot of it. */
+/** Enough space for two of etcd's WAL files, a new database and a snapshot of it. */
 const etcdBytesMin = 512 * 2 ** 20
 const memoryBytesMin = 1700 * 2 ** 20
 /** etcd's own advice: the 99th percentile of a write to disk stays below 10 ms. */
@@ -49,7 +49,7 @@ export const privilegedCheck: Check<Pick<PreflightContext, 'machine'>> = {
     machine.isRoot() ? undefined : fail('user is not running as root', 'Run the command as root, for example with sudo.'),
 }
 
-/** Of every node. */
+/** The checks for every node. */
 export const nodeChecks: readonly Check<PreflightContext>[] = [
   privilegedCheck,
   {
@@ -142,7 +142,7 @@ function program(name: string, judge: typeof fail): Check<PreflightContext> {
   }
 }
 
-/** Of a machine that is to be a control plane. */
+/** The checks for a control plane node. */
 export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
   {
     id: 'NumCPU',
@@ -226,17 +226,17 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
   },
 ]
 
-/** One more member than an odd number can be lost by no more, and there is one more to lose. */
+/** An even number of members tolerates no more failures than the next smaller number, and has one more member that can fail. */
 export function evenMembersText(count: number): string {
   return `etcd has ${count} members, an even number: its failure tolerance is ${count / 2 - 1}, the same as with ${count - 1}`
 }
 
-/** Of a machine that joins. */
+/** The checks for a joining node. */
 export const joinChecks: readonly Check<PreflightContext>[] = ['kubelet.conf', 'bootstrap-kubelet.conf'].map((name) =>
   available(() => `/etc/kubernetes/${name}`),
 )
 
-/** Of one that joins as a worker: a control plane may have been given the authority beforehand. */
+/** The checks for a joining worker. A control plane node is allowed to have the CA certificate already. */
 export const workerChecks: readonly Check<PreflightContext & { readonly caCertPath: string }>[] = [
   available(({ caCertPath }) => caCertPath),
 ]
@@ -271,12 +271,12 @@ function disk<C extends PreflightContext>(usual: string, directoryOf: (context: 
   }
 }
 
-/** Of cgroup v2 those that the root group hands down, of v1 those that the kernel has on. */
+/** Returns the required controllers that the root cgroup lacks (cgroup v2) or that the kernel has not enabled (cgroup v1). */
 function missingControllers(files: NodeFiles): string[] {
   const v2 = files.read('/sys/fs/cgroup/cgroup.controllers')
   const lines = (files.read('/proc/cgroups') ?? '').split('\n').map((line) => line.split('\t'))
   const there = v2?.trim() ? v2.trim().split(' ') : lines.filter(([, , , enabled]) => enabled === '1').map(([name = '']) => name)
-  // A kernel that says nothing is left to the kubelet.
+  // If the kernel lists no controllers, the check is left to the kubelet.
   return there.length === 0 ? [] : ['cpu', 'cpuset', 'memory', 'pids'].filter((name) => !there.includes(name))
 }
 
@@ -286,7 +286,7 @@ async function portFinding({ machine }: PreflightContext, number: number): Promi
     : fail(`port ${number} is in use`, `Find the process that uses it: ss -ltnp 'sport = :${number}'`)
 }
 
-/** Of a cluster with addresses of this family: packets between pods and the network go through the node. */
+/** Checks IP forwarding if the cluster uses this family, because the node routes the traffic of its pods. */
 function forwarding(family: IpFamily, setting: string): Check<PreflightContext> {
   const path = `/proc/sys/${setting}`
   return {

@@ -1,4 +1,4 @@
-/** What checks ask of a machine; tests answer for one that does not exist. */
+/** The interface through which preflight checks inspect a host. Tests provide a fake. */
 import { execFile } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { lookup } from 'node:dns/promises'
@@ -21,16 +21,16 @@ import { isServiceActive } from '../service/is-active.js'
 export interface CheckedMachine {
   readonly files: NodeFiles
   isRoot(): boolean
-  /** A TCP port that nobody listens on. */
+  /** Returns whether no process listens on the TCP port. */
   isPortFree(port: number): Promise<boolean>
   hasProgram(name: string): boolean
   /** Returns the path of an executable on a search path, which defaults to this command's PATH. */
   findProgram(name: string, searchPath?: string): string | undefined
   /** Returns the standard output of a program in the C locale, or undefined if the program is missing or fails. */
   output(program: string, args: readonly string[]): Promise<string | undefined>
-  /** Whether a name leads to an address, by /etc/hosts or DNS. */
+  /** Returns whether a name resolves through /etc/hosts or DNS. */
   isNameKnown(name: string): Promise<boolean>
-  /** What is wrong with the container runtime behind a socket; undefined: it answers. */
+  /** Returns the reason why the container runtime at a socket is unusable, or undefined if it responds. */
   runtimeFault(socket: string): Promise<string | undefined>
   /** Returns the settings of the container runtime at a socket. Rejects if the runtime does not respond. */
   runtime(socket: string): Promise<InspectedRuntime>
@@ -38,24 +38,24 @@ export interface CheckedMachine {
   cniVersions(plugin: string): Promise<readonly string[] | undefined>
   /** Returns whether a process may take the OOM score adjustment that the runtime gives a pod's sandbox. */
   canLowerOomScore(): Promise<boolean>
-  /** Whether another machine of the network has an address. */
+  /** Returns whether another host in the network has the address. */
   isAddressTaken(address: string): Promise<boolean>
-  /** By systemd; false where there is none. */
+  /** Returns false on a host without systemd. */
   isServiceActive(name: string): Promise<boolean>
   /** Returns whether systemd starts the service at boot. */
   isServiceEnabled(name: string): Promise<boolean>
-  /** What is wrong with the members of an external etcd, each with its URL; []: all of them answer, and can be used. */
+  /** Returns an error message, with the URL, for each member of an external etcd that is unreachable or too old. */
   etcdFaults(etcd: ExternalEtcd): Promise<string[]>
   freeBytes(directory: string): number
-  /** Those that this process may run on. */
+  /** Returns the number of CPUs that this process may use. */
   cpuCount(): number
   memoryBytes(): number
-  /** How long one write to disk takes there, in milliseconds; undefined when it cannot be told. */
+  /** Returns the latency of a synced write in the directory, or undefined if it cannot be measured. */
   syncMs(directory: string): number | undefined
 }
 
 const run = promisify(execFile)
-/** An answer takes a millisecond; the kernel asks again after a second. */
+/** An ARP reply takes about a millisecond, and the kernel retries only after a second. */
 const neighbourMs = 300
 const discardPort = 9
 const pluginTimeoutMs = 10_000
@@ -119,7 +119,7 @@ async function runtimeFault(files: NodeFiles, socket: string): Promise<string | 
   }
 }
 
-/** A packet makes the kernel ask whose the address is; what it has learned stands in its list of neighbours. */
+/** Sends a packet to trigger an ARP request, and reads the result from the kernel's neighbor table. */
 async function isAddressTaken(address: string): Promise<boolean> {
   const socket = createSocket('udp4')
   try {
@@ -130,7 +130,7 @@ async function isAddressTaken(address: string): Promise<boolean> {
     const { stdout } = await run('ip', ['-j', 'neighbour', 'show', 'to', address])
     return stdout.includes('"lladdr"')
   } catch {
-    // Without iproute2 it cannot be told.
+    // Without iproute2, the address cannot be checked.
     return false
   } finally {
     socket.close()

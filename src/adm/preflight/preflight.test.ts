@@ -41,7 +41,7 @@ const nftChain = (family: string, name: string) =>
   JSON.stringify({ nftables: [{ metainfo: {} }, { chain: { family, table: 'filter', name, hook: 'forward', policy: 'drop' } }] })
 const ubuntuRuntime = { cniDirectories: ['/opt/cni/bin'] }
 
-/** A machine on which everything is as it should be, but for what is given. */
+/** Returns a host that passes all checks, with the overrides in `fake`. */
 function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
   const texts: Record<string, string> = {
     '/proc/sys/net/ipv4/ip_forward': '1\n',
@@ -114,7 +114,7 @@ const etcdFiles = { '/etc/etcd/ca.crt': 'x', '/etc/etcd/c.crt': 'x', '/etc/etcd/
 const even = external.replace("['https://a:2379']", "['https://a:2379', 'https://b:2379']")
 
 describe('preflight', () => {
-  it('finds nothing on a machine that is as it should be', async () => {
+  it('finds nothing on a correctly prepared host', async () => {
     expect(await runChecks(all, context(), [])).toEqual({ warnings: [] })
   })
 
@@ -142,7 +142,7 @@ describe('preflight', () => {
     ['FileAvailable--etc-kubernetes-pki-ca.crt', { files: { '/etc/kubernetes/pki/ca.crt': 'x' } }],
     ['ExternalEtcdClientCertificates', { config: external }],
     ['ExternalEtcdVersion', { config: external, files: etcdFiles, etcdFaults: ['https://a:2379: no connection within 5000 ms'] }],
-  ])('%s fails with its id and the way to mend it', async (id, fake) => {
+  ])('%s fails with its ID and a fix', async (id, fake) => {
     const error = await runChecks(all, context(fake), []).catch((thrown: unknown) => thrown)
     expect(error).toMatchObject({ code: 'PreflightFailed' })
     expect((error as Error).message).toMatch(new RegExp(`\\[ERROR ${id.replaceAll('.', '\\.')}\\]: .+\\n\\t.+`))
@@ -244,7 +244,7 @@ describe('preflight', () => {
     expect(await runChecks(all, context(fake), [])).toEqual({ warnings: [] })
   })
 
-  it('says every failure at once, and "all" makes each a warning', async () => {
+  it('reports all failures together, and "all" turns them into warnings', async () => {
     const bad = context({ root: false, cpus: 1, busy: [6443, 10_250] })
     const error = await runChecks(all, bad, []).catch((thrown: unknown) => thrown)
     for (const id of ['IsPrivilegedUser', 'NumCPU', 'Port-6443', 'Port-10250']) expect((error as Error).message).toContain(`[ERROR ${id}]`)

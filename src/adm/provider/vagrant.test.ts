@@ -14,7 +14,7 @@ const options: VagrantOptions = {
   packageSpec: 'quorate@0.1.0',
 }
 
-/** Reads the file as Vagrant does, and prints what it has configured. */
+/** A Ruby script that evaluates the Vagrantfile against a stand-in for Vagrant, and prints the settings. */
 const reader = `
 require 'json'
 class Recorder
@@ -35,9 +35,9 @@ eval($stdin.read)
 puts JSON.generate(SEEN)
 `
 
-describe('the machines of Vagrant', () => {
+describe('Vagrant VMs', () => {
   it.skipIf(!existsSync('/usr/bin/ruby'))(
-    'are what the Vagrantfile configures, each with a name and an address of its own (needs ruby)',
+    'each have their own name and address in the Vagrantfile (needs ruby)',
     () => {
       const { status, stdout, stderr } = spawnSync('ruby', ['-e', reader], { input: vagrantfile(options), encoding: 'utf8' })
       expect(status, stderr).toBe(0)
@@ -69,7 +69,7 @@ describe('the machines of Vagrant', () => {
     },
   )
 
-  it('become a cluster by the commands that are printed', () => {
+  it('come with the commands that create the cluster', () => {
     expect(vagrantSteps(options)).toContain(
       '--apiserver-advertise-address 192.168.56.11 --pod-network-cidr 10.244.0.0/16 --virtual-ip 192.168.56.10',
     )

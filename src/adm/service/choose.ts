@@ -9,7 +9,7 @@ export function hasSystemd(files: NodeFiles): boolean {
   return files.kind('/run/systemd/system') === 'directory'
 }
 
-/** What this machine starts services with. */
+/** Returns a systemd service if the host has systemd, and otherwise a supervised process. */
 export function machineService(spec: ServiceSpec, files: NodeFiles, launcher: Launcher): MachineService {
   const make = hasSystemd(files) ? systemdService : supervisedService
   return make(spec, files, launcher)

@@ -1,6 +1,6 @@
 /**
- * A service as a script of the system's start where there is no systemd (LSB init scripts; runlevels of sysvinit): it starts the same
- * `quorate supervise` that `init` and `join` do, so a reboot brings it back.
+ * Generates an LSB init script for hosts without systemd. It starts `quorate supervise`, as `init` and `join` do, so that the service
+ * survives a reboot.
  */
 import { existsSync, symlinkSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -16,7 +16,7 @@ export function initScriptPath({ name }: ServiceSpec): string {
   return `/etc/init.d/${name}`
 }
 
-/** It starts last, and ends first. */
+/** Returns the sysvinit runlevel links, which start the service last and stop it first. */
 function linksOf({ name }: ServiceSpec): string[] {
   return [...[2, 3, 4, 5].map((level) => `/etc/rc${level}.d/S99${name}`), ...[0, 1, 6].map((level) => `/etc/rc${level}.d/K01${name}`)]
 }
@@ -24,7 +24,7 @@ function linksOf({ name }: ServiceSpec): string[] {
 export function installInitScript(spec: ServiceSpec, files: NodeFiles, text: string): void {
   files.write(initScriptPath(spec), text, 0o755)
   for (const link of linksOf(spec)) {
-    // A system without these directories starts scripts in a way of its own.
+    // A system without these directories has another way to run init scripts.
     const isKnown = files.kind(dirname(link)) === 'directory'
     if (isKnown && !existsSync(files.locate(link))) symlinkSync(`../init.d/${spec.name}`, files.locate(link))
   }
@@ -34,7 +34,7 @@ export function removeInitScript(spec: ServiceSpec, files: NodeFiles): void {
   for (const path of [...linksOf(spec), initScriptPath(spec)]) files.remove(path)
 }
 
-/** No word of the command has a space: node and the package are where npm has put them, flags are written so. */
+/** Assumes that no word of the command contains a space. The paths come from npm, and flags are written without spaces. */
 export function initScriptText(
   { name, description, component, args, flags, extraFlags }: ServiceSpec,
   { node, entry }: Launcher,

@@ -1,4 +1,4 @@
-/** The kubelet as a service of the machine, with kubeadm's files. */
+/** Defines the kubelet's system service, with kubeadm's file paths. */
 import { type MachineService, type ServiceSpec, serviceFlagsText } from './machine-service.js'
 
 export type KubeletService = MachineService
@@ -10,7 +10,7 @@ export const kubeletCertificateDirectory = '/var/lib/kubelet/pki'
 export const kubeletConfigPath = '/var/lib/kubelet/config.yaml'
 export const kubeletFlagsPath = '/var/lib/kubelet/kubeadm-flags.env'
 
-/** As the packages of kubeadm shape their unit; the flags of its own file come after these. */
+/** Matches the unit in kubeadm's packages. The flags from the environment files follow `args`. */
 export const kubeletSpec: ServiceSpec = {
   name: 'kubelet',
   description: 'kubelet: The Kubernetes Node Agent (Quorate)',

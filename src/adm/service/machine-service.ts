@@ -1,31 +1,31 @@
-/** Where services find programs first: systemd's default for them. */
+/** systemd's default PATH for services. */
 import { parseEnv } from 'node:util'
 export const servicePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 
-/** A service of the machine: a systemd unit where there is systemd, else a process that another one keeps running. */
+/** A system service: a systemd unit, or a supervised process on a host without systemd. */
 export interface MachineService {
-  /** How people see what it says: "journalctl -u kubelet". */
+  /** The command that shows the service's log, such as "journalctl -u kubelet". */
   readonly logs: string
-  /** Makes what the system needs to run it, also after a reboot, and starts it anew. */
+  /** Installs the service, enables it at boot, and starts or restarts it. */
   start(): Promise<void>
   stop(): Promise<void>
-  /** Ends it and takes away what `start` has made. */
+  /** Stops and uninstalls the service. */
   remove(): Promise<void>
   isActive(): Promise<boolean>
-  /** What it was started with last; undefined: it is not known here. */
+  /** Returns the Node.js binary and entry script that the service was last started with, if known. */
   launched(): Promise<Launcher | undefined>
 }
 
-/** A component of this package that a service runs. */
+/** Describes a service that runs a Quorate component. */
 export interface ServiceSpec {
-  /** Of the unit, the pid file and the log. */
+  /** The name of the unit, the PID file and the log file. */
   readonly name: string
   readonly description: string
   readonly component: string
   readonly args: readonly string[]
-  /** A file with further flags, as one variable: NAME="--flag=value --flag=value". No value has a space. */
+  /** A file with additional flags in one variable: NAME="--flag=value --flag=value". Values cannot contain spaces. */
   readonly flags: FlagsFile
-  /** The administrator's own, after all others. */
+  /** A file with the administrator's flags, which come last. */
   readonly extraFlags?: FlagsFile
 }
 
@@ -35,7 +35,7 @@ export interface FlagsFile {
 }
 
 export interface Launcher {
-  /** The node binary and the entry of this package. */
+  /** The paths of the Node.js binary and of Quorate's entry script. */
   readonly node: string
   readonly entry: string
 }

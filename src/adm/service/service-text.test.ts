@@ -7,13 +7,13 @@ import { unitText } from './systemd.js'
 const launcher = { node: '/usr/local/bin/node', entry: '/usr/local/lib/node_modules/quorate/bin/quorate.js' }
 
 describe('the kubelet as a service', () => {
-  it('is a unit with kubeadm’s files of flags, the administrator’s own last', () => {
+  it("is a unit that reads kubeadm's flags, and then the administrator's", () => {
     const text = unitText(kubeletSpec, launcher)
     expect(text).toContain('EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env\nEnvironmentFile=-/etc/default/kubelet\n')
     expect(text).toMatch(/^ExecStart=\S+node \S+quorate\.js kubelet .* \$KUBELET_KUBEADM_ARGS \$KUBELET_EXTRA_ARGS$/m)
   })
 
-  it('is a script that a shell can read where there is no systemd', () => {
+  it('is a valid shell script on a host without systemd', () => {
     const text = initScriptText(kubeletSpec, launcher, { pidFile: '/run/quorate/kubelet.pid', logFile: '/var/log/kubelet.log' })
     expect(spawnSync('sh', ['-n'], { input: text, encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' })
     expect(text).toContain('# Default-Start:     2 3 4 5')

@@ -1,4 +1,4 @@
-/** A service without systemd: `quorate supervise` keeps it running and is known by its pid file; a script starts it with the system. */
+/** Runs a service without systemd. `quorate supervise` keeps it running and writes a PID file, and an init script starts it at boot. */
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
@@ -13,7 +13,7 @@ import type { Launcher, MachineService, ServiceSpec } from './machine-service.js
 
 const run = promisify(execFile)
 
-/** More than the process that runs it gives it. */
+/** Longer than the grace period that the supervisor gives the service. */
 const stopTimeoutMs = 40_000
 const pollMs = 50
 
@@ -64,7 +64,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
   }
 }
 
-/** The pid, while the process is still the one that wrote the file ("PID START"). */
+/** Returns the PID from a file with the contents "PID START", if the process that wrote it is still running. */
 export function livingProcess(text: string | undefined): number | undefined {
   const [pid = '', start = ''] = (text ?? '').trim().split(' ')
   if (!/^\d+$/.test(pid) || !existsSync(`/proc/${pid}`)) return undefined

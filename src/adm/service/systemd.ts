@@ -1,4 +1,4 @@
-/** A service of systemd. */
+/** Runs a service as a systemd unit. */
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { QuorateError } from '../../base/errors.js'

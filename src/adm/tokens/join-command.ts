@@ -1,4 +1,4 @@
-/** The command by which another machine joins, and the pin of the authority that it checks (RFC 7469, 2.4: of its public key). */
+/** Builds the join command and its CA pin, which is a hash of the CA's public key (RFC 7469, section 2.4). */
 import { createHash, X509Certificate } from 'node:crypto'
 import { sh } from '../../base/shell-word.js'
 import { pemBlocks } from '../../base/pem.js'
@@ -20,7 +20,7 @@ export interface JoinCommandOptions {
   readonly endpoint: string
   readonly token: string
   readonly caPem: string
-  /** For a control plane. */
+  /** If set, the command joins a control plane node. */
   readonly certificateKey?: string | undefined
 }
 

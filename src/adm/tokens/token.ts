@@ -1,18 +1,18 @@
-/** Bootstrap tokens: what a machine joins with (Kubernetes documentation: authenticating with bootstrap tokens). */
+/** Generates certificate keys and bootstrap tokens (see "Authenticating with Bootstrap Tokens" on kubernetes.io). */
 const alphabet = 'abcdefghijklmnopqrstuvwxyz0123456789'
 
-/** ID.SECRET of 6 and 16 characters, evenly drawn. */
+/** Returns ID.SECRET, with 6 and 16 uniformly random characters. */
 export function generateToken(): string {
   return `${draw(6)}.${draw(16)}`
 }
 
-/** 32 random bytes in hex: what certificates of a control plane are encrypted with on their way to another. */
+/** Returns 32 random bytes in hexadecimal, for encrypting the certificates that control plane nodes share. */
 export function generateCertificateKey(): string {
   return Buffer.from(globalThis.crypto.getRandomValues(new Uint8Array(32))).toString('hex')
 }
 
 function draw(length: number): string {
-  // Bytes beyond the last whole alphabet would favour its first characters.
+  // Bytes at or above this limit are discarded to avoid modulo bias.
   const limit = 256 - (256 % alphabet.length)
   let text = ''
   while (text.length < length) {

@@ -9,7 +9,7 @@ import { clusterInfo, createToken, deleteToken, listTokens } from './tokens.js'
 const token = { token: 'abcdef.0123456789abcdef', usages: ['authentication'], groups: ['system:bootstrappers:a'], description: 'one' }
 
 describe('random tokens and keys', () => {
-  it('have the form that the API and certificates need, and differ', () => {
+  it('have the required format and are unique', () => {
     expect(generateToken()).toMatch(/^[a-z0-9]{6}\.[a-z0-9]{16}$/)
     expect(generateCertificateKey()).toMatch(/^[0-9a-f]{64}$/)
     expect(new Set(Array.from({ length: 100 }, generateToken)).size).toBe(100)
@@ -17,7 +17,7 @@ describe('random tokens and keys', () => {
 })
 
 describe('the tokens of a cluster', () => {
-  it('are made, listed and taken away; an id is there once', async () => {
+  it('can be created, listed and deleted, and have unique IDs', async () => {
     const { client, stop } = await testApiServer()
     await client
       .resource(resources.namespaces)
@@ -34,8 +34,8 @@ describe('the tokens of a cluster', () => {
   })
 })
 
-describe('the command to join', () => {
-  it('names the API, the token and the pin of the authority’s public key', async () => {
+describe('the join command', () => {
+  it("contains the endpoint, the token and the hash of the CA's public key", async () => {
     const { cert: caPem } = await createAuthority('kubernetes', { nowMs: Date.now() })
     const { client, stop } = await testApiServer()
     await client

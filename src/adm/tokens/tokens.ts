@@ -1,4 +1,4 @@
-/** The bootstrap tokens of a cluster: made, listed, taken away. */
+/** Creates, lists and deletes the bootstrap tokens of a cluster. */
 import type { ConfigMap, Secret } from '../../api/types/core-v1.js'
 import { hasReason } from '../../api/status.js'
 import { QuorateError } from '../../base/errors.js'
@@ -26,7 +26,7 @@ export async function listTokens(client: Client): Promise<KnownToken[]> {
   return items.flatMap((secret) => tokenOf(secret) ?? [])
 }
 
-/** `token`: the whole, or its id alone. */
+/** `token` is a full token or only its ID. */
 export async function deleteToken(client: Client, token: string): Promise<void> {
   const id = token.split('.')[0] ?? ''
   if (!/^[a-z0-9]{6}$/.test(id))
@@ -42,7 +42,7 @@ export async function deleteToken(client: Client, token: string): Promise<void> 
   }
 }
 
-/** Where others reach the API, and who signs for it: from kube-public/cluster-info. */
+/** Returns the API server endpoint and the CA from kube-public/cluster-info. */
 export async function clusterInfo(client: Client): Promise<{ endpoint: string; caPem: string }> {
   const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-public', 'cluster-info')
   const cluster = currentCluster(parseKubeconfig(data?.kubeconfig ?? '', 'kube-public/cluster-info'))?.value

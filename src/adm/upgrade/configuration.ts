@@ -1,4 +1,4 @@
-/** UpgradeConfiguration of kubeadm.k8s.io/v1beta4: the flags of `upgrade apply` and `upgrade node` as a file, and how long to wait. */
+/** Reads a v1beta4 UpgradeConfiguration, which holds timeouts and the flags of `upgrade apply` and `upgrade node`. */
 import { isRecord } from '../../base/record.js'
 import { badConfig, readDocuments } from '../config/documents.js'
 import { clusterDocumentWarnings, ignoredFieldWarnings } from '../config/ignored-fields.js'
@@ -12,12 +12,12 @@ export interface UpgradeSettings {
   readonly ignorePreflightErrors?: readonly string[]
   readonly skipPhases?: readonly string[]
   readonly printConfig?: boolean
-  /** A directory. */
+  /** The directory that contains the patches. */
   readonly patches?: string
   readonly timeouts?: Partial<Timeouts>
 }
 
-/** Throws QuorateError BadConfig with every fault. `warn` receives a line for each part of the file that has no effect. */
+/** Throws QuorateError BadConfig with all validation errors. `warn` receives a line for each part of the file that has no effect. */
 export function readUpgradeSettings(
   text: string,
   source: string,

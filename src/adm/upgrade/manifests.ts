@@ -1,4 +1,4 @@
-/** The static pods of a control plane as this package would write them, beside those that are there; and the old ones as a way back. */
+/** Pairs the static pod manifests of the installed Quorate with the current ones, which a rollback restores. */
 import { spawnSync } from 'node:child_process'
 import { type ControlPlaneComponentName, controlPlaneComponents } from '../../manifests/control-plane.js'
 import { manifestText, type StaticPod } from '../../manifests/static-pod.js'
@@ -17,13 +17,13 @@ export interface ManifestChange {
 export interface WantedManifests {
   readonly owner: ManifestOwner
   readonly files: NodeFiles
-  /** Left out: the member of etcd stays as it is. */
+  /** If unset, the etcd member is not upgraded. */
   readonly etcdVersion?: EtcdVersion
-  /** What --patches make of a pod. */
+  /** Applies --patches to a pod. */
   patch(target: ControlPlaneComponentName | 'etcd', pod: StaticPod): StaticPod
 }
 
-/** Every static pod of the control plane that is to be there, changed or not. */
+/** Returns every desired static pod of the control plane, whether or not it changes. */
 export function wantedManifests({ owner, files, etcdVersion, patch }: WantedManifests): ManifestChange[] {
   const pods = controlPlaneComponents.map((name) => patch(name, componentPod(name, owner, files)))
   const member = files.read(memberManifestPath)
@@ -35,7 +35,7 @@ export function wantedManifests({ owner, files, etcdVersion, patch }: WantedMani
   })
 }
 
-/** The members that this one has joined: it is told them again. */
+/** Returns the other members in --initial-cluster, so that the new manifest lists them again. */
 function othersIn(manifest: string, own: string): EtcdMember[] {
   return (flagIn(manifest, 'initial-cluster') ?? '')
     .split(',')
@@ -43,7 +43,7 @@ function othersIn(manifest: string, own: string): EtcdMember[] {
     .filter(({ name }) => name !== '' && name !== own)
 }
 
-/** As `diff -u` prints it; '' when nothing differs. */
+/** Returns the output of `diff -u`, or an empty string if the manifest does not change. */
 export function manifestDiff({ path, before, after }: ManifestChange, files: NodeFiles): string {
   if (before === after) return ''
   const labels = [`--label=${path}`, '--label=new manifest']

@@ -1,4 +1,4 @@
-/** What an upgrade to this package would change, node by node. On real hosts a node's components are those of its kubelet's package. */
+/** Plans the upgrade of each node to the installed Quorate. On real hosts, all components of a node have the version of its kubelet. */
 import { controlPlaneLabel } from '../../api/well-known.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
@@ -8,10 +8,10 @@ import { compareVersions, parseVersion, skewFaults, type Version } from './versi
 
 export interface UpgradePlan {
   readonly target: Version
-  /** The newest that a control plane runs. */
+  /** The newest version among the control plane nodes. */
   readonly cluster: Version
   readonly nodes: readonly PlannedNode[]
-  /** What speaks against it. */
+  /** The problems that block the upgrade. */
   readonly faults: readonly string[]
 }
 
@@ -23,7 +23,7 @@ export interface PlannedNode {
   readonly isBehind: boolean
 }
 
-/** `targetText`: gitVersion of this package. Throws QuorateError NoControlPlane. For administrators: it reads every node. */
+/** `targetText` is the gitVersion of the installed Quorate. The client must be able to list Nodes. Throws QuorateError NoControlPlane. */
 export async function planUpgrade(client: Client, targetText: string): Promise<UpgradePlan> {
   const target = parseVersion(targetText) as Version
   const { items } = await client.resource<Node>(resources.nodes).list()
@@ -36,7 +36,7 @@ export async function planUpgrade(client: Client, targetText: string): Promise<U
   return { target, cluster, nodes, faults: skewFaults({ target, cluster, kubelets }) }
 }
 
-/** Of a worker, with what its kubelet may read: a kubelet is never newer than the API server (version skew policy). */
+/** Plans a worker's upgrade with only the kubelet's permissions. The version skew policy forbids a kubelet newer than the API server. */
 export async function planWorkerUpgrade(client: Client, { targetText, name }: { targetText: string; name: string }): Promise<UpgradePlan> {
   const target = parseVersion(targetText) as Version
   const { status, body } = await client.raw({ method: 'GET', path: '/version' })

@@ -6,7 +6,7 @@ const skew = (target: string, cluster: string, kubelet = cluster) =>
   skewFaults({ target: version(target), cluster: version(cluster), kubelets: [{ node: 'w-1', version: version(kubelet) }] })
 
 describe('versions', () => {
-  it('are of a release, then of the package', () => {
+  it('are ordered by Kubernetes version, then by Quorate version', () => {
     const ordered = ['v1.35.9+quorate.9.0.0', 'v1.36.0', 'v1.36.0+quorate.0.1.0', 'v1.36.0_quorate.0.10.0', '1.36.1', 'v1.37.0']
     const byVersion = ordered.toReversed().map(version).toSorted(compareVersions)
     expect(byVersion.map(({ text }) => text)).toEqual(ordered)

@@ -1,20 +1,20 @@
 /**
- * Versions of a cluster's parts, and which may stand beside which (Kubernetes version skew policy): a control plane goes up by one minor
- * release at a time, and a kubelet is at most three behind the API server and never ahead of it. Within one release the version of this
- * package counts: "v1.36.0+quorate.0.2.0".
+ * Compares versions and enforces the Kubernetes version skew policy. A control plane is upgraded one minor version at a time. A kubelet is
+ * at most three minor versions older than the API server, and never newer. Within one Kubernetes version, Quorate's version decides the
+ * order, as in "v1.36.0+quorate.0.2.0".
  */
 
 export interface Version {
   readonly text: string
   readonly minor: number
-  /** Major, minor, patch, then those of the package. */
+  /** The major, minor and patch numbers of Kubernetes, followed by those of Quorate. */
   readonly numbers: readonly number[]
 }
 
 export interface Skew {
-  /** Of this package. */
+  /** The version of the installed Quorate. */
   readonly target: Version
-  /** The newest of the control planes. */
+  /** The newest version among the control plane nodes. */
   readonly cluster: Version
   readonly kubelets: readonly { readonly node: string; readonly version: Version }[]
 }
@@ -22,7 +22,7 @@ export interface Skew {
 const kubeletSkewMax = 3
 const firstMinor = 36
 
-/** undefined for what is no version of Kubernetes. */
+/** Returns undefined if the string is not a Kubernetes version. */
 export function parseVersion(text: string): Version | undefined {
   const [, release = '', own = '0.0.0'] = /^v?(1\.\d+\.\d+)(?:[+_]quorate\.(\d+\.\d+\.\d+).*)?/.exec(text) ?? []
   if (release === '') return undefined
@@ -30,7 +30,7 @@ export function parseVersion(text: string): Version | undefined {
   return { text, minor: numbers[1] ?? 0, numbers }
 }
 
-/** Below 0: a is older. */
+/** Returns a negative number if `a` is older than `b`. */
 export function compareVersions(a: Version, b: Version): number {
   const at = a.numbers.findIndex((number, index) => number !== b.numbers[index])
   return at < 0 ? 0 : (a.numbers[at] ?? 0) - (b.numbers[at] ?? 0)
@@ -41,7 +41,7 @@ export function isEarlierRelease(version: Version, installed: Version): boolean 
   return version.minor >= firstMinor && version.minor < installed.minor
 }
 
-/** Everything that speaks against the upgrade. */
+/** Returns a message for each violation of the version skew policy. */
 export function skewFaults({ target, cluster, kubelets }: Skew): string[] {
   const faults: string[] = []
   if (compareVersions(target, cluster) < 0)

@@ -68,14 +68,14 @@ export function kubeProxyObjects(context: InitContext): readonly KubeObject[] {
   return objects.map((object) => (object.kind === 'DaemonSet' ? patched(context, 'kubeproxydaemonset', object) : object))
 }
 
-/** The objects of cluster DNS, with the administrator's patches. `replicas`: how many there are to be; dnsManifests' own number without it. */
+/** Returns the objects of cluster DNS, with the administrator's patches. `replicas` overrides the default of dnsManifests. */
 export function dnsObjects(context: InitContext, replicas?: number): readonly UnknownObject[] {
   const { serviceSubnet, dnsDomain } = context.cluster.networking
   const objects = dnsManifests({ serviceSubnet, dnsDomain, tag: nativeTag, ...(replicas === undefined ? {} : { replicas }) })
   return objects.map((object) => (object.kind === 'Deployment' ? patched(context, 'corednsdeployment', object) : object))
 }
 
-/** How every node reaches the API without Services. */
+/** Returns the URL at which every node reaches the API without using a Service. */
 function serverOfNodes({ cluster, init, endpoint }: InitContext): string {
   return endpoint?.nodeLoadBalancer ? loadBalancerUrl : clusterUrl(cluster, init.localAPIEndpoint)
 }

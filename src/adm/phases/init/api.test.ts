@@ -197,11 +197,11 @@ describe('addons that init leaves out', () => {
   })
 })
 
-describe('phases of init that speak with the API', () => {
-  it('publish the configuration for those who join, and for nobody else', async () => {
+describe('phases of init that use the API', () => {
+  it('publish the configuration to joining nodes only', async () => {
     const made = await context()
     await runPhases([uploadConfigPhase], made)
-    // Run again, they bring what is there to what it should be.
+    // A second run updates the existing objects.
     await runPhases([uploadConfigPhase], made)
     const { data } = await get<ConfigMap>(resources.configMaps, 'kube-system', 'kubeadm-config')
     expect(parse(data?.ClusterConfiguration ?? '')).toMatchObject({
@@ -214,7 +214,7 @@ describe('phases of init that speak with the API', () => {
     expect(rules).toEqual([{ apiGroups: [''], resources: ['configmaps'], resourceNames: ['kubeadm-config'], verbs: ['get'] }])
   })
 
-  it('seal the shared certificates: only the key that was printed opens them, on another machine', async () => {
+  it('encrypt the shared certificates, so that another host needs the printed key', async () => {
     const made = await context()
     await runPhases([uploadCertsPhase], made)
     const { data = {}, metadata } = await get<Secret>(resources.secrets, 'kube-system', 'kubeadm-certs')
@@ -229,7 +229,7 @@ describe('phases of init that speak with the API', () => {
       expect(files.read(`/etc/kubernetes/pki/${file}`), file).toBe(made.files.read(`/etc/kubernetes/pki/${file}`))
   })
 
-  it('make certificates of a further control plane only beside those that all share, whose keys may be elsewhere', async () => {
+  it('require the shared certificates on a joining control plane node, but not the CA keys', async () => {
     const { cluster, files } = await context()
     const caPem = files.read('/etc/kubernetes/pki/ca.crt') ?? ''
     const judge = (authority: string) => () => assertShared({ cluster, files, caPem: authority })
@@ -241,7 +241,7 @@ describe('phases of init that speak with the API', () => {
     expect(judge(caPem)).toThrow(/keys are missing: \/etc\/kubernetes\/pki\/ca.crt, \/etc\/kubernetes\/pki\/sa.key$/)
   })
 
-  it('make the token, and cluster-info that anybody may read', async () => {
+  it('create the token and the public cluster-info ConfigMap', async () => {
     const made = await context()
     await runPhases([bootstrapTokenPhase], made)
     const secret = await get<Secret>(resources.secrets, 'kube-system', 'bootstrap-token-abcdef')
@@ -257,7 +257,7 @@ describe('phases of init that speak with the API', () => {
     expect(parse(data?.kubeconfig ?? '')).toMatchObject({ clusters: [{ cluster: { server: 'https://api.example:6443' } }] })
   })
 
-  it('make DNS again where it is: its Service holds its address already', async () => {
+  it('reinstall DNS although its Service already holds the cluster IP', async () => {
     const made = await context()
     for (let times = 0; times < 2; times++) await runPhases([addonPhase], made, ['addon/kube-proxy', 'addon/network'])
     expect((await get<Service>(resources.services, 'kube-system', 'kube-dns')).spec?.clusterIP).toBe('10.96.0.10')

@@ -2,7 +2,7 @@ import { type AuthoritySpec, authorities, isOwn, leaves, type LeafSpec } from '.
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, ownerOf } from './context.js'
 
-/** Each authority before what it signs: kubeadm's order. */
+/** As in kubeadm, each CA is followed by the certificates that it signs. */
 export const certsPhase: Phase<InitContext> = {
   name: 'certs',
   description: 'Generate the certificates and keys of the control plane',

@@ -1,4 +1,4 @@
-/** What makes a running API server a cluster of kubeadm: its control plane marked, ways to join, who its administrators are. */
+/** The phases that mark the control plane node, create bootstrap tokens and grant permissions to administrators. */
 import type { Node, Taint } from '../../../api/types/core-v1.js'
 import type { Client, ResourceClient } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
@@ -32,8 +32,8 @@ export const markControlPlanePhase: Phase<InitContext> = {
 }
 
 /**
- * Marks a control plane that its cluster has forgotten: one that went back in time has the node registered anew, as any other, and pods
- * would land there. Throws NotFound until it is registered.
+ * Restores the labels and taint of a control plane node. After an etcd restore, its Node can register again without them, and would accept
+ * workloads. Throws NotFound until the Node has registered.
  */
 export async function markAnew(client: Client, name: string): Promise<void> {
   const nodes = client.resource(resources.nodes)

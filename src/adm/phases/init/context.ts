@@ -1,4 +1,4 @@
-/** What every phase of `init` works with. */
+/** The context that all phases of `init` share. */
 import { CertificateDirectory } from '../../certs/directory.js'
 import type { CertificateOwner } from '../../certs/specs.js'
 import type { NetworkConfiguration } from '../../config/network.js'
@@ -18,22 +18,22 @@ import type { EtcdVersion } from '../../../manifests/etcd.js'
 export interface InitContext extends PhaseContext {
   readonly init: InitConfiguration
   readonly cluster: ClusterConfiguration
-  /** Documents of the configuration file beside kubeadm's own. */
+  /** The KubeletConfiguration and KubeProxyConfiguration from the configuration file. */
   readonly kubelet?: Readonly<Record<string, unknown>>
   readonly kubeProxy?: Readonly<Record<string, unknown>>
-  /** undefined: the cluster has neither a virtual address nor load balancers of its own. */
+  /** Undefined if the cluster has neither a virtual IP nor node-local load balancers. */
   readonly endpoint?: EndpointConfiguration
   /** The choices for the built-in pod network. Only `init` has them. */
   readonly network?: NetworkConfiguration
   readonly files: NodeFiles
   readonly nowMs: number
   readonly clock: Clock
-  /** Of the machine; the node may be called otherwise. */
+  /** The name of the host, which can differ from the node name. */
   readonly hostname: string
   readonly service: KubeletService
-  /** The etcd of this machine; throws QuorateError when there is none. */
+  /** Returns the version of the installed etcd. Throws QuorateError if there is none. */
   etcdVersion(): EtcdVersion
-  /** As an administrator of the cluster. */
+  /** Returns a client with administrator credentials. */
   client(): Promise<Client>
   /** --ignore-preflight-errors */
   readonly ignoredErrors: readonly string[]
@@ -41,13 +41,13 @@ export interface InitContext extends PhaseContext {
   readonly skippedPhases?: readonly string[]
   /** --upload-certs */
   readonly uploadCerts: boolean
-  /** Set by upload-certs: what they are sealed with. */
+  /** The key that encrypts the uploaded certificates. The upload-certs phase sets it. */
   certificateKey?: string | undefined
-  /** Set by bootstrap-token: what machines join with. */
+  /** The token that nodes join with. The bootstrap-token phase sets it. */
   joinToken?: string | undefined
-  /** Where new certificates have their keys from; undefined: each is made when it is needed. */
+  /** Keys generated in advance for new certificates. Without it, each key is generated on demand. */
   readonly keys?: KeyStock
-  /** --patches; undefined: none. */
+  /** The patches from --patches, if any. */
   readonly patches?: PatchSet
   /** --skip-token-print, --skip-certificate-key-print */
   readonly withheld?: { readonly token: boolean; readonly certificateKey: boolean }
@@ -66,7 +66,7 @@ export function ownerOf({ cluster, init, nowMs, endpoint }: InitContext): Certif
   }
 }
 
-/** A static pod, a configuration or an object as --patches want it. */
+/** Applies --patches to a static pod, a configuration or another object. */
 export function patched<T extends object>({ patches }: InitContext, target: PatchTarget, object: T): T {
   return patches?.apply(target, object) ?? object
 }

@@ -1,4 +1,4 @@
-/** The parts of a cluster's own endpoint: a virtual address of its control planes, a load balancer of each node. */
+/** Sets up the built-in control plane endpoint: a virtual IP for the control plane nodes, and a load balancer on each node. */
 import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { joinHostPort } from '../../../base/host-port.js'
@@ -14,7 +14,7 @@ import { certificatesOf, type InitContext } from './context.js'
 
 const pollMs = 200
 
-/** What kubeadm has no part for: it needs a load balancer that somebody else runs. */
+/** kubeadm has no such phase, because it requires an external load balancer. */
 export const endpointPhase: Phase<InitContext> = {
   name: 'endpoint',
   description: 'Generate the static Pod manifests for the built-in control plane endpoint',
@@ -55,7 +55,7 @@ export const uploadEndpointPhase: Phase<InitContext> = {
   },
 }
 
-/** Everything that follows, and everybody who joins, goes by it. */
+/** The later phases and all joining nodes connect through the virtual IP. */
 async function waitForVirtualIp(context: InitContext): Promise<void> {
   const { say, clock, cluster, init, endpoint } = context
   const timeout = init.timeouts.kubernetesAPICall

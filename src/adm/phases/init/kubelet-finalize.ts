@@ -13,7 +13,7 @@ export const kubeletFinalizePhase: Phase<InitContext> = {
     {
       name: 'enable-client-cert-rotation',
       description: 'Enable kubelet client certificate rotation',
-      // The kubelet writes the file when it renews its certificate; until then the one inside its kubeconfig is in force.
+      // The kubelet writes this file when it rotates its certificate. Until then, it uses the one embedded in its kubeconfig.
       when: ({ files }) => files.exists(current),
       run({ say, files }) {
         const text = files.read(kubeletKubeconfigPath) ?? ''

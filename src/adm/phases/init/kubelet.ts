@@ -26,7 +26,7 @@ export const kubeletStartPhase: Phase<InitContext> = {
   },
 }
 
-/** The cluster's configuration with what is this machine's own: its container runtime, and who makes its groups. */
+/** Adds this host's container runtime, cgroup driver and resolvConf to the cluster's KubeletConfiguration. */
 export function onThisMachine(
   configuration: Readonly<Record<string, unknown>>,
   { files, node }: { files: NodeFiles; node: NodeRegistration },
@@ -35,7 +35,7 @@ export function onThisMachine(
   return { ...withResolvConf(configuration, files), cgroupDriver, containerRuntimeEndpoint: node.criSocket }
 }
 
-/** Flags beside the configuration file. */
+/** Returns the flags that the kubelet needs in addition to its configuration file. */
 export function kubeletFlags({ name, kubeletExtraArgs = [], taints }: NodeRegistration, hostname: string): string[] {
   const own = [
     ...(name === hostname.toLowerCase() ? [] : [`--hostname-override=${name}`]),
@@ -59,13 +59,13 @@ export const waitControlPlanePhase: Phase<InitContext> = {
     const timeout = init.timeouts.controlPlaneComponentHealthCheck
     say(`[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods. This can take up to ${timeout}`)
     const tookMs = await waitForApi({
-      // This machine's own API server, not one that the endpoint leads to.
+      // The control plane endpoint could lead to another node's API server.
       url: localUrl(init.localAPIEndpoint),
       caPem: certificatesOf(context).pemOf('ca'),
       timeout,
       clock,
       logs: service.logs,
-      // The node is there once its kubelet has registered: what follows marks it.
+      // A later phase marks the Node, so the kubelet must have registered it.
       also: async () => (await context.client()).resource<Node>(resources.nodes).get('', init.nodeRegistration.name),
     })
     say(`[wait-control-plane] The control plane is healthy after ${(tookMs / 1000).toFixed(1)}s`)

@@ -66,13 +66,13 @@ describe('the files of a new control plane', () => {
   beforeAll(() => runPhases(phases, made))
   const read = (path: string) => readFileSync(join(made.root, path), 'utf8')
 
-  it('are certificates that only root may use: keys 0600, certificates 0644', () => {
+  it('have mode 0600 for keys and 0644 for certificates', () => {
     expect(statSync(join(made.root, 'etc/kubernetes/pki/ca.key')).mode & 0o777).toBe(0o600)
     expect(statSync(join(made.root, 'etc/kubernetes/pki/ca.crt')).mode & 0o777).toBe(0o644)
     expect(statSync(join(made.root, 'etc/kubernetes/admin.conf')).mode & 0o777).toBe(0o600)
   })
 
-  it.skipIf(!hasReference)('have subjects, issuers, usages and names as kubeadm’s (needs $QUORATE_REFERENCE)', () => {
+  it.skipIf(!hasReference)("have the same subjects, issuers, usages and SANs as kubeadm's (needs $QUORATE_REFERENCE)", () => {
     for (const [path, expected] of Object.entries(reference('certificates.json'))) {
       const certificate = new X509Certificate(read(path))
       const name = (text: string) => text.split('\n').join(', ').replaceAll('=', ' = ')
@@ -88,7 +88,7 @@ describe('the files of a new control plane', () => {
     }
   })
 
-  it.skipIf(!hasReference)('are kubeconfigs of kubeadm’s users, contexts and servers (needs $QUORATE_REFERENCE)', () => {
+  it.skipIf(!hasReference)("include kubeconfigs with kubeadm's users, contexts and servers (needs $QUORATE_REFERENCE)", () => {
     for (const [path, expected] of Object.entries(reference('kubeconfigs.json'))) {
       const file = parse(read(path)) as {
         clusters: [{ name: string; cluster: { server: string } }]
@@ -106,7 +106,7 @@ describe('the files of a new control plane', () => {
     }
   })
 
-  it('are made once: what is there and good is kept', async () => {
+  it('are reused by a second run', async () => {
     const before = read('etc/kubernetes/pki/apiserver.crt')
     made.lines.length = 0
     await runPhases(phases, made)
@@ -115,7 +115,7 @@ describe('the files of a new control plane', () => {
     expect(made.lines).toContain('[kubeconfig] Using existing kubeconfig file: "admin.conf"')
   })
 
-  it('run out a year later, their authorities ten', () => {
+  it('expire after one year, and CAs after ten', () => {
     const { leaves, authorities } = expirations(made.files, made.cluster, nowMs)
     expect(leaves.map(({ name }) => name)).toEqual([
       'admin.conf',
@@ -134,7 +134,7 @@ describe('the files of a new control plane', () => {
     for (const { expiresAtMs = 0 } of authorities) expect(humanDuration(expiresAtMs - nowMs)).toBe('10y')
   })
 
-  it('are renewed under the same names and authority', async () => {
+  it('are renewed with the same SANs and CA', async () => {
     const before = new X509Certificate(read('etc/kubernetes/pki/apiserver.crt'))
     const later = nowMs + 200 * 86_400_000
     expect(await renew('apiserver', { ...ownerOf(made), nowMs: later }, made.files)).toBe(true)
@@ -143,7 +143,7 @@ describe('the files of a new control plane', () => {
     expect(after.subjectAltName).toBe(before.subjectAltName)
     expect(after.checkIssued(new X509Certificate(read('etc/kubernetes/pki/ca.crt')))).toBe(true)
     expect(Date.parse(after.validTo) - Date.parse(before.validTo)).toBe(200 * 86_400_000)
-    // Without the cluster's configuration at hand, too.
+    // Renewal also works without the cluster's configuration.
     const bare = context('apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nnodeRegistration: { name: other }\n')
     for (const name of ['apiserver', 'admin.conf']) await renew(name, { ...ownerOf(bare), nowMs: later }, made.files)
     expect(new X509Certificate(read('etc/kubernetes/pki/apiserver.crt')).subjectAltName).toBe(before.subjectAltName)
@@ -152,15 +152,15 @@ describe('the files of a new control plane', () => {
   })
 })
 
-describe('files that are there already', () => {
-  it('are refused when the certificate lacks a name that it needs', async () => {
+describe('existing files', () => {
+  it('are rejected if a certificate lacks a required SAN', async () => {
     const first = context()
     await runPhases([certsPhase], first)
     const moved = { ...first, init: { ...first.init, localAPIEndpoint: { advertiseAddress: '192.168.50.99', bindPort: 6443 } } }
     await expect(runPhases([certsPhase], moved)).rejects.toThrow(/apiserver\.crt is not valid for 192\.168\.50\.99/)
   })
 
-  it('are refused when another authority has signed them', async () => {
+  it('are rejected if another CA signed them', async () => {
     const [own, stranger] = [context(), context()]
     await runPhases([certsPhase], own)
     await runPhases([certsPhase], stranger)
@@ -169,7 +169,7 @@ describe('files that are there already', () => {
     await expect(runPhases([certsPhase], own)).rejects.toThrow(/apiserver\.crt is not signed by/)
   })
 
-  it('make an external authority when its key is elsewhere: nothing is signed, everything must be there', async () => {
+  it('must include all certificates if the CA is external', async () => {
     const external = context()
     await runPhases([certsPhase], external)
     rmSync(join(external.root, 'etc/kubernetes/pki/ca.key'))
@@ -178,7 +178,7 @@ describe('files that are there already', () => {
     await expect(runPhases([certsPhase], external)).rejects.toMatchObject({ code: 'CertificateMissing' })
   })
 
-  it('are refused when a kubeconfig is of another cluster', async () => {
+  it('are rejected if a kubeconfig belongs to another cluster', async () => {
     const made = context()
     await runPhases([certsPhase, kubeconfigPhase], made)
     const other = { ...made, cluster: { ...made.cluster, controlPlaneEndpoint: 'other.example:6443' } }
@@ -187,7 +187,7 @@ describe('files that are there already', () => {
 })
 
 describe('phases', () => {
-  it('can be left out, and a name that is none is refused with the names that there are', async () => {
+  it('can be skipped, and an unknown name is rejected with the valid names', async () => {
     const made = context()
     await runPhases(phases, made, ['kubeconfig', 'certs/sa', 'etcd', 'control-plane/scheduler'])
     expect(existsSync(join(made.root, 'etc/kubernetes/admin.conf'))).toBe(false)
@@ -197,7 +197,7 @@ describe('phases', () => {
     await expect(runPhases(phases, made, ['cert'])).rejects.toMatchObject({ remedy: expect.stringContaining('certs/apiserver') })
   })
 
-  it('make no certificates of etcd when it is external', async () => {
+  it('generate no etcd certificates for external etcd', async () => {
     const external = `${config}
 etcd: { external: { endpoints: ['https://10.0.0.1:2379'], caFile: /etc/etcd/ca.crt, certFile: /etc/etcd/c.crt, keyFile: /etc/etcd/c.key } }`
     const made = context(external)

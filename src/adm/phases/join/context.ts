@@ -1,4 +1,4 @@
-/** What every phase of `join` works with. */
+/** The context that all phases of `join` share. */
 import type { Clock } from '../../../base/clock.js'
 import type { Client } from '../../../client/client.js'
 import type { EtcdVersion } from '../../../manifests/etcd.js'
@@ -18,21 +18,21 @@ export interface JoinContext extends PhaseContext {
   readonly hostname: string
   readonly service: KubeletService
   readonly ignoredErrors: readonly string[]
-  /** Looks for the cluster once. */
+  /** Discovers the cluster. The result is cached. */
   cluster(): Promise<FoundCluster>
-  /** What the cluster was made with; read once. */
+  /** Reads the cluster's ClusterConfiguration. The result is cached. */
   configuration(): Promise<ClusterConfiguration>
-  /** How it is reached without somebody else's load balancer; read once. */
+  /** Reads the cluster's EndpointConfiguration. The result is cached. */
   endpoint(): Promise<EndpointConfiguration>
-  /** With the token that this machine joins with. */
+  /** Returns a client that authenticates with the bootstrap token. */
   client(): Promise<Client>
-  /** As an administrator: once this machine has an admin.conf of its own. */
+  /** Returns a client with administrator credentials. It works only after admin.conf has been written. */
   admin(): Promise<Client>
   etcdVersion(): EtcdVersion
-  /** Asks for the kubelet's certificate in its place, and writes the kubeconfig by which it reaches `server`. */
+  /** Requests a certificate on behalf of the kubelet, and writes its kubeconfig for `server`. */
   requestCertificate(server: string): Promise<void>
-  /** What a control plane's certificates have their keys from. */
+  /** Returns the source of the keys for a control plane node's certificates. */
   keys(): Promise<KeyStock>
-  /** --patches; undefined: none. */
+  /** The patches from --patches, if any. */
   readonly patches?: PatchSet
 }

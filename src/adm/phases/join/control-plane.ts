@@ -1,4 +1,4 @@
-/** What makes a node that joins a control plane: shared certificates, its own, its static pods, its etcd member. */
+/** The phases for a joining control plane node, which set up its certificates, static pods and etcd member. */
 import type { Secret } from '../../../api/types/core-v1.js'
 import { hasReason } from '../../../api/status.js'
 import { QuorateError } from '../../../base/errors.js'
@@ -35,7 +35,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
       cluster,
       bindPort: join.controlPlane?.localAPIEndpoint.bindPort ?? 0,
     }
-    // With a key the certificates of an external etcd are among those that are fetched below.
+    // With a certificate key, the download-certs phase fetches the certificates of an external etcd later.
     const isToBeThere = ({ id }: { id: unknown }) => id !== 'ExternalEtcdClientCertificates' || !join.controlPlane?.certificateKey
     const ignored = [...ignoredErrors, ...(join.nodeRegistration.ignorePreflightErrors ?? [])]
     const { warnings } = await runChecks(controlPlaneChecks.filter(isToBeThere), checked, ignored)
@@ -75,7 +75,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
     {
       name: 'kubeconfig',
       description: 'Generate the kubeconfig for the new control plane components',
-      // The kubelet's comes by its own request, and super-admin.conf stays on the first control plane.
+      // The kubelet gets its kubeconfig by TLS bootstrap, and only the first control plane node has super-admin.conf.
       run: async (context) => runPhases([kubeconfigPhase], await asInit(context), ['kubeconfig/kubelet', 'kubeconfig/super-admin']),
     },
     {
@@ -156,7 +156,7 @@ async function sharedData({ client }: JoinContext): Promise<Readonly<Record<stri
   }
 }
 
-/** The phases of init that a control plane which joins has in common with the first. */
+/** Returns a context in which a joining control plane node can reuse the phases of `init`. */
 async function asInit(context: JoinContext): Promise<InitContext> {
   const { join, files, clock, hostname, service, ignoredErrors, say, dryRun = false, patches } = context
   const endpoint = join.controlPlane?.localAPIEndpoint

@@ -1,4 +1,4 @@
-/** `join`: a machine becomes a node, and with `controlPlane` a control plane, in kubeadm's order. */
+/** The phases of `join`, in kubeadm's order. They add a worker, or a control plane node if `controlPlane` is set. */
 import type { Phase } from '../phase.js'
 import type { JoinContext } from './context.js'
 import { controlPlaneJoinPhase, etcdJoinPhase, joinWaitControlPlanePhase, prepareControlPlanePhase } from './control-plane.js'

@@ -1,4 +1,4 @@
-/** What `join` says at its end, by kubeadm's first lines: scripts look for them. */
+/** The final message of `join`. Its first lines match kubeadm's, because scripts search for them. */
 import type { ClusterConfiguration, JoinConfiguration } from '../../config/types.js'
 
 export function joinedText({ controlPlane }: JoinConfiguration, cluster: ClusterConfiguration | undefined): string {

@@ -51,7 +51,7 @@ describe('a control plane node that joins', () => {
       expect(await joinWith(items)).toEqual({ deleted: [], printed: '' })
   })
 
-  it('only warns if the node stays tainted, no other replica is ready, or the API refuses', async () => {
+  it('only warns if the node stays tainted, no other replica is ready, or the API denies the request', async () => {
     const warned = { deleted: [], printed: expect.stringMatching(/WARNING.*kubectl rollout restart/s) }
     expect(await joinWith(together, [taintedNode])).toEqual(warned)
     expect(await joinWith([replica('a', 'cp-1'), replica('b', 'cp-1', false)])).toEqual(warned)

@@ -28,7 +28,7 @@ import type { Phase } from '../phase.js'
 import type { JoinContext } from './context.js'
 
 const pollMs = 200
-/** Beyond it times in logs and events mislead. */
+/** A larger clock skew makes the timestamps in logs and events misleading. */
 const skewWarningMs = 5_000
 
 export const joinPreflightPhase: Phase<JoinContext> = {
@@ -45,7 +45,7 @@ export const joinPreflightPhase: Phase<JoinContext> = {
     const { server, skewMs = 0 } = await cluster()
     say(`[preflight] Discovered the cluster at ${server}`)
     if (Math.abs(skewMs) > skewWarningMs) say(`\t[WARNING TimeSkew]: ${skewText(skewMs)}\n\t${skewRemedy}`)
-    // Before anything is written.
+    // This check must run before any file is written.
     await assertNameFree(context)
     await checkPodNetwork(context, checked)
   },
@@ -91,14 +91,14 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
   },
 }
 
-/** The kubelet is to reach the API by a load balancer that it runs itself, so it cannot ask for its certificate that way. */
+/** The kubelet will reach the API through a load balancer that it runs itself, so `join` requests its certificate first. */
 async function prepareLoadBalancer({ say, files, join, requestCertificate }: JoinContext, { server }: FoundCluster): Promise<void> {
   say(`[kubelet-start] Creating static Pod manifest for the node-local load balancer at ${loadBalancerUrl}`)
   writePod(files, loadBalancerPod({ caFile: join.caCertPath, firstServer: new URL(server).host }))
   await requestCertificate(loadBalancerUrl)
 }
 
-/** Two nodes of one name would push each other out. */
+/** Two kubelets with the same name would overwrite each other's Node. */
 async function assertNameFree({ join, client }: JoinContext): Promise<void> {
   const { name } = join.nodeRegistration
   try {
@@ -136,7 +136,7 @@ export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
         })
       await clock.sleep(pollMs)
     }
-    // The token has done its work.
+    // The bootstrap token is no longer needed.
     files.remove(bootstrapKubeconfigPath)
   },
 }

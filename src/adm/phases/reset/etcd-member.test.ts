@@ -3,7 +3,7 @@ import { quorumOf } from '../../../base/quorum.js'
 import type { MemberState } from '../../etcd/cluster-state.js'
 import { faultOf } from './etcd-member.js'
 
-/** "a b- c": b does not answer. */
+/** Builds a cluster from a string such as "a b- c", where "-" marks an unhealthy member. */
 function cluster(text: string): Parameters<typeof faultOf>[0] {
   const members = text
     .split(' ')
@@ -13,7 +13,7 @@ function cluster(text: string): Parameters<typeof faultOf>[0] {
   return { members, quorum: { voters: members.length, needed, healthy, margin: healthy - needed } }
 }
 
-describe('an etcd member that is to go', () => {
+describe('removing an etcd member', () => {
   it.each([
     ['a', undefined],
     ['a b c', undefined],
@@ -21,11 +21,11 @@ describe('an etcd member that is to go', () => {
     ['a b', undefined],
     ['a b- c', 'etcd would lose quorum without this member because b is unhealthy'],
     ['a b- c-', 'etcd has lost quorum (b, c are unhealthy), so no member can be removed'],
-  ])('of %s: %s', (members, fault) => {
+  ])('from %s: %s', (members, fault) => {
     expect(faultOf(cluster(members), 'a')).toBe(fault)
   })
 
-  it('may go itself when it is the one that is ill', () => {
+  it('is allowed if that member is the unhealthy one', () => {
     expect(faultOf(cluster('a- b c'), 'a')).toBeUndefined()
   })
 })

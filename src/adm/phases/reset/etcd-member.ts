@@ -1,4 +1,6 @@
-/** Whether the etcd members that stay can spare the one that goes: found out by asking each once, not by waiting for a change to fail. */
+/**
+ * Checks whether etcd keeps its quorum without the local member. It queries each member once, instead of waiting for the removal to fail.
+ */
 import { quorumOf } from '../../../base/quorum.js'
 import type { Clock } from '../../../base/clock.js'
 import { etcdAccess } from '../../etcd/access.js'
@@ -9,7 +11,7 @@ import type { NodeFiles } from '../../machine/node-files.js'
 
 const answerMs = 2_000
 
-/** What stands against taking this machine's member out; undefined: nothing. Throws when no member answers. */
+/** Returns the reason why the local member cannot be removed, or undefined if it can. Throws if no member responds. */
 export async function departureFault(files: NodeFiles, clock: Clock): Promise<string | undefined> {
   const state = clusterStateOf(await surveyMembers({ access: etcdAccess({}, files), clock, timeoutMs: answerMs }))
   return faultOf(state, ownMember(files)?.flag('name') ?? '')

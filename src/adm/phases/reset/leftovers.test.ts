@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 import { nodeFiles } from '../../machine/node-files.js'
 import { removeIfEmpty, removePodGroups } from './leftovers.js'
 
-it('a reset takes empty directories and groups of pods, and leaves what has something in it', () => {
+it('a reset removes empty directories and pod cgroups, and keeps directories with contents', () => {
   const root = mkdtempSync(join(tmpdir(), 'quorate-reset-'))
   const files = nodeFiles(root)
   const groups = ['sys/fs/cgroup/memory/kubepods/burstable/pod1', 'sys/fs/cgroup/kubepods.slice/kubepods-besteffort.slice']

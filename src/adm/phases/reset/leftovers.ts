@@ -1,18 +1,18 @@
-/** What is left when a node's pods are gone: empty directories and empty groups. Whatever is in use, or has something in it, stays. */
+/** Removes the empty directories and cgroups that a node's pods leave behind. Any that are in use or not empty stay. */
 import { readdirSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { NodeFiles } from '../../machine/node-files.js'
 
 const cgroupRoot = '/sys/fs/cgroup'
-/** As the kubelet's two cgroup drivers name them. */
+/** The names that the kubelet's two cgroup drivers use. */
 const podGroups = ['kubepods', 'kubepods.slice']
 
-/** The deepest must come first. */
+/** List each directory before its parent. */
 export function removeIfEmpty(files: NodeFiles, directories: readonly string[]): void {
   for (const directory of directories) removed(files.locate(directory))
 }
 
-/** Of cgroup v2, and of each hierarchy of v1. */
+/** Removes the pod cgroups from the cgroup v2 hierarchy and from each v1 hierarchy. */
 export function removePodGroups(files: NodeFiles): void {
   const root = files.locate(cgroupRoot)
   for (const hierarchy of [root, ...directoriesIn(root)]) for (const group of podGroups) removeGroup(join(hierarchy, group))
@@ -35,6 +35,6 @@ function removed(path: string): void {
   try {
     rmdirSync(path)
   } catch {
-    // Not empty, a mount, or not there.
+    // The directory is not empty, is a mount point or does not exist.
   }
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { mountsBelow } from './mounts.js'
 
-it('mounts below a directory are named with the deepest first, blanks restored, others left out', () => {
+it('lists only the mounts under a directory, deepest first and unescaped', () => {
   const text = [
     '22 1 8:1 / / rw - ext4 /dev/sda1 rw',
     '30 22 0:40 / /var/lib/kubelet/pods/a/volumes/x rw - tmpfs tmpfs rw',

@@ -1,4 +1,4 @@
-/** What is mounted below a directory, the deepest first; from the text of /proc/self/mountinfo (proc(5)). */
+/** Returns the mount points under a directory, deepest first, from the contents of /proc/self/mountinfo. See proc(5). */
 export function mountsBelow(mountinfo: string, directory: string): string[] {
   return mountinfo
     .split('\n')
@@ -7,7 +7,7 @@ export function mountsBelow(mountinfo: string, directory: string): string[] {
     .toSorted((a, b) => b.split('/').length - a.split('/').length)
 }
 
-/** Blanks and backslashes are octal there. */
+/** mountinfo writes spaces and backslashes as octal escapes. */
 function unescaped(path: string): string {
   return path.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)))
 }

@@ -1,6 +1,6 @@
 /**
- * `reset`: takes away what init and join have made on this machine. Everything may be missing already: halfway through a failed init, or
- * after a reset, it does what is left to do.
+ * `reset` reverts the changes that `init` and `join` made to this host. It tolerates missing parts, so it also works after a failed `init`
+ * or an earlier reset.
  */
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
@@ -35,23 +35,23 @@ export interface ResetContext extends PhaseContext {
   readonly service: KubeletService
   readonly launcher: Launcher
   readonly clock: Clock
-  /** --force, or the answer of whoever was asked. */
+  /** Returns true with --force, or if the user confirms the prompt. */
   confirmed(): Promise<boolean>
-  /** --force: also where its cluster would miss this machine. */
+  /** Set by --force. The host is reset even if etcd needs its member for quorum. */
   readonly force: boolean
   readonly ignoredErrors: readonly string[]
 }
 
 /** Where etcd keeps its data unless its manifest says otherwise. */
 const etcdDirectory = '/var/lib/etcd'
-/** What a kubelet leaves that is nobody else's. */
+/** The directories that belong only to the kubelet. */
 const stateDirectories = ['/var/lib/kubelet', '/var/lib/dockershim', '/var/run/kubernetes', '/var/log/pods', '/var/log/containers']
-/** Which addresses the pod network has given away. */
+/** The pod network's IP address allocations. */
 const networkState = '/run/quorate-network'
-/** Made for pods by the container runtime and its network plugins. */
+/** The directories that the container runtime and its CNI plugins create for pods. */
 const runtimeDirectories = ['/run/netns', '/var/lib/cni/results', '/var/lib/cni']
 const kubeconfigs = ['admin', 'super-admin', 'kubelet', 'bootstrap-kubelet', 'controller-manager', 'scheduler']
-/** Components that leave rules, routes and links in the kernel, and know how to take them back. */
+/** The components that leave rules, routes and interfaces in the kernel, and remove them with --cleanup. */
 const cleaners = ['kube-proxy', 'network']
 
 class MemberNeeded extends QuorateError {
@@ -147,7 +147,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
   },
 ]
 
-/** Of the member of this machine; undefined when it has none. */
+/** Returns the local etcd data directory, or undefined if the host has none. */
 function etcdDataDir(files: NodeFiles): string | undefined {
   return ownMember(files)?.flag('data-dir') ?? (files.exists(etcdDirectory) ? etcdDirectory : undefined)
 }
@@ -159,7 +159,7 @@ export function deleteEtcdData({ files, say }: Pick<ResetContext, 'files' | 'say
   if (files.exists(packagedDataPath)) say(`[reset] Keeping ${packagedDataPath}, which belongs to the distribution's etcd package`)
 }
 
-/** Of a host that runs etcd and no kubelet. */
+/** Removes the service from a dedicated etcd host. */
 async function removeEtcdService({ files, launcher, clock, say }: ResetContext): Promise<void> {
   const member = ownMember(files)
   if (member?.runsAs !== 'service') return
@@ -197,7 +197,7 @@ async function clean({ launcher, say }: ResetContext, component: string): Promis
   try {
     await run(launcher.node, [launcher.entry, component, '--cleanup'])
   } catch (error) {
-    // A machine without nft or ip has none of their traces either.
+    // A host without nft or ip has nothing to clean up, so this is only a warning.
     say(`[reset] WARNING: ${component} --cleanup failed: ${messageOf(error).split('\n')[0] ?? ''}`)
   }
 }

@@ -1,4 +1,4 @@
-/** What every phase of `upgrade` works with: what `init` has, of a machine that is a node already. */
+/** The context that all phases of `upgrade` share. It extends the context of `init` for an existing node. */
 import type { Launcher } from '../../service/machine-service.js'
 import type { UpgradePlan } from '../../upgrade/plan.js'
 import type { InitContext } from '../init/context.js'
@@ -11,8 +11,8 @@ export interface UpgradeContext extends InitContext {
   readonly renewsCertificates: boolean
   /** --etcd-upgrade */
   readonly changesEtcd: boolean
-  /** --force: faults of versions are warnings. */
+  /** Set by --force, which turns preflight errors such as version skew into warnings. */
   readonly force: boolean
-  /** --yes, --force, or the answer of whoever was asked. */
+  /** Returns true with --yes or --force, or if the user confirms the prompt. */
   confirmed(): Promise<boolean>
 }

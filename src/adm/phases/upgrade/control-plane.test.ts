@@ -32,7 +32,7 @@ afterEach(() => rmSync(root, { recursive: true }))
 
 function context(files: NodeFiles, clock: VirtualClock, started: string[]): UpgradeContext {
   const loaded = loadInit({ text, name: 'config.yaml' }, { hostname: 'cp-1', address: '192.168.50.11' })
-  // Nobody answers there.
+  // Nothing listens on this port.
   const init = { ...loaded.init, localAPIEndpoint: { advertiseAddress: '127.0.0.1', bindPort: 1 } }
   const version = parseVersion('v1.36.0') as Version
   const service = {
@@ -64,7 +64,7 @@ function context(files: NodeFiles, clock: VirtualClock, started: string[]): Upgr
   }
 }
 
-it('a control plane that does not come up is put back as it was, and started so', async () => {
+it('a control plane that does not become healthy is rolled back and restarted', async () => {
   const files = nodeFiles(root)
   const started: string[] = []
   const clock = new VirtualClock()

@@ -1,4 +1,4 @@
-/** The control plane of one machine goes over to this package; when a part of it does not come up the old one comes back. */
+/** Upgrades one node's control plane to the installed Quorate, and rolls back if a component does not become healthy. */
 import { join } from 'node:path'
 import type { Container } from '../../../api/types/core-v1.js'
 import { parseDurationMs } from '../../../base/duration.js'
@@ -71,13 +71,13 @@ async function renewAll(context: UpgradeContext): Promise<void> {
     try {
       if (await renew(name, ownerOf(context), files)) say(`[upgrade/staticpods] Renewing ${name} certificate`)
     } catch (error) {
-      // An external CA renews what it has signed.
+      // Only an external CA can renew the certificates that it has signed.
       if (!(error instanceof QuorateError) || error.code !== 'CertificateMissing') throw error
       say(`[upgrade/staticpods] Not renewing ${name} certificate because the CA key is not on this host`)
     }
 }
 
-/** The member stands still for some seconds: another one leads meanwhile, so that no write waits for an election. */
+/** Transfers etcd leadership before the local member restarts, so that no write has to wait for an election. */
 async function leaveLeadership(context: UpgradeContext, changes: readonly ManifestChange[], directory: string): Promise<void> {
   const { cluster, files, clock, say, init } = context
   if (!cluster.etcd.local) return
@@ -97,7 +97,7 @@ async function leaveLeadership(context: UpgradeContext, changes: readonly Manife
   say(`[upgrade/etcd] Transferred etcd leadership to ${to}`)
 }
 
-/** By the probe that its kubelet asks too. */
+/** Waits until the pod passes the probe that the kubelet also uses. */
 async function waitForPod({ clock, say, init, files }: UpgradeContext, { metadata: { name }, spec }: StaticPod): Promise<void> {
   const timeout = init.timeouts.upgradeManifests
   const [container] = (spec as { containers: [Container] }).containers

@@ -27,7 +27,7 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
       say(`[upgrade/kubelet-config] Writing kubelet configuration to file "${kubeletConfigPath}"`)
       files.write(kubeletConfigPath, text)
     }
-    // That of a control plane has been started by this package already.
+    // On a control plane node, the control-plane phase has already restarted the kubelet with the new version.
     if (isControlPlane && !isNew) return
     say('[upgrade/kubelet-config] Restarting the kubelet')
     if (isControlPlane) return service.start()

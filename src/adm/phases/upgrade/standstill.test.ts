@@ -3,14 +3,14 @@ import { quorumOf, remainingLosses } from '../../../base/quorum.js'
 import type { MemberState } from '../../etcd/cluster-state.js'
 import { standstillOf } from './standstill.js'
 
-/** "a b-": b does not answer. */
+/** In a string such as "a b-", "-" marks an unhealthy member. */
 it.each([
   ['a', {}],
   ['a b', { warning: expect.stringContaining('cannot accept writes while') }],
   ['a b c', {}],
   ['a b c-', { fault: expect.stringContaining('these members are unhealthy: c') }],
   ['a b c d e-', {}],
-])('a member of %s may stand still: %j', (text, expected) => {
+])('the impact of restarting a member of %s is %j', (text, expected) => {
   const members = text
     .split(' ')
     .map((word): MemberState => ({ id: word, name: word.replace('-', ''), endpoints: [], role: 'follower', healthy: !word.endsWith('-') }))

@@ -1,14 +1,14 @@
 import type { EtcdClusterState } from '../../etcd/cluster-state.js'
 
 export interface Standstill {
-  /** Speaks against it. */
+  /** The reason why the member must not restart. */
   readonly fault?: string
   readonly warning?: string
 }
 
 /**
- * What it means that one member of etcd stands still for some seconds. Two members need each other: their cluster waits, as it does with
- * one alone. Where a further one is down already nobody knows for how long.
+ * Evaluates the impact of restarting one etcd member. A healthy cluster of one or two members only pauses for a few seconds. If another
+ * member is already down, the length of the outage is unpredictable.
  */
 export function standstillOf({ members, quorum }: Pick<EtcdClusterState, 'members' | 'quorum'>): Standstill {
   if (quorum.margin > 0) return {}

@@ -1,4 +1,4 @@
-/** `upgrade apply` on the first control plane, `upgrade node` on every other machine, in kubeadm's order. */
+/** The phases of `upgrade apply` (first control plane node) and `upgrade node` (all other nodes), in kubeadm's order. */
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
@@ -44,7 +44,7 @@ const uploadPhase: Phase<UpgradeContext> = {
     ...part,
     async run(context) {
       if (part.name !== 'kubelet') return part.run?.(context)
-      // What an administrator has written there for all kubelets stays.
+      // Preserve the administrator's edits to the shared KubeletConfiguration.
       const { data } = await (await context.client()).resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
       await part.run?.({ ...context, kubelet: data?.kubelet === undefined ? {} : parseKubeletConfigMap(data) })
     },

@@ -1,6 +1,6 @@
 /**
- * hosts.yaml: which machines make a cluster, and how they are reached. Further documents of the file are the configuration of `init`, as
- * kubeadm has it.
+ * Reads hosts.yaml, which lists the hosts of a cluster and their SSH settings. Any other documents in it are the kubeadm configuration for
+ * `init`.
  */
 import { isIP } from 'node:net'
 import { isStringInShape, type Shape, shapeFaults } from '../../../api/codec/config-shape.js'
@@ -12,7 +12,7 @@ import { faultText, isStringInDocument, readDocuments } from '../../config/docum
 
 export interface HostEntry {
   readonly name: string
-  /** By which the others, and ssh, reach it. */
+  /** The address at which ssh and the other hosts reach this host. */
   readonly address: string
 }
 
@@ -20,7 +20,7 @@ export interface SshSettings {
   readonly user?: string
   readonly port?: number
   readonly identityFile?: string
-  /** Of ssh_config(5): { StrictHostKeyChecking: accept-new } */
+  /** Options from ssh_config(5), such as { StrictHostKeyChecking: accept-new }. */
   readonly options?: Readonly<Record<string, string>>
 }
 
@@ -30,9 +30,12 @@ export interface HostsFile {
   readonly package?: string
   readonly controlPlanes: readonly HostEntry[]
   readonly workers: readonly HostEntry[]
-  /** File here → file on each control plane, before it is one: certificates of external etcd, an authority of one's own. */
+  /**
+   * Maps local files to their paths on each control plane host. They are copied first, for example to provide etcd certificates or a custom
+   * CA.
+   */
   readonly files: Readonly<Record<string, string>>
-  /** Documents for `init --config`; '' when there are none. */
+  /** The documents for `init --config`, or an empty string. */
   readonly config: string
 }
 
@@ -52,7 +55,7 @@ const shape: Shape = {
 }
 const namePattern = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/
 
-/** Throws QuorateError BadConfig with every fault. */
+/** Throws QuorateError BadConfig with all validation errors. */
 export function readHostsFile(text: string, source: string): HostsFile {
   const values = documentsOf(text, source)
   const [hosts, another] = values.filter(isHosts)

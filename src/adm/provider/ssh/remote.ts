@@ -1,4 +1,4 @@
-/** A machine that is reached by the ssh of this one, with its keys, agent and configuration. */
+/** Runs commands on a remote host through the local ssh client, with the user's keys, agent and configuration. */
 import { spawn } from 'node:child_process'
 import { homedir } from 'node:os'
 import { shellWord } from '../../../base/shell-word.js'
@@ -12,7 +12,7 @@ export interface RemoteResult {
 
 export interface Remote {
   readonly host: HostEntry
-  /** As root. `onLine`: each line of its output as it comes. */
+  /** Runs a command as root. `onLine` receives each line of output as it arrives. */
   run(command: readonly string[], options?: { input?: string | Uint8Array; onLine?(line: string): void }): Promise<RemoteResult>
 }
 
@@ -50,7 +50,7 @@ export function sshRemote(host: HostEntry, settings: SshSettings, controlDir: st
     host,
     run(command, { input, onLine } = {}) {
       const words = user === 'root' ? command : ['sudo', '-n', ...command]
-      // The other side's shell takes one line apart again.
+      // The remote shell splits the command line again, so each word is quoted.
       const child = spawn('ssh', [...flags, host.address, '--', words.map(shellWord).join(' ')], { stdio: ['pipe', 'pipe', 'pipe'] })
       return new Promise((resolve) => {
         const output = { stdout: '', stderr: '' }
