@@ -1,14 +1,14 @@
 import type { KubeObject } from '../api/object.js'
 
-/** What takes longer than this to start is not merely starting. */
+/** The longest time that a normal startup takes. */
 export const startMs = 3 * 60_000
 
-/** Milliseconds since a time of the API. What carries no time is old. */
+/** Returns the milliseconds since an API timestamp. A missing timestamp counts as infinitely old. */
 export function msSince(nowMs: number, time: string | undefined): number {
   return time ? nowMs - Date.parse(time) : Number.POSITIVE_INFINITY
 }
 
-/** When somebody last changed more than its status; its creation where the API server does not say. */
+/** Returns the time of the last change outside the status, or the creation time if managedFields records none. */
 export function changedAt({ metadata }: KubeObject): string | undefined {
   const changes = (metadata.managedFields ?? []).flatMap(({ subresource, time }) => (subresource !== 'status' && time ? [time] : []))
   return changes.sort().at(-1) ?? metadata.creationTimestamp

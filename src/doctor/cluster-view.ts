@@ -1,7 +1,4 @@
-/**
- * The cluster as checks read it. Each kind is listed once, however many checks ask. Contents of Secrets are never read: their names are
- * enough.
- */
+/** The checks' read-only view of a cluster. Each kind is listed once and cached. Only the metadata of Secrets is read. */
 import { keyOf, type KubeObject, type TypedResource } from '../api/object.js'
 import { builtinResource } from '../api/registry.js'
 import { StatusError } from '../api/status.js'
@@ -19,19 +16,19 @@ export const kubeletTimeoutMs = 3_000
 
 export interface ClusterView {
   readonly nowMs: number
-  /** Every object of a kind, of the chosen namespace where there is one; empty where the API server does not serve the kind. Throws StatusError Forbidden. */
+  /** Lists a kind in the selected namespace, or in all. Returns an empty list if the kind is not served. Throws StatusError Forbidden. */
   list<T extends KubeObject>(of: TypedResource<T>): Promise<readonly T[]>
-  /** "namespace/name" of the same, read without their contents. */
+  /** Returns the "namespace/name" of each object, without reading its contents. */
   names(of: TypedResource<KubeObject>): Promise<ReadonlySet<string>>
   /** The names of a Secret's keys, as far as its managedFields show them. No value is read. */
   secretKeys(namespace: string, name: string): Promise<readonly string[]>
   /** The objects of a kind that are being deleted, with only their names, finalizers and deletion times. */
   terminating(of: TypedResource<KubeObject>): Promise<readonly KubeObject[]>
-  /** Newest first. */
+  /** Returns an object's events, newest first. */
   eventsOf(subject: Subject): Promise<readonly Event[]>
-  /** The last lines that a container has written; empty when they cannot be had. `previous`: of the run before this one. */
+  /** Returns the last lines of a container's log, or none if it is unavailable. `previous` selects the previous run. */
   lastLines(pod: Pod, container: string, options?: { readonly previous?: boolean }): Promise<readonly string[]>
-  /** A GET outside of the resources: /readyz?verbose. */
+  /** Sends a GET request to a path such as /readyz?verbose. */
   text(path: string): Promise<TextResponse>
   /** Sends a GET that the API server forwards to a kubelet. Returns undefined if no response arrives in time. */
   fromKubelet(path: string): Promise<TextResponse | undefined>
@@ -53,7 +50,7 @@ export interface LocalAccess {
 
 export interface ClusterViewOptions {
   readonly nowMs: number
-  /** Default: all of them. */
+  /** Defaults to all namespaces. */
   readonly namespace?: string
   readonly local?: LocalAccess
 }
@@ -154,7 +151,7 @@ function bySubject(events: readonly Event[]): ReadonlyMap<string, readonly Event
   return found
 }
 
-/** When it happened last, as the API writes times. */
+/** Returns the timestamp of the event's latest occurrence. */
 export const seenAt = ({ series, lastTimestamp, eventTime, metadata }: Event): string =>
   series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? ''
 

@@ -19,7 +19,7 @@ afterAll(() => {
   for (const server of servers) server.close()
 })
 
-/** Listens as a server with this certificate; a URL of the machine's own. */
+/** Starts a loopback server with this certificate, and returns its URL. */
 async function serve(leaf: KeyPair | undefined): Promise<string> {
   const server = leaf
     ? createTlsServer(leaf, (socket) => socket.on('error', () => undefined))
@@ -37,7 +37,7 @@ const causeOf = async (server: string, more: { ca?: string; cert?: string } = {}
   return finding?.cause
 }
 
-test('each way in which a server cannot be reached has its own name', async () => {
+test('each kind of connection failure has its own cause', async () => {
   const closed = await serve(undefined)
   expect(await causeOf(closed)).toMatch(/^127\.0\.0\.1:\d+ closes every connection$/)
   const gone = servers.pop()
@@ -46,7 +46,7 @@ test('each way in which a server cannot be reached has its own name', async () =
   expect(await causeOf('https://api.invalid:6443')).toBe("the API server's hostname api.invalid does not resolve")
 })
 
-test('a server that is not the right one is told from one that is late', async () => {
+test('a wrong server is distinguished from a slow one', async () => {
   const good = await serve(await leafOf({ nowMs }))
   expect(await causeOf(good)).toContain('accepts connections but does not respond')
   expect(await causeOf(good, { ca: otherCa.cert })).toContain(

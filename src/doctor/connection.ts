@@ -1,4 +1,4 @@
-/** Why an API server does not answer, as far as the wire tells. */
+/** Diagnoses an API server that does not respond, using only the network connection. */
 import { messageOf } from '../base/errors.js'
 import { realClock } from '../base/real-clock.js'
 import { sh } from '../base/shell-word.js'
@@ -23,7 +23,7 @@ export interface Connection {
   readonly serverName?: string
   readonly insecureSkipVerify: boolean
   readonly nowMs: number
-  /** What the server runs on, where it is known: their trouble explains this one. */
+  /** The known hosts and processes whose problems would explain the failure. */
   readonly behind: readonly Subject[]
   /** The hosts that the doctor can see. They decide which commands fit the cluster. */
   readonly local?: Pick<Hosts, 'cluster' | 'hosts'>

@@ -25,7 +25,7 @@ const check = (id: string, ...findings: Finding[]): Check<undefined> => ({
 })
 const diagnosisOf = async (...checks: Check<undefined>[]) => diagnose([await examine(checks, undefined)])
 
-test('what follows from another finding is told with its root, over any number of steps', async () => {
+test('an effect is reported under its root cause, over any number of steps', async () => {
   const { causes } = await diagnosisOf(
     check('workloads', finding('web has no replicas', [deployment], [pod])),
     check('pods', finding('web-1 is not ready', [pod], [node])),
@@ -53,20 +53,20 @@ test('a risk does not explain what fails now', async () => {
   expect(causes.map(({ cause }) => cause)).toEqual(['web-1 is not ready', 'one replica'])
 })
 
-test('what harms nobody by itself is told only as the reason of something else', async () => {
+test('a latent finding is reported only if it explains another one', async () => {
   const latent = (about: Subject) => finding('has no pods', [about], [], { isLatent: true })
   const { causes } = await diagnosisOf(check('services', latent(pod), latent(node)), check('pods', finding('crashes', [deployment], [pod])))
   expect(causes.map(({ cause, leadsTo }) => [cause, leadsTo])).toEqual([['has no pods', ['crashes']]])
 })
 
-test('of one namespace are told what is wrong in it, and what that comes from', async () => {
+test('a report on one namespace has its problems and their causes', async () => {
   const elsewhere: Subject = { ...pod, namespace: 'other' }
   const all = [finding('a is off', [node]), finding('web-1 is lost', [pod], [node]), finding('other is ill', [elsewhere])]
   const { causes } = diagnose([await examine([check('all', ...all)], undefined)], 'shop')
   expect(causes.map(({ cause, leadsTo }) => [cause, leadsTo])).toEqual([['a is off', ['web-1 is lost']]])
 })
 
-test('failures come before risks, and what explains more before what explains less', async () => {
+test('failures come before risks, and causes with more effects come first', async () => {
   const { causes } = await diagnosisOf(
     check('risk', finding('soon', [], [], { isRisk: true })),
     check('lone', finding('alone', [pod])),
@@ -75,7 +75,7 @@ test('failures come before risks, and what explains more before what explains le
   expect(causes.map(({ cause }) => cause)).toEqual(['root', 'alone', 'soon'])
 })
 
-test('what the whole cluster stands on comes before an application, though less follows from it yet', async () => {
+test('infrastructure comes before an application, even with fewer effects', async () => {
   const dns: Subject = { kind: 'Pod', namespace: 'kube-system', name: 'coredns-1' }
   const { causes } = await diagnosisOf(
     check('shop', finding('shop crashes', [pod]), finding('shop is down', [deployment], [pod])),
@@ -84,7 +84,7 @@ test('what the whole cluster stands on comes before an application, though less 
   expect(causes.map(({ cause }) => cause)).toEqual(['the DNS crashes', 'shop crashes'])
 })
 
-test('a check that may not read something says so, and the others go on', async () => {
+test('a check without permission is listed as not checked, and the others still run', async () => {
   const refused: Check<undefined> = {
     ...check('refused'),
     run: () =>

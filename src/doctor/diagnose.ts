@@ -154,7 +154,7 @@ function causeOf({ because: _, remedy, ...finding }: Found, effects: readonly Fo
   }
 }
 
-/** What the whole cluster stands on comes first: what it leads to may not show yet. */
+/** Infrastructure problems come first, because their effects may not be visible yet. */
 const rankOf = ({ isRisk, about }: Pick<Cause, 'isRisk' | 'about'>) => (isRisk ? 2 : 0) + (about.some(isFoundation) ? 0 : 1)
 
 const compare = (a: string, b: string) => (a < b ? -1 : a > b ? 1 : 0)

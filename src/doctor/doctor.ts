@@ -1,6 +1,6 @@
 /**
- * `quorate doctor`: the cluster by its API where that answers; the machines that are at hand, and the way to the API server, where it
- * does not.
+ * Runs `quorate doctor`. It checks the accessible hosts and the cluster's API objects. If the API server does not respond, it diagnoses the
+ * connection instead of the objects.
  */
 import { QuorateError } from '../base/errors.js'
 import { type Client, ConnectionError } from '../client/client.js'
@@ -23,7 +23,7 @@ import { youngObjects } from './too-young.js'
 export interface Patient {
   readonly access: ClusterAccess
   readonly client: Client
-  /** Machines of this cluster whose files can be read here; perhaps none. */
+  /** The cluster's hosts that the doctor can inspect, if any. */
   readonly machines: Omit<Hosts, 'nowMs'>
   /** Wraps the checks that use the credentials in `access`. A bundle has no credentials, so it stores their result. */
   readonly examineAccess?: (run: () => Promise<Examination>) => Promise<Examination>
@@ -31,7 +31,7 @@ export interface Patient {
 
 export interface Examining {
   readonly nowMs: number
-  /** Only what is wrong in it, and what that comes from. Default: all namespaces. */
+  /** Limits the report to the problems in this namespace and their causes. Defaults to all namespaces. */
   readonly namespace?: string
   /** Allows the doctor to send traffic from temporary pods. Without it, the doctor is read-only. */
   readonly probe?: TestAccess
@@ -40,7 +40,7 @@ export interface Examining {
   readonly review?: (found: readonly Found[]) => readonly Found[]
 }
 
-/** Throws nothing for a cluster that is ill, whatever its illness; QuorateError TargetUnknown for a namespace that it does not have. */
+/** An unhealthy cluster never causes an exception. Throws QuorateError TargetUnknown if the selected namespace does not exist. */
 export async function examineCluster(patient: Patient, options: Examining): Promise<Diagnosis> {
   const hosts = { ...patient.machines, nowMs: options.nowMs }
   const { api, ...cluster } = await examineByApi(patient, hosts, options)
@@ -50,7 +50,7 @@ export async function examineCluster(patient: Patient, options: Examining): Prom
     const probed = await probeCluster(options.probe, api)
     return diagnose([withoutGuesses(cluster, probed), machines, probed], options.namespace, options.target)
   }
-  // A namespace that cannot be looked at has whatever ails the whole cluster.
+  // Without the API, the namespace filter is dropped, because the cluster's problems affect every namespace.
   return diagnose([reviewed(cluster, options), reviewed(machines, options)], api ? options.namespace : undefined, options.target)
 }
 
@@ -77,7 +77,7 @@ async function examineByApi(
   hosts: Hosts,
   options: Examining,
 ): Promise<Examination & { readonly api?: ClusterView }> {
-  // API servers without their store refuse everything, and those that were starting keep everybody waiting.
+  // Without the store, running API servers fail every request, and starting ones make clients hang.
   if (hosts.shared.some(({ name, isServing }) => name === 'store' && !isServing))
     return unexamined('the store is down, so the API is unavailable')
   const behind = [
@@ -115,7 +115,7 @@ function localAccess({ hosts, cluster }: Hosts): LocalAccess {
   return { cluster, commandOn: (node, script) => shellOn(node)?.command(script) }
 }
 
-/** In a namespace that is not there nothing fails: whoever has mistyped it must not be told so. */
+/** Without this check, a mistyped namespace would be reported as healthy. */
 async function assertNamespace(client: Client, name: string): Promise<void> {
   const { status } = await client.raw({ method: 'GET', path: `/api/v1/namespaces/${encodeURIComponent(name)}`, timeoutMs: firstAnswerMs })
   if (status === 404)

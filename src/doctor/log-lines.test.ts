@@ -22,13 +22,13 @@ test('the exception counts, not the stack trace below it', () => {
   expect(tellingLine(rust)).toBe("thread 'main' panicked at src/main.rs:2:5: port is taken")
 })
 
-test('of a program that was given a wrong flag the flag counts, not its usage', () => {
+test('selects the error about a wrong flag, not the usage text', () => {
   expect(tellingLine(['flag provided but not defined: -feature-gates', 'Usage:', '  etcd [flags]', '    Start an etcd server.'])).toBe(
     'flag provided but not defined: -feature-gates',
   )
 })
 
-test('times and the frame of structured logs are left out; a log that complains of nothing tells nothing', () => {
+test('strips timestamps and structured log framing, and selects nothing from a log without errors', () => {
   expect(tellingLine(['E1224 12:44:06.000000       1 run.go:72] "command failed" err="unknown flag"'])).toBe(
     '"command failed" err="unknown flag"',
   )
@@ -37,7 +37,7 @@ test('times and the frame of structured logs are left out; a log that complains 
   expect(tellingLine(['serving', 'all done'])).toBeUndefined()
 })
 
-test('of a long log the telling line and what follows it are shown, else its end', () => {
+test('shows a long log from its error line, or else its end', () => {
   const trace = Array.from({ length: 20 }, (_, index) => `\tframe ${index}`)
   expect(shownLines(['begin', 'panic: nil map', ...trace])).toEqual([
     'log: panic: nil map',

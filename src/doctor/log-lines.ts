@@ -1,23 +1,23 @@
-/** What the end of a log tells: the line that says why, and those that are worth a look. */
+/** Selects the line of a log that explains a failure, and the lines to show as evidence. */
 import { clipped } from './text.js'
 
 const shownMost = 5
 const complaint =
   /error|fatal|panic|exception|fail|invalid|unknown|unrecognized|denied|refused|cannot|can't|could not|unable|unbound|no such|not (?:found|set|defined|exist|permitted|allowed)|required|missing|read-only|out of memory|no space|timed out|timeout|unreachable/i
-/** What loggers write before the text: klog's header; a time, which the reader of a log has anyway. */
+/** Matches the klog header or timestamp at the start of a line. */
 const head = /^(?:[EFIW]\d{4} \S+ +\d+ \S+\] |\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z|[+-]\d\d:?\d\d)? +)/
 
-/** undefined where no line complains. The last one counts: the cause of an exception comes after what it led to. */
+/** Returns the last error line, if any. The last is best, because the cause of an exception is printed after the exception. */
 export function tellingLine(lines: readonly string[]): string | undefined {
   const at = tellingIndex(lines)
   const line = lines[at]
   if (line === undefined) return undefined
-  // Some say only where it was, and what on the next line.
+  // Some errors have only a location on the first line, and the message on the next.
   const next = line.trimEnd().endsWith(':') ? ` ${lines[at + 1]?.trim() ?? ''}` : ''
   return clipped(`${textOf(line.replace(head, ''))}${next}`)
 }
 
-/** The last lines, or those from the telling one on where a stack trace comes after it. */
+/** Returns the last lines, or the lines from the error onward if a stack trace follows it. */
 export function shownLines(lines: readonly string[]): readonly string[] {
   const last = Math.max(0, lines.length - shownMost)
   const telling = tellingIndex(lines)
@@ -28,7 +28,7 @@ export function shownLines(lines: readonly string[]): readonly string[] {
 /** Frames of a stack trace, and details of an error, are indented. */
 const tellingIndex = (lines: readonly string[]) => lines.findLastIndex((line) => /^\S/.test(line) && complaint.test(line))
 
-/** Of a line in JSON the message and the error. */
+/** Extracts the message and the error from a JSON line. */
 function textOf(line: string): string {
   if (!line.startsWith('{')) return line
   try {

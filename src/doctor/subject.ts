@@ -7,20 +7,20 @@ export interface Subject {
   readonly name: string
 }
 
-/** Lists leave the kind of their items out, so it is given. */
+/** The caller passes the kind, because the items of a list omit it. */
 export function subjectOf(kind: string, { metadata }: KubeObject): Subject {
   return { kind, namespace: metadata.namespace ?? '', name: metadata.name ?? '' }
 }
 
-/** "Deployment shop/web", "Node worker-1" */
+/** Returns a description such as "Deployment shop/web" or "Node worker-1". */
 export function subjectText({ kind, namespace, name }: Subject): string {
   return namespace ? `${kind} ${namespace}/${name}` : `${kind} ${name}`
 }
 
-/** The machine below a Node, which the doctor may be able to look at (host/). */
+/** The host of a Node, which the checks in host/ inspect. */
 export const machineSubject = (node: string): Subject => ({ kind: 'Machine', namespace: '', name: node })
 
-/** What runs as a static pod on it, whether or not the API can show its mirror. */
+/** A component that runs as a static pod on a node, whether or not it has a mirror pod. */
 export const componentSubject = (component: string, node: string): Subject => ({
   kind: 'Component',
   namespace: '',
@@ -30,10 +30,10 @@ export const componentSubject = (component: string, node: string): Subject => ({
 /** A member of the etcd cluster, as opposed to its process, which is a component. */
 export const etcdMemberSubject = (name: string): Subject => ({ kind: 'EtcdMember', namespace: '', name })
 
-/** What the control planes of `quorate up` have in common: its store, its load balancer. */
+/** A process that the control plane nodes of `quorate up` share. */
 export const processSubject = (name: 'store' | 'load balancer'): Subject => ({ kind: 'Process', namespace: '', name })
 
-/** The controller manager of a cluster, wherever it runs, and the lease by which one leads. */
+/** The controller manager of a cluster, wherever it runs, and its leader Lease. */
 export const controllerManagerSubjects = [
   { kind: 'Component', namespace: '', name: 'kube-controller-manager' },
   { kind: 'Lease', namespace: 'kube-system', name: 'kube-controller-manager' },
@@ -57,7 +57,7 @@ export const adminCredentialsSubject: Subject = { kind: 'Credentials', namespace
 /** The certificate that a running API server presents, which can differ from the one on its disk. */
 export const servedCertificateSubject: Subject = { kind: 'ServedCertificate', namespace: '', name: 'kube-apiserver' }
 
-/** What a pod asks the cluster's DNS: something between the two may be in the way. */
+/** A pod's DNS lookups, which can be blocked on the way to cluster DNS. */
 export const lookupsSubject = ({ metadata }: KubeObject): Subject => ({
   kind: 'Lookups',
   namespace: metadata.namespace ?? '',
@@ -90,5 +90,5 @@ const foundations: ReadonlySet<string> = new Set([
   'APIServer',
 ])
 
-/** Whether everything else stands on it: a machine, a part of the control plane, the DNS. */
+/** Returns whether the subject is cluster infrastructure, such as a host, a control plane component or DNS. */
 export const isFoundation = ({ kind, namespace }: Subject): boolean => foundations.has(kind) || namespace === 'kube-system'

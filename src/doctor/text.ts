@@ -1,8 +1,8 @@
 const lineMost = 300
-/** The end of an error often says what it was, after the names of all that it went through. */
+/** The end of a wrapped error often has its root cause. */
 const endKept = 100
 
-/** One line that a terminal can show. */
+/** Joins the text into one line, and shortens it for a terminal. */
 export function clipped(text: string): string {
   const line = text.trim().replace(/\s*\n\s*/g, ' ')
   return line.length > lineMost ? `${line.slice(0, lineMost - endKept)} ... ${line.slice(-endKept)}` : line

@@ -2,7 +2,7 @@ import type { KubeObject, TypedResource } from '../api/object.js'
 import { StatusError } from '../api/status.js'
 import type { ClusterView } from './cluster-view.js'
 
-/** For what only explains a finding: those who may not list it lose the explanation, not the finding. */
+/** Lists objects that only add detail to a finding. Without permission, it returns none, so that the finding is still reported. */
 export async function visible<T extends KubeObject>(cluster: ClusterView, of: TypedResource<T>): Promise<readonly T[]> {
   try {
     return await cluster.list(of)

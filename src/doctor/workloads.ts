@@ -1,4 +1,4 @@
-/** Pods by what runs them: a fault of a template shows in every pod of it, and is mended in one place. */
+/** Groups pods by workload, because a mistake in a template affects all its pods and has a single fix. */
 import type { KubeObject } from '../api/object.js'
 import { configMirrorAnnotation } from '../api/well-known.js'
 import type { Container, ContainerStatus, Pod } from '../api/types/core-v1.js'
@@ -8,7 +8,7 @@ import { type Subject, subjectOf } from './subject.js'
 
 export type WorkloadOf = (pod: Pod) => Subject
 
-/** The topmost owner that can be known: Deployment, CronJob, StatefulSet ..., the pod itself where it has none. */
+/** Returns a function that finds a pod's topmost known owner, such as a Deployment or CronJob, or else the pod itself. */
 export async function workloadOf(cluster: ClusterView): Promise<WorkloadOf> {
   const between = await Promise.all([
     cluster.list(resources.replicaSets).then((sets) => sets.map((set) => ['ReplicaSet', set] as const)),
@@ -18,7 +18,7 @@ export async function workloadOf(cluster: ClusterView): Promise<WorkloadOf> {
   const top = (kind: string, object: KubeObject): Subject => {
     const { namespace = '', ownerReferences = [] } = object.metadata
     const owner = ownerReferences.find(({ controller }) => controller)
-    // The mirror of a static pod is owned by its node, which does not say what it is.
+    // A mirror pod is owned by its Node, which is not a workload.
     if (!owner || owner.kind === 'Node') return subjectOf(kind, object)
     const next = known.get(keyOfOwner(owner.kind, { namespace, name: owner.name }))
     return next ? top(owner.kind, next) : { kind: owner.kind, namespace, name: owner.name }
@@ -29,14 +29,14 @@ export async function workloadOf(cluster: ClusterView): Promise<WorkloadOf> {
 const keyOfOwner = (kind: string, { namespace = '', name = '' }: { readonly namespace?: string; readonly name?: string }) =>
   `${kind}/${namespace}/${name}`
 
-/** A container of a pod that is to run, with what the kubelet says of it. */
+/** A container of an active pod, with its status. */
 export interface ContainerSeen {
   readonly pod: Pod
   readonly container: Container
   readonly status: ContainerStatus | undefined
 }
 
-/** Containers of the pods that have not ended, those that run first (init containers) first. */
+/** Returns the containers of all active pods, with each pod's init containers first. */
 export async function containersSeen(cluster: ClusterView): Promise<readonly ContainerSeen[]> {
   const pods = await cluster.list(resources.pods)
   return pods.filter(isToRun).flatMap((pod) => {
@@ -50,17 +50,17 @@ export async function containersSeen(cluster: ClusterView): Promise<readonly Con
   })
 }
 
-/** The mirror of a pod that a kubelet runs from a file: its faults are those of its machine. */
+/** Returns whether the pod is the mirror of a static pod, whose problems originate on its host. */
 export function isStatic({ metadata }: Pod): boolean {
   return metadata.annotations?.[configMirrorAnnotation] !== undefined
 }
 
-/** Neither ended nor being deleted. */
+/** Returns whether the pod is neither terminated nor being deleted. */
 export function isToRun({ metadata, status }: Pod): boolean {
   return !metadata.deletionTimestamp && status?.phase !== 'Succeeded' && status?.phase !== 'Failed'
 }
 
-/** The same in groups, each a list that is not empty, in the order in which they first come. */
+/** Splits the items into non-empty groups by key, in order of first appearance. */
 export function grouped<T>(items: Iterable<T>, nameOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {
   const groups = new Map<string, [T, ...T[]]>()
   for (const item of items) {
@@ -71,7 +71,7 @@ export function grouped<T>(items: Iterable<T>, nameOf: (item: T) => string): rea
   return [...groups.values()]
 }
 
-/** "pod shop/web-1", "3 pods (shop/web-1 ...)" */
+/** Returns a description such as "pod shop/web-1" or "3 pods (shop/web-1 ...)". */
 export function podsText(pods: readonly [Pod, ...Pod[]]): string {
   const [{ metadata }] = pods
   const first = `${metadata.namespace}/${metadata.name}`

@@ -8,7 +8,7 @@ import { encryption } from './pki/encryption.js'
 import { networkChecks } from './network/checks.js'
 import { workerChecks } from './worker/checks.js'
 
-/** Checks of machines that are at hand. */
+/** The checks of the hosts that the doctor can inspect. */
 export const hostChecks: readonly Check<Hosts>[] = [
   machines,
   sharedParts,

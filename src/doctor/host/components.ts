@@ -9,7 +9,7 @@ import { lastLinesOn } from './pod-logs.js'
 
 export const certificatesSubject = ({ node }: Host): Subject => ({ kind: 'Certificates', namespace: '', name: node })
 
-/** What each waits for: without its store an API server is not ready, and without that nothing else is of use. */
+/** The dependencies of each component. */
 const needs: Readonly<Record<string, readonly string[]>> = {
   'kube-apiserver': ['etcd'],
   'kube-controller-manager': ['kube-apiserver'],
@@ -61,7 +61,7 @@ const isReported = ({ name, isServing, isRunning }: HostComponent): boolean => !
 /** A refused connection or a timeout shows only that the component is down. Older releases report a timeout as "no answer". */
 const isSymptom = /ECONN|no answer|no response/
 
-/** Matches the last words of Quorate's components and of upstream's. */
+/** Matches the exit message of both Quorate's and upstream's components. */
 const lostLease = /leader ?election lost/i
 
 async function findingOf(host: Host, { name, isRunning, message }: HostComponent): Promise<Finding> {

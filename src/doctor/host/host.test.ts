@@ -20,7 +20,7 @@ const write = (path: string, text: string) => {
   mkdirSync(dirname(join(root, path)), { recursive: true })
   writeFileSync(join(root, path), text)
 }
-/** As kubeadm writes it, as far as it matters here. */
+/** Returns the relevant parts of a kubeadm manifest. */
 const manifest = (name: string, port: number) =>
   JSON.stringify({
     apiVersion: 'v1',
@@ -52,7 +52,7 @@ afterAll(() => {
   rmSync(root, { recursive: true, force: true })
 })
 
-test('an etcd that does not run explains the API server that does not; its last log lines are shown', async () => {
+test('a stopped etcd explains a stopped API server, and its last log lines are shown', async () => {
   const components = await surveyStaticPods(directoryView(root, runProgram))
   expect(components.filter(({ isServing }) => isServing).map(({ name }) => name)).toEqual(['kube-scheduler'])
   const { causes } = await diagnosisOf({ node: 'cp-1', view: directoryView(root), isOn: true, components })
@@ -76,7 +76,7 @@ test('a component that lost its Lease is not blamed on its manifest', async () =
   ])
 })
 
-test('a manifest that cannot be read is said, with its file', async () => {
+test('an unreadable manifest is reported with its path', async () => {
   write('broken/etc/kubernetes/manifests/etcd.yaml', 'spec: [')
   const components = await surveyStaticPods(directoryView(join(root, 'broken')))
   expect(components.find(({ name }) => name === 'etcd')).toMatchObject({

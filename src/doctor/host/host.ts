@@ -16,22 +16,22 @@ export interface Host {
   readonly isolation?: { readonly how: 'paused' | 'partitioned'; readonly undoCommand: string }
   /** The file system that holds the files of a node that is only a directory. */
   readonly fileSystem?: FileSystem
-  /** The static pods that belong here. */
+  /** The static pods that the host should run. */
   readonly components: readonly HostComponent[]
-  /** How the machine is started again, where a command does it. */
+  /** The command that starts the host again, if there is one. */
   readonly startCommand?: string
 }
 
 export interface HostComponent {
   readonly name: string
   readonly isServing: boolean
-  /** Known to run, though it does not serve. */
+  /** True if the component is known to be running although it does not serve. */
   readonly isRunning?: boolean
-  /** What is known of why it does not serve; perhaps nothing. */
+  /** The reason why the component does not serve. It may be empty. */
   readonly message: string
 }
 
-/** What the hosts have in common and none of them runs: the store of `quorate up`, the load balancer in front. */
+/** A process that all nodes of `quorate up` share: the store or the load balancer. */
 export interface SharedPart extends HostComponent {
   readonly name: 'store' | 'load balancer'
   readonly startCommand: string

@@ -34,7 +34,7 @@ export interface Reply {
 }
 
 const timeoutSeconds = '3'
-/** By the exit codes of curl, and of `timeout`. */
+/** The meanings of the exit codes of curl and `timeout`. */
 const failures: Readonly<Record<number, string>> = {
   6: 'the name cannot be resolved',
   7: 'the connection fails',

@@ -1,4 +1,4 @@
-/** A cluster in this process that tests make ill: real controllers, scheduler and simulated kubelets, on a clock that the test turns. */
+/** An in-process cluster for tests to break. It has real controllers and a real scheduler, simulated kubelets and a virtual clock. */
 import type { KubeObject } from '../../api/object.js'
 import type { Deployment } from '../../api/types/apps-v1.js'
 import type { Pod, PodSpec } from '../../api/types/core-v1.js'
@@ -12,7 +12,7 @@ import { expectSafeRemedies } from './hostile-view.js'
 
 export interface Patient extends Cluster {
   readonly clock: VirtualClock
-  /** What one check finds now. Every scenario is also checked with hostile text in its objects (hostile-view.ts). */
+  /** Returns the current findings of one check. Every scenario is also checked with hostile text in its objects (hostile-view.ts). */
   findings(check: Check): Promise<readonly Finding[]>
   diagnosis(checks: readonly Check[], namespace?: string): Promise<Diagnosis>
 }

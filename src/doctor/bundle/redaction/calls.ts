@@ -9,7 +9,7 @@ import { Placeholders } from './placeholders.js'
 import { Redactor } from './redactor.js'
 import type { Treatment } from './treatment.js'
 
-/** What a run has read and found, with all credentials. */
+/** The reads and causes of a run, before redaction. */
 export interface LiveRun {
   readonly server: string | undefined
   readonly machines: Readonly<Record<string, unknown>>

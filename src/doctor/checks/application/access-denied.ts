@@ -9,7 +9,7 @@ import { type Denial, denialsIn, permissionsSubject } from './access-denial.js'
 import { gapOf, readPolicy } from './access-gap.js'
 import { currentLines, type WorkloadLog, workloadLogs } from './workload-logs.js'
 
-/** A denial that later lines have pushed further up is no longer what the application is doing. */
+/** A denial counts as current only if it is within this many lines of the end of the log. */
 const recentLines = 10
 
 /** Finds denials in logs that the current RBAC objects would repeat. Controllers stay ready while they are denied, so ready pods count too. */
@@ -30,7 +30,7 @@ export const accessDenied: Check = {
     return denied.flatMap(({ pods, owner, denials, isReady }): Finding[] => {
       for (const denial of denials) {
         const gap = gapOf(denial, policy)
-        // One denial of a ready pod, for which nobody has tried to grant anything, may be a test for an optional feature.
+        // A ready pod that is denied once, with no similar rule or binding, may only be testing for an optional feature.
         if (!gap || (isReady && gap.hasNoNearMatch && denials.length === 1)) continue
         const finding: Finding = {
           cause: `${subjectText(denial.account)} cannot ${requestText(denial)}: ${gap.why}`,

@@ -1,4 +1,4 @@
-/** What checks of containers share: how a container is named, what the kubelet has told of it, what its probes ask. */
+/** Helpers that describe containers, their events and their probes. */
 import type { Container, Event, LifecycleHandler, Pod, Probe } from '../../../api/types/core-v1.js'
 import { isPodReady } from '../../../api/pods/pod-state.js'
 import { isSidecar } from '../../../kubelet/pods/containers.js'
@@ -7,39 +7,39 @@ import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import type { ContainerSeen } from '../../workloads.js'
 
-/** It runs to its end before the pod's other containers start. */
+/** Returns whether the container is an init container and not a sidecar. */
 export function isInit({ pod, container }: ContainerSeen): boolean {
   return !isSidecar(container) && (pod.spec?.initContainers?.some(({ name }) => name === container.name) ?? false)
 }
 
-/** "container main of Deployment shop/web" */
+/** Returns a description such as "container main of Deployment shop/web". */
 export function containerText(seen: ContainerSeen, owner: Subject): string {
   return `${isInit(seen) ? 'init container' : 'container'} ${seen.container.name} of ${subjectText(owner)}`
 }
 
-/** Newest first, as all events of its pod are. */
+/** Returns the events of one container, newest first. */
 export async function containerEvents(cluster: ClusterView, { pod, container }: ContainerSeen): Promise<readonly Event[]> {
   const events = await cluster.eventsOf(subjectOf('Pod', pod))
   return events.filter(({ involvedObject }) => involvedObject.fieldPath?.endsWith(`{${container.name}}`))
 }
 
-/** "GET /healthz on port 8080" */
+/** Returns a description such as "GET /healthz on port 8080". */
 export function probeText(probe: Probe): string {
   const { grpc } = probe
   return grpc ? `gRPC health check${grpc.service ? ` of ${grpc.service}` : ''} on port ${grpc.port}` : handlerText(probe)
 }
 
-/** What probes and lifecycle hooks have in common. */
+/** Describes the handler of a probe or lifecycle hook. */
 export function handlerText({ httpGet, tcpSocket, exec }: LifecycleHandler): string {
   if (httpGet) return `GET ${httpGet.path || '/'} on port ${httpGet.port}`
   if (tcpSocket) return `TCP connection to port ${tcpSocket.port}`
   return clipped(`command ${exec?.command?.join(' ') ?? ''}`)
 }
 
-/** What the newest failure of a probe of this kind got: "HTTP probe failed with statuscode: 503". */
+/** Returns the latest error of this kind of probe, such as "HTTP probe failed with statuscode: 503". */
 export function probeAnswer(events: readonly Event[], kind: 'Liveness' | 'Readiness' | 'Startup'): string | undefined {
   const message = events.find((event) => event.reason === 'Unhealthy' && event.message?.startsWith(`${kind} probe `))?.message
-  // What it asked is in the spec, too.
+  // The request is left out, because the spec already shows it.
   return message && clipped(message.replace(/^\w+ probe (?:failed: |errored(?: and resulted in \w+ state)?: )(?:Get "[^"]*": )?/, ''))
 }
 
@@ -72,7 +72,7 @@ const endlessCommand = /tail .*-[fF]\b|sleep inf|while (?:true|:)(?!.*\b(?:break
 export const isLikeSidecar = ({ name, image, ports = [], command = [], args = [] }: Container): boolean =>
   ports.length > 0 || sidecarName.test(`${name} ${image}`) || endlessCommand.test([...command, ...args].join(' '))
 
-/** Describes a probe port that the pod does not declare. Ports need not be declared: a number that is not may still be right, a name cannot. */
+/** Describes a probe port that the pod does not declare. An undeclared number may still work, but an undeclared name cannot. */
 export function portHint({ pod: { spec }, container }: ContainerSeen, { httpGet, tcpSocket, grpc }: Probe): string | undefined {
   const port = httpGet?.port ?? tcpSocket?.port ?? grpc?.port
   const { ports = [] } = container

@@ -1,4 +1,7 @@
-/** Why a container ended, from what the kubelet says of its last run: whoever killed it comes before the exit code. */
+/**
+ * Explains why a container terminated, from the kubelet's report of its last run. The reason for a kill takes precedence over the exit
+ * code.
+ */
 import { amountOf, compareAmounts } from '../../../api/resource-usage/amount.js'
 import type { ContainerStateTerminated, Event } from '../../../api/types/core-v1.js'
 import type { Advice } from '../../check.js'
@@ -10,15 +13,15 @@ import { exitCodeMeaning } from './exit-codes.js'
 import { hookFault, startFault } from './start-fault.js'
 
 export interface CrashFault extends Partial<Advice> {
-  /** Goes on from the container's name: "fails with exit code 1". */
+  /** The phrase that follows the container's name, such as "fails with exit code 1". */
   readonly says: string
-  /** In the words of this one pod; others with the same fault may have other words. */
+  /** The details from this pod. They can differ between pods with the same problem. */
   readonly why?: string | undefined
-  /** Without it: what its log complains about. */
+  /** Defaults to the objects that errors in the container's log refer to. */
   readonly because?: readonly Subject[]
 }
 
-/** Why a container waits that cannot be started, or not again for now. */
+/** The waiting reasons of a container that cannot start or is in back-off. */
 export const heldUp: ReadonlySet<string> = new Set([
   'CrashLoopBackOff',
   'RunContainerError',
@@ -26,9 +29,9 @@ export const heldUp: ReadonlySet<string> = new Set([
   'CreateContainerConfigError',
   'PostStartHookError',
 ])
-/** The runtime got no process to run: containerd and CRI-O, dockershim's successor. */
+/** The reasons with which containerd, CRI-O and cri-dockerd report that the process never started. */
 const notStarted: ReadonlySet<string> = new Set(['StartError', 'ContainerCannotRun'])
-/** How a container ends that is told to: in peace, by SIGKILL, by SIGTERM. */
+/** The exit codes of a container that the kubelet stops: a graceful exit, SIGKILL and SIGTERM. */
 const stopCodes: ReadonlySet<number> = new Set([0, 137, 143])
 
 export function crashFault(seen: ContainerSeen, lastRun: ContainerStateTerminated | undefined, events: readonly Event[]): CrashFault {
@@ -77,7 +80,7 @@ function outOfMemory({ pod, container, status }: ContainerSeen): CrashFault {
 /** The kubelet kills a container that fails its liveness or startup probe; the exit code then says only how it ended. */
 function killedBy(seen: ContainerSeen, { exitCode, startedAt }: ContainerStateTerminated, events: readonly Event[]) {
   const { container } = seen
-  // A pod's events are rationed, so the newest kill may be untold.
+  // Events are rate limited, so the latest kill may have no event.
   const isOfLastRun = (event: Event) => stopCodes.has(exitCode) || Date.parse(seenAt(event)) >= Date.parse(startedAt ?? '')
   const hook = events.find((event) => event.reason === 'FailedPostStartHook' && isOfLastRun(event))
   if (hook) return hookFault(container, hook.message ?? '')

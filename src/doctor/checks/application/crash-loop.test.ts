@@ -14,7 +14,7 @@ afterAll(() => patient.stop())
 const script = (keys: Record<string, string>) =>
   Object.fromEntries(Object.entries(keys).map(([key, value]) => [`sim.quorate.dev/${key}`, value]))
 const main: Container = { name: 'main', image: 'registry.example.com/app:1' }
-/** Kubelets of the patient serve no logs: the test says what they hold. */
+/** The test cluster's kubelets serve no logs, so the test supplies them. */
 const about = async (name: string, log: readonly string[] = []) => {
   const view = viewCluster(patient.client, { nowMs: patient.clock.now() })
   const withLog = { ...view, lastLines: () => Promise.resolve(log) }
@@ -23,7 +23,7 @@ const about = async (name: string, log: readonly string[] = []) => {
   return findings.filter((finding) => finding.about[0]?.name.startsWith(name))
 }
 
-/** An event about the container main, as kubelets write it. */
+/** Records a kubelet event for the container "main". */
 async function tell(pod: string, reason: string, message: string) {
   const now = `${new Date(patient.clock.now()).toISOString().slice(0, 19)}Z`
   await patient.client.resource(resources.events).create({
@@ -37,7 +37,7 @@ async function tell(pod: string, reason: string, message: string) {
   })
 }
 
-test('a program that fails is one finding for all pods of a Deployment, with its code and its last words', async () => {
+test('a failing process is one finding for all pods of a Deployment, with its exit code and log', async () => {
   const annotations = script({ 'exit-code': '127' })
   await patient.client.resource(resources.deployments).create(deploymentOf('web', 3, { annotations }))
   await patient.client.resource(resources.pods).create(podOf('healthy'))
@@ -54,7 +54,7 @@ test('a program that fails is one finding for all pods of a Deployment, with its
   expect(findings[0]?.evidence).toContain('log: sh: serve: not found')
 })
 
-test('a container over its memory limit is told with the limit, and is a risk while it runs again', async () => {
+test('an OOM-killed container is reported with its limit, and is a risk while it runs again', async () => {
   const spec = { containers: [{ ...main, resources: { limits: { memory: '128Mi' } } }] }
   const annotations = script({ oom: 'true', failures: '1' })
   await patient.client.resource(resources.pods).create(podOf('hungry', { annotations, spec }))
@@ -67,7 +67,7 @@ test('a container over its memory limit is told with the limit, and is a risk wh
   expect(unlimited?.because).toMatchObject([{ kind: 'Node' }])
 })
 
-test('a container that a probe kills is put down to the probe, not to its exit code', async () => {
+test('a kill after a failed probe is attributed to the probe, not to the exit code', async () => {
   const spec = { containers: [{ ...main, livenessProbe: { httpGet: { path: '/healthz', port: 8080 } } }] }
   await patient.client
     .resource(resources.pods)
@@ -82,9 +82,9 @@ test('a container that a probe kills is put down to the probe, not to its exit c
   )
 })
 
-test('what the runtime could not start is told in its own last words', async () => {
+test("a start error is reported with the runtime's innermost message", async () => {
   const pods = patient.client.resource(resources.pods)
-  // No kubelet looks after it: the test says what its node does.
+  // The pod's node has no kubelet, so the test writes the status.
   await pods.create(podOf('typo', { spec: { nodeName: 'elsewhere' } }))
   const why = 'exec: "serve": executable file not found in $PATH'
   const message = `failed to create containerd task: OCI runtime create failed: runc create failed: unable to start container process: ${why}: unknown`
@@ -99,7 +99,7 @@ test('what the runtime could not start is told in its own last words', async () 
   expect(finding?.remedy).toContain('command')
 })
 
-/** A container of a pod that no kubelet looks after: the test says what its node does. */
+/** Creates a pod on a node without a kubelet, and writes its container status. */
 async function report(name: string, status: Partial<ContainerStatus>, spec: Partial<Container> = {}): Promise<void> {
   const pods = patient.client.resource(resources.pods)
   await pods.create(podOf(name, { spec: { nodeName: 'elsewhere', containers: [{ ...main, ...spec }] } }))
@@ -110,7 +110,7 @@ async function report(name: string, status: Partial<ContainerStatus>, spec: Part
   })
 }
 
-test('a file that cannot be mounted is told by its place and the reason, without the paths of the runtime', async () => {
+test("a mount error is reported with its mount path and reason, without the runtime's paths", async () => {
   const source = '/var/lib/kubelet/pods/1cd5460a-8be6-47fe-b43d-44ebcfee590e/volume-subpaths/c/main/0'
   const message = `failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: error mounting "${source}" to rootfs at "/etc/passwd/a.conf": open o_path procfd: open /run/containerd/io.containerd.runtime.v2.task/k8s.io/a4c3/rootfs/etc/passwd/a.conf: not a directory: unknown`
   const lastState = { terminated: { exitCode: 128, reason: 'StartError', message } }
@@ -120,7 +120,7 @@ test('a file that cannot be mounted is told by its place and the reason, without
   expect(finding?.evidence).toHaveLength(1)
 })
 
-test('a postStart hook that fails is the cause, with what it said as long as the kubelet keeps it', async () => {
+test('a failed postStart hook is the cause, with its output while the kubelet retains it', async () => {
   const lifecycle = { postStart: { exec: { command: ['register', '--now'] } } }
   const message = `Exec lifecycle hook ([register --now]) for Container "main" in Pod "hooked_default(66544857)" failed - error: command 'register --now' exited with 4: , message: "register: no such host\\n"`
   const terminated = { exitCode: 137, reason: 'Error', finishedAt: new Date(patient.clock.now()).toISOString() }
@@ -133,7 +133,7 @@ test('a postStart hook that fails is the cause, with what it said as long as the
   expect((await about('hooked'))[0]?.cause).toBe(cause)
 })
 
-test('between two of its ends a container fails still; one that goes on running has recovered', async () => {
+test('a container is still failing between crashes, and has recovered once it keeps running', async () => {
   const at = (agoMs: number) => `${new Date(patient.clock.now() - agoMs).toISOString().slice(0, 19)}Z`
   const lastState = { terminated: { exitCode: 137, reason: 'Error', startedAt: at(60_000), finishedAt: at(50_000) } }
   await report('again', { ready: true, lastState, state: { running: { startedAt: at(10_000) } } })
@@ -145,7 +145,7 @@ test('between two of its ends a container fails still; one that goes on running 
   expect(await about('again')).toEqual([])
 })
 
-test('a name that no Service has is the cause; one that a Service has is not', async () => {
+test('an unresolved name is the cause only if no Service has it', async () => {
   const annotations = script({ 'exit-code': '1' })
   await patient.client.resource(resources.pods).create(podOf('composed', { annotations }))
   await patient.clock.advance(30_000)
@@ -158,14 +158,14 @@ test('a name that no Service has is the cause; one that a Service has is not', a
   expect((await about('composed', log('api.example.com')))[0]?.cause).toContain('ENOTFOUND api.example.com')
 })
 
-test('an image for another processor is recognised by what the kernel says', async () => {
+test("an image for another CPU architecture is recognized by the kernel's error", async () => {
   const annotations = script({ 'exit-code': '1' })
   await patient.client.resource(resources.pods).create(podOf('foreign', { annotations }))
   await patient.clock.advance(30_000)
   expect((await about('foreign', ['exec /app: exec format error']))[0]?.cause).toContain('built for a different CPU architecture')
 })
 
-test('a program that complains about a Service may fail because of it, but not because of its own', async () => {
+test("a Service in an error message can explain a crash, unless it is the pod's own", async () => {
   const services = patient.client.resource(resources.services)
   for (const name of ['db', 'shop']) {
     const spec = { selector: { app: name }, ports: [{ port: 5432 }] }
@@ -181,7 +181,7 @@ test('a program that complains about a Service may fail because of it, but not b
   ])
 })
 
-test('neither a single end nor ends that a restart of the machine explains are crashes', async () => {
+test('a single exit and exits caused by a node reboot are not crashes', async () => {
   await patient.client.resource(resources.pods).create(podOf('once', { annotations: script({ failures: '1' }) }))
   const pods = patient.client.resource(resources.pods)
   await pods.create(podOf('rebooted', { spec: { nodeName: 'elsewhere' } }))
@@ -204,7 +204,7 @@ test('a container that waited in a back-off after two power cuts is not crashing
   expect(await about('unplugged')).toEqual([])
 })
 
-test('an init container that has made it after some tries is over', async () => {
+test('an init container that succeeded after retries is not reported', async () => {
   const initContainers = [{ name: 'wait', image: 'busybox' }]
   const spec = { containers: [main], initContainers }
   const annotations = script({ 'wait.failures': '3', 'wait.exit-after': '1s' })
@@ -215,7 +215,7 @@ test('an init container that has made it after some tries is over', async () => 
   expect(await about('patient')).toEqual([])
 })
 
-test('an image that would run as root against the rules of its pod is a start that fails', async () => {
+test('an image that violates runAsNonRoot is reported as a failed start', async () => {
   const pods = patient.client.resource(resources.pods)
   await pods.create(podOf('root', { spec: { nodeName: 'elsewhere' } }))
   const message = 'container has runAsNonRoot and image will run as root (pod: "root_default(5f)", container: main)'

@@ -14,7 +14,7 @@ import { type CrashFault, crashFault, heldUp } from './crash-fault.js'
 import { servicesBlamed } from './services-blamed.js'
 import { unknownService, unknownServiceAdvice } from './unknown-service.js'
 
-/** The kubelet forgets earlier ends of a container that has run for so long. */
+/** The kubelet resets the restart back-off of a container that has run this long. */
 const backOffMs = 10 * 60_000
 const oomMs = 60 * 60_000
 const restartsMin = 2
@@ -26,7 +26,7 @@ interface Crash extends ContainerSeen {
   readonly lastRun: ContainerStateTerminated | undefined
 }
 
-/** Containers that are started again and again, with who or what ends them: a probe, the memory limit, the program itself. */
+/** Finds containers that keep restarting, and whether a probe, the memory limit or the process itself is the cause. */
 export const crashLoop: Check = {
   id: 'crash-loop',
   area: 'application',
@@ -54,11 +54,11 @@ function lastRunOf(status: ContainerStatus | undefined): ContainerStateTerminate
   return status?.state?.terminated ?? status?.lastState?.terminated
 }
 
-/** It waits to be started again; or it runs just now, but has ended often, and not by a restart of its node alone. */
+/** Returns whether the container is waiting to restart, or is running but has exited repeatedly for reasons other than a node reboot. */
 export async function isCrashing(cluster: ClusterView, seen: ContainerSeen): Promise<boolean> {
   const { pod, container, status } = seen
   const { waiting, terminated } = status?.state ?? {}
-  // What is missing there is for missing-config.
+  // The missing-config check reports the other configuration errors.
   if (waiting?.reason === 'CreateContainerConfigError') return /non-?root|subPath/i.test(waiting.message ?? '')
   if (heldUp.has(waiting?.reason ?? '')) return true
   if (terminated && !restartsAfter(pod, container, terminated.exitCode, isInit(seen))) return false
@@ -90,7 +90,7 @@ async function findingOf(cluster: ClusterView, crashes: readonly [Crash, ...Cras
   const log = await cluster.lastLines(pod, container.name, { previous: !status?.state?.terminated })
   const shown = shownLines(log)
   const told = clipped(lastRun?.message ?? '')
-  // Runtimes and the kubelet repeat there what the cause says, or the log.
+  // The termination message often repeats the cause or the log.
   const isNews = told && !fault.why && !shown.some((line) => told.includes(line.slice('log: '.length)))
   return {
     ...(await causeOf(cluster, crashes[0], log)),
@@ -101,13 +101,13 @@ async function findingOf(cluster: ClusterView, crashes: readonly [Crash, ...Cras
       ...(isNews ? [told] : []),
       ...shown,
     ],
-    // What was short of memory once will be again.
+    // A container that ran out of memory once is likely to do so again.
     ...(crashes.every((each) => hasRecovered(each.status, cluster.nowMs)) ? { isRisk: true } : {}),
   }
 }
 
 async function causeOf(cluster: ClusterView, { name, pod, container, fault, lastRun }: Crash, log: readonly string[]) {
-  // The kernel refuses the program: the runtime's word or the shell's, in every version of both.
+  // All versions of runtimes and shells quote this kernel error.
   if ([fault.why ?? '', ...log].some((line) => line.includes('exec format error')))
     return {
       cause: `${name} cannot run: its image is built for a different CPU architecture than its node (exec format error)`,
@@ -143,7 +143,7 @@ async function memoryLimitSource(cluster: ClusterView, { metadata }: Pod, { name
   return isDefault ? rangeWithDefault(cluster, metadata.namespace ?? '', 'memory', resources?.limits?.memory ?? '') : undefined
 }
 
-/** One that ends time and again runs a while in between, and is ready: it has recovered when it outlives its last run by far. */
+/** A crashing container can be ready between crashes, so it has recovered only once it has run much longer than last time. */
 function hasRecovered(status: ContainerStatus | undefined, nowMs: number): boolean {
   if (!status?.ready) return false
   const { startedAt = '', finishedAt = '' } = status.lastState?.terminated ?? {}

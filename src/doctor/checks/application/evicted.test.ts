@@ -8,7 +8,7 @@ beforeAll(async () => {
 })
 afterAll(() => patient.stop())
 
-/** A pod that its node has ended with these words. */
+/** Creates a pod that its node has terminated with this reason and message. */
 async function end(name: string, reason: string, message: string) {
   const pods = patient.client.resource(resources.pods)
   await pods.create(podOf(name, { spec: { nodeName: 'elsewhere' } }))
@@ -16,7 +16,7 @@ async function end(name: string, reason: string, message: string) {
   await pods.updateStatus({ ...(await pods.get('default', name)), status: { phase: 'Failed', reason, message, startTime } })
 }
 
-test('what a node evicts for want of memory is one finding, put down to the node; it is over after an hour', async () => {
+test('evictions for memory pressure are one finding for an hour, attributed to the node', async () => {
   const message = 'The node was low on resource: memory. Threshold quantity: 100Mi, available: 80Mi. '
   await end('a', 'Evicted', message)
   await end('b', 'Evicted', message)
@@ -28,14 +28,14 @@ test('what a node evicts for want of memory is one finding, put down to the node
   expect(await patient.findings(evicted)).toEqual([])
 })
 
-test('a pod that broke its own limit is not put down to the node', async () => {
+test('the eviction of a pod that exceeded its own limit is not attributed to the node', async () => {
   await end('greedy', 'Evicted', 'Usage of EmptyDir volume "cache" exceeds the limit "1Gi". ')
   const [finding] = await patient.findings(evicted)
   expect(finding?.cause).toBe('Pod default/greedy was evicted: Usage of EmptyDir volume "cache" exceeds the limit "1Gi"')
   expect(finding?.because).toBeUndefined()
 })
 
-test('a Deployment whose every pod breaks its limit fails, though there is always a new one', async () => {
+test('a Deployment whose pods all exceed their limit is failing, although they are replaced', async () => {
   const message = 'Pod ephemeral local storage usage exceeds the total limit of containers 1Gi. '
   const pods = patient.client.resource(resources.pods)
   const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'logs', uid: '1', controller: true }]

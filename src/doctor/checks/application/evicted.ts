@@ -8,18 +8,18 @@ import { clipped } from '../../text.js'
 
 const recentMs = 60 * 60_000
 const repeatedMin = 3
-/** Refused by the kubelet at its door: the scheduler knew less than the node. */
+/** The reasons with which kubelet admission rejects a pod that the scheduler has placed. */
 const isRefusal = /^(?:OutOf\w+|UnexpectedAdmissionError|TopologyAffinityError|NodeAffinity)$/
 
 interface Put {
   readonly pod: Pod
   readonly says: string
-  /** The node was short of something; else the pod broke a limit of its own. */
+  /** True if the node lacked a resource, and false if the pod exceeded its own limit. */
   readonly isNode: boolean
   readonly agoMs: number
 }
 
-/** Pods that a node has thrown out or refused within the last hour. Their controllers replace them, so it is a warning of what comes again. */
+/** Finds pods that a node evicted or rejected in the last hour. Their controllers replace them, so the finding is usually only a risk. */
 export const evicted: Check = {
   id: 'evicted',
   area: 'application',
@@ -50,7 +50,7 @@ export const evicted: Check = {
         remedy: isNode
           ? 'Set resource requests that match actual usage so that the scheduler spreads the pods, or add capacity to the node.'
           : 'Raise the limit named in the eviction message, or reduce the amount of data that the pod writes.',
-        // A pod without a controller does not come back; one that breaks its own limit each time is of no use.
+        // It is a failure if a pod has no controller to replace it, or if its replacements keep exceeding the limit.
         ...(fault.some((each) => workload(each.pod).kind === 'Pod') || (!isNode && fault.length >= repeatedMin) ? {} : { isRisk: true }),
       }
     })
@@ -71,7 +71,7 @@ function endOf(pod: Pod, nowMs: number): Put | undefined {
   if (agoMs > recentMs) return undefined
   if (isRefusal.test(reason)) return { pod, agoMs, isNode: true, says: 'rejected' }
   if (reason !== 'Evicted') return undefined
-  // Upstream's texts of the eviction manager; everything else it says is about limits of the pod.
+  // These are the eviction manager's messages for node pressure. Its other messages concern the pod's own limits.
   const short = /low on resource: ([\w.-]+?)\. /.exec(`${message} `)?.[1] ?? /had condition: \[?([\w ]+)/.exec(message)?.[1]
   return short
     ? { pod, agoMs, isNode: true, says: `ran low on ${short} and evicted` }

@@ -13,7 +13,7 @@ const codes: Readonly<Record<number, string>> = {
   127: 'command not found',
 }
 
-/** What the code says beyond "failed", by the conventions of shells; undefined where only the program knows. */
+/** Returns the conventional shell meaning of an exit code, or undefined if the code is specific to the application. */
 export function exitCodeMeaning(code: number): string | undefined {
   return codes[code] ?? signals[code - 128]
 }

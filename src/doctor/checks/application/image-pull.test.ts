@@ -24,7 +24,7 @@ test('an image that cannot be pulled is one finding for all pods of a Deployment
   )
 })
 
-test('an image that the node has is asked for only because of its pull policy', async () => {
+test('an image that exists on the node is pulled only because of its pull policy', async () => {
   const nodes = patient.client.resource(resources.nodes)
   const node = await nodes.get('', 'node-1')
   const names = ['docker.io/library/app:latest']

@@ -17,7 +17,7 @@ const reasons: ReadonlySet<string> = new Set([
   'RegistryUnavailable',
 ])
 
-/** Images that the kubelet cannot get, and pull secrets that are named but missing, which is the usual reason at a private registry. */
+/** Finds images that cannot be pulled, and missing image pull Secrets, which are the usual cause with a private registry. */
 export const imagePull: Check = {
   id: 'image-pull',
   area: 'application',

@@ -3,7 +3,7 @@ import { deploymentOf, podOf, resources, startPatient } from '../../testdata/pat
 import { viewCluster } from '../../cluster-view.js'
 import { initBlocked } from './init-blocked.js'
 
-test('an init container that waits on and on is found, with the Service that it waits for; sidecars run for ever by right', async () => {
+test('a blocked init container is reported with the Service that it waits for, but a sidecar is not', async () => {
   const patient = await startPatient()
   const spec = { selector: { app: 'db' }, ports: [{ port: 5432 }] }
   await patient.client.resource(resources.services).create({ metadata: { name: 'db', namespace: 'default' }, spec })
@@ -26,7 +26,7 @@ test('an init container that waits on and on is found, with the Service that it 
   await patient.stop()
 })
 
-test('an init container that waits for a Service that does not exist is told soon', async () => {
+test('an init container that waits for a missing Service is reported early', async () => {
   const patient = await startPatient()
   const initContainers = [{ name: 'wait', image: 'busybox', command: ['sh', '-c', 'until nslookup db; do sleep 2; done'] }]
   const spec = { containers: [{ name: 'main', image: 'app:1' }], initContainers }

@@ -10,19 +10,19 @@ import { containerText, isInit, isLikeSidecar } from './containers.js'
 import { servicesBlamed } from './services-blamed.js'
 import { unknownService, unknownServiceAdvice } from './unknown-service.js'
 
-/** Migrations and downloads take their time. */
+/** Migrations and downloads can take several minutes. */
 const patienceMs = 5 * 60_000
-/** What is installed together is there by now. */
+/** A Service that is installed together with the pod exists after this time. */
 const unknownMs = 60_000
 
 interface Blocked extends ContainerSeen {
   readonly name: string
   readonly log: readonly string[]
-  /** It waits for this Service, which does not exist. */
+  /** The missing Service that the container waits for. */
   readonly service: string | undefined
 }
 
-/** Init containers that run on and on: most wait for something that does not come. */
+/** Finds init containers that do not finish, usually because they wait for a dependency. */
 export const initBlocked: Check = {
   id: 'init-blocked',
   area: 'application',

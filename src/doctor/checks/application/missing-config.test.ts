@@ -17,7 +17,7 @@ const keyOf = (kind: 'configMapKeyRef' | 'secretKeyRef', key: string, optional =
   withContainer({ env: [{ name: 'X', valueFrom: { [kind]: { name: 'settings', key, optional } } }] })
 const about = async (name: string) => (await patient.findings(missingConfig)).filter((finding) => finding.about[0]?.name.startsWith(name))
 
-test('an object that is missing is one finding for all who need it, and a volume gets time to appear', async () => {
+test('a missing object is one finding for all its pods, and a volume source gets time to appear', async () => {
   const deployments = patient.client.resource(resources.deployments)
   const volumes = [{ name: 'config', configMap: { name: 'absent' } }]
   await deployments.create(deploymentOf('env', 2, { spec: withContainer({ envFrom: [{ configMapRef: { name: 'absent' } }] }) }))
@@ -38,7 +38,7 @@ test('an object that is missing is one finding for all who need it, and a volume
   expect(findings[0]?.evidence.join()).toContain('configmap "absent" not found')
 })
 
-test('a key that is missing is named, of Secrets by the word of the kubelet', async () => {
+test("a missing key is named, using the kubelet's error for a Secret", async () => {
   const pods = patient.client.resource(resources.pods)
   await pods.create(podOf('map-key', { spec: keyOf('configMapKeyRef', 'size') }))
   await pods.create(podOf('secret-key', { spec: keyOf('secretKeyRef', 'password') }))
@@ -55,7 +55,7 @@ test('a key that is missing is named, of Secrets by the word of the kubelet', as
   expect(await cause('mounted-key')).toContain('Secret default/settings has no key cert')
 })
 
-test('what is optional or there is not missed, even when the pod waits for something else', async () => {
+test('optional and existing objects are not reported, even if the pod is waiting', async () => {
   const pods = patient.client.resource(resources.pods)
   const annotations = { 'sim.quorate.dev/image-pull-error': 'not found' }
   await pods.create(podOf('optional', { annotations, spec: keyOf('configMapKeyRef', 'size', true) }))
@@ -64,7 +64,7 @@ test('what is optional or there is not missed, even when the pod waits for somet
   expect([...(await about('optional')), ...(await about('there'))]).toEqual([])
 })
 
-test('a pod that has no node yet fails by it later', async () => {
+test('a missing object is only a risk for an unscheduled pod', async () => {
   const spec = { ...withContainer({ envFrom: [{ secretRef: { name: 'later' } }] }), nodeSelector: { no: 'such' } }
   await patient.client.resource(resources.pods).create(podOf('unscheduled', { spec }))
   await patient.clock.advance(40_000)

@@ -14,7 +14,7 @@ import { visible } from '../../visible.js'
 import { simulatedWriters, type WriterOf } from './simulated-writers.js'
 
 const configError = 'CreateContainerConfigError'
-/** What is applied together comes in any order, and some controllers write a Secret only when they run. */
+/** Objects that are applied together arrive in any order, and some controllers create a Secret only after they start. */
 const youngMs = 30_000
 const ownersMost = 3
 
@@ -22,7 +22,7 @@ interface Missing {
   readonly pod: Pod
   readonly kind: Need['kind']
   readonly name: string
-  /** undefined: the whole object. */
+  /** The missing key, or undefined if the whole object is missing. */
   readonly key: string | undefined
   /** All keys that the pod needs from the object. */
   readonly keys: readonly string[]
@@ -31,7 +31,7 @@ interface Missing {
   readonly told: readonly string[]
 }
 
-/** Pods that wait for a ConfigMap, a Secret or a key of one that is not there. One finding for each that is missing, whoever needs it. */
+/** Finds pods that wait for a missing ConfigMap, Secret or key. Each missing item is one finding, however many pods need it. */
 export const missingConfig: Check = {
   id: 'missing-config',
   area: 'application',
@@ -83,11 +83,11 @@ async function missingOf(cluster: ClusterView, pod: Pod): Promise<readonly Missi
     const isThere = kind === 'secret' ? isNotComplainedOf(pod, name, told) : (key: string) => present.includes(key)
     return keys.filter((key) => !isThere(key)).map((key) => ({ ...found, key, present }))
   })
-  // Several containers may need the same.
+  // Several containers may need the same object or key.
   return grouped((await Promise.all(missing)).flat(), ({ kind, name, key }) => `${kind} ${name} ${key}`).map(([first]) => first)
 }
 
-/** What the kubelet says of it, newest first. */
+/** Returns the kubelet's messages about the pod, newest first. */
 async function toldOf(cluster: ClusterView, pod: Pod): Promise<readonly string[]> {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {}
   const waiting = [...initContainerStatuses, ...containerStatuses].flatMap(({ name, state }) =>
@@ -103,7 +103,7 @@ async function keysOf(cluster: ClusterView, { metadata }: Pod, name: string): Pr
   return Object.keys({ ...map?.data, ...map?.binaryData })
 }
 
-/** Contents of Secrets are not read, so the kubelet's word is taken: its texts of environments and of volumes. */
+/** The doctor does not read the contents of Secrets, so it relies on the kubelet's errors for variables and volumes. */
 function isNotComplainedOf({ metadata }: Pod, name: string, told: readonly string[]): (key: string) => boolean {
   return (key) =>
     !told.some(
@@ -124,7 +124,7 @@ function findingOf(fault: readonly [Missing, ...Missing[]], owners: readonly str
     ...(name === rootCaConfigMap ? { because: controllerManagerSubjects } : {}),
     evidence: [`${podsText([pod, ...others.map((each) => each.pod)])} cannot start`, ...told.slice(0, 2).map(clipped)],
     ...adviceOf(fault[0]),
-    // It is not what holds them yet.
+    // The missing object does not block pods that are not scheduled yet.
     ...(fault.every((each) => !each.pod.spec?.nodeName) ? { isRisk: true } : {}),
   }
 }

@@ -13,7 +13,7 @@ const annotations = { 'sim.quorate.dev/ready-after': '1h' }
 const withContainer = (more: Partial<Container>) => ({ containers: [{ name: 'main', image: 'app:1', ...more }] })
 const about = async (name: string) => (await patient.findings(notReady)).filter((finding) => finding.about[0]?.name.startsWith(name))
 
-test('a readiness probe that keeps failing is told with what it asks and what it gets', async () => {
+test('a failing readiness probe is reported with its request and response', async () => {
   const spec = withContainer({ ports: [{ containerPort: 8080 }], readinessProbe: { httpGet: { path: '/ready', port: 8080 } } })
   await patient.client.resource(resources.deployments).create(deploymentOf('web', 2, { annotations, spec }))
   await patient.client.resource(resources.pods).create(podOf('healthy'))
@@ -36,7 +36,7 @@ test('a readiness probe that keeps failing is told with what it asks and what it
   expect(findings[0]?.confidence).toBeUndefined()
 })
 
-test('an answer that the path is unknown asks for another path', async () => {
+test('a response that the path is unknown leads to advice about the path', async () => {
   const spec = withContainer({ readinessProbe: { httpGet: { path: '/ready', port: 8080 } } })
   await patient.client.resource(resources.pods).create(podOf('path', { annotations, spec }))
   await patient.client.resource(resources.events).create({
@@ -49,7 +49,7 @@ test('an answer that the path is unknown asks for another path', async () => {
   expect((await about('path'))[0]?.remedy).toBe('Correct the path of the readinessProbe, or make the application serve that path.')
 })
 
-test('a probe of a port that the container does not declare is worth a hint', async () => {
+test('a probe of an undeclared port gets a hint', async () => {
   const ports = [{ name: 'http', containerPort: 8080 }]
   const pods = patient.client.resource(resources.pods)
   await pods.create(podOf('number', { annotations, spec: withContainer({ ports, readinessProbe: { tcpSocket: { port: 80 } } }) }))
@@ -62,7 +62,7 @@ test('a probe of a port that the container does not declare is worth a hint', as
 test('a startup probe is given time', async () => {
   const spec = withContainer({ startupProbe: { exec: { command: ['up'] }, failureThreshold: 100 } })
   const pods = patient.client.resource(resources.pods)
-  // No kubelet looks after it: the test says what its node does.
+  // The pod's node has no kubelet, so the test writes the status.
   await pods.create(podOf('starting', { spec: { ...spec, nodeName: 'elsewhere' } }))
   const runsFor = async (ms: number) => {
     const startedAt = new Date(patient.clock.now() - ms).toISOString()

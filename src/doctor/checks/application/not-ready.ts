@@ -12,7 +12,7 @@ import { servicesBlamed } from './services-blamed.js'
 import { unknownService, unknownServiceAdvice } from './unknown-service.js'
 
 const patienceMs = 60_000
-/** Slow programs have a startup probe for just that reason. */
+/** A container with a startup probe is expected to start slowly. */
 const startupPatienceMs = 5 * 60_000
 
 interface Unready extends ContainerSeen {
@@ -22,7 +22,7 @@ interface Unready extends ContainerSeen {
   readonly sinceMs: number
 }
 
-/** Containers that run, but get no requests. Those that end meanwhile are for crash-loop. */
+/** Finds containers that run but are not ready. The crash-loop check covers those that also exit. */
 export const notReady: Check = {
   id: 'not-ready',
   area: 'application',
@@ -49,7 +49,7 @@ export const notReady: Check = {
   },
 }
 
-/** undefined: it is ready, or need not be. */
+/** Returns undefined if the container is ready or does not need to be. */
 function unreadySinceMs(seen: ContainerSeen): number | undefined {
   const { pod, status } = seen
   const startedAt = status?.state?.running?.startedAt
@@ -65,7 +65,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [Unready, ...Unre
   const log = await cluster.lastLines(pod, container.name)
   const hint = probe && portHint(first, probe)
   const which = kind === 'Startup' ? 'has not passed its startup probe' : 'is not ready'
-  // It serves, but not this path or port: whatever else it misses is another matter.
+  // If the probe has the wrong path or port, a missing Service is not the cause.
   const service = hint || isWrongPath(answer) ? undefined : await unknownService(cluster, pod, log)
   const why = service
     ? `: it tries to reach Service ${service}, which does not exist`

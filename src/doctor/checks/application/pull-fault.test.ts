@@ -30,12 +30,12 @@ test.each([
   expect(pullFault(image, message).why).toBe(why)
 })
 
-test('an image without a registry in its name is of docker.io', () => {
+test('the default registry is docker.io', () => {
   expect(pullFault('app:dev', 'docker.io/library/app:dev: not found').why).toBe('docker.io has no such image or tag')
   expect(pullFault('shop/app', 'not found').why).toContain('docker.io')
   expect(pullFault('localhost:5000/app', 'not found').why).toContain('localhost:5000')
 })
 
-test('what each layer has put in front is left out', () => {
+test('the prefixes of wrapped errors are removed', () => {
   expect(pullText(`Back-off pulling image "${image}": ErrImagePull: ${unresolved}${head}Bad Gateway`)).toBe(`${head}Bad Gateway`)
 })

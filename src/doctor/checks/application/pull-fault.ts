@@ -1,8 +1,8 @@
-/** Why an image cannot be pulled, from what containerd, CRI-O and registries say: the API has one reason for all of it. */
+/** Classifies image pull errors by the messages of containerd, CRI-O and registries, because the API has one reason for all of them. */
 import { clipped } from '../../text.js'
 
 export interface PullFault {
-  /** Goes on after "image app:1 of Deployment shop/web cannot be pulled: ". */
+  /** The phrase that follows "image app:1 of Deployment shop/web cannot be pulled: ". */
   readonly why: string
   readonly remedy: string
 }
@@ -13,11 +13,11 @@ type Reader = readonly [
 ]
 
 const toName = 'Check the image name and tag.'
-/** Images of this machine's own builder are in no registry. */
+/** A locally built image is not in any registry. */
 const toLoad =
   'If you built the image locally, load it into the nodes with `quorate load` or `kind load`, and set imagePullPolicy: IfNotPresent.'
 
-/** The first that fits counts: a registry that refuses a name may say "not found", too. */
+/** The first match wins, because a registry that denies access may also report "not found". */
 const readers: readonly Reader[] = [
   [
     /not present with pull policy of Never/,
@@ -85,7 +85,7 @@ const readers: readonly Reader[] = [
   ],
 ]
 
-/** Without what each layer has put in front: the image is known by then. */
+/** Removes the prefixes of wrapped errors, which only repeat the image name. */
 export const pullText = (message: string): string => clipped(message.replace(/^.*(?:unpack image|resolve reference) "[^"]*": /s, ''))
 
 export function pullFault(image: string, message: string, secrets: readonly string[] = []): PullFault {
@@ -101,7 +101,7 @@ export function pullFault(image: string, message: string, secrets: readonly stri
   }
 }
 
-/** By the rule of Docker's names: what is before the first slash is a registry only when it looks like a host. */
+/** As in Docker, the part before the first slash is a registry only if it looks like a hostname. */
 export function registryOf(image: string): string {
   const [first = '', ...rest] = image.split('/')
   return rest.length > 0 && /[.:]|^localhost$/.test(first) ? first : 'docker.io'

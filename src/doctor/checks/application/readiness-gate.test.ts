@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { podOf, resources, startPatient } from '../../testdata/patient.js'
 import { readinessGate } from './readiness-gate.js'
 
-test('a pod whose readiness gate nobody sets is found once its containers have been ready for a while', async () => {
+test("an unset readiness gate is reported once the pod's containers have been ready for a while", async () => {
   const patient = await startPatient()
   const spec = { readinessGates: [{ conditionType: 'example.com/target-healthy' }] }
   await patient.client.resource(resources.pods).create(podOf('gated', { spec }))

@@ -5,18 +5,18 @@ import type { Check } from '../../check.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
 
-/** Load balancers take a minute or two to know a new target. */
+/** Load balancers take a minute or two to register a new target. */
 const patienceMs = 3 * 60_000
 
 interface Gated {
   readonly pod: Pod
   readonly gate: string
-  /** What the gate's condition says; undefined when nobody has ever set it. */
+  /** A description of the gate's condition, or undefined if it was never set. */
   readonly says: string | undefined
   readonly waitsMs: number
 }
 
-/** Pods whose containers are all ready, but which wait for a condition that somebody else is to set (KEP-580). */
+/** Finds pods whose containers are all ready, but that wait for a controller to set a readiness gate (KEP-580). */
 export const readinessGate: Check = {
   id: 'readiness-gate',
   area: 'application',

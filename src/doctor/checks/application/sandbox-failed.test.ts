@@ -4,12 +4,12 @@ import { sandboxFailed } from './sandbox-failed.js'
 
 let patient: Patient
 beforeAll(async () => {
-  // Its pods are of a node that is not there, so that no kubelet looks after them.
+  // The pods are bound to a node that does not exist, so that no kubelet manages them.
   patient = await startPatient({ controllers: ['*', '-pod-garbage-collector-controller'] })
 })
 afterAll(() => patient.stop())
 
-/** What is found of new pods whose node says this, once and again. */
+/** Returns the findings for new pods whose node repeatedly reports this error. */
 async function foundWith(message: string, ...names: readonly string[]) {
   const [pods, events] = [patient.client.resource(resources.pods), patient.client.resource(resources.events)]
   const lastTransitionTime = `${new Date(patient.clock.now()).toISOString().slice(0, 19)}Z`
@@ -37,13 +37,13 @@ async function foundWith(message: string, ...names: readonly string[]) {
 const failed = 'Failed to create pod sandbox: rpc error: code = Unknown desc = '
 const runc = `${failed}failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: `
 
-test('a memory limit that not even the sandbox fits into', async () => {
+test('a memory limit that is too low for the sandbox', async () => {
   expect(await foundWith(`${runc}container init was OOM-killed (memory limit too low?): unknown`, 'tiny')).toEqual([
     'Pod default/tiny cannot start on node worker: its memory limit is too low to create the pod sandbox',
   ])
 })
 
-test('a network plugin that fails meets all pods of the node', async () => {
+test('a failing network plugin affects all pods on the node', async () => {
   const plugin = 'plugin type="calico" failed (add): error getting ClusterInformation: connection is unauthorized: Unauthorized'
   expect(await foundWith(`${failed}failed to setup network for sandbox "31d65d": ${plugin}`, 'one', 'two')).toEqual([
     'new pods cannot start on node worker: network plugin calico failed: error getting ClusterInformation: connection is unauthorized: Unauthorized',

@@ -10,13 +10,13 @@ import { clipped } from '../../text.js'
 import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
 import { adviceOn } from '../network/addons/repairs.js'
 
-/** The network of a node that has just joined is refused a few times before its add-on runs. */
+/** On a new node, network setup fails a few times before the network add-on runs. */
 const graceMs = 30_000
 
 interface Problem extends Advice {
-  /** Goes on after "Deployment shop/web cannot start on node-1: ", or after "new pods cannot start on node-1: ". */
+  /** The phrase that follows "Deployment shop/web cannot start on node-1: " or "new pods cannot start on node-1: ". */
   readonly why: string
-  /** It meets every pod of the node. */
+  /** Set if the problem affects every pod on the node. */
   readonly isOfNode?: true
 }
 
@@ -25,7 +25,7 @@ interface Stuck extends Problem {
   readonly message: string
 }
 
-/** Pods that have a node but not even a sandbox there. Their status says ContainerCreating for ever, only an event says why. */
+/** Finds scheduled pods without a sandbox. They stay in ContainerCreating, and only an event shows the reason. */
 export const sandboxFailed: Check = {
   id: 'sandbox-failed',
   area: 'application',
@@ -56,7 +56,7 @@ async function stuckOf(cluster: ClusterView, pod: Pod): Promise<readonly Stuck[]
   return reason === 'FailedCreatePodSandBox' ? [{ pod, message, ...problemOf(cluster, pod.spec?.nodeName ?? '', message) }] : []
 }
 
-/** The texts of containerd and runc, and of the CNI's library. */
+/** Classifies the messages of containerd, runc and libcni. */
 function problemOf(cluster: ClusterView, node: string, message: string): Problem {
   if (/memory limit too low/.test(message))
     return {

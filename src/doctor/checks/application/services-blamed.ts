@@ -8,20 +8,23 @@ import { selectsPod } from '../network/services.js'
 import { denialsIn, permissionsSubject } from './access-denial.js'
 import { failedPeerLookups } from './peer-lookups.js'
 
-/** How programs of all languages say that somebody else does not answer, and how scripts wait for that. */
+/** Matches common connection errors, and the messages of scripts that wait for a server. */
 const complaint =
   /refused|time(?:d |-)?out|no such host|not found|notfound|not known|resol|unreachable|connect|wait|until|no route|deadline/i
 
-/** A name that is not there is no fault of the DNS; these are answers that did not come. */
+/** Matches lookups that got no answer. A name that does not exist is not a DNS failure. */
 const unresolved = /name resolution|EAI_AGAIN|servers could be reached|server misbehaving|lookup .*time/i
 
 /** The signs of packets that do not arrive. The last two are from CoreDNS. */
 const unanswered = /time(?:d |-)?out|no route|unreachable|bad address|waiting for Kubernetes API|Still waiting on/i
 
 /**
- * Services that a container complains about or waits for, by their names or addresses, and the cluster's DNS where names do not resolve:
- * where one of them has trouble of its own, that is why. Its own Service is not among them. The result also has the pod's permissions if
- * a request was denied, the StatefulSet pod names that did not resolve, and its connections unless the log is about something else.
+ * Returns the subjects whose problems would explain the errors in a container's log:
+ * - The Services that it mentions by name or address, except for the pod's own.
+ * - Cluster DNS, if lookups fail.
+ * - The pod's permissions, if a request was denied.
+ * - The StatefulSet pod names that did not resolve.
+ * - The pod's connections, unless the log is about something else.
  */
 export async function servicesBlamed(cluster: ClusterView, pod: Pod, lines: readonly string[]): Promise<readonly Subject[]> {
   const words = new Set(

@@ -1,4 +1,4 @@
-/** Why the runtime could not start a container, or the kubelet ended it at once: from their messages, which tell every layer. */
+/** Explains why the runtime could not start a container or the kubelet killed it immediately, from their wrapped error messages. */
 import type { Container } from '../../../api/types/core-v1.js'
 import { clipped } from '../../text.js'
 import { handlerText } from './containers.js'
@@ -7,7 +7,7 @@ import type { CrashFault } from './crash-fault.js'
 const says = 'cannot start'
 
 export function startFault(message: string): CrashFault {
-  // The last layer knows.
+  // The innermost error has the cause.
   const why = message
     .replace(/^.*(?:unable to start container process|error during container init): /s, '')
     .replace(/: unknown$| \(pod: .*\)$/, '')
@@ -30,7 +30,7 @@ export function startFault(message: string): CrashFault {
   }
 }
 
-/** `message`: of the kubelet, which keeps the hook's own words only until it starts the container again. */
+/** `message` comes from the kubelet, which retains the hook's output only until it restarts the container. */
 export function hookFault({ lifecycle }: Container, message: string): CrashFault {
   const [, error, output] = / failed - error: (.*?)(?:, message: "(.*)")?$/s.exec(message) ?? []
   const said = output?.replaceAll('\\n', ' ').trim() || error

@@ -10,7 +10,7 @@ afterAll(() => patient.stop())
 
 const about = async (name: string) => (await patient.findings(stuckTerminating)).filter((finding) => finding.about[0]?.name === name)
 
-test('a finalizer that nobody removes is named; a pod that takes its grace period is not', async () => {
+test('a stuck finalizer is named, and a pod within its grace period is not reported', async () => {
   const pods = patient.client.resource(resources.pods)
   const held = podOf('held')
   await pods.create({ ...held, metadata: { ...held.metadata, finalizers: ['example.com/backup'] } })
@@ -28,7 +28,7 @@ test('a finalizer that nobody removes is named; a pod that takes its grace perio
   ])
 })
 
-test('pods of a node that does not answer are put down to the node', async () => {
+test('terminating pods on an unreachable node are attributed to the node', async () => {
   const pods = patient.client.resource(resources.pods)
   await pods.create(podOf('lost', { spec: { nodeName: 'node-2' } }))
   await patient.clock.advance(5_000)

@@ -8,19 +8,19 @@ import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, podsText, workloadOf } from '../../workloads.js'
 import { clipped } from '../../text.js'
 
-/** Beyond the grace period: volumes are unmounted, and finalizers take their time. */
+/** The time allowed after the grace period for unmounting volumes and running finalizers. */
 const patienceMs = 60_000
 
 interface Stuck {
   readonly pod: Pod
   readonly finalizers: string
-  /** undefined: its node is well. */
+  /** The name of the pod's node, if that node is not Ready. */
   readonly lostNode: string | undefined
-  /** The Node itself is deleted. */
+  /** True if the Node has been deleted. */
   readonly isNodeGone: boolean
 }
 
-/** Pods that were deleted long ago and are still there, with what holds them. */
+/** Finds pods that still exist long after their deletion, and the reason. */
 export const stuckTerminating: Check = {
   id: 'stuck-terminating',
   area: 'application',
@@ -41,7 +41,7 @@ export const stuckTerminating: Check = {
   },
 }
 
-/** The time of deletion is when the grace period ends. */
+/** The deletionTimestamp is the end of the grace period. */
 function lateMs({ metadata: { deletionTimestamp } }: Pod, nowMs: number): number {
   return deletionTimestamp ? nowMs - Date.parse(deletionTimestamp) : 0
 }
@@ -49,7 +49,7 @@ function lateMs({ metadata: { deletionTimestamp } }: Pod, nowMs: number): number
 function stuckOf(pod: Pod, nodes: ReadonlyMap<string | undefined, Node>): Stuck {
   const { finalizers = [], deletionGracePeriodSeconds } = pod.metadata
   const name = pod.spec?.nodeName
-  // The kubelet deletes a pod that has ended once more, with no grace: from then on it is only the finalizers.
+  // The kubelet deletes a terminated pod again with no grace period. After that, only finalizers can hold it.
   const isOver = !name || deletionGracePeriodSeconds === 0 || pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed'
   if (finalizers.length > 0 && isOver) return { pod, finalizers: finalizers.join(', '), lostNode: undefined, isNodeGone: false }
   const isWell = nodes.get(name)?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True')

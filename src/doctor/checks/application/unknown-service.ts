@@ -5,7 +5,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { meantHost } from '../network/meant-host.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 
-/** How resolvers and programs say that there is no such name: Go, Node, nslookup, busybox, curl and libpq, Java, nginx, MySQL, wget, Python. */
+/** Matches the "unknown host" errors of Go, Node.js, nslookup, BusyBox, curl, libpq, Java, nginx, MySQL, wget and Python. */
 const sayings: readonly RegExp[] = [
   /lookup (\S+?)(?: on \S+)?: no such host/,
   /getaddrinfo ENOTFOUND (\S+)/,

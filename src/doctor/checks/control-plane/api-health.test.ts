@@ -10,11 +10,11 @@ beforeAll(async () => {
 })
 afterAll(() => patient.stop())
 
-test('an API server that is ready is no finding', async () => {
+test('a ready API server is not reported', async () => {
   expect(await patient.findings(apiHealth)).toEqual([])
 })
 
-test('etcd out of reach is put down to its pods', async () => {
+test('an unreachable etcd is attributed to its pods', async () => {
   await patient.client.resource(resources.pods).create(mirrorPod('etcd', 'node-1'))
   const body = '[+]ping ok\n[-]etcd failed: reason withheld\n[+]informer-sync ok\nreadyz check failed\n'
   const view = viewCluster(patient.client, { nowMs: patient.clock.now() })

@@ -8,7 +8,7 @@ import { componentOf, staticPods } from './components.js'
 /** Every cluster has this Service for its API servers. */
 const apiServer = { kind: 'Service', namespace: 'default', name: 'kubernetes' }
 
-/** What the API server that answers says of itself; behind a load balancer the others may be well. */
+/** Reads /readyz from one API server. Others behind the same load balancer may be healthy. */
 export const apiHealth: Check = {
   id: 'api-health',
   area: 'control-plane',

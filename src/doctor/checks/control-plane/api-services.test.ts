@@ -13,7 +13,7 @@ afterAll(() => patient.stop())
 
 const namespace = (name: string) => patient.client.resource(resources.namespaces).create({ metadata: { name } })
 
-test('APIs that the API server serves itself, and namespaces that go at once, are no finding', async () => {
+test('built-in APIs and promptly deleted namespaces are not reported', async () => {
   await namespace('short')
   await patient.client.resource(resources.namespaces).delete('', 'short')
   await patient.clock.advance(settledMs)
@@ -21,7 +21,7 @@ test('APIs that the API server serves itself, and namespaces that go at once, ar
   expect(await patient.findings(terminatingNamespaces)).toEqual([])
 })
 
-test('a finalizer that nobody takes off keeps its namespace, and is named', async () => {
+test('a finalizer that blocks the deletion of a namespace is named', async () => {
   await namespace('kept')
   const metadata = { name: 'stubborn', namespace: 'kept', finalizers: ['example.com/backup'] }
   await patient.client.resource(resources.configMaps).create({ metadata })
@@ -33,7 +33,7 @@ test('a finalizer that nobody takes off keeps its namespace, and is named', asyn
   )
 })
 
-test('pods that do not go keep their namespace, and what holds them is named', async () => {
+test('terminating pods that block the deletion of a namespace are explained', async () => {
   await namespace('crowded')
   await patient.clock.advance(1_000)
   const { metadata, ...pod } = podOf('p')
@@ -50,7 +50,7 @@ test('pods that do not go keep their namespace, and what holds them is named', a
   await patient.clock.advance(60_000)
 })
 
-test('an aggregated API without a server explains namespaces that do not go', async () => {
+test('an aggregated API without a server explains namespaces stuck in Terminating', async () => {
   const spec = { group: 'metrics.k8s.io', version: 'v1beta1', groupPriorityMinimum: 100, versionPriority: 100, insecureSkipTLSVerify: true }
   const service = { namespace: 'kube-system', name: 'metrics-server' }
   await patient.client.resource(resources.apiServices).create({ metadata: { name: 'v1beta1.metrics.k8s.io' }, spec: { ...spec, service } })

@@ -11,7 +11,7 @@ import { backendOf } from './backend.js'
 const youngMs = 120_000
 const defaultPort = 443
 
-/** APIs that another server answers for: metrics-server, adapters of metrics, and what add-ons bring. */
+/** Checks aggregated APIs, such as those of metrics-server, metrics adapters and other add-ons. */
 export const unavailableApis: Check = {
   id: 'api-services',
   area: 'control-plane',

@@ -1,7 +1,7 @@
 import { pemBlocks } from '../../../base/pem.js'
 import { notAfterMsOf } from '../../../pki/signing-requests.js'
 
-/** What is wrong with the authorities (base64 of PEM) that a server's certificate is checked against; undefined: nothing that shows. */
+/** Returns the problem with a caBundle (base64-encoded PEM), or undefined if none is apparent. */
 export function authorityFault(caBundle: string | undefined, nowMs: number): string | undefined {
   if (!caBundle) return 'its caBundle is empty, so the API server does not trust its certificate'
   const ends = pemBlocks(Buffer.from(caBundle, 'base64').toString()).flatMap(({ der }) => notAfterMsOf(der) ?? [])

@@ -1,4 +1,4 @@
-/** The Service that the API server itself calls: behind webhooks and aggregated APIs. */
+/** Inspects the Service behind a webhook or an aggregated API. */
 import { selectorOfLabels } from '../../../api/selectors/label.js'
 import type { Service } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
@@ -15,15 +15,15 @@ export interface BackendName {
 }
 
 export interface Backend {
-  /** Why it cannot answer: "Service policy/webhook does not exist"; undefined: it seems to be able to. */
+  /** The reason why the backend cannot respond, such as "Service policy/webhook does not exist". Undefined if it looks healthy. */
   readonly fault: string | undefined
-  /** The Service, its pods and what makes them. */
+  /** The Service, its pods and their workloads. */
   readonly because: readonly Subject[]
   /** False if the Service exists, but does not forward the port to pods that it selects. */
   readonly leadsToPods: boolean
 }
 
-/** Asked for by name: a view of one namespace lacks the others, and all endpoints of a big cluster are many. */
+/** Reads the Service by name, because it may be outside the selected namespace, and a large cluster has too many endpoints to list. */
 export async function backendOf(cluster: ClusterView, { namespace, name, port }: BackendName): Promise<Backend> {
   const called = `Service ${namespace}/${name}`
   const subject = { kind: 'Service', namespace, name }

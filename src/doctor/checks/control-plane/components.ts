@@ -1,11 +1,11 @@
-/** Components of the control plane as their nodes show them: mirrors of static pods, as kubeadm lays them out. Managed clusters show none. */
+/** Finds control plane components by their mirror pods, in kubeadm's layout. Managed clusters have none. */
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import type { Subject } from '../../subject.js'
 import { isStatic } from '../../workloads.js'
 
-/** What every kubeadm control plane runs beside etcd. */
+/** The components that every kubeadm control plane node runs, apart from etcd. */
 export const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const
 
 export async function staticPods(cluster: ClusterView): Promise<readonly Pod[]> {
@@ -21,7 +21,7 @@ export function controlPlaneNodes(pods: readonly Pod[]): readonly string[] {
   return [...new Set(pods.filter((pod) => known.has(componentOf(pod))).flatMap(({ spec }) => spec?.nodeName ?? []))]
 }
 
-/** Kubelets name the mirror of a static pod after it and the node. */
+/** The kubelet names a mirror pod after the static pod and the node. */
 export function staticPodOn(node: string, component: string): Subject {
   return { kind: 'Pod', namespace: 'kube-system', name: `${component}-${node}` }
 }

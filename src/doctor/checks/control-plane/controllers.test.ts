@@ -4,7 +4,7 @@ import { missingConfig } from '../application/missing-config.js'
 import { unavailable } from '../workload/unavailable.js'
 import { controllers } from './controllers.js'
 
-test('an API server without a controller manager is told by what nobody has looked at', async () => {
+test('a missing controller manager is detected from unreconciled workloads', async () => {
   const patient = await startPatient({ controllers: ['serviceaccount-controller'] })
   await patient.client.resource(resources.deployments).create(deploymentOf('web', 2))
   const sources = [{ configMap: { name: 'kube-root-ca.crt' } }]
@@ -24,7 +24,7 @@ test('an API server without a controller manager is told by what nobody has look
   await patient.stop()
 })
 
-test('a Deployment that its controller knows is no finding, whatever its pods do', async () => {
+test('a reconciled Deployment is not reported, regardless of its pods', async () => {
   const patient = await startPatient()
   await patient.client.resource(resources.deployments).create(deploymentOf('web', 2, { annotations: { 'sim.quorate.dev/exit-code': '1' } }))
   await patient.clock.advance(180_000)

@@ -4,12 +4,12 @@ import { changedAt, msSince } from '../../age.js'
 import type { Check } from '../../check.js'
 import { controllerManagerSubjects, subjectOf, subjectText } from '../../subject.js'
 
-/** Far more than a controller with much to do takes to come to an object. */
+/** Much longer than a busy controller takes to reconcile an object. */
 const unseenMs = 90_000
 
 type Observed = KubeObject & { readonly status?: { readonly observedGeneration?: number } }
 
-/** Where a controller manager has never run, or runs without leader election, no lease tells of it; what it has not done does. */
+/** Detects a missing controller manager from unreconciled workloads. It has no Lease if it never ran or runs without leader election. */
 export const controllers: Check = {
   id: 'controllers',
   area: 'control-plane',

@@ -21,7 +21,7 @@ function definitionOf(plural: string, kind: string, parts: Partial<CustomResourc
   return { metadata: { name: `${plural}.example.com` }, spec }
 }
 
-test('a definition whose names are taken is not served, and one without its conversion webhook is not converted', async () => {
+test('a CRD with conflicting names or a missing conversion webhook is reported', async () => {
   const service = { namespace: 'default', name: 'converter' }
   const conversion = { strategy: 'Webhook' as const, webhook: { conversionReviewVersions: ['v1'], clientConfig: { service } } }
   const crds = patient.client.resource(resources.customResourceDefinitions)
@@ -38,7 +38,7 @@ test('a definition whose names are taken is not served, and one without its conv
   ])
 })
 
-test('a kubelet whose serving certificate nobody approves is named; one that has asked just now is not', async () => {
+test('an unapproved kubelet serving CSR is reported unless it is new', async () => {
   const username = 'system:node:node-1'
   const kubelet = patient.clientAs({ name: username, groups: ['system:nodes', 'system:authenticated'] })
   const { request } = await createRequest({ commonName: username, organizations: ['system:nodes'], dnsNames: ['node-1'] })

@@ -17,11 +17,11 @@ async function elect(name: string): Promise<void> {
   await patient.client.resource(resources.leases).create({ metadata: { name, namespace: 'kube-system' }, spec })
 }
 
-test('leases that do not exist, as on managed clusters, are no finding', async () => {
+test('missing Leases, as on managed clusters, are not reported', async () => {
   expect(await patient.findings(leaders)).toEqual([])
 })
 
-test('a lease that nobody renews is found when others had time to take over', async () => {
+test('an expired Lease is reported once other candidates have had time to acquire it', async () => {
   await elect('kube-scheduler')
   await patient.client.resource(resources.pods).create(podOf('waiting'))
   await patient.clock.advance(20_000)
@@ -35,12 +35,12 @@ test('a lease that nobody renews is found when others had time to take over', as
   expect(findings[0]?.about).toContainEqual({ kind: 'Pod', namespace: 'default', name: 'waiting' })
 })
 
-test('a clock that runs ahead here does not make leases old', async () => {
+test('a local clock that is ahead does not make Leases look expired', async () => {
   const findings = await leaders.run(viewCluster(patient.client, { nowMs: patient.clock.now() + 3_600_000 }))
   expect(findings.map(({ about }) => about[0]?.name)).toEqual(['kube-scheduler'])
 })
 
-test('a component that runs without leader election is not judged by an old lease', async () => {
+test('an old Lease is ignored if the component runs without leader election', async () => {
   const alone = mirrorPod('kube-scheduler', 'node-1', { args: ['--leader-elect=false'] })
   await patient.client.resource(resources.pods).create(alone)
   expect(await patient.findings(leaders)).toEqual([])

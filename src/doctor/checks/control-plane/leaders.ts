@@ -14,11 +14,11 @@ const duties = {
   'kube-controller-manager': 'Deployments get no pods, endpoints are not updated, and failed nodes are not detected',
   'kube-scheduler': 'new pods are not scheduled',
 }
-/** In twice the term of a lease another candidate has taken over, or the same one after its restart. */
+/** Within twice the lease duration, another candidate or the restarted leader acquires the Lease. */
 const termSecondsLeast = 15
 const termsMost = 2
 
-/** Clusters whose control plane is hidden (EKS, GKE) may have no such leases, and those without leader election none that are renewed. */
+/** Managed clusters (EKS, GKE) may lack these Leases, and clusters without leader election do not renew them. */
 export const leaders: Check = {
   id: 'leaders',
   area: 'control-plane',
@@ -49,7 +49,7 @@ function leadsAlone({ spec }: Pod): boolean {
   return spec?.containers?.some(({ command = [], args = [] }) => [...command, ...args].includes('--leader-elect=false')) ?? false
 }
 
-/** A scheduler that works says of each pod that it has not placed why. */
+/** A working scheduler sets the PodScheduled condition on every pod that it cannot place. */
 async function neverLookedAt(cluster: ClusterView): Promise<readonly Pod[]> {
   const pods = (await cluster.list(resources.pods)).filter(isToRun)
   return pods.filter(
@@ -66,7 +66,7 @@ interface Lost {
   readonly lease: Lease
   readonly ageMs: number
   readonly candidates: readonly Pod[]
-  /** Its pods as they should be: one may be missing for want of a manifest. */
+  /** The pods that the component should have, including any whose manifest is missing. */
   readonly expected: readonly Subject[]
   readonly untouched: readonly Pod[]
 }

@@ -1,11 +1,11 @@
-/** Leases by who still renews them. */
+/** Measures the age of Leases. */
 import type { Lease } from '../../../api/types/coordination-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 
 /**
- * How long ago each lease was renewed. Clocks differ: where the newest renewal of all is older than this machine's time, it counts as now,
- * so that a laptop that runs ahead does not take a healthy cluster for dead.
+ * Returns the time since each Lease was renewed. If the newest renewal is older than the local time, it counts as the present. A local
+ * clock that is ahead therefore does not make a healthy cluster look down.
  */
 export async function leaseAges(cluster: ClusterView): Promise<(lease: Lease) => number> {
   const leases = await cluster.list(resources.leases)

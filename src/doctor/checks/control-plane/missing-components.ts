@@ -7,7 +7,7 @@ import { componentOf, components, controlPlaneNodes, staticPodOn, staticPods } f
 /** A node that has just joined starts its components one by one. */
 const youngMs = 120_000
 
-/** The kubelet takes a static pod away when its manifest is, or cannot be read: nothing crashes, it is just not there. */
+/** The kubelet removes a static pod whose manifest is deleted or unreadable, which leaves no failing pod to report. */
 export const missingComponents: Check = {
   id: 'missing-components',
   area: 'control-plane',

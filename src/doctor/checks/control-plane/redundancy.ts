@@ -6,10 +6,10 @@ import type { Check, Finding } from '../../check.js'
 import { etcdMemberSubject, type Subject, subjectOf } from '../../subject.js'
 import { componentOf, controlPlaneNodes, staticPods } from './components.js'
 
-/** A cluster of one or two machines is not meant to outlive one of them. */
+/** A cluster of one or two nodes is not expected to tolerate a node failure. */
 const workersLeast = 2
 
-/** Etcd without a majority stops everything; control planes that are hidden or elsewhere are not judged. */
+/** Checks the failure tolerance of the control plane and etcd. Managed and external control planes are not evaluated. */
 export const redundancy: Check = {
   id: 'redundancy',
   area: 'control-plane',
@@ -28,7 +28,7 @@ export const redundancy: Check = {
   },
 }
 
-/** About no object: trouble on that node has other reasons than its being alone. */
+/** The finding has no subject, because a lack of redundancy does not explain other problems on the node. */
 function singlePlane(node: string, nodes: number): Finding {
   return {
     cause: `${node} is the only control plane node in this ${nodes}-node cluster: if it fails, nothing can be changed or scheduled`,

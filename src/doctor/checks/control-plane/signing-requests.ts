@@ -5,13 +5,13 @@ import type { Check, Finding } from '../../check.js'
 import { signerSubject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 
-/** What a kubelet lacks without its certificate, by signer. Requests to other signers are for their owners to judge. */
+/** The effect of a missing kubelet certificate, by signer. CSRs for other signers are not checked. */
 const consequences: Readonly<Record<string, string>> = {
   'kubernetes.io/kubelet-serving': 'without a serving certificate, kubectl logs, exec and top fail for pods on the node',
   'kubernetes.io/kube-apiserver-client-kubelet':
     'without a client certificate, a node cannot join, or loses access when its current certificate expires',
 }
-/** Approvers that are there answer within seconds. */
+/** A running approver responds within seconds. */
 const usualMs = 300_000
 const evidenceMost = 4
 

@@ -22,12 +22,12 @@ const create = (...pods: readonly ReturnType<typeof mirrorPod>[]) =>
 const remove = (name: string) => patient.client.resource(resources.pods).delete('kube-system', name)
 const causes = async () => (await Promise.all(checks.map((check) => patient.findings(check)))).flat().map(({ cause }) => cause)
 
-test('a control plane that is hidden, as on managed clusters, is no finding', async () => {
+test('a hidden control plane, as on managed clusters, is not reported', async () => {
   await patient.clock.advance(180_000)
   expect(await causes()).toEqual([])
 })
 
-test('one control plane node of several nodes is a risk, three are none', async () => {
+test('one control plane node in a multi-node cluster is a risk, and three are not', async () => {
   await create(...[...components, 'etcd'].map((component) => mirrorPod(component, 'node-1')))
   await patient.clock.advance(5_000)
   expect(await patient.findings(redundancy)).toMatchObject([
@@ -38,7 +38,7 @@ test('one control plane node of several nodes is a risk, three are none', async 
   expect(await causes()).toEqual([])
 })
 
-test('a static pod that crashes is told with what it says', async () => {
+test('a crashing static pod is reported with its error', async () => {
   await remove('kube-scheduler-node-2')
   await patient.clock.advance(1_000)
   const message =
@@ -58,7 +58,7 @@ test('a manifest that is gone from one control plane node is a risk while others
   expect(finding).toMatchObject({ about: [{ name: 'kube-controller-manager-node-3' }], isRisk: true })
 })
 
-test('etcd that can lose no further member is a risk, because of the member that is down', async () => {
+test('etcd that cannot tolerate another failure is a risk, explained by the member that is down', async () => {
   await remove('etcd-node-3')
   await patient.clock.advance(1_000)
   await create(mirrorPod('etcd', 'node-3', scripted({ 'ready-after': '1h' })))

@@ -8,7 +8,7 @@ import { componentSubject, etcdMemberSubject, processSubject, type Subject, subj
 import { isToRun } from '../../workloads.js'
 import { staticPods } from './components.js'
 
-/** Images that cannot be pulled are a check of their own. */
+/** The image-pull check covers images that cannot be pulled. */
 const waitingForGood: ReadonlySet<string> = new Set([
   'CrashLoopBackOff',
   'CreateContainerConfigError',
@@ -18,7 +18,7 @@ const waitingForGood: ReadonlySet<string> = new Set([
 /** An API server that waits for etcd, or an etcd that reads its log, may take a while to be ready. */
 const startingMs = 180_000
 
-/** A broken manifest shows here: the component says which flag or file it does not like, and ends. */
+/** A mistake in a manifest shows up as a component that logs the invalid flag or file and exits. */
 export const staticPodCrashes: Check = {
   id: 'static-pods',
   area: 'control-plane',

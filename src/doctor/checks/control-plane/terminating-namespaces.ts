@@ -7,10 +7,10 @@ import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { heldObjects, obstacleOfObject } from './terminating-objects.js'
 
-/** Pods have half a minute to end, and some applications take their time. */
+/** The default grace period is 30 seconds, and some applications need longer. */
 const usualMs = 180_000
 
-/** The namespace controller writes into its conditions what is in the way, but for pods: they go first, and uncounted. */
+/** The namespace's conditions list the obstacles to its deletion, except for pods, which are deleted first and not counted. */
 export const terminatingNamespaces: Check = {
   id: 'terminating-namespaces',
   area: 'control-plane',
@@ -50,7 +50,7 @@ interface Obstacle extends Advice {
   readonly because: readonly Subject[]
 }
 
-/** What the owner of the deletion can act on comes first: an API that comes back takes no finalizer off. */
+/** Obstacles that the user can act on come first, because restoring an API does not remove a finalizer. */
 async function obstacleOf(
   cluster: ClusterView,
   { metadata, spec }: Namespace,
@@ -130,7 +130,7 @@ async function apisIn(cluster: ClusterView, message: string): Promise<readonly S
 const podsIn = async (cluster: ClusterView, namespace: string) =>
   (await cluster.list(resources.pods)).filter(({ metadata }) => metadata.namespace === namespace)
 
-/** Pods that were told to end stay while their node is silent. */
+/** Terminating pods remain while their node is unreachable. */
 async function endingPods(cluster: ClusterView, namespace: string): Promise<readonly Subject[]> {
   const pods = (await podsIn(cluster, namespace)).filter(({ metadata }) => metadata.deletionTimestamp)
   const nodes = new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))

@@ -1,4 +1,4 @@
-/** What an admission webhook is asked about, in words. */
+/** Describes the requests that an admission webhook matches. */
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { MutatingWebhook, ValidatingWebhook } from '../../../api/types/admissionregistration-v1.js'
 import type { LabelSelector } from '../../../api/types/meta-v1.js'
@@ -8,7 +8,7 @@ export type Webhook = MutatingWebhook | ValidatingWebhook
 
 const namesMost = 4
 
-/** "CREATE, UPDATE requests for pods, deployments" */
+/** Returns a description such as "CREATE, UPDATE requests for pods, deployments". */
 export function matchedText(webhooks: readonly Webhook[]): string {
   const rules = webhooks.flatMap(({ rules: each = [] }) => each)
   const list = (names: readonly string[], all: string) => {
@@ -23,13 +23,13 @@ export function matchedText(webhooks: readonly Webhook[]): string {
   )}`
 }
 
-/** "in all namespaces", "in namespaces with env=prod" */
+/** Returns a description such as "in all namespaces" or "in namespaces with env=prod". */
 export function namespacesText({ namespaceSelector }: Webhook): string {
   const selector = labelSelectorOf(namespaceSelector ?? {})
   return selector.empty ? 'in all namespaces' : `in namespaces with ${selector.text}`
 }
 
-/** Whether it also judges new pods of its own namespace: then nothing brings its own pods back once they are gone. */
+/** Returns whether the webhook matches new pods in its own namespace, so that its own pods cannot be recreated while it is down. */
 export function guardsItself(webhook: Webhook, home: Namespace | undefined): boolean {
   const { rules = [], namespaceSelector, objectSelector, matchConditions = [] } = webhook
   const judgesPods = rules.some(

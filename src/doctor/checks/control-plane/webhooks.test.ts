@@ -55,11 +55,11 @@ async function found(webhook: ValidatingWebhook) {
   return { early, findings }
 }
 
-test('a webhook whose Service has a ready pod is no finding', async () => {
+test('a webhook whose Service has a ready pod is not reported', async () => {
   expect((await found(webhookOf('server'))).findings).toEqual([])
 })
 
-test('a webhook without a Service refuses what it matches; right after its installation that is no fault', async () => {
+test('a webhook without a Service is reported unless it was just installed', async () => {
   const { early, findings } = await found(webhookOf('gone'))
   expect(early).toEqual([])
   expect(findings.map(({ cause }) => cause)).toEqual([
@@ -70,13 +70,13 @@ test('a webhook without a Service refuses what it matches; right after its insta
   ])
 })
 
-test('a Service without ready pods is put down to what should be behind it; failurePolicy Ignore makes it a risk', async () => {
+test('a Service without ready pods is attributed to its backend, and is only a risk with failurePolicy Ignore', async () => {
   const { findings } = await found(webhookOf('empty', { failurePolicy: 'Ignore' }))
   expect(findings).toMatchObject([{ cause: expect.stringContaining('Service default/empty has no ready pods'), isRisk: true }])
   expect(findings[0]?.because).toEqual([{ kind: 'Service', namespace: 'default', name: 'empty' }])
 })
 
-test('a webhook that judges new pods of its own namespace cannot be brought back, and says so', async () => {
+test('a webhook that matches new pods in its own namespace is reported as unable to recover', async () => {
   const { findings } = await found(
     webhookOf('empty', { rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }] }),
   )

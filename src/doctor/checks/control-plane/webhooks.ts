@@ -46,7 +46,7 @@ interface Ill extends Configured {
   readonly isLasting?: true
 }
 
-/** One that nobody answers refuses everything that it is asked about, often every new pod of the cluster; nothing else shows why. */
+/** An unavailable webhook causes every matching request to be rejected, often for all new pods, and no other object shows why. */
 export const webhooks: Check = {
   id: 'webhooks',
   area: 'control-plane',
@@ -111,7 +111,7 @@ async function illOf(cluster: ClusterView, all: readonly Configured[]): Promise<
   const ill = all.map(async (each): Promise<readonly Ill[]> => {
     const { service } = each.webhook.clientConfig
     if (!each.webhook.rules?.length) return []
-    // What is behind a URL is out of sight.
+    // The doctor cannot inspect the server behind a URL.
     if (!service) return rejectedCertificate(each)
     const { namespace, name, port = defaultPort } = service
     const key = `${namespace}/${name}:${port}`
@@ -120,7 +120,7 @@ async function illOf(cluster: ClusterView, all: readonly Configured[]): Promise<
     const backend = await asked
     if (await isSkippedBackend(cluster, backend)) return rejectedCertificate(each)
     const found = !each.isYoung || each.call ? await problemsOf(cluster, each, backend) : []
-    // A mistake that a real cluster would also have comes first. An empty caBundle is none if its injector is simulated.
+    // A mistake that a real cluster would also have comes first. An empty caBundle is not a mistake if its injector is simulated.
     if (found.length > 0 && each.webhook.clientConfig.caBundle) return found
     const simulated = await simulationProblem(cluster, { namespace, name, port }, backend)
     if (!simulated) return found

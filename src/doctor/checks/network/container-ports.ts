@@ -1,4 +1,4 @@
-/** What a pod's spec reveals about the ports on which it listens. */
+/** Infers from a pod's spec the ports on which it listens. */
 import type { Container, ContainerPort, Pod, ServicePort } from '../../../api/types/core-v1.js'
 
 /** Returns the target of a Service port that does not name its targetPort. */

@@ -23,13 +23,13 @@ test('simulated nodes need no DNS', async () => {
   expect(await patient.findings(dns)).toEqual([])
 })
 
-test('a cluster of real nodes without a DNS Service has none', async () => {
+test('a missing DNS Service is reported in a cluster with real nodes', async () => {
   for (const name of ['a', 'b']) await patient.client.resource(resources.nodes).create(nodeOf(name))
   expect(await patient.findings(dns)).toMatchObject([{ cause: 'the cluster has no DNS: Service kube-system/kube-dns does not exist' }])
   expect((await patient.diagnosis([dns], 'default')).causes).toEqual([])
 })
 
-test('a Service without pods names the workload that is to run them', async () => {
+test('a Service without pods names the workload that should run them', async () => {
   const [service, deployment] = dnsManifests({ serviceSubnet: '10.96.0.0/12', dnsDomain: 'cluster.local', tag: 'v1', replicas: 0 }).slice(
     -2,
   )
@@ -43,7 +43,7 @@ test('a Service without pods names the workload that is to run them', async () =
   ])
 })
 
-test('pods that are not ready, and nodes that are lost, explain a DNS that does not answer', async () => {
+test('unready pods and lost nodes explain unavailable DNS', async () => {
   await pod('coredns-0', { spec: { nodeName: 'a' } })
   await patient.clock.advance(61_000)
   expect(await patient.findings(dns)).toMatchObject([
@@ -58,7 +58,7 @@ test('pods that are not ready, and nodes that are lost, explain a DNS that does 
   ])
 })
 
-test('one node with the DNS is a risk, two are not', async () => {
+test('DNS on one node is a risk, and on two nodes is not', async () => {
   await pod('coredns-1', { spec: { nodeName: 'node-1' } })
   await patient.client.resource(resources.pods).delete('kube-system', 'coredns-0', { gracePeriodSeconds: 0 })
   await patient.clock.advance(2_000)

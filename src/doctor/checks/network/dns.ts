@@ -17,7 +17,7 @@ import { templatesOf } from './templates.js'
 
 const startMs = 60_000
 
-/** The cluster's DNS: there, answering, and on more than one node. */
+/** Checks that cluster DNS exists, is ready and runs on more than one node. */
 export const dns: Check = {
   id: 'dns',
   area: 'network',
@@ -47,7 +47,7 @@ export const dns: Check = {
   },
 }
 
-/** Some distributions call it otherwise, and a look at one namespace does not show it. */
+/** Some distributions use another name for the Service, and a view of one namespace does not include it. */
 function isMissing(services: readonly Service[], pods: readonly Pod[]): boolean {
   const hasOther = services.some(({ spec }) => spec?.ports?.some(({ port, protocol }) => port === 53 && protocol === 'UDP'))
   return !hasOther && pods.some(({ metadata }) => metadata.namespace === 'kube-system')

@@ -39,7 +39,7 @@ export const gatewayRoutes: Check = {
     commands: ['kubectl describe httproute NAME -n NAMESPACE', 'kubectl describe gateways -A'],
   },
   async run(cluster) {
-    // Without this request, a user with few permissions would be told that an API which is not installed could not be checked.
+    // Without this request, a user with few permissions would see an API that is not installed listed as not checked.
     if ((await cluster.text(`/apis/${gatewayGroup}`)).status === 404) return []
     const routes = (await routesOf(cluster.list)).filter(
       (route) => !route.metadata.deletionTimestamp && msSince(cluster.nowMs, changedAt(route)) > graceMs,

@@ -33,7 +33,7 @@ beforeAll(async () => {
 })
 afterAll(() => patient.stop())
 
-test('a cluster as `quorate init` makes it, with an application, has no findings', async () => {
+test('a cluster from `quorate init` with an application has no findings', async () => {
   const [image, server] = ['quorate:1', 'https://192.0.2.1:6443']
   const objects = [
     ...dnsManifests({ serviceSubnet: '10.96.0.0/12', dnsDomain: 'cluster.local', tag: 'v1' }),

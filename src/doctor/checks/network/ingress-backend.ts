@@ -14,7 +14,7 @@ interface Backend {
   readonly backend: IngressServiceBackend
 }
 
-/** Ingresses that lead to a Service, or to a port of one, that does not exist: their users get an error 503 or 404. */
+/** Finds Ingresses that route to a missing Service or port. Their clients get a 503 or 404 response. */
 export const ingressBackend: Check = {
   id: 'ingress-backend',
   area: 'network',
@@ -39,7 +39,7 @@ export const ingressBackend: Check = {
 
 function hasPort(service: Service | undefined, { port }: IngressServiceBackend): boolean {
   if (!service) return false
-  // What another host listens on, its Service need not say.
+  // An ExternalName Service does not need to list the ports of its target.
   if (service.spec?.type === 'ExternalName' || !port) return true
   return (service.spec?.ports ?? []).some((each) => (port.name ? each.name === port.name : each.port === port.number))
 }

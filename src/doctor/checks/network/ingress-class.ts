@@ -12,10 +12,10 @@ const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class'
 /** How classes were named before there was a field for them; controllers still read it. */
 const oldAnnotation = 'kubernetes.io/ingress.class'
 
-/** Some controllers serve what has no class; their clouds take a few minutes for an address. */
+/** Some controllers serve Ingresses without a class, and a cloud takes a few minutes to assign an address. */
 const addressMs = 5 * 60_000
 
-/** Ingresses that no controller feels called to serve. One with an address is served, whatever its class. */
+/** Finds Ingresses that no controller serves. An Ingress with an address is served, regardless of its class. */
 export const ingressClass: Check = {
   id: 'ingress-class',
   area: 'network',

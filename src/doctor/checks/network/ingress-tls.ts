@@ -8,7 +8,7 @@ import { subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { ageMs } from '../../age.js'
 
-/** Until then a certificate may be on its way. */
+/** A certificate can take this long to be issued. */
 const issuedMs = 5 * 60_000
 
 interface Named {
@@ -16,7 +16,7 @@ interface Named {
   readonly secret: string
 }
 
-/** Ingresses whose certificate is not there: browsers warn, for the controller answers with one of its own. */
+/** Finds Ingresses whose TLS Secret is missing. The controller then serves its default certificate, and browsers show a warning. */
 export const ingressTls: Check = {
   id: 'ingress-tls',
   area: 'network',
@@ -53,7 +53,7 @@ const needsSecret = ({ metadata }: Ingress): boolean =>
 const hasDefaultCertificate = ({ spec }: Pod): boolean =>
   spec?.containers.some(({ args }) => args?.some((arg) => arg.startsWith('--default-ssl-certificate'))) ?? false
 
-/** With these annotations cert-manager makes the secret. */
+/** With these annotations, cert-manager creates the Secret. */
 const isIssued = ({ metadata }: Ingress) =>
   Object.keys(metadata.annotations ?? {}).some((key) => /^(cert-manager\.io\/(cluster-)?issuer|kubernetes\.io\/tls-acme)$/.test(key))
 

@@ -16,7 +16,7 @@ beforeAll(async () => {
 beforeEach(() => patient.client.resource(resources.ingresses).deleteCollection({ namespace: 'default' }))
 afterAll(() => patient.stop())
 
-test('a backend that does not exist is named, a Service or its port', async () => {
+test('a missing backend Service or port is named', async () => {
   await create('fine', { service: 'web' })
   await create('named', { service: 'web', port: { name: 'http' } })
   await create('action', { service: 'ssl-redirect', port: { name: 'use-annotation' } })
@@ -29,7 +29,7 @@ test('a backend that does not exist is named, a Service or its port', async () =
   ])
 })
 
-test('a TLS secret that does not exist is found when nobody issues it any more', async () => {
+test('a missing TLS Secret is reported once it has had time to be issued', async () => {
   await create('shop', { service: 'web', tls: [{ secretName: 'shop-tls' }] })
   expect(await patient.findings(ingressTls)).toEqual([])
   await patient.clock.advance(301_000)
@@ -53,7 +53,7 @@ describe('the class', () => {
     expect(await patient.findings(ingressClass)).toEqual([])
   })
 
-  test('may be left out where a controller takes the Ingress all the same', async () => {
+  test('may be omitted if a controller serves the Ingress anyway', async () => {
     const ingress = await create('bare', { service: 'web' })
     await patient.clock.advance(301_000)
     expect(await patient.findings(ingressClass)).toMatchObject([

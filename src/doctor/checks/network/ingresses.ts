@@ -1,13 +1,13 @@
 import type { Ingress, IngressServiceBackend } from '../../../api/types/networking-v1.js'
 
-/** The Services that an Ingress leads to, as it names them. A deleted Ingress needs none. */
+/** Returns the Service backends of an Ingress, or none if it is being deleted. */
 export function backendsOf({ metadata, spec }: Ingress): readonly IngressServiceBackend[] {
   if (metadata.deletionTimestamp) return []
   const paths = (spec?.rules ?? []).flatMap(({ http }) => http?.paths ?? [])
   const backends = [spec?.defaultBackend, ...paths.map(({ backend }) => backend)]
-  // The controller of AWS has actions in the place of Services, marked by this name of a port.
+  // The AWS Load Balancer Controller uses this port name for backends that are actions instead of Services.
   return backends.flatMap((backend) => (backend?.service && backend.service.port?.name !== 'use-annotation' ? [backend.service] : []))
 }
 
-/** An address in its status: some controller serves it, whatever else is said. */
+/** An address in the status proves that a controller serves the Ingress. */
 export const isServed = ({ status }: Ingress): boolean => (status?.loadBalancer?.ingress ?? []).length > 0

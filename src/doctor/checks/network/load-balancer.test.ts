@@ -9,7 +9,7 @@ beforeAll(async () => {
 })
 afterAll(() => patient.stop())
 
-test('a Service that waits long for its address says why, where anybody has said it', async () => {
+test('a Service that waits too long for an address is reported with any warning event', async () => {
   const services = patient.client.resource(resources.services)
   for (const name of ['a', 'b', 'refused']) await services.create(serviceOf(name, { type: 'LoadBalancer' }))
   const done = await services.create(serviceOf('done', { type: 'LoadBalancer' }))

@@ -9,16 +9,16 @@ import { ageMs } from '../../age.js'
 import { declared } from './container-ports.js'
 import { podsByService } from './services.js'
 
-/** Clouds take a few minutes. */
+/** Cloud providers take a few minutes to provision a load balancer. */
 const provisionedMs = 5 * 60_000
 
 interface Waiting {
   readonly service: Service
-  /** The newest complaint of whoever is to provide the address. */
+  /** The latest warning from the load balancer's controller. */
   readonly warning: Event | undefined
 }
 
-/** Services of type LoadBalancer that wait for an address: their provider says why, or there is none. */
+/** Finds LoadBalancer Services without an address, because the provider reports an error or the cluster has no provider. */
 export const loadBalancer: Check = {
   id: 'load-balancer',
   area: 'network',

@@ -1,4 +1,4 @@
-/** Which workload a Service seems to mean that selects nothing. Rather none than a wrong one. */
+/** Guesses which workload a Service was meant to select. It prefers no guess to a wrong one. */
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
 import { editDistance } from '../../typos.js'
@@ -6,13 +6,13 @@ import type { Template } from './templates.js'
 
 export interface Near {
   readonly template: Template
-  /** What the Service asks for and the pods do not have. */
+  /** The labels in the Service's selector that the pods lack. */
   readonly asked: Readonly<Record<string, string>>
-  /** What they have instead; empty where they have nothing like it. */
+  /** The similar labels that the pods have instead, if any. */
   readonly instead: Readonly<Record<string, string>>
 }
 
-/** `templates` and `pods` may be of any namespace. */
+/** `templates` and `pods` may be from any namespace. */
 export function nearestWorkload(service: Service, templates: readonly Template[], pods: readonly Pod[]): Near | undefined {
   const { name, namespace } = service.metadata
   const near = templates
@@ -35,7 +35,9 @@ function differenceOf(service: Service, template: Template): Near {
   return { template, asked: Object.fromEntries(asked), instead: Object.fromEntries(instead) }
 }
 
-/** Every label that differs is misspelt, has its value under another key, or is one too many for pods that are meant beyond doubt. */
+/**
+ * Returns whether each differing label is misspelled, has its value under another key, or is surplus for pods that are clearly intended.
+ */
 function isSlip(service: Service, { template, asked }: Near): boolean {
   const labels = template.pod.metadata.labels ?? {}
   const own = Object.entries(template.selector?.matchLabels ?? {})
@@ -47,7 +49,8 @@ function isSlip(service: Service, { template, asked }: Near): boolean {
 }
 
 /**
- * Operators label running pods, as "role=primary": a Service of standbys that are not there is in order. Where no pod runs, nobody knows.
+ * Operators add labels such as "role=primary" to running pods, so a Service for standbys may correctly be empty. Without running pods, this
+ * cannot be ruled out.
  */
 function isLabelledLater({ template, asked }: Near, pods: readonly Pod[]): boolean {
   const labels = template.pod.metadata.labels ?? {}
@@ -58,7 +61,7 @@ function isLabelledLater({ template, asked }: Near, pods: readonly Pod[]): boole
   return own.length === 0 || own.some(({ metadata }) => unknown.some((key) => metadata.labels?.[key] !== undefined))
 }
 
-/** "webb" for "web", but neither "api" for "app" nor "v2" for "v1" or "db-1" for "db-0", which are different on purpose. */
+/** Returns true for "webb" and "web", but not for deliberate differences such as "api" and "app", "v1" and "v2", or "db-0" and "db-1". */
 export function isMisspelt(a: string, b: string): boolean {
   const withoutNumbers = (text: string) => text.replaceAll(/\d+/g, '')
   if (withoutNumbers(a) === withoutNumbers(b)) return false

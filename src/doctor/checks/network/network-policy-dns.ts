@@ -14,7 +14,7 @@ import { coversPort, policiesFor, policiesText } from './policies.js'
 import { podsByService } from './services.js'
 import { visible } from '../../visible.js'
 
-/** Pods that may talk to others but cannot look up their names: the rule for DNS is what most people forget when they restrict egress. */
+/** Finds pods that may connect to others but cannot resolve their names. Egress policies often lack a rule for DNS. */
 export const networkPolicyDns: Check = {
   id: 'network-policy-dns',
   area: 'network',
@@ -46,11 +46,11 @@ export const networkPolicyDns: Check = {
 
 const usesClusterDns = ({ spec }: Pod) => (spec?.dnsPolicy ?? 'ClusterFirst') === 'ClusterFirst'
 
-/** A policy for certain pods that lets nothing out shuts them in on purpose; one for a whole namespace is a beginning. */
+/** Denying all egress for selected pods is deliberate isolation. For a whole namespace, it is a default that other rules should extend. */
 const isMeantToTalk = (policies: readonly NetworkPolicy[]) =>
   policies.some(({ spec }) => (spec?.egress ?? []).length > 0 || labelSelectorOf(spec?.podSelector ?? {}).empty)
 
-/** Of NodeLocal DNSCache. */
+/** The address of NodeLocal DNSCache. */
 const nodeLocalAddress = '169.254.20.10'
 
 /**
@@ -98,7 +98,7 @@ async function dnsRule(cluster: ClusterView, trustsLocalPeers: boolean): Promise
 interface Cut {
   readonly pod: Pod
   readonly policies: readonly NetworkPolicy[]
-  /** Perhaps on purpose, or not certain: it counts only where a log complains. */
+  /** True if the block may be deliberate or is uncertain. It is then reported only if a log shows failed lookups. */
   readonly isShutIn: boolean
 }
 
@@ -108,7 +108,7 @@ function findingOf(group: readonly [Cut, ...Cut[]], workloads: readonly string[]
   const more = workloads.length > 1 ? ` and ${workloads.length - 1} more` : ''
   return {
     cause: `${policiesText(policies)} ${policies.length === 1 ? 'blocks' : 'block'} ${workloads[0]}${more} from reaching cluster DNS, so name lookups fail`,
-    // A pod that is shut in may fail for any reason; only its lookups surely fail for this one.
+    // An isolated pod may fail for any reason, so the policy explains only its failed lookups.
     about: group.flatMap((each) => [...(isShutIn ? [] : [subjectOf('Pod', each.pod)]), lookupsSubject(each.pod)]),
     evidence: [`${podsText([pod, ...others.map((each) => each.pod)])}: no egress rule allows port 53/UDP to cluster DNS`],
     remedy: 'Allow egress to ports 53/UDP and 53/TCP in namespace kube-system.',

@@ -30,12 +30,12 @@ afterAll(() => patient.stop())
 describe('ingress', () => {
   const causes = async () => (await patient.findings(networkPolicy)).map(({ cause }) => cause)
 
-  test('a default deny without an allowance is one finding for all Services that it cuts off', async () => {
+  test('a default deny policy alone is one finding for all Services that it blocks', async () => {
     await restrict('deny', { podSelector: {}, policyTypes: ['Ingress'] })
     expect(await causes()).toEqual(['NetworkPolicy default/deny blocks all traffic to the pods of Service default/db and 1 more'])
   })
 
-  test('policies add up: what one allows is open', async () => {
+  test('policies are additive', async () => {
     await restrict('deny', { podSelector: {}, policyTypes: ['Ingress'] })
     await restrict('http', { podSelector: {}, ingress: [{ ports: [{ port: 8000, endPort: 8100 }] }] })
     expect(await causes()).toEqual([])
@@ -52,7 +52,7 @@ describe('egress', () => {
   const web = { podSelector: { matchLabels: { app: 'web' } }, policyTypes: ['Egress' as const] }
   const toDatabase = { to: [{ podSelector: { matchLabels: { app: 'db' } } }] }
 
-  test('pods that may talk to others but not to the DNS cannot find them', async () => {
+  test('pods with egress to other pods but not to DNS are reported', async () => {
     await restrict('to-db', { ...web, egress: [toDatabase] })
     expect(await found()).toMatchObject([
       {
@@ -62,7 +62,7 @@ describe('egress', () => {
     ])
   })
 
-  test('the internet without private addresses does not hold the DNS', async () => {
+  test('an ipBlock that excludes private addresses does not allow DNS', async () => {
     await restrict('internet', { ...web, egress: [{ to: [{ ipBlock: { cidr: '0.0.0.0/0', except: ['10.0.0.0/8', '169.254.0.0/16'] } }] }] })
     expect(await found()).toHaveLength(1)
   })
@@ -79,7 +79,7 @@ describe('egress', () => {
     expect(await found()).toEqual([])
   })
 
-  test('certain pods that nothing may leave are shut in on purpose, unless their log misses the DNS', async () => {
+  test('selected pods without any egress are reported only if their log shows DNS errors', async () => {
     await restrict('shut', web)
     expect(await found()).toMatchObject([{ isLatent: true }])
     const pod = await patient.client.resource(resources.pods).get('default', 'web')
@@ -89,7 +89,7 @@ describe('egress', () => {
     expect(blamed.filter((subject) => finding?.about.some((each) => subjectText(each) === subjectText(subject)))).toHaveLength(1)
   })
 
-  test('a namespace where nothing may leave has lost its DNS', async () => {
+  test('a namespace without any egress is reported', async () => {
     await restrict('deny', { podSelector: {}, policyTypes: ['Egress'] })
     expect(await found()).toHaveLength(1)
   })

@@ -7,7 +7,7 @@ import { grouped } from '../../workloads.js'
 import { allowedTrafficSubject, coversPort, type PoliciesOf, policiesFor, policiesText } from './policies.js'
 import { type ServiceSeen, servicesWithPods } from './services.js'
 
-/** Services that nobody reaches, because NetworkPolicies let nothing in to their pods on any port of the Service. */
+/** Finds Services whose pods are blocked by NetworkPolicies on every port of the Service. */
 export const networkPolicy: Check = {
   id: 'network-policy',
   area: 'network',

@@ -21,7 +21,7 @@ async function daemonSet(name: string, spec: Parameters<typeof podOf>[1]) {
   })
 }
 
-test('a kube-proxy that does not run is told by node, with its pods as the reason', async () => {
+test('a failing kube-proxy is reported by node, with its pods as the reason', async () => {
   const annotations = { 'sim.quorate.dev/ready-after': '1h' }
   await daemonSet('kube-proxy', { labels: { 'k8s-app': 'kube-proxy' }, annotations })
   await patient.clock.advance(30_000)
@@ -34,14 +34,14 @@ test('a kube-proxy that does not run is told by node, with its pods as the reaso
   await patient.clock.advance(5_000)
 })
 
-test('a node without a network names the pod that is to bring it', async () => {
+test('a node without a network names the pod that should provide it', async () => {
   const message = 'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:cni plugin not initialized'
   const nodes = patient.client.resource(resources.nodes)
   await nodes.create(nodeOf('new'))
   const spec = { hostNetwork: true, volumes: [{ name: 'cni', hostPath: { path: '/etc/cni/net.d' } }] }
   await daemonSet('flannel', { spec })
   await patient.clock.advance(61_000)
-  // Without a kubelet that says so again and again, the node would be taken for lost.
+  // The node has no kubelet, so it would be marked unreachable without this status update.
   const { metadata } = await nodes.get('', 'new')
   await nodes.updateStatus({ ...nodeOf('new', [{ type: 'Ready', status: 'False', message }]), metadata })
   expect(await patient.findings(nodeNetwork)).toMatchObject([

@@ -50,7 +50,7 @@ export const nodeNetwork: Check = {
 
 const isReady = (node: Node) => conditionOf(node, 'Ready')?.status === 'True'
 
-/** What the node, or the controller of its routes, says of its network. The kubelet has no reason of its own for it, only this text. */
+/** Returns the network error from the kubelet or the route controller. The kubelet reports it only in a message, not as a reason. */
 function complaintOf(node: Node, nowMs: number): string | undefined {
   const [unavailable, ready] = [conditionOf(node, 'NetworkUnavailable'), conditionOf(node, 'Ready')]
   const isOld = (condition: NodeCondition) => !condition.lastTransitionTime || nowMs - Date.parse(condition.lastTransitionTime) > startMs
@@ -67,7 +67,7 @@ const isProxy = ({ metadata }: Pod) =>
 interface Silent {
   readonly node: Node
   readonly complaint: string
-  /** Those that should bring its network. */
+  /** The pods that should provide the node's network. */
   readonly pods: readonly Pod[]
 }
 

@@ -1,4 +1,4 @@
-/** NetworkPolicies as they bind pods: a pod that none selects is open; one that some select is open to what any of them allows. */
+/** Evaluates NetworkPolicies. A pod that no policy selects allows all traffic. Otherwise, it allows the union of its policies' rules. */
 import type { KubeObject, TypedResource } from '../../../api/object.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod } from '../../../api/types/core-v1.js'
@@ -15,7 +15,7 @@ export const allowedTrafficSubject = (pod: Pod): Subject => subjectOf('AllowedTr
 
 export type Direction = 'Ingress' | 'Egress'
 
-/** Those that select the pod for the direction. */
+/** Returns the policies that select the pod for one direction. */
 export type PoliciesOf = (pod: Pod) => readonly NetworkPolicy[]
 
 export async function policiesFor(cluster: ClusterView, direction: Direction): Promise<PoliciesOf> {
@@ -45,14 +45,14 @@ const others: readonly TypedResource<KubeObject>[] = [
   { group: 'policy.networking.k8s.io', version: 'v1alpha1', resource: 'adminnetworkpolicies' },
 ]
 
-/** Network plugins have policies of their own, which may allow what these do not: where there are any, nothing is certain. */
+/** A network plugin's own policies may allow more traffic, so no conclusion is certain in a namespace that has them. */
 async function namespacesWithoutOthers(cluster: ClusterView): Promise<(namespace: string) => boolean> {
   const found = (await Promise.all(others.map((of) => visible(cluster, of)))).flat()
   const namespaces = new Set(found.map(({ metadata }) => metadata.namespace ?? ''))
   return (namespace) => !namespaces.has('') && !namespaces.has(namespace)
 }
 
-/** Whether a rule with these ports covers a port of the pod; without any it covers all. */
+/** Returns whether a rule's ports cover a port of the pod. A rule without ports covers all. */
 export function coversPort(ports: readonly NetworkPolicyPort[] | undefined, to: { pod?: Pod; port: number; protocol: string }): boolean {
   if (!ports?.length) return true
   return ports.some(({ port, endPort, protocol = 'TCP' }) => {
@@ -63,7 +63,7 @@ export function coversPort(ports: readonly NetworkPolicyPort[] | undefined, to: 
   })
 }
 
-/** "NetworkPolicy shop/deny", "NetworkPolicies shop/allow, shop/deny" */
+/** Returns a description such as "NetworkPolicy shop/deny" or "NetworkPolicies shop/allow, shop/deny". */
 export function policiesText(policies: readonly NetworkPolicy[]): string {
   const names = policies.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
   return `${names.length === 1 ? 'NetworkPolicy' : 'NetworkPolicies'} ${names.join(', ')}`

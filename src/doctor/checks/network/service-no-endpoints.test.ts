@@ -16,12 +16,12 @@ beforeAll(async () => {
 })
 afterAll(() => patient.stop())
 
-test('pods that have just been made may take their time', async () => {
+test('new pods get time to become ready', async () => {
   await patient.clock.advance(100_000)
   expect(await patient.findings(serviceNoEndpoints)).toEqual([])
 })
 
-test('a Service without ready pods follows from what ails them; one that publishes all of them has endpoints', async () => {
+test('a Service without ready pods is explained by its pods, unless it publishes unready addresses', async () => {
   await patient.clock.advance(30_000)
   const { causes } = await patient.diagnosis([serviceNoEndpoints, imagePull])
   expect(causes).toHaveLength(1)

@@ -12,7 +12,7 @@ import { servicesWithPods } from './services.js'
 /** Many applications take a minute to start. */
 const startMs = 120_000
 
-/** Services that lead nowhere because none of their pods is ready. Why they are not, other checks say. */
+/** Finds Services that have no ready pod. Other checks explain why the pods are not ready. */
 export const serviceNoEndpoints: Check = {
   id: 'service-no-endpoints',
   area: 'network',

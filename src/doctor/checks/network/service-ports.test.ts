@@ -12,7 +12,7 @@ afterAll(() => patient.stop())
 
 const image = 'registry.example.com/app:1'
 
-/** What is found of a Service with this port, whose pod declares those. */
+/** Returns the finding for a Service with `port` whose pod declares `ports`. */
 async function found(name: string, port: ServicePort, ports: ContainerPort[], more: Partial<Container> = {}) {
   const spec = { containers: [{ name: 'main', image, ports, ...more }] }
   await patient.client.resource(resources.pods).create(podOf(name, { spec }))

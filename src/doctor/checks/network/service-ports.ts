@@ -10,8 +10,8 @@ import { containersOf, declared, mentions, numberOf, portsText } from './contain
 import { type ServiceSeen, servicesWithPods } from './services.js'
 
 /**
- * Service ports that lead to a port that no pod has. A name must be there, or the port has no endpoints. A number need not be declared:
- * it is doubted only where nothing in the pod mentions it, and the pod declares a port that no Service leads to.
+ * Finds target ports that no pod has. A named port must be declared, or it has no endpoints. A number is reported only if the pod does not
+ * mention it, and declares a port that no Service targets.
  */
 export const servicePorts: Check = {
   id: 'service-ports',

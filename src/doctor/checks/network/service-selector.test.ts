@@ -34,7 +34,7 @@ test('a selector that misses a workload names the label that differs', async () 
   expect(await causeOf('web')).toBe('Service default/web selects app=web, but Deployment default/web labels its pods app=webb')
 })
 
-test('a value under another key, a misspelt one and a label too many are told without a common name', async () => {
+test('a wrong key, a misspelled value and a surplus label are detected even if the names differ', async () => {
   await create.deployment('checkout', 1, { labels: { 'app.kubernetes.io/name': 'checkout' } })
   await patient.clock.advance(2_000)
   await create.service(serviceOf('checkout-http', { selector: { app: 'checkout' } }))
@@ -46,14 +46,14 @@ test('a value under another key, a misspelt one and a label too many are told wi
   expect(await causeOf('checkout-more')).toContain(`selects tier=back, ${ending} does not set that label on its pods`)
 })
 
-test('a Service of standbys that are not there is in order: operators label running pods', async () => {
+test('an empty Service for standbys is not reported, because operators label running pods', async () => {
   await create.deployment('db', 0, { labels: { app: 'db' } })
   await patient.client.resource(resources.pods).create(podOf('db-0', { labels: { app: 'db', role: 'primary' } }))
   await create.service(serviceOf('db-standby', { selector: { app: 'db', role: 'standby' } }))
   expect(await causeOf('db-standby')).toBeUndefined()
 })
 
-test('a Service that fits nothing counts only when something uses or misses it, and not at once', async () => {
+test('a Service that selects nothing is reported only if it is in use, and after a delay', async () => {
   await create.service(serviceOf('left-over'))
   await create.service(serviceOf('used'))
   await create.ingress(ingressOf('shop', { service: 'used' }))
@@ -73,4 +73,4 @@ test.each([
   ['api', 'app', false],
   ['shop-v1', 'shop-v2', false],
   ['blue', 'green', false],
-])('%s is a slip for %s: %s', (a, b, expected) => expect(isMisspelt(a, b)).toBe(expected))
+])('%s is a misspelling of %s: %s', (a, b, expected) => expect(isMisspelt(a, b)).toBe(expected))

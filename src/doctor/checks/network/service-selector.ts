@@ -10,12 +10,12 @@ import { ageMs } from '../../age.js'
 import { labelsText, podsByService, selectsPods } from './services.js'
 import { type Template, templatesOf } from './templates.js'
 
-/** Whoever installs an application makes its Services some time before its pods. */
+/** An application's Services are often created some time before its pods. */
 const youngMs = 60_000
 
 /**
- * Services whose selector fits no pod. Those that are merely left over harm nobody, unless somebody asks for them; those whose workload is
- * scaled to zero are as they should be.
+ * Finds Services whose selector matches no pod. A leftover Service is harmless unless a client uses it, and a workload that is scaled to
+ * zero is not a problem.
  */
 export const serviceSelector: Check = {
   id: 'service-selector',

@@ -1,4 +1,4 @@
-/** What leads to Services, and fails when they have no pods. */
+/** Finds the objects that route to Services, and that fail if those Services have no pods. */
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf } from '../../subject.js'
@@ -6,7 +6,7 @@ import { visible } from '../../visible.js'
 import { routesOf, serviceBackendsOf } from './gateway-api.js'
 import { backendsOf } from './ingresses.js'
 
-/** By "namespace/name" of the Service. */
+/** Returns the users of each Service, keyed by its "namespace/name". */
 export async function serviceUsers(cluster: ClusterView): Promise<ReadonlyMap<string, readonly Subject[]>> {
   const [ingresses, validators, mutators, apis, routes] = await Promise.all([
     cluster.list(resources.ingresses),

@@ -1,4 +1,4 @@
-/** Services by the pods that they select: what several checks of this folder begin with. */
+/** Matches Services with the pods that they select. */
 import type { Pod, Service } from '../../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../../api/types/discovery-v1.js'
 import { resources } from '../../../client/resources.js'
@@ -9,11 +9,11 @@ import { isToRun } from '../../workloads.js'
 
 export interface ServiceSeen {
   readonly service: Service
-  /** Those that are to run, whether they are ready or not. */
+  /** The active pods, whether or not they are ready. */
   readonly pods: readonly [Pod, ...Pod[]]
 }
 
-/** Services that have pods. */
+/** Returns the Services that select at least one active pod. */
 export async function servicesWithPods(cluster: ClusterView): Promise<readonly ServiceSeen[]> {
   const [services, pods] = await Promise.all([cluster.list(resources.services), cluster.list(resources.pods)])
   const podsOf = podsByService(pods.filter(isToRun))
@@ -23,12 +23,12 @@ export async function servicesWithPods(cluster: ClusterView): Promise<readonly S
   })
 }
 
-/** A Service without a selector has its endpoints from somebody else; one of type ExternalName has none. */
+/** The endpoints of a Service without a selector are managed externally, and an ExternalName Service has none. */
 export function selectsPods({ spec }: Service): boolean {
   return spec?.type !== 'ExternalName' && Object.keys(spec?.selector ?? {}).length > 0
 }
 
-/** Looks only at pods that have the rarest of the selector's labels: clusters have thousands of both. */
+/** Tests only the pods with the selector's rarest label, because a cluster can have thousands of pods and Services. */
 export function podsByService(pods: readonly Pod[]): (service: Service) => readonly Pod[] {
   const byLabel = new Map<string, Pod[]>()
   for (const pod of pods) {
@@ -47,7 +47,7 @@ export function podsByService(pods: readonly Pod[]): (service: Service) => reado
   }
 }
 
-/** "app=web,tier=front" */
+/** Formats labels as in "app=web,tier=front". */
 export const labelsText = (labels: Readonly<Record<string, string>>) =>
   Object.entries(labels)
     .map(([key, value]) => `${key}=${value}`)

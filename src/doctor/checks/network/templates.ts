@@ -1,4 +1,4 @@
-/** What workloads make their pods of, also those that have no pods at the moment. */
+/** Lists the pod templates of all workloads, including those that currently have no pods. */
 import type { KubeObject } from '../../../api/object.js'
 import type { JobSpec } from '../../../api/types/batch-v1.js'
 import type { Pod, ReplicationController } from '../../../api/types/core-v1.js'
@@ -9,9 +9,9 @@ import { type Subject, subjectOf } from '../../subject.js'
 
 export interface Template {
   readonly workload: Subject
-  /** A pod as the workload makes it. */
+  /** A pod built from the template. */
   readonly pod: Pod
-  /** By which the workload knows its pods. */
+  /** The workload's pod selector. */
   readonly selector: LabelSelector | undefined
 }
 
@@ -22,7 +22,7 @@ export async function templatesOf(cluster: ClusterView): Promise<readonly Templa
     cluster.list(resources.deployments).then((list) => list.map((each) => templateOf('Deployment', each))),
     cluster.list(resources.statefulSets).then((list) => list.map((each) => templateOf('StatefulSet', each))),
     cluster.list(resources.daemonSets).then((list) => list.map((each) => templateOf('DaemonSet', each))),
-    // A Deployment keeps ReplicaSets of templates that it has given up.
+    // A Deployment retains ReplicaSets with outdated templates.
     cluster
       .list(resources.replicaSets)
       .then((list) => list.filter((set) => !isOfDeployment(set)).map((each) => templateOf('ReplicaSet', each))),
@@ -44,6 +44,6 @@ function templateOf(kind: string, { metadata, spec }: Templated): Template {
   return { workload: subjectOf(kind, { metadata }), pod, selector }
 }
 
-/** Its selector is older than LabelSelector. */
+/** The selector of a ReplicationController is a plain map instead of a LabelSelector. */
 const templateOfController = ({ metadata, spec: { selector = {}, template } = {} }: ReplicationController) =>
   templateOf('ReplicationController', { metadata, spec: { selector: { matchLabels: selector }, ...(template ? { template } : {}) } })

@@ -1,20 +1,20 @@
 /**
- * What a kubelet means when it says that it is not ready. The API has one reason for everything (KubeletNotReady), so the stable parts of
- * its message tell the cases apart.
+ * Classifies the messages of a kubelet that is not ready. The reason is always KubeletNotReady, so the rules match stable parts of the
+ * message.
  */
 export interface KubeletFault {
   readonly says: RegExp
-  /** `nodes`: "Node a", "3 nodes (a, b, c)". */
+  /** `nodes` is a description such as "Node a" or "3 nodes (a, b, c)". */
   cause(nodes: string): string
   readonly remedy: string
   /** The service whose journal has the details. */
   readonly service: 'kubelet' | 'containerd'
 }
 
-/** Of a missing pod network alone the check node-network knows more: the pods that should bring it. */
+/** The node-network check handles this case, because it can name the pods that should provide the network. */
 export const lacksOnlyNetwork = /^container runtime network not ready/
 
-/** The first that fits counts. */
+/** The first match wins. */
 export const kubeletFaults: readonly KubeletFault[] = [
   {
     says: /node is shutting down/,

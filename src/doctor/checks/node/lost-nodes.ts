@@ -5,7 +5,7 @@ import { machineSubject, type Subject, subjectOf } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { conditionOf } from './nodes.js'
 
-/** What may explain that pods are not ready: they themselves, and those of their nodes that are not ready either. */
+/** Returns a function that lists the subjects that may explain unready pods: the pods, their hosts and their NotReady nodes. */
 export async function unreadyReasons(cluster: ClusterView): Promise<(pods: readonly Pod[]) => readonly Subject[]> {
   const nodes = await visible(cluster, resources.nodes)
   const lost = new Set(nodes.filter((node) => conditionOf(node, 'Ready')?.status !== 'True').map(({ metadata }) => metadata.name))

@@ -1,4 +1,4 @@
-/** What checks of nodes share. */
+/** Helpers for the node checks. */
 import type { Node, NodeCondition } from '../../../api/types/core-v1.js'
 
 const namesMost = 3
@@ -7,7 +7,7 @@ export function conditionOf({ status }: Node, type: string): NodeCondition | und
   return status?.conditions?.find((condition) => condition.type === type)
 }
 
-/** "Node a", "5 nodes (a, b, c ...)" */
+/** Returns a description such as "Node a" or "5 nodes (a, b, c ...)". */
 export function nodesText(nodes: readonly Node[]): string {
   const names = nodes.map(({ metadata }) => metadata.name)
   const first = names.slice(0, namesMost).join(', ')

@@ -32,18 +32,18 @@ async function kubeletSays(name: string, message: string): Promise<void> {
   await nodes.updateStatus({ ...node, status: { ...node.status, conditions } })
 }
 
-test('nodes that report and are ready are no finding', async () => {
+test('Ready nodes that send heartbeats are not reported', async () => {
   expect(await patient.findings(nodeNotReady)).toEqual([])
 })
 
-test('what a kubelet says of itself is the cause; a network that is missing is for node-network', async () => {
+test("the kubelet's own error is the cause, except for a missing network", async () => {
   await kubeletSays('alone', '[container runtime is down, PLEG is not healthy: pleg was last seen active 4m ago]')
   await kubeletSays('west-1', 'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady')
   const causes = (await patient.findings(nodeNotReady)).map(({ cause }) => cause)
   expect(causes).toEqual(['the container runtime on Node alone is down'])
 })
 
-test('a machine that is off is told by its lease, and a whole zone at once is one finding', async () => {
+test('a powered-off host is detected by its Lease, and a whole zone is one finding', async () => {
   await switchOff('alone')
   const [one] = await patient.findings(nodeNotReady)
   expect(one?.cause).toMatch(/^Node alone has not reported for 3m\w*: the host is powered off/)
@@ -53,7 +53,7 @@ test('a machine that is off is told by its lease, and a whole zone at once is on
   expect(zone?.cause).toContain('2 nodes (east-1, east-2) that make up zone east have stopped reporting:')
 })
 
-test('a machine that is off is found though no controller manager marks it', async () => {
+test('a powered-off host is detected even if no controller manager marks its Node', async () => {
   const unwatched = await startPatient({ nodes: 2, controllers: ['*', '-node-lifecycle-controller'] })
   const spec = { holderIdentity: 'cp-1_4711', leaseDurationSeconds: 15, renewTime: '2000-01-01T00:00:00.000000Z' }
   await unwatched.client

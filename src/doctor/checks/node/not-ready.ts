@@ -16,7 +16,7 @@ import { onNode } from './on-node.js'
 const zoneLabel = 'topology.kubernetes.io/zone'
 /** A new node is not ready before its add-ons are pulled. */
 const youngMs = 120_000
-/** By then the controller manager has marked a silent node (--node-monitor-grace-period is 50 s). */
+/** After this time, the controller manager has marked a node without heartbeats (--node-monitor-grace-period is 50 s). */
 const unmarkedMs = 90_000
 const evidenceMost = 5
 const separateMost = 3
@@ -24,13 +24,13 @@ const silentRemedy = 'Check that the host is running and can reach the API serve
 
 interface Ill {
   readonly node: Node
-  /** undefined: its kubelet is silent. */
+  /** Undefined if the kubelet has stopped reporting. */
   readonly fault: KubeletFault | undefined
   readonly silentMs: number
   readonly seen: string
 }
 
-/** A silent kubelet (machine off, network, kubelet dead) is told apart from one that says itself what is wrong. */
+/** Distinguishes a kubelet that has stopped reporting (a host, network or kubelet failure) from one that reports its own error. */
 export const nodeNotReady: Check = {
   id: 'node-not-ready',
   area: 'node',
@@ -44,7 +44,7 @@ export const nodeNotReady: Check = {
     const nodes = (await cluster.list(resources.nodes)).filter(({ metadata }) => !metadata.deletionTimestamp)
     const silence = await silences(cluster)
     const ill = nodes.flatMap((node) => illnessOf(cluster, node, silence) ?? [])
-    // Few are told one by one, as each may have its own reason; many, or several of one zone, have one in common.
+    // A few nodes are reported separately, because their causes may differ. Many nodes, or several in one zone, probably share a cause.
     const isOneByOne = (node: Node) => !zoneOf(node) && ill.length <= separateMost
     const together = grouped(ill, ({ node, fault }) => `${fault?.says ?? ''} ${isOneByOne(node) ? node.metadata.name : zoneOf(node)}`)
     return together.map((group) => findingOf(cluster, group, nodes))
@@ -54,9 +54,12 @@ export const nodeNotReady: Check = {
 const zoneOf = ({ metadata }: Node) => metadata.labels?.[zoneLabel] ?? ''
 
 interface Silence {
-  /** Since when a node has not renewed its lease; undefined for one without. */
+  /** Returns the time since a node renewed its Lease, or undefined if it has none. */
   msOf(node: Node): number | undefined
-  /** Nobody marks silent nodes. Else the controller manager is right: it does not depend on the clocks of nodes. */
+  /**
+   * True if no controller manager marks unreachable nodes. Otherwise, its result is trusted, because it does not depend on the nodes'
+   * clocks.
+   */
   readonly isUnwatched: boolean
 }
 
@@ -101,14 +104,14 @@ function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]], all: r
       ? fault.cause(which)
       : `${ill.length === 1 ? `${which} has not reported for ${humanDuration(silentMs)}` : `${which} have stopped reporting`}: the host is powered off, the network is down, or the kubelet has stopped`,
     about: ill.map((each) => subjectOf('Node', each)),
-    // The kubelet of a control plane reports to the API server beside it (kubeadm's ControlPlaneKubeletLocalMode).
+    // A control plane node's kubelet reports to the local API server (kubeadm's ControlPlaneKubeletLocalMode).
     because: ill.flatMap(({ metadata: { name: node = '' } }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
     evidence: group.slice(0, evidenceMost).map(({ seen }) => seen),
     ...onNode(cluster, node, fault?.remedy ?? silentRemedy, sh`journalctl -u ${fault?.service ?? 'kubelet'} -n 50 --no-pager`),
   }
 }
 
-/** Said only where several fail at once: then the zone is the news. */
+/** The zone is mentioned only if several of its nodes fail together. */
 function zoneText(ill: readonly Node[], all: readonly Node[]): string {
   const zone = ill[0] && zoneOf(ill[0])
   if (!zone || ill.length === 1) return ''

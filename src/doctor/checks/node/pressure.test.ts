@@ -17,12 +17,12 @@ async function change(name: string, statusOf: (status: NonNullable<Node['status'
   await nodes.updateStatus({ ...node, status: statusOf(node.status ?? {}) })
 }
 
-test('nodes with room, of the version of the API server, are no finding', async () => {
+test('nodes without pressure or version skew are not reported', async () => {
   expect(await patient.findings(nodePressure)).toEqual([])
   expect(await patient.findings(versionSkew)).toEqual([])
 })
 
-test('nodes that run out of the same are one finding', async () => {
+test('nodes that are low on the same resource are one finding', async () => {
   const message = 'kubelet has disk pressure'
   const full = { type: 'DiskPressure', status: 'True', reason: 'KubeletHasDiskPressure', message }
   for (const name of ['node-1', 'node-2'])

@@ -10,7 +10,7 @@ interface Trouble {
   readonly type: string
   readonly cause: string
   readonly remedy: string
-  /** Shows on the host where the resource goes. */
+  /** The command that shows the resource's usage on the host. */
   readonly script: string
 }
 

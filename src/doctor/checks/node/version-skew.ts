@@ -31,7 +31,7 @@ export const versionSkew: Check = {
       const isNewer = (minorOf(version) ?? 0) > server
       return {
         cause: `kubelet ${version} on ${nodesText(group)} is ${isNewer ? 'newer than' : `more than ${minorsMost} minor versions older than`} the API server (${gitVersion})`,
-        // No object: what else is wrong with such a node has its own reason.
+        // The finding has no subject, because version skew does not explain a node's other problems.
         about: [],
         evidence: [`API server ${gitVersion}, kubelet ${version}`],
         remedy: isNewer
@@ -43,7 +43,7 @@ export const versionSkew: Check = {
   },
 }
 
-/** 36 of "v1.36.0-eks-1a2b3c" */
+/** Returns 36 for "v1.36.0-eks-1a2b3c". */
 function minorOf(version: string): number | undefined {
   const minor = /^v1\.(\d+)\./.exec(version)?.[1]
   return minor === undefined ? undefined : Number(minor)

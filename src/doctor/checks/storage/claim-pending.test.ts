@@ -29,7 +29,7 @@ const volumeOf = (name: string, storage: string, spec: Partial<PersistentVolumeS
     spec: { capacity: { storage }, accessModes: ['ReadWriteOnce'], hostPath: { path: '/data' }, ...spec },
   })
 
-/** Why a claim of 5Gi gets no volume, after a minute. */
+/** Creates a 5Gi PVC, and returns the reason why it is unbound after a minute. */
 async function whyNot(name: string, spec: PersistentVolumeClaimSpec): Promise<string | undefined> {
   await claims().create(claimOf(name, '5Gi', spec))
   await patient.clock.advance(60_000)
@@ -55,7 +55,7 @@ test('a StorageClass that does not exist is one finding for all claims', async (
   for (const name of ['data-0', 'data-1']) await claims().delete('default', name)
 })
 
-test('of volumes made by hand it says what does not fit', async () => {
+test('the mismatch with statically provisioned volumes is named', async () => {
   const storageClassName = 'local'
   expect(await whyNot('none', { storageClassName })).toBe('there is no PersistentVolume of StorageClass local')
   await volumeOf('small', '1Gi', { storageClassName })
@@ -82,7 +82,7 @@ test('a volume that the claim names may be missing or taken', async () => {
   )
 })
 
-test('a provisioner has time to answer, also once a node is chosen', async () => {
+test('a provisioner gets time to respond, also after a node is selected', async () => {
   expect(await whyNot('patient', { storageClassName: 'cloud' })).toBeUndefined()
   await claims().create(claimOf('silent', '1Gi', { storageClassName: 'cloud' }))
   await claims().create(claimOf('used', '1Gi', { storageClassName: 'late' }))

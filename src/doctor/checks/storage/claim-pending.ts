@@ -8,9 +8,9 @@ import { grouped, isToRun } from '../../workloads.js'
 import { msSince } from '../../age.js'
 import { claimProblem, type Problem } from './claim-problem.js'
 
-/** Binding to a volume that is there takes no longer. */
+/** Binding to an existing volume takes less time than this. */
 const bindMs = 30_000
-/** Claims without a volume. One that waits for its first pod, as its StorageClass wants it, is healthy. */
+/** Finds unbound PVCs. A PVC that waits for its first consumer, as its StorageClass requires, is healthy. */
 export const claimPending: Check = {
   id: 'claim-pending',
   area: 'storage',

@@ -8,7 +8,7 @@ import { subjectOf } from '../../subject.js'
 import { msSince } from '../../age.js'
 import { isFor, misfitText, noVolumeText } from './volume-fit.js'
 
-/** Clouds make a disk within this time. */
+/** Cloud providers provision a disk within this time. */
 const provisionMs = 3 * 60_000
 
 export interface Storage {
@@ -35,7 +35,7 @@ const defaultClass = 'storageclass.kubernetes.io/is-default-class'
 /** Says that volumes of the class are made by hand. */
 const byHand = 'kubernetes.io/no-provisioner'
 
-/** undefined: nothing is wrong, or not yet. */
+/** Returns undefined if the PVC has no problem, or if it is too early to know. */
 export async function claimProblem(cluster: ClusterView, claim: PersistentVolumeClaim, storage: Storage): Promise<Problem | undefined> {
   const { volumes, classes, used, placed } = storage
   const name = claim.spec?.storageClassName ?? claim.metadata.annotations?.[betaClass]
@@ -86,7 +86,7 @@ export async function claimProblem(cluster: ClusterView, claim: PersistentVolume
         .map(({ metadata }) => sh`kubectl annotate storageclass ${metadata.name} ${defaultClass}=true --overwrite`),
     }
   }
-  // Until a node is chosen, it is the pod that waits, and not for its claim.
+  // Until a node is selected, the pod is waiting for the scheduler and not for its PVC.
   if (isLate && !claim.metadata.annotations?.[selectedNode]) return undefined
   return provisionerProblem(cluster, claim, storageClass)
 }

@@ -16,7 +16,7 @@ afterAll(() => patient.stop())
 
 const volumes = [{ name: 'disk', persistentVolumeClaim: { claimName: 'data' } }]
 
-/** What is found of a pod on node-2 that does not start, with this event of the kubelet or the attach-detach controller. */
+/** Returns the findings for a pending pod on node-2 with this event from the kubelet or the attach/detach controller. */
 async function foundWith(name: string, reason: string, message: string) {
   const annotations = { 'sim.quorate.dev/start-delay': '1h' }
   await patient.client.resource(resources.pods).create(podOf(name, { annotations, spec: { volumes, nodeName: 'node-2' } }))
@@ -37,7 +37,7 @@ async function foundWith(name: string, reason: string, message: string) {
   return findings
 }
 
-test('a volume that another node holds is told with node and pod', async () => {
+test('a volume that is attached elsewhere is reported with that node and pod', async () => {
   const message = 'Multi-Attach error for volume "disk" Volume is already used by pod(s) holder'
   expect(await foundWith('second', 'FailedAttachVolume', message)).toMatchObject([
     {
@@ -58,6 +58,6 @@ test('a CSI driver that a node lacks is named', async () => {
   ])
 })
 
-test('a ConfigMap that does not exist is no fault of storage', async () => {
+test('a missing ConfigMap is not a storage problem', async () => {
   expect(await foundWith('fourth', 'FailedMount', 'MountVolume.SetUp failed for volume "config" : configmap "app" not found')).toEqual([])
 })

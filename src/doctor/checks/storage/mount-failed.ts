@@ -10,17 +10,17 @@ import { msSince } from '../../age.js'
 import { clipped } from '../../text.js'
 import { visible } from '../../visible.js'
 
-/** A volume that comes over from another node is often refused once or twice first. */
+/** Attaching a volume that moves from another node often fails once or twice. */
 const graceMs = 60_000
 
 interface Stuck {
   readonly pod: Pod
   readonly message: string
-  /** The claim whose volume it is about, where the message names one. */
+  /** The PVC of the volume that the message names, if any. */
   readonly claim: PersistentVolumeClaim | undefined
 }
 
-/** Pods that have a node but not their volumes. Missing ConfigMaps and Secrets are told elsewhere, though they are mounted too. */
+/** Finds scheduled pods whose volumes cannot be mounted. The missing-config check reports missing ConfigMaps and Secrets. */
 export const mountFailed: Check = {
   id: 'mount-failed',
   area: 'storage',
@@ -53,7 +53,7 @@ function isStarted({ status }: Pod): boolean {
 
 async function stuckOf(cluster: ClusterView, pod: Pod, claims: readonly PersistentVolumeClaim[]): Promise<readonly Stuck[]> {
   const events = (await cluster.eventsOf(subjectOf('Pod', pod))).filter(isAboutVolumes)
-  // That the time is up says less than what was tried before.
+  // A timeout is less informative than the error that preceded it.
   const message = (events.find((event) => !event.message?.includes('timed out waiting')) ?? events[0])?.message
   if (!message || /(?:configmap|secret) "[^"]+" not found|references non-existent/.test(message)) return []
   const [, quoted, listed = ''] = /volume "([^"]+)"|unmounted volumes=\[([^\]]*)\]/.exec(message) ?? []
@@ -100,7 +100,7 @@ function problemOf(message: string, { metadata, spec }: Pod): Problem {
       remedy: "Check that the driver's pod is running on that node.",
       commands: [sh`kubectl get pods -A --field-selector spec.nodeName=${spec?.nodeName}`],
     }
-  // After the volume's name comes what went wrong, the last words being the nearest to it.
+  // The error follows the volume's name, and ends with its innermost cause.
   const [, reason] = / for volume "[^"]+" : (.+)$/s.exec(message) ?? []
   return {
     why: `it cannot be ${/[Aa]ttach(?:Volume|er\.Attach)/.test(message) ? 'attached to' : 'mounted on'} node ${spec?.nodeName}${reason ? `: ${clipped(reason)}` : ''}`,
@@ -109,7 +109,7 @@ function problemOf(message: string, { metadata, spec }: Pod): Problem {
   }
 }
 
-/** A volume for one node alone goes over only when the other node has let go of it, which one that is lost cannot do. */
+/** A ReadWriteOnce volume moves only after the other node releases it, which an unreachable node cannot do. */
 async function heldElsewhere(cluster: ClusterView, pod: Pod, claim: PersistentVolumeClaim | undefined): Promise<Problem> {
   const attachments = await visible(cluster, resources.volumeAttachments)
   const isOther = (node: string | undefined) => node !== undefined && node !== pod.spec?.nodeName

@@ -1,9 +1,9 @@
-/** Why no PersistentVolume that is there fits a claim: the same rules as the binder's, told step by step. */
+/** Explains why no existing PersistentVolume matches a PVC, by applying the binder's rules one at a time. */
 import { amountOf, compareAmounts } from '../../../api/resource-usage/amount.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../api/types/core-v1.js'
 
-/** Goes on after "is not bound: ". undefined: one fits, and will be taken. */
+/** Returns the phrase that follows "is not bound: ", or undefined if a volume matches. */
 export function noVolumeText(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]): string | undefined {
   const { accessModes = [], resources, selector, storageClassName: name, volumeMode = 'Filesystem' } = claim.spec ?? {}
   const size = resources?.requests?.storage
@@ -40,7 +40,7 @@ export function isFor(reference: Reference, { metadata }: PersistentVolumeClaim)
   return isNamed && (!reference.uid || reference.uid === metadata.uid)
 }
 
-/** What keeps a claim from the volume that it names. undefined: they fit. */
+/** Describes the mismatch between a PVC and the volume that it names. Returns undefined if they match. */
 export function misfitText({ spec: claim }: PersistentVolumeClaim, { spec: volume }: PersistentVolume): string | undefined {
   const [asked, size] = [claim?.resources?.requests?.storage, volume?.capacity?.storage]
   if (compareAmounts(amountOf(size), amountOf(asked)) < 0) return `has ${size}, but the request is for ${asked}`
@@ -52,7 +52,7 @@ export function misfitText({ spec: claim }: PersistentVolumeClaim, { spec: volum
   return mode === ownMode ? undefined : `has volumeMode ${ownMode}, but the request is for ${mode}`
 }
 
-/** A volume that was released keeps its data, and waits for a person. */
+/** A Released volume keeps its data until an administrator reclaims it. */
 function releasedText(volumes: readonly PersistentVolume[]): string {
   const released = volumes.find(({ status }) => status?.phase === 'Released')
   return released ? ` (${released.metadata.name} is still reserved for a deleted PVC)` : ''

@@ -14,7 +14,7 @@ interface Problem extends Advice {
   readonly because: readonly Subject[]
 }
 
-/** Autoscalers that leave their workload as it is, since they cannot tell how much it needs. */
+/** Finds HorizontalPodAutoscalers that cannot compute a replica count. */
 export const autoscaler: Check = {
   id: 'autoscaler',
   area: 'application',
@@ -86,19 +86,19 @@ function problemOf(nowMs: number, autoscaler: HorizontalPodAutoscaler): Problem 
       because: [target],
     }
   }
-  // At zero replicas it rests on purpose.
+  // Scaling is disabled on purpose at zero replicas.
   const inactive = failing.find(({ type, reason }) => type === 'ScalingActive' && reason !== 'ScalingDisabled')
   return inactive && { autoscaler, message: inactive.message ?? '', ...whyInactive(inactive.message ?? '', target) }
 }
 
-/** Who serves the metrics, and the group that it serves them in. */
+/** The API group of each type of metric, and the advice for installing its server. */
 const metricsApis = {
   resource: ['metrics.k8s.io', 'install metrics-server'],
   custom: ['custom.metrics.k8s.io', 'install an adapter such as prometheus-adapter'],
   external: ['external.metrics.k8s.io', 'install an adapter such as KEDA'],
 } as const
 
-/** The condition's reason is the kind of metric; why it is missing is in the message alone. */
+/** The condition's reason gives only the type of metric. The cause is in the message. */
 function whyInactive(message: string, target: Subject): Omit<Problem, 'autoscaler' | 'message'> {
   const [, api] = /unable to fetch metrics from (resource|custom|external) metrics API/.exec(message) ?? []
   if (api === 'resource' || api === 'custom' || api === 'external') {

@@ -10,7 +10,7 @@ beforeAll(async () => {
 })
 afterAll(() => patient.stop())
 
-test('a quota that is used up explains a Deployment without replicas; what fits is no fault', async () => {
+test('an exhausted quota explains a Deployment without replicas, and a workload within quota is not reported', async () => {
   const quota = { metadata: { name: 'few', namespace: 'default' }, spec: { hard: { pods: '1' } } }
   await patient.client.resource(resources.resourceQuotas).create(quota)
   await patient.clock.advance(1_000)
@@ -30,7 +30,7 @@ test('a quota that is used up explains a Deployment without replicas; what fits 
   await patient.client.resource(resources.deployments).delete('default', 'web')
 })
 
-test('StatefulSets, DaemonSets and Jobs tell it by events alone', async () => {
+test('rejections for StatefulSets, DaemonSets and Jobs are read from events', async () => {
   const { metadata, spec } = podOf('x', { spec: { serviceAccountName: 'nobody' } })
   const template = { metadata: { labels: metadata.labels ?? {} }, spec: { containers: [], ...spec } }
   const selector = { matchLabels: metadata.labels ?? {} }
@@ -65,6 +65,6 @@ test.each([
     'they violate a LimitRange in namespace shop: maximum cpu usage per Container is 500m, but limit is 2',
   ],
   ['create Pod db-0 in StatefulSet db failed error: pods "db-0" is odd', 'pods "db-0" is odd'],
-])('who refused is read from %s', (message, why) => {
+])('the source of the rejection is read from %s', (message, why) => {
   expect(refusalOf(message, 'shop').why).toBe(why)
 })

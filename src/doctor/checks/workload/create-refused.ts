@@ -20,7 +20,7 @@ const lasting = /violates PodSecurity|must specify|usage per|serviceaccount "(?!
 interface Short {
   readonly kind: string
   readonly object: KubeObject
-  /** What the controller's status says, where it says it. */
+  /** The error in the workload's status, if it has one. */
   readonly message?: string | undefined
 }
 
@@ -31,7 +31,7 @@ interface Refused {
   readonly message: string
 }
 
-/** Workloads without pods because the API server refuses to create them. No pod tells of it, so it is often looked for in vain. */
+/** Finds workloads whose pods the API server rejects. The cause is easy to miss, because no pod exists to show it. */
 export const createRefused: Check = {
   id: 'create-refused',
   area: 'application',

@@ -16,7 +16,7 @@ function jobSpec(annotations: Record<string, string> = {}, spec: object = {}) {
 const create = (name: string, spec: ReturnType<typeof jobSpec>) =>
   patient.client.resource(resources.jobs).create({ metadata: { name, namespace: 'default' }, spec })
 
-test('a Job that gave up is told with exit code; one that works, and one of two days ago, is not', async () => {
+test('a recently failed Job is reported with its exit code, but a successful or old one is not', async () => {
   await create('fine', jobSpec())
   await create('report', jobSpec({ 'sim.quorate.dev/exit-code': '3' }))
   await create('slow', jobSpec({ 'sim.quorate.dev/exit-after': '1h' }, { activeDeadlineSeconds: 30 }))
@@ -33,7 +33,7 @@ test('a Job that gave up is told with exit code; one that works, and one of two 
     await patient.client.resource(resources.jobs).delete('default', name, { propagationPolicy: 'Background' })
 })
 
-test('of a CronJob the last runs count', async () => {
+test('only the latest runs of a CronJob count', async () => {
   const template = { spec: jobSpec({ 'sim.quorate.dev/exit-code': '1' }) }
   const cronJobs = patient.client.resource(resources.cronJobs)
   const spec = { schedule: '* * * * *', failedJobsHistoryLimit: 5, jobTemplate: template }

@@ -13,7 +13,7 @@ import { isLikeSidecar, sidecarRemedy } from '../application/containers.js'
 const recentMs = 24 * 3_600_000
 const defaultRetries = 6
 
-/** Jobs that have given up. Of a CronJob the last run counts: what has worked since is mended. */
+/** Finds failed Jobs. For a CronJob, only the latest run counts, because a later success shows that the problem is fixed. */
 export const jobFailed: Check = {
   id: 'job-failed',
   area: 'application',

@@ -4,8 +4,8 @@ import type { Node, NodeSelectorRequirement, PodSpec } from '../../../api/types/
 const valuesMax = 3
 
 /**
- * What no node has, of a pod whose node selector or affinity matches none: "the label disktype=ssd (similar: disktype=hdd)". Of several
- * terms, which are alternatives, the one that is nearest to a match.
+ * Describes the label that a pod's node selector or affinity requires and no node has, as in "the label disktype=ssd (similar:
+ * disktype=hdd)". Among alternative terms, it uses the closest match.
  */
 export function missingLabelText({ nodeSelector = {}, affinity }: PodSpec, nodes: readonly Node[]): string {
   const selected = Object.entries(nodeSelector).map(([key, value]): NodeSelectorRequirement => ({ key, operator: 'In', values: [value] }))
@@ -31,7 +31,7 @@ function requirementText({ key, operator, values = [] }: NodeSelectorRequirement
   return `${key} ${operator} (${values.join(', ')})`
 }
 
-/** Another value, another domain or another case: what people mistake most. */
+/** Finds labels that differ only in value, prefix or case, which are the most common mistakes. */
 function similarLabels({ key }: NodeSelectorRequirement, nodes: readonly Node[]): readonly string[] {
   const labels = nodes.flatMap(({ metadata }) => Object.entries(metadata.labels ?? {}))
   return labels.filter(([name]) => bareName(name) === bareName(key)).map(([name, value]) => (value ? `${name}=${value}` : name))

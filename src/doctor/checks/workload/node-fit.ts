@@ -1,6 +1,6 @@
 /**
- * Why no node takes a pod, from the objects alone. Nodes are narrowed down as a person would: those it may run on by its labels and by
- * taints that are there on purpose, then those that are large enough, in service, and have room. The step that leaves none is the reason.
+ * Explains from API objects why a pod fits no node. It filters the nodes by labels, deliberate taints, size, availability and free
+ * resources. The filter that leaves no node is the reason.
  */
 import { nodeSelectorMatcher, requiredNodeMatcher, untoleratedTaint } from '../../../api/selectors/node.js'
 import type { Node, PersistentVolume, Pod, PodSpec, Taint } from '../../../api/types/core-v1.js'
@@ -11,9 +11,9 @@ import { missingLabelText } from './missing-label.js'
 import { askedBy, fits, hostPortsOf, type NodeRoom, shortageText } from './room.js'
 
 export interface Misfit extends Advice {
-  /** Goes on after "Deployment shop/web cannot be scheduled: ". */
+  /** The phrase that follows "Deployment shop/web cannot be scheduled: ". */
   readonly why: string
-  /** Nodes that might take it if they were in service. */
+  /** The nodes that might fit the pod if they were in service. */
   readonly outOfService?: readonly Node[]
 }
 
@@ -21,7 +21,7 @@ const effects = ['NoSchedule', 'NoExecute']
 /** Set by Kubernetes itself while a node is out of service. */
 const stateTaint = /^node\.(?:cloudprovider\.)?kubernetes\.io\//
 
-/** `volumes` are those that its claims are bound to. undefined: by these rules some node takes it. */
+/** Returns undefined if a node passes all filters. `volumes` are the volumes bound to the pod's PVCs. */
 export function misfitOf(
   pod: Pod & { spec: PodSpec },
   volumes: readonly PersistentVolume[],
@@ -145,7 +145,7 @@ function isServing({ spec }: Node, { spec: pod }: Pod): boolean {
 
 const taintText = (taint: Taint | undefined) => (taint ? `${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}` : '')
 
-/** "node-1", "node-1, node-2", "12 nodes (node-1 ...)", of those that it may run on. */
+/** Describes the eligible nodes, as in "node-1, node-2" or "12 nodes (node-1 ...)". */
 function nodesText(nodes: readonly NodeRoom[]): string {
   const names = nodes.map(({ node }) => node.metadata.name)
   return names.length > 3 ? `${names.length} nodes (${names[0]} ...)` : names.join(', ')

@@ -10,7 +10,7 @@ beforeAll(async () => {
 })
 afterAll(() => patient.stop())
 
-test('a rollout that waits paused is a risk after a while; one that is paused with nothing to roll out is none', async () => {
+test('a paused Deployment becomes a risk after a while, unless it has nothing to roll out', async () => {
   const deployments = patient.client.resource(resources.deployments)
   for (const name of ['idle', 'web']) await deployments.create(deploymentOf(name, 2))
   await patient.clock.advance(minuteMs)

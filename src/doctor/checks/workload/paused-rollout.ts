@@ -5,12 +5,12 @@ import { msSince } from '../../age.js'
 import type { Check } from '../../check.js'
 import { subjectOf, subjectText } from '../../subject.js'
 
-/** Who pauses a rollout to look at it goes on, or takes it back, within this time. */
+/** A user who pauses a rollout to inspect it usually resumes or undoes it within this time. */
 const usualMs = 10 * 60_000
 /** A Deployment that was created paused serves nothing, so it is reported sooner. */
 const emptyMs = 60_000
 
-/** Deployments whose new version waits for `kubectl rollout resume`: everything looks well, and nothing changes. */
+/** Finds Deployments whose new version waits for `kubectl rollout resume`. They look healthy, but never update. */
 export const pausedRollout: Check = {
   id: 'paused-rollout',
   area: 'application',

@@ -7,7 +7,7 @@ import { subjectOf } from '../../subject.js'
 import type { Verdict } from './verdict.js'
 
 export interface PodClaims {
-  /** A claim without which no node is looked for. */
+  /** An unbound PVC that blocks scheduling. */
   readonly unbound?: Verdict | undefined
   /** A claim that is bound once the pod has a node. */
   readonly boundLater?: Verdict | undefined

@@ -2,17 +2,17 @@ import { sh } from '../../../base/shell-word.js'
 import type { Advice } from '../../check.js'
 import type { Subject } from '../../subject.js'
 
-/** What the API server said when it refused to create a pod, in terms of who refused. */
+/** Identifies the admission plugin or webhook that rejected a pod, from the API server's error. */
 export interface Refusal extends Advice {
   readonly why: string
-  /** The webhook that cannot be asked, and the Service that it is behind. */
+  /** The webhook that cannot be called. `because` has its Service. */
   readonly webhook?: string | undefined
   readonly because?: readonly Subject[]
 }
 
 type Reader = readonly [pattern: RegExp, read: (groups: Readonly<Record<string, string | undefined>>, namespace: string) => Refusal]
 
-/** The API has no field for it: these are the words of its admission plugins. */
+/** No API field identifies the admission plugin, so these patterns match their messages. */
 const readers: readonly Reader[] = [
   [
     /exceeded quota: (?<quota>[^,]+), requested: (?<asked>.+), used: (?<used>.+), limited: (?<hard>\S+)/,
@@ -90,7 +90,7 @@ export function refusalOf(message: string, namespace: string): Refusal {
   return { why: shortened(reason), remedy: 'Change the pod template so that the API server accepts it.' }
 }
 
-/** Each list is "cpu=4,pods=10", of the same names: "cpu: 4 of 4 used, 1 more requested". */
+/** Turns three lists such as "cpu=4,pods=10" into a description such as "cpu: 4 of 4 used, 1 more requested". */
 function quotaText(asked: string, used: string, hard: string): string {
   const [of, taken] = [hard, used].map((list) => new Map(list.split(',').map((part) => part.split('=') as [string, string])))
   const parts = asked.split(',').map((part) => part.split('='))

@@ -1,4 +1,4 @@
-/** What nodes have, what pods hold of it, and what is short. */
+/** Computes the allocatable and free resources of nodes, and describes shortages. */
 import {
   type Amount,
   addAmounts,
@@ -20,7 +20,7 @@ export interface NodeRoom {
   readonly hostPorts: ReadonlySet<string>
 }
 
-/** Pods that have ended hold nothing. */
+/** Terminated pods do not use resources. */
 export function roomOf(nodes: readonly Node[], pods: readonly Pod[]): readonly NodeRoom[] {
   const held = new Map<string, Map<string, Amount>>()
   const ports = new Map<string, Set<string>>()
@@ -42,7 +42,7 @@ export function roomOf(nodes: readonly Node[], pods: readonly Pod[]): readonly N
   })
 }
 
-/** Its requests, and its place among the node's pods. */
+/** Returns the pod's requests, including one unit of the "pods" resource. */
 export function askedBy(pod: Pod): Amounts {
   return new Map([...podUsage(pod, 'requests')].filter(([, { nanos }]) => nanos > 0n)).set('pods', countAmount(1))
 }
@@ -56,7 +56,7 @@ export function fits(asked: Amounts, has: Amounts): boolean {
   return shortOf(asked, has).length === 0
 }
 
-/** What is asked for and not there, of nodes of which none has it all: "it requests 64 cpu, but the largest node has only 8". */
+/** Describes the requests that no node can satisfy, as in "it requests 64 cpu, but the largest node has only 8". */
 export function shortageText(asked: Amounts, nodes: readonly Amounts[], most: string): string {
   const short = nodes.map((has) => shortOf(asked, has))
   const everywhere = [...asked.keys()].filter((name) => short.every((names) => names.includes(name)))
@@ -81,7 +81,7 @@ function shortOf(asked: Amounts, has: Amounts): readonly string[] {
 const units = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi'] as const
 const isInBytes = (resource: string) => resource === 'memory' || resource === 'ephemeral-storage' || resource.startsWith('hugepages-')
 
-/** As people say it: "1.5", "7.7Gi". */
+/** Formats an amount for display, such as "1.5" or "7.7Gi". */
 function amountText(resource: string, { nanos }: Amount): string {
   let value = Math.max(0, Number(nanos) / 1e9)
   let unit = 0
@@ -89,6 +89,6 @@ function amountText(resource: string, { nanos }: Amount): string {
     value /= 1024
     unit++
   }
-  // Rounded down: more than there is would read as enough.
+  // Rounding up could make an insufficient amount look sufficient.
   return `${Math.floor(value * 100) / 100}${units[unit]}`
 }

@@ -1,6 +1,6 @@
 import type { Verdict } from './verdict.js'
 
-/** What the scheduler knows best, by the words of its plugins, which have been the same for years. */
+/** The reasons that only the scheduler can determine, matched by its plugins' messages, which have been stable for years. */
 const reasons: readonly (readonly [RegExp, string, string])[] = [
   [
     /match pod anti-affinity rules|satisfy existing pods anti-affinity rules/,

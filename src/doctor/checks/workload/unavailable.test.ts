@@ -10,7 +10,7 @@ afterAll(() => patient.stop())
 
 const about = async (name: string) => (await patient.findings(unavailable)).filter((finding) => finding.about[0]?.name === name)
 
-test('a start is no fault until it takes too long', async () => {
+test('a starting workload is not reported until it takes too long', async () => {
   const slow = deploymentOf('slow', 2, { annotations: { 'sim.quorate.dev/ready-after': '5m' } })
   await patient.client.resource(resources.deployments).create(slow)
   await patient.clock.advance(60_000)
@@ -23,7 +23,7 @@ test('a start is no fault until it takes too long', async () => {
   expect(await patient.findings(unavailable)).toEqual([])
 })
 
-test('a container that is held up counts at once', async () => {
+test('a container that cannot start is reported immediately', async () => {
   const broken = deploymentOf('broken', 1, { annotations: { 'sim.quorate.dev/image-pull-error': 'not found' } })
   await patient.client.resource(resources.deployments).create(broken)
   await patient.clock.advance(5_000)

@@ -16,14 +16,14 @@ interface Workload {
   readonly object: KubeObject
   readonly wanted: number
   readonly ready: number
-  /** What the controller says of a rollout that it has given up to wait for. */
+  /** The controller's message for a rollout that has exceeded its progress deadline. */
   readonly stuck?: string | undefined
 }
 
-/** While these are the reason for waiting, a container is on its way. */
+/** The waiting reasons of a container that is starting normally. */
 const starting: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing'])
 
-/** The symptom that people see first. Why its pods are not ready is for other checks to say: `because` leads to them. */
+/** Reports the symptom that users see first. `because` links it to the checks that explain why the pods are not ready. */
 export const unavailable: Check = {
   id: 'unavailable',
   area: 'application',
@@ -81,7 +81,7 @@ function isShort(nowMs: number, { object, wanted, ready, stuck }: Workload, pods
   if (stuck !== undefined) return true
   if (ready >= wanted) return false
   if (pods.some((pod) => isToRun(pod) && !isPodReady(pod) && (isHeldUp(pod) || isLate(nowMs, pod)))) return true
-  // Pods that are missing altogether: neither on their way nor about to be replaced.
+  // Detect pods that are missing entirely, as opposed to starting or being replaced.
   return pods.length < wanted && pods.every((pod) => isToRun(pod) && isPodReady(pod)) && msSince(nowMs, changedAt(object)) > startMs
 }
 

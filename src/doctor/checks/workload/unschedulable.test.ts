@@ -21,7 +21,7 @@ const requests = (cpu: string, memory = '1Mi'): Partial<PodSpec> => ({
   containers: [{ name: 'main', image: 'app', resources: { requests: { cpu, memory } } }],
 })
 
-/** Why a pod with this spec finds no node. */
+/** Returns the reason why a pod with this spec cannot be scheduled. */
 async function whyNot(name: string, spec: Partial<PodSpec>): Promise<string | undefined> {
   const pods = patient.client.resource(resources.pods)
   await pods.create(podOf(name, { spec }))
@@ -32,7 +32,7 @@ async function whyNot(name: string, spec: Partial<PodSpec>): Promise<string | un
   return found[0]?.cause.replace(`Pod default/${name} cannot be scheduled: `, '')
 }
 
-test('all pods of a workload are one finding, in figures, as soon as it is certain that they never fit', async () => {
+test('pods that can never fit are one finding for their workload, with the amounts', async () => {
   await patient.client.resource(resources.deployments).create(deploymentOf('big', 3, { spec: requests('64') }))
   await patient.clock.advance(5_000)
   const findings = await patient.findings(unschedulable)
@@ -44,7 +44,7 @@ test('all pods of a workload are one finding, in figures, as soon as it is certa
   await patient.client.resource(resources.deployments).delete('default', 'big')
 })
 
-test('room that others hold is subtracted', async () => {
+test('the requests of other pods are subtracted', async () => {
   const pods = patient.client.resource(resources.pods)
   for (const name of ['holder-1', 'holder-2']) await pods.create(podOf(name, { spec: requests('5500m') }))
   await patient.clock.advance(5_000)
@@ -53,7 +53,7 @@ test('room that others hold is subtracted', async () => {
   for (const name of ['holder-1', 'holder-2']) await pods.delete('default', name)
 })
 
-test('the label that no node has is named, with what it may have been mistaken for', async () => {
+test('a label that no node has is named, along with similar labels', async () => {
   expect(await whyNot('ssd', { nodeSelector: { disktype: 'ssd' } })).toBe('no node has the label disktype=ssd (similar: disktype=hdd)')
   expect(await whyNot('both', { nodeSelector: { pool: 'gpu', zone: 'b' } })).toBe('no node has all of the labels pool=gpu, zone=b')
   const matchExpressions = [{ key: 'arch', operator: 'In' as const, values: ['s390x', 'ppc64le'] }]
@@ -62,7 +62,7 @@ test('the label that no node has is named, with what it may have been mistaken f
   expect(await whyNot('arch', { affinity })).toMatch(/^no node has the label arch In \(s390x, ppc64le\) \(similar: \S*kubernetes.io\/arch=/)
 })
 
-test('taints count where they are what is left', async () => {
+test('taints are reported if they are the only obstacle', async () => {
   expect(await whyNot('gpu', { nodeSelector: { pool: 'gpu' } })).toBe('it does not tolerate the taint dedicated=gpu:NoSchedule on node-3')
 })
 
@@ -92,7 +92,7 @@ test('host ports, and rules between pods', async () => {
   )
 })
 
-test('nodes out of service explain it', async () => {
+test('nodes that are out of service explain an unschedulable pod', async () => {
   const nodes = patient.client.resource(resources.nodes)
   for (const name of ['node-1', 'node-2']) await nodes.patch('', name, { type: 'merge', body: { spec: { unschedulable: true } } })
   await patient.clock.advance(1_000)

@@ -18,18 +18,18 @@ import { unlessForbidden } from './unless-forbidden.js'
 import { unseenFindings } from './unseen-pods.js'
 import type { Verdict } from './verdict.js'
 
-/** Claims are bound, and pods make room for others, within this time. */
+/** PVC binding and preemption finish within this time. */
 const graceMs = 30_000
-/** A scheduler with much to do may come to a pod as late as this. */
+/** A busy scheduler can take this long to process a pod. */
 const unseenMs = 60_000
 /** How long a gate may hold pods back, and a new node may take to join. */
 const patienceMs = 10 * 60_000
-/** Events of the cluster autoscaler and of Karpenter: a node is on its way. */
+/** The events with which the Cluster Autoscaler and Karpenter announce a new node. */
 const helpComes: ReadonlySet<string> = new Set(['TriggeredScaleUp', 'Nominated'])
 
 type Waiting = Pod & { spec: PodSpec }
 
-/** Pods without a node, and why in names and figures: the scheduler's message counts nodes, but tells neither labels nor amounts. */
+/** Explains unschedulable pods with labels and amounts, because the scheduler's message only counts nodes. */
 export const unschedulable: Check = {
   id: 'unschedulable',
   area: 'application',
@@ -52,7 +52,7 @@ export const unschedulable: Check = {
     if (!details) return statusFindings(held, owner, cluster.nowMs)
     const [nodes, claimsOf] = details
     const overdue = held.filter((pod) => !isGettingVolume(cluster.nowMs, pod, claimsOf(pod)))
-    // While a volume is made for the node that it has chosen, the scheduler says nothing yet.
+    // The scheduler sets no condition while a volume is being provisioned for the selected node.
     const isUnseen = (pod: Pod) => !findCondition(pod, 'PodScheduled') && !claimsOf(pod).boundLater
     const room = roomOf(nodes, pods)
     const deployments = new Map(
@@ -94,7 +94,7 @@ function statusFindings(held: readonly Waiting[], owner: WorkloadOf, nowMs: numb
   )
 }
 
-/** Clouds need a while to make a disk; until then nothing is wrong. */
+/** Cloud providers need time to provision a disk, so waiting for one is normal at first. */
 function isGettingVolume(nowMs: number, pod: Pod, { unbound, boundLater }: PodClaims): boolean {
   const claim = unbound ? unbound.because : findCondition(pod, 'PodScheduled') ? undefined : boundLater
   return claim !== undefined && msSince(nowMs, pod.metadata.creationTimestamp) < startMs

@@ -7,7 +7,7 @@ import { grouped, podsText } from '../../workloads.js'
 export const defaultScheduler = 'default-scheduler'
 const [schedulerItself, schedulerLease] = schedulerSubjects
 
-/** Pods that no scheduler has looked at, one finding for each scheduler that they wait for. */
+/** Reports the pods that no scheduler has processed, with one finding for each scheduler name. */
 export function unseenFindings(unseen: readonly Pod[]): readonly Finding[] {
   return grouped(unseen, schedulerOf).map((group) => {
     const scheduler = schedulerOf(group[0])

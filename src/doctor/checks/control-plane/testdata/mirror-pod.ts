@@ -4,7 +4,7 @@ import type { Pod } from '../../../../api/types/core-v1.js'
 import { configMirrorAnnotation } from '../../../../api/well-known.js'
 import { podOf } from '../../../testdata/patient.js'
 
-/** What a kubelet shows of a static pod of kubeadm's kind. `annotations` script it: docs/simulation.md. */
+/** Returns the mirror pod of a kubeadm static pod. `annotations` script its simulated behavior. */
 export function mirrorPod(component: string, nodeName: string, { annotations = {}, args = [] as readonly string[] } = {}): Pod & KubeObject {
   const { metadata, ...pod } = podOf(`${component}-${nodeName}`, {
     annotations: { ...annotations, [configMirrorAnnotation]: 'hash' },

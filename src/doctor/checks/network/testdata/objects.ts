@@ -18,7 +18,7 @@ export function ingressOf(name: string, { service, port = { number: 80 }, ...spe
   }
 }
 
-/** A machine with real containers, of which nobody but the test says anything. */
+/** Returns a Node that appears to run real containers. Only the test updates its status. */
 export function nodeOf(name: string, conditions: NodeCondition[] = [{ type: 'Ready', status: 'True' }]): Node {
   const info = { architecture: '', bootID: '', kernelVersion: '', kubeProxyVersion: '', kubeletVersion: '', machineID: '' }
   return {
