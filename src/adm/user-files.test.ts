@@ -35,19 +35,19 @@ const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml'
 const endpointAnnotation = 'kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint'
 
 describe.each(savedAs)('files in %s', (_, save) => {
-  it('give the same hosts and kubeadm configuration', () => {
+  it('yield the same hosts and kubeadm configuration', () => {
     const text = `${hosts}---\n${cluster}clusterName: zürich\n---\n`
     expect(readHostsFile(readText(write('hosts.yaml', save(text))), 'f')).toEqual(readHostsFile(text, 'f'))
     const { kubeadm } = readDocuments(readText(write('kubeadm.yaml', save(`${cluster}clusterName: zürich\n`))), 'f')
     expect(kubeadm.ClusterConfiguration?.clusterName).toBe('zürich')
   })
 
-  it('give the same patches', () => {
+  it('yield the same patches', () => {
     write('patches/etcd.yaml', save('spec:\n  priority: 1\n  hostname: a\n---\n'))
     expect(readPatches(nodeFiles(root), '/patches').apply('etcd', {})).toEqual({ spec: { priority: 1, hostname: 'a' } })
   })
 
-  it('give the same installed node', () => {
+  it('yield the same installed node', () => {
     write(kubeletConfigPath, save('kind: KubeletConfiguration\ncontainerRuntimeEndpoint: unix:///c.sock\n'))
     write(kubeletFlagsPath, save('# flags\nKUBELET_KUBEADM_ARGS="--hostname-override=a"\n'))
     write(apiServerManifest, save(`metadata:\n  annotations:\n    ${endpointAnnotation}: 10.0.0.1:6443\n`))
@@ -58,7 +58,7 @@ describe.each(savedAs)('files in %s', (_, save) => {
     })
   })
 
-  it.skipIf(process.platform === 'win32')('give the init script the same flags (needs sh)', () => {
+  it.skipIf(process.platform === 'win32')('yield the same flags in the init script (needs sh)', () => {
     const path = write('flags.env', save('ARGS="--a=1 --b=2"\n'))
     const spec = { ...kubeletSpec, flags: { path, variable: 'ARGS' }, extraFlags: { path, variable: 'ARGS' } }
     const script = initScriptText(spec, { node: 'node', entry: 'quorate.js' }, { pidFile: join(root, 'pid'), logFile: join(root, 'log') })

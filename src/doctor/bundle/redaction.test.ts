@@ -53,7 +53,7 @@ describe('a credential in every place that the doctor reads', () => {
   })
 })
 
-test('of credentials in the formats of other programs, only those remain that look like a port, a count, a quantity or a key', async () => {
+test('third-party credentials remain only if they look like a port, a count, a quantity or a key', async () => {
   const { scene, credentials } = thirdPartyCluster()
   const { bundle, unread } = await collectScene(scene)
   expect(unread).toEqual([])
