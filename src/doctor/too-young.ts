@@ -1,5 +1,5 @@
 /** Finds objects that are not healthy yet. Checks give them time to start, but the report must not pass them off as healthy. */
-import { isPodReady } from '../api/pods/pod-state.js'
+import { findCondition, isReady } from '../api/conditions.js'
 import type { KubeObject, TypedResource } from '../api/object.js'
 import { StatusError } from '../api/status.js'
 import type { Deployment, StatefulSet } from '../api/types/apps-v1.js'
@@ -49,7 +49,7 @@ export async function youngObjects(cluster: ClusterView): Promise<readonly Young
 }
 
 function nodeState({ metadata, status }: Node, nowMs: number): string | undefined {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready')
+  const ready = findCondition({ status }, 'Ready')
   return ready?.status !== 'True' && msSince(nowMs, metadata.creationTimestamp) < startMs ? 'not ready' : undefined
 }
 
@@ -62,9 +62,9 @@ function workloadState(workload: Deployment | StatefulSet, nowMs: number): strin
 
 /** Skips mirror pods, whose status lags behind a control plane that already serves. */
 function podState(pod: Pod, nowMs: number): string | undefined {
-  if (!isToRun(pod) || isStatic(pod) || isPodReady(pod)) return undefined
+  if (!isToRun(pod) || isStatic(pod) || isReady(pod)) return undefined
   const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {}
-  const since = conditions.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp
+  const since = findCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp
   if (msSince(nowMs, since) >= longestWaitMs) return undefined
   if (!pod.spec?.nodeName) return 'not scheduled'
   const reason = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state?.waiting?.reason

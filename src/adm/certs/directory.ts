@@ -4,7 +4,7 @@
  */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
-import { parseDurationMs } from '../../base/duration.js'
+import { dayMs, parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
 import { createAuthority, createLeaf, createSigningKey, type KeyPair, type KeySource, type LeafOptions } from '../../pki/certificates.js'
 import type { ClusterConfiguration } from '../config/types.js'
@@ -13,7 +13,6 @@ import { type AuthoritySpec, authorities, type CertificateOwner, type LeafSpec }
 
 export type Outcome = 'made' | 'kept'
 
-const dayMs = 24 * 3600 * 1000
 /** As in kubeadm, certificates are world-readable, and only root can read keys. */
 const certificateMode = 0o644
 

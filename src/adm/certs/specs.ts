@@ -3,6 +3,7 @@
  * `certs renew` use these names.
  */
 import { parseCidr, formatIp, parseIp } from '../../api/ip.js'
+import { withoutBrackets } from '../../base/host-port.js'
 import type { LeafOptions } from '../../pki/certificates.js'
 import type { ApiEndpoint, ClusterConfiguration } from '../config/types.js'
 
@@ -134,7 +135,7 @@ function alternativeNames(names: readonly string[]): Pick<LeafOptions, 'dnsNames
 /** Returns the host in HOST, HOST:PORT or [HOST]:PORT. */
 export function hostOf(hostPort: string): string {
   if (parseIp(hostPort)) return hostPort
-  return hostPort.replace(/:\d+$/, '').replace(/^\[|\]$/g, '')
+  return withoutBrackets(hostPort.replace(/:\d+$/, ''))
 }
 
 export function portOf(hostPort: string): number | undefined {

@@ -1,6 +1,6 @@
 /** The kubeconfig files of a control plane: names, users and groups as kubeadm has them. */
 import { X509Certificate } from 'node:crypto'
-import { parseDurationMs } from '../../base/duration.js'
+import { dayMs, parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { joinHostPort } from '../../base/host-port.js'
 import { type Config, currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
@@ -95,7 +95,7 @@ export async function makeKubeconfig(
     nowMs,
     clusterName: cluster.clusterName,
     keys: certificates.keys,
-    days: (parseDurationMs(cluster.certificateValidityPeriod) ?? 0) / (24 * 3600 * 1000),
+    days: (parseDurationMs(cluster.certificateValidityPeriod) ?? 0) / dayMs,
   })
 }
 

@@ -1,6 +1,6 @@
 /** Builds a kubeconfig for an additional user (kubeadm kubeconfig user), with a new client certificate or an existing token. */
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
-import { parseDurationMs } from '../../base/duration.js'
+import { dayMs, parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
 import { createKubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
 import type { CertificateDirectory } from '../certs/directory.js'
@@ -14,8 +14,6 @@ export interface UserKubeconfig {
   readonly validityPeriod: string
   readonly token?: string
 }
-
-const dayMs = 24 * 3600 * 1000
 
 /** `server` has the form https://HOST:PORT. */
 export async function userKubeconfigText(

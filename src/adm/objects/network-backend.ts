@@ -3,7 +3,7 @@
  * administrators edit and delete it by hand.
  */
 import type { UnknownObject } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { DaemonSet } from '../../api/types/apps-v1.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
@@ -33,13 +33,8 @@ export async function hasBuiltInNetwork(client: Client): Promise<boolean | undef
 
 /** Returns undefined if the built-in pod network is not installed. Throws BadConfig if the DaemonSet names an unknown backend. */
 export async function installedBackend(client: Client): Promise<Backend | undefined> {
-  let daemonSet: DaemonSet
-  try {
-    daemonSet = await client.resource<DaemonSet>(resources.daemonSets).get('kube-system', networkName)
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
+  const daemonSet = await ignoreNotFound(client.resource<DaemonSet>(resources.daemonSets).get('kube-system', networkName))
+  if (!daemonSet) return undefined
   const backend = backendArgument(daemonSet)
   if (isBackend(backend)) return backend
   throw new QuorateError('BadConfig', `cannot keep the backend of DaemonSet kube-system/${networkName}: unknown backend "${backend}"`, {

@@ -1,4 +1,5 @@
 /** Plans the upgrade of each node to the installed Quorate. On real hosts, all components of a node have the version of its kubelet. */
+import { isReady } from '../../api/conditions.js'
 import { controlPlaneLabel } from '../../api/well-known.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
@@ -51,10 +52,11 @@ export async function planWorkerUpgrade(client: Client, { targetText, name }: { 
   return { target, cluster, nodes, faults }
 }
 
-function plannedNode({ metadata, status }: Node, target: Version): PlannedNode[] {
+function plannedNode(node: Node, target: Version): PlannedNode[] {
+  const { metadata, status } = node
   const version = parseVersion(status?.nodeInfo?.kubeletVersion ?? '')
   if (!version) return []
-  const ready = status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') ?? false
+  const ready = isReady(node)
   const role = metadata.labels?.[controlPlaneLabel] === undefined ? 'worker' : 'control-plane'
   return [{ name: metadata.name ?? '', role, ready, version, isBehind: compareVersions(version, target) < 0 }]
 }

@@ -1,6 +1,7 @@
 /** Finds out what runs on this machine, or on a host that is reached over SSH. */
 import type { Pod, Probe } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
+import { joinHostPort } from '../../base/host-port.js'
 import { parsePodManifest } from '../../kubelet/files/static-pod.js'
 import type { Host, HostComponent } from './host.js'
 import { ifReadable } from './per-host.js'
@@ -58,7 +59,7 @@ type HttpGet = Pick<NonNullable<Probe['httpGet']>, 'host' | 'path' | 'scheme'> &
 
 /** Any response shows that the component runs. */
 async function probe(view: HostView, { host = '127.0.0.1', port, path = '/', scheme }: HttpGet): Promise<Omit<HostComponent, 'name'>> {
-  const address = `${host.includes(':') ? `[${host}]` : host}:${port}`
+  const address = joinHostPort(host, port)
   const url = `${scheme === 'HTTPS' ? 'https' : 'http'}://${address}${path.replace(/^\/?/, '/')}`
   const isServing = (await request(view, url)).failure === undefined
   return { isServing, message: isServing ? '' : `no response from ${address}` }

@@ -2,10 +2,11 @@
  * Compares each Service's targetPort with the ports on which one of its ready pods listens. A failed connection alone is not a finding,
  * because a NetworkPolicy may block the test pod on purpose.
  */
+import { isReady } from '../../api/conditions.js'
 import type { Pod, Service, ServicePort } from '../../api/types/core-v1.js'
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
-import { isPodReady, readySinceMs } from '../../api/pods/pod-state.js'
+import { readySinceMs } from '../../api/pods/pod-state.js'
 import { isHeadless, targetPort } from '../../controllers/common/service-pods.js'
 import { runtimeOf } from '../../test-pods/test-nodes.js'
 import type { Check, Finding } from '../check.js'
@@ -70,7 +71,7 @@ async function targetsOf({ cluster }: Probing): Promise<readonly Target[]> {
   const seen = (await servicesWithPods(cluster)).filter(({ service }) => !isHeadless(service))
   return seen.flatMap(({ service, pods }) => {
     // The sockets of a pod on the host network are mixed with the node's.
-    const pod = pods.find((each) => isPodReady(each) && !each.spec?.hostNetwork && realNodes.has(each.spec?.nodeName))
+    const pod = pods.find((each) => isReady(each) && !each.spec?.hostNetwork && realNodes.has(each.spec?.nodeName))
     const ip = pod?.status?.podIP
     if (!pod || !ip) return []
     return (service.spec?.ports ?? []).flatMap((servicePort) => {

@@ -1,6 +1,6 @@
 /** Warns about the stored settings that a node gets from its cluster in `join` and `upgrade`. None of them is an error there. */
 import type { ConfigMap } from '../../../api/types/core-v1.js'
-import { hasReason } from '../../../api/status.js'
+import { ignoreNotFound } from '../../../api/status.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import type { Document } from '../../../kubelet/configuration/read.js'
@@ -54,10 +54,5 @@ export async function upgradeWarnings(node: UpgradedNode): Promise<string[]> {
 }
 
 async function configMapData(client: Client, name: string): Promise<ConfigMap['data']> {
-  try {
-    return (await client.resource<ConfigMap>(resources.configMaps).get('kube-system', name)).data
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
+  return (await ignoreNotFound(client.resource<ConfigMap>(resources.configMaps).get('kube-system', name)))?.data
 }

@@ -1,5 +1,6 @@
 /** The phases that mark the control plane node, create bootstrap tokens and grant permissions to administrators. */
 import type { Node, Taint } from '../../../api/types/core-v1.js'
+import { controlPlaneLabel } from '../../../api/well-known.js'
 import type { Client, ResourceClient } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { bootstrapTokenObjects, adminBinding } from '../../../manifests/bootstrap-objects.js'
@@ -10,9 +11,9 @@ import { generateToken } from '../../tokens/token.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext } from './context.js'
 
-export const controlPlaneTaint: Taint = { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }
+export const controlPlaneTaint: Taint = { key: controlPlaneLabel, effect: 'NoSchedule' }
 export const controlPlaneLabels = {
-  'node-role.kubernetes.io/control-plane': '',
+  [controlPlaneLabel]: '',
   'node.kubernetes.io/exclude-from-external-load-balancers': '',
 }
 

@@ -3,7 +3,8 @@
  * a pod is scheduled. The coredns-spread-controller does the same for any node, but the leading controller manager may be from a
  * release that lacks it. A worker that joins has no permission to delete pods, so only control plane nodes run this phase.
  */
-import { hasReason } from '../../../api/status.js'
+import { isReady } from '../../../api/conditions.js'
+import { ignoreNotFound } from '../../../api/status.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { messageOf } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
@@ -45,9 +46,7 @@ async function spread({ admin, clock, join, say }: JoinContext): Promise<void> {
     const node = await client.resource<Node>(resources.nodes).get('', join.nodeRegistration.name)
     if (acceptsPods(node) && kept.some(isReady)) {
       const { name = '' } = moved.metadata
-      await pods.delete('kube-system', name).catch((error: unknown) => {
-        if (!hasReason(error, 'NotFound')) throw error
-      })
+      await ignoreNotFound(pods.delete('kube-system', name))
       return say(`[spread-coredns] All CoreDNS replicas were on node ${crowded}. Deleted pod ${name} so that it is scheduled again`)
     }
     if (clock.monotonic() >= deadline) return say(`[spread-coredns] WARNING: all CoreDNS replicas are on node ${crowded}.\n\t${nextStep}`)
@@ -58,8 +57,4 @@ async function spread({ admin, clock, join, say }: JoinContext): Promise<void> {
 /** The not-ready taint outlasts the condition for a moment, and would send the new pod back to the same node. */
 function acceptsPods(node: Node): boolean {
   return isReady(node) && !node.spec?.taints?.some(({ key }) => key.startsWith('node.kubernetes.io/'))
-}
-
-function isReady({ status }: Node | Pod): boolean {
-  return status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true
 }

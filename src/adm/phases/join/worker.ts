@@ -1,7 +1,9 @@
+import { isReady } from '../../../api/conditions.js'
 import type { ConfigMap, Node } from '../../../api/types/core-v1.js'
-import { hasReason } from '../../../api/status.js'
+import { ignoreNotFound } from '../../../api/status.js'
 import { parseDurationMs } from '../../../base/duration.js'
 import { QuorateError } from '../../../base/errors.js'
+import { pollUntil } from '../../../base/poll.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { kubeletWarnings } from '../../config/review/stored.js'
@@ -101,16 +103,11 @@ async function prepareLoadBalancer({ say, files, join, requestCertificate }: Joi
 /** Two kubelets with the same name would overwrite each other's Node. */
 async function assertNameFree({ join, client }: JoinContext): Promise<void> {
   const { name } = join.nodeRegistration
-  try {
-    const { status } = await (await client()).resource<Node>(resources.nodes).get('', name)
-    const isReady = status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True')
-    if (isReady)
-      throw new QuorateError('NodeExists', `a node with name "${name}" and status "Ready" already exists in the cluster`, {
-        remedy: sh`If that node no longer exists, run "kubectl delete node ${name}" on a control plane node. Otherwise, choose a different name with --node-name.`,
-      })
-  } catch (error) {
-    if (!hasReason(error, 'NotFound')) throw error
-  }
+  const node = await ignoreNotFound((await client()).resource<Node>(resources.nodes).get('', name))
+  if (isReady(node))
+    throw new QuorateError('NodeExists', `a node with name "${name}" and status "Ready" already exists in the cluster`, {
+      remedy: sh`If that node no longer exists, run "kubectl delete node ${name}" on a control plane node. Otherwise, choose a different name with --node-name.`,
+    })
 }
 
 export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
@@ -120,7 +117,6 @@ export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
   async run({ say, files, join, clock, service, client }) {
     const timeout = join.timeouts.tlsBootstrap
     say(`[kubelet-wait-bootstrap] Waiting for the kubelet to perform the TLS Bootstrap. This can take up to ${timeout}`)
-    const deadline = clock.monotonic() + (parseDurationMs(timeout) ?? 0)
     const nodes = (await client()).resource<Node>(resources.nodes)
     const isThere = async () => {
       if (!files.exists(kubeletKubeconfigPath)) return false
@@ -129,13 +125,10 @@ export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
         () => false,
       )
     }
-    while (!(await isThere())) {
-      if (clock.monotonic() >= deadline)
-        throw new QuorateError('BootstrapTimeout', `the kubelet did not register this node within ${timeout}`, {
-          remedy: `Check the kubelet log with "${service.logs}". Run "kubectl get csr" to check that its certificate signing request was approved.`,
-        })
-      await clock.sleep(pollMs)
-    }
+    if (!(await pollUntil({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, isThere)))
+      throw new QuorateError('BootstrapTimeout', `the kubelet did not register this node within ${timeout}`, {
+        remedy: `Check the kubelet log with "${service.logs}". Run "kubectl get csr" to check that its certificate signing request was approved.`,
+      })
     // The bootstrap token is no longer needed.
     files.remove(bootstrapKubeconfigPath)
   },

@@ -15,6 +15,7 @@ import { clusterDataIn, packagedDataPath } from '../../etcd/data-directory.js'
 import { memberService } from '../../etcd/etcd-service.js'
 import { leaveMembers } from '../../etcd/membership.js'
 import { memberServicePath, ownMember } from '../../etcd/own-member.js'
+import { hasSystemd } from '../../service/choose.js'
 import { stopComponents } from '../../service/components.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Launcher } from '../../service/machine-service.js'
@@ -182,9 +183,8 @@ async function removePods({ reset, clock, say, files }: ResetContext): Promise<v
 
 /** If only their cgroups are removed, the slices stay active, and the next kubelet cannot create them again. */
 async function stopPodSlices({ files, say }: ResetContext): Promise<void> {
-  const marker = '/run/systemd/system'
   // With --rootfs, systemctl would act on another system.
-  if (files.locate(marker) !== marker || files.kind(marker) !== 'directory') return
+  if (files.locate('/run') !== '/run' || !hasSystemd(files)) return
   try {
     // This also stops the slices in it.
     await run('systemctl', ['stop', 'kubepods.slice'])

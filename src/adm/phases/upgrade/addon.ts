@@ -2,7 +2,7 @@
  * Upgrades the addons that the cluster has, and never installs one. Changes that an administrator has made to their configuration are kept.
  */
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
-import { hasReason } from '../../../api/status.js'
+import { ignoreNotFound } from '../../../api/status.js'
 import type { DaemonSet, Deployment } from '../../../api/types/apps-v1.js'
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import type { Client } from '../../../client/client.js'
@@ -87,11 +87,6 @@ function isReplacement(installed: Workload, wanted: readonly KubeObject[]): bool
   return !runsQuorate(installed) && wanted.some((object) => runsQuorate(object as Workload))
 }
 
-async function find<T extends KubeObject>(client: Client, resource: GroupVersionResource, name: string): Promise<T | undefined> {
-  try {
-    return await client.resource<T>(resource).get('kube-system', name)
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
+function find<T extends KubeObject>(client: Client, resource: GroupVersionResource, name: string): Promise<T | undefined> {
+  return ignoreNotFound(client.resource<T>(resource).get('kube-system', name))
 }

@@ -3,6 +3,7 @@
  * a time. Spaces, quotes, brackets and line breaks stay, so that checks can still parse the text.
  */
 import { isIP } from 'node:net'
+import { withoutBrackets } from '../../../base/host-port.js'
 import { vocabulary } from './vocabulary.js'
 
 /** Decides which words stay. */
@@ -72,7 +73,7 @@ function redactUrl(address: string, policy: WordPolicy): string {
   const [, scheme = '', user = '', host = '', path = '', query = '', end = ''] =
     /^(.+?):\/\/(?:(.*)@)?([^/?#]*?)(\/[^?#]*?)?([?#].*?)?([.:;)\]}]*)$/.exec(address) ?? []
   const [, name = '', port = ''] = /^(.*?)(:\d{1,5})?$/.exec(host) ?? []
-  const bare = name.replace(/^\[|\]$/g, '').toLowerCase()
+  const bare = withoutBrackets(name).toLowerCase()
   const isKnown = isIP(bare) ? policy.keepsNumbers : isKnownHost(bare, policy)
   const server = isKnown ? name + port : policy.hide(name) + port.replace(/\d+/, (digits) => redactWord(digits, policy))
   const start = (knownSchemeOf(address) || `${policy.hide(scheme)}://`) + (user && `${policy.hide(user)}@`)

@@ -1,6 +1,6 @@
 /** Helpers that describe containers, their events and their probes. */
+import { isReady } from '../../../api/conditions.js'
 import type { Container, Event, LifecycleHandler, Pod, Probe } from '../../../api/types/core-v1.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import { isSidecar } from '../../../kubelet/pods/containers.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
@@ -58,7 +58,7 @@ export async function failingLog(cluster: ClusterView, pod: Pod, only?: string):
 export function isFailing(pod: Pod): boolean {
   const { phase, containerStatuses = [] } = pod.status ?? {}
   if (pod.metadata.deletionTimestamp || phase === 'Succeeded') return false
-  return !isPodReady(pod) || containerStatuses.some(({ restartCount }) => restartCount > 1)
+  return !isReady(pod) || containerStatuses.some(({ restartCount }) => restartCount > 1)
 }
 
 /** The advice for a sidecar that keeps a Job from finishing. */

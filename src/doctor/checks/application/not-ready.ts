@@ -1,3 +1,4 @@
+import { findCondition } from '../../../api/conditions.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Probe } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
@@ -54,7 +55,7 @@ function unreadySinceMs(seen: ContainerSeen): number | undefined {
   const { pod, status } = seen
   const startedAt = status?.state?.running?.startedAt
   if (!startedAt || status.ready || isInit(seen)) return undefined
-  const ready = pod.status?.conditions?.find(({ type }) => type === 'ContainersReady')
+  const ready = findCondition(pod, 'ContainersReady')
   return Math.max(Date.parse(startedAt), ready?.status === 'False' ? Date.parse(ready.lastTransitionTime ?? startedAt) : 0)
 }
 

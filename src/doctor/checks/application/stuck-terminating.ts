@@ -1,3 +1,4 @@
+import { isReady } from '../../../api/conditions.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
@@ -52,7 +53,7 @@ function stuckOf(pod: Pod, nodes: ReadonlyMap<string | undefined, Node>): Stuck 
   // The kubelet deletes a terminated pod again with no grace period. After that, only finalizers can hold it.
   const isOver = !name || deletionGracePeriodSeconds === 0 || pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed'
   if (finalizers.length > 0 && isOver) return { pod, finalizers: finalizers.join(', '), lostNode: undefined, isNodeGone: false }
-  const isWell = nodes.get(name)?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True')
+  const isWell = isReady(nodes.get(name))
   return { pod, finalizers: '', lostNode: isWell ? undefined : name, isNodeGone: !nodes.has(name) }
 }
 

@@ -1,7 +1,7 @@
 /** Reads the logs of workloads that look healthy. Many applications stay ready while every request that they make fails. */
+import { isReady } from '../../../api/conditions.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectText } from '../../subject.js'
 import { grouped, isStatic, isToRun, workloadOf } from '../../workloads.js'
@@ -32,7 +32,7 @@ export async function workloadLogs(cluster: ClusterView): Promise<readonly Workl
   // Pods with a ServiceAccount of their own are the most likely to use the API.
   const rank = ([{ spec }]: WorkloadLog['pods']) => Number(spec?.serviceAccountName === 'default')
   const ready = all
-    .filter((pods) => !pods.some(isFailing) && isPodReady(pods[0]) && isToRun(pods[0]) && !isStatic(pods[0]))
+    .filter((pods) => !pods.some(isFailing) && isReady(pods[0]) && isToRun(pods[0]) && !isStatic(pods[0]))
     .sort((a, b) => rank(a) - rank(b))
     .map(async (pods, index) => {
       const containers = index < sampleMost ? (pods[0].spec?.containers ?? []) : []
@@ -43,5 +43,5 @@ export async function workloadLogs(cluster: ClusterView): Promise<readonly Workl
 }
 
 /** Returns the lines that describe the present. For a ready pod, these are its last `count`, without errors that it says it tolerates. */
-export const currentLines = ({ isReady, logs }: WorkloadLog, count: number): readonly string[] =>
-  isReady ? logs.flatMap((log) => log.slice(-count)).filter((line) => !tolerated.test(line)) : logs.flat()
+export const currentLines = (workload: WorkloadLog, count: number): readonly string[] =>
+  workload.isReady ? workload.logs.flatMap((log) => log.slice(-count)).filter((line) => !tolerated.test(line)) : workload.logs.flat()

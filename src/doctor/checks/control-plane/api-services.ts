@@ -1,3 +1,4 @@
+import { findCondition } from '../../../api/conditions.js'
 import { blamesSimulation, blockedBySimulationAdvice } from '../../../api/simulation.js'
 import type { APIService } from '../../../api/types/apiregistration-v1.js'
 import { sh } from '../../../base/shell-word.js'
@@ -36,7 +37,7 @@ async function findingOf(cluster: ClusterView, api: APIService): Promise<Finding
   const { group = '', version = '', service } = api.spec ?? {}
   const { namespace = '', name = '', port = defaultPort } = service ?? {}
   const backend = service && (await backendOf(cluster, { namespace, name, port }))
-  const { reason = '', message = '' } = api.status?.conditions?.find(({ type }) => type === 'Available') ?? {}
+  const { reason = '', message = '' } = findCondition(api, 'Available') ?? {}
   const uses = group.endsWith('metrics.k8s.io') ? 'kubectl top and autoscalers have no metrics' : 'its objects cannot be read'
   const isSimulated = !backend?.fault && blamesSimulation(message)
   const why = isSimulated ? `the pods of Service ${namespace}/${name} are simulated` : `${name} is not responding`

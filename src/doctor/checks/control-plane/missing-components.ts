@@ -1,5 +1,5 @@
+import { isReady } from '../../../api/conditions.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Check } from '../../check.js'
 import { componentSubject } from '../../subject.js'
 import { componentOf, components, controlPlaneNodes, staticPodOn, staticPods } from './components.js'
@@ -27,7 +27,7 @@ export const missingComponents: Check = {
         components
           .filter((component) => !pods.some((pod) => pod.spec?.nodeName === node && componentOf(pod) === component))
           .map((component) => {
-            const others = pods.filter((pod) => componentOf(pod) === component && isPodReady(pod)).length
+            const others = pods.filter((pod) => componentOf(pod) === component && isReady(pod)).length
             return {
               cause: `Node ${node} is not running ${component}: the manifest is missing or unreadable`,
               about: [staticPodOn(node, component)],

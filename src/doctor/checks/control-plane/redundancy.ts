@@ -1,7 +1,7 @@
+import { isReady } from '../../../api/conditions.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { quorumMargin } from '../../../availability/tolerance.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Check, Finding } from '../../check.js'
 import { etcdMemberSubject, type Subject, subjectOf } from '../../subject.js'
 import { componentOf, controlPlaneNodes, staticPods } from './components.js'
@@ -40,9 +40,9 @@ function singlePlane(node: string, nodes: number): Finding {
 }
 
 function etcdRisk(members: readonly Pod[]): readonly Finding[] {
-  const down = members.filter((pod) => !isPodReady(pod))
+  const down = members.filter((pod) => !isReady(pod))
   const { healthy, total, needed, tolerated } = quorumMargin(
-    members.map((pod) => ({ name: pod.spec?.nodeName ?? '', isHealthy: isPodReady(pod) })),
+    members.map((pod) => ({ name: pod.spec?.nodeName ?? '', isHealthy: isReady(pod) })),
   )
   if (total < 2 || tolerated > 0) return []
   const [first] = down

@@ -1,6 +1,6 @@
 /** Failed calls of admission webhooks, as events and the webhook's own log record them. The doctor cannot call a webhook itself. */
+import { isReady } from '../../../api/conditions.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import { type ClusterView, seenAt } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
@@ -29,7 +29,7 @@ const recentMs = 15 * 60_000
 /** Returns the last line of a webhook server's log if it reports a recent rejection of its certificate after `since`. */
 export async function loggedRejection(cluster: ClusterView, behind: readonly Subject[], since: string): Promise<string | undefined> {
   const names = new Set(behind.map(subjectText))
-  const pod = (await cluster.list(resources.pods)).find((each) => names.has(subjectText(subjectOf('Pod', each))) && isPodReady(each))
+  const pod = (await cluster.list(resources.pods)).find((each) => names.has(subjectText(subjectOf('Pod', each))) && isReady(each))
   if (!pod) return undefined
   const logs = await Promise.all((pod.spec?.containers ?? []).map(({ name }) => cluster.lastLines(pod, name)))
   return logs

@@ -1,6 +1,6 @@
+import { isReady } from '../../../api/conditions.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -42,7 +42,7 @@ export const dns: Check = {
     if (!first) return withoutPods(cluster, service, nodes.length > 0)
     const own = [first, ...others] as const
     if (ageMs(cluster.nowMs, service) < startMs) return []
-    if (own.some(isPodReady)) return nodes.length > 1 ? onOneNode(service, own, (await workloadOf(cluster))(first)) : []
+    if (own.some(isReady)) return nodes.length > 1 ? onOneNode(service, own, (await workloadOf(cluster))(first)) : []
     return own.some((pod) => ageMs(cluster.nowMs, pod) > startMs) ? [notReady(service, own, (await unreadyReasons(cluster))(own))] : []
   },
 }

@@ -1,3 +1,4 @@
+import { findCondition } from '../../../api/conditions.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { changedAt, msSince, startMs } from '../../age.js'
@@ -54,7 +55,7 @@ function classProblem({ spec, status }: Gateway, classes: readonly GatewayClass[
       remedy: known ? clipped(`Use an existing class: ${known}.`) : 'Install a Gateway controller and its GatewayClass.',
     }
   }
-  const accepted = found.status?.conditions?.find(({ type }) => type === 'Accepted')
+  const accepted = findCondition(found, 'Accepted')
   if (!accepted || accepted.status === 'True') return undefined
   if (accepted.status === 'False' && accepted.reason !== 'Waiting')
     return {

@@ -1,5 +1,6 @@
 import { keyOf } from '../../../api/object.js'
 import type { Ingress, IngressClass } from '../../../api/types/networking-v1.js'
+import { ingressClassAnnotation } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
@@ -9,8 +10,6 @@ import { isServed } from './ingresses.js'
 import { ageMs } from '../../age.js'
 
 const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class'
-/** How classes were named before there was a field for them; controllers still read it. */
-const oldAnnotation = 'kubernetes.io/ingress.class'
 
 /** Some controllers serve Ingresses without a class, and a cloud takes a few minutes to assign an address. */
 const addressMs = 5 * 60_000
@@ -30,7 +29,7 @@ export const ingressClass: Check = {
     const isKnown = (ingress: Ingress) => {
       const { metadata, spec } = ingress
       if (spec?.ingressClassName) return classes.some((each) => each.metadata.name === spec.ingressClassName)
-      return metadata.annotations?.[oldAnnotation] !== undefined || ageMs(cluster.nowMs, ingress) < addressMs
+      return metadata.annotations?.[ingressClassAnnotation] !== undefined || ageMs(cluster.nowMs, ingress) < addressMs
     }
     const alone = (await cluster.list(resources.ingresses)).filter(
       (ingress) => !ingress.metadata.deletionTimestamp && !isServed(ingress) && !isKnown(ingress),

@@ -1,4 +1,5 @@
 import type { Ingress } from '../../../api/types/networking-v1.js'
+import { ingressClassAnnotation } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import { changedAt, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
@@ -47,7 +48,7 @@ export const ingressConflict: Check = {
 
 function pathsOf(object: Ingress) {
   const ingress = subjectOf('Ingress', object)
-  const className = object.spec?.ingressClassName ?? object.metadata.annotations?.['kubernetes.io/ingress.class']
+  const className = object.spec?.ingressClassName ?? object.metadata.annotations?.[ingressClassAnnotation]
   // Cloud controllers give each Ingress its own load balancer, such as an internal and a public one for the same host.
   const addresses = (object.status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) => ip ?? hostname).sort()
   // Rules without a host are common on controllers that give each Ingress its own address.

@@ -1,5 +1,6 @@
 import { keyOf } from '../../../api/object.js'
 import type { Pod } from '../../../api/types/core-v1.js'
+import { ingressClassAnnotation } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { readObject } from '../../read-object.js'
@@ -36,7 +37,7 @@ export const networkPolicyIngress: Check = {
     const servers = new Map((await servicesWithPods(cluster)).map((each) => [keyOf(each.service), each]))
     const blockedPath = await blockedPaths(cluster)
     const blocked = ingresses.flatMap((ingress) => {
-      const className = ingress.spec?.ingressClassName ?? ingress.metadata.annotations?.['kubernetes.io/ingress.class']
+      const className = ingress.spec?.ingressClassName ?? ingress.metadata.annotations?.[ingressClassAnnotation]
       // An Ingress of another class, such as that of a cloud load balancer, does not pass through these pods.
       const [proxy, ...others] = proxies.filter(
         ({ metadata }) => className && metadata.labels?.['app.kubernetes.io/name']?.includes(className),

@@ -1,12 +1,11 @@
+import { findCondition, isReady } from '../../../api/conditions.js'
 import type { Node, NodeCondition, Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import { targetNode } from '../../../controllers/daemonset/daemon-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { machineSubject, networkSubject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
 import { ageMs } from '../../age.js'
-import { conditionOf } from '../node/nodes.js'
 import { specSubject } from '../application/pod-spec.js'
 import { bringsNetwork, servedBy } from './addons/addons.js'
 import { logsCommand } from './addons/repairs.js'
@@ -28,7 +27,7 @@ export const nodeNetwork: Check = {
     const [nodes, pods] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods)])
     const workload = await workloadOf(cluster)
     const ill = pods.filter(
-      (pod) => isToRun(pod) && !isPodReady(pod) && ageMs(cluster.nowMs, pod) > startMs && workload(pod).kind === 'DaemonSet',
+      (pod) => isToRun(pod) && !isReady(pod) && ageMs(cluster.nowMs, pod) > startMs && workload(pod).kind === 'DaemonSet',
     )
     const providers = ill.filter((pod) => isProxy(pod) || providesNetwork(pod))
     const silent = nodes.flatMap((node) => {
@@ -48,11 +47,9 @@ export const nodeNetwork: Check = {
   },
 }
 
-const isReady = (node: Node) => conditionOf(node, 'Ready')?.status === 'True'
-
 /** Returns the network error from the kubelet or the route controller. The kubelet reports it only in a message, not as a reason. */
 function complaintOf(node: Node, nowMs: number): string | undefined {
-  const [unavailable, ready] = [conditionOf(node, 'NetworkUnavailable'), conditionOf(node, 'Ready')]
+  const [unavailable, ready] = [findCondition(node, 'NetworkUnavailable'), findCondition(node, 'Ready')]
   const isOld = (condition: NodeCondition) => !condition.lastTransitionTime || nowMs - Date.parse(condition.lastTransitionTime) > startMs
   if (unavailable?.status === 'True' && isOld(unavailable)) return unavailable.message || unavailable.reason || 'NetworkUnavailable'
   const isSilent = ready?.status === 'False' && ready.message?.includes('container runtime network not ready')

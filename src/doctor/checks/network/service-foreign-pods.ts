@@ -1,6 +1,6 @@
+import { isReady } from '../../../api/conditions.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import { isHeadless } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf, subjectText } from '../../subject.js'
@@ -27,7 +27,7 @@ export const serviceForeignPods: Check = {
 function findingsOf({ service, pods }: ServiceSeen, ownerOf: WorkloadOf): readonly Finding[] {
   // A pod that lacks a named port gets no traffic for it.
   const targets = (service.spec?.ports ?? []).filter(({ targetPort }) => typeof targetPort !== 'string').map(numberOf)
-  const workloads = grouped(pods.filter(isPodReady), (pod) => subjectText(ownerOf(pod)))
+  const workloads = grouped(pods.filter(isReady), (pod) => subjectText(ownerOf(pod)))
   const serves = (pod: Pod) => declared(pod).some(({ containerPort }) => targets.includes(containerPort))
   const server = workloads.find((group) => group.some(serves))?.[0]
   if (!server) return []

@@ -1,6 +1,5 @@
-import { findCondition } from '../../../api/conditions.js'
+import { findCondition, isReady } from '../../../api/conditions.js'
 import { sh } from '../../../base/shell-word.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Check } from '../../check.js'
 import { subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
@@ -27,7 +26,7 @@ export const serviceNoEndpoints: Check = {
       ({ service, pods }) =>
         !isDnsService(service) &&
         !service.spec?.publishNotReadyAddresses &&
-        !pods.some(isPodReady) &&
+        !pods.some(isReady) &&
         pods.some((pod) => ageMs(cluster.nowMs, pod) > startMs),
     )
     const reasonsOf = await unreadyReasons(cluster)

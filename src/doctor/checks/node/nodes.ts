@@ -1,11 +1,7 @@
 /** Helpers for the node checks. */
-import type { Node, NodeCondition } from '../../../api/types/core-v1.js'
+import type { Node } from '../../../api/types/core-v1.js'
 
 const namesMost = 3
-
-export function conditionOf({ status }: Node, type: string): NodeCondition | undefined {
-  return status?.conditions?.find((condition) => condition.type === type)
-}
 
 /** Returns a description such as "Node a" or "5 nodes (a, b, c ...)". */
 export function nodesText(nodes: readonly Node[]): string {

@@ -1,7 +1,8 @@
+import { findCondition } from '../../../api/conditions.js'
 import { keyOf } from '../../../api/object.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
-import { nodeLeaseNamespace } from '../../../api/well-known.js'
+import { nodeLeaseNamespace, zoneLabel } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
@@ -10,10 +11,9 @@ import { componentSubject, machineSubject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { leaseAges } from '../control-plane/leases.js'
 import { type KubeletFault, kubeletFaults, lacksOnlyNetwork, otherFault } from './kubelet-faults.js'
-import { conditionOf, nodesText } from './nodes.js'
+import { nodesText } from './nodes.js'
 import { onNode } from './on-node.js'
 
-const zoneLabel = 'topology.kubernetes.io/zone'
 /** A new node is not ready before its add-ons are pulled. */
 const youngMs = 120_000
 /** After this time, the controller manager has marked a node without heartbeats (--node-monitor-grace-period is 50 s). */
@@ -74,7 +74,7 @@ async function silences(cluster: ClusterView): Promise<Silence> {
 
 function illnessOf({ nowMs }: ClusterView, node: Node, { msOf, isUnwatched }: Silence): Ill | undefined {
   const leaseMs = msOf(node)
-  const ready = conditionOf(node, 'Ready')
+  const ready = findCondition(node, 'Ready')
   const name = node.metadata.name
   const renewed = leaseMs === undefined ? '' : ` (Lease last renewed ${humanDuration(leaseMs)} ago)`
   const isYoung = nowMs - Date.parse(node.metadata.creationTimestamp ?? '') < youngMs

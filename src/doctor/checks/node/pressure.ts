@@ -1,9 +1,10 @@
+import { findCondition } from '../../../api/conditions.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { machineSubject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
-import { conditionOf, nodesText } from './nodes.js'
+import { nodesText } from './nodes.js'
 import { onNode } from './on-node.js'
 
 interface Trouble {
@@ -51,7 +52,7 @@ export const nodePressure: Check = {
     const evictedFrom = ({ metadata }: Node) =>
       pods.filter(({ spec, status }) => status?.reason === 'Evicted' && spec?.nodeName === metadata.name).length
     const ill = troubles.flatMap((trouble) =>
-      nodes.filter((node) => conditionOf(node, trouble.type)?.status === 'True').map((node) => ({ trouble, node })),
+      nodes.filter((node) => findCondition(node, trouble.type)?.status === 'True').map((node) => ({ trouble, node })),
     )
     return grouped(ill, ({ trouble }) => trouble.type).map((group): Finding => {
       const [{ trouble, node }] = group
@@ -62,7 +63,7 @@ export const nodePressure: Check = {
         because: there.map(({ metadata }) => machineSubject(metadata.name ?? '')),
         evidence: there.slice(0, evidenceMost).map((node) => {
           const evicted = evictedFrom(node)
-          const said = `Node ${node.metadata.name}: ${trouble.type}: ${conditionOf(node, trouble.type)?.message ?? ''}`
+          const said = `Node ${node.metadata.name}: ${trouble.type}: ${findCondition(node, trouble.type)?.message ?? ''}`
           return evicted > 0 ? `${said} (evicted pods: ${evicted})` : said
         }),
         ...onNode(cluster, node, trouble.remedy, trouble.script),

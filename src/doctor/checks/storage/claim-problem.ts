@@ -1,6 +1,7 @@
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../api/types/core-v1.js'
 import type { StorageClass } from '../../../api/types/storage-v1.js'
+import { betaStorageClassAnnotation, noProvisioner, selectedNodeAnnotation } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import type { Advice } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -29,16 +30,12 @@ export interface Problem extends Advice {
   readonly isCertain?: true
 }
 
-const betaClass = 'volume.beta.kubernetes.io/storage-class'
-const selectedNode = 'volume.kubernetes.io/selected-node'
 const defaultClass = 'storageclass.kubernetes.io/is-default-class'
-/** Says that volumes of the class are made by hand. */
-const byHand = 'kubernetes.io/no-provisioner'
 
 /** Returns undefined if the PVC has no problem, or if it is too early to know. */
 export async function claimProblem(cluster: ClusterView, claim: PersistentVolumeClaim, storage: Storage): Promise<Problem | undefined> {
   const { volumes, classes, used, placed } = storage
-  const name = claim.spec?.storageClassName ?? claim.metadata.annotations?.[betaClass]
+  const name = claim.spec?.storageClassName ?? claim.metadata.annotations?.[betaStorageClassAnnotation]
   if (claim.spec?.volumeName) return chosenVolumeProblem(claim, volumes)
   const storageClass = classes.find(({ metadata }) => metadata.name === name)
   if (name && !storageClass && !volumes.some(({ spec }) => spec?.storageClassName === name)) {
@@ -54,14 +51,15 @@ export async function claimProblem(cluster: ClusterView, claim: PersistentVolume
   const key = `${claim.metadata.namespace}/${claim.metadata.name}`
   if (isLate && !used.has(key)) return undefined
   // The scheduler selects a node for the claim, or reserves a volume, before it assigns the pod.
-  const isPrepared = claim.metadata.annotations?.[selectedNode] || volumes.some(({ spec }) => spec?.claimRef && isFor(spec.claimRef, claim))
+  const isPrepared =
+    claim.metadata.annotations?.[selectedNodeAnnotation] || volumes.some(({ spec }) => spec?.claimRef && isFor(spec.claimRef, claim))
   if (isLate && placed.has(key) && !isPrepared)
     return {
       claim,
       why: `its pod sets nodeName, which bypasses the scheduler that StorageClass ${name} (WaitForFirstConsumer) waits for`,
       remedy: 'Replace nodeName with a nodeSelector for the label kubernetes.io/hostname.',
     }
-  if (!storageClass || storageClass.provisioner === byHand) {
+  if (!storageClass || storageClass.provisioner === noProvisioner) {
     const why = noVolumeText(claim, volumes)
     if (!why) return undefined
     const near = nearVolumeProblem(claim, volumes)
@@ -87,7 +85,7 @@ export async function claimProblem(cluster: ClusterView, claim: PersistentVolume
     }
   }
   // Until a node is selected, the pod is waiting for the scheduler and not for its PVC.
-  if (isLate && !claim.metadata.annotations?.[selectedNode]) return undefined
+  if (isLate && !claim.metadata.annotations?.[selectedNodeAnnotation]) return undefined
   return provisionerProblem(cluster, claim, storageClass)
 }
 

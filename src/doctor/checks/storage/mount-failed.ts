@@ -1,4 +1,4 @@
-import { findCondition } from '../../../api/conditions.js'
+import { findCondition, isReady } from '../../../api/conditions.js'
 import type { Event, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
@@ -122,9 +122,7 @@ async function heldElsewhere(cluster: ClusterView, pod: Pod, claim: PersistentVo
   )
   const node = attached?.spec.nodeName ?? holder?.spec?.nodeName
   const nodes = await visible(cluster, resources.nodes)
-  const lost = nodes.filter(
-    ({ metadata, status }) => metadata.name === node && status?.conditions?.find(({ type }) => type === 'Ready')?.status !== 'True',
-  )
+  const lost = nodes.filter((each) => each.metadata.name === node && !isReady(each))
   return {
     why: `it is still attached to ${node ? `node ${node}` : 'another node'}${holder ? ` for pod ${holder.metadata.namespace}/${holder.metadata.name}` : ''}`,
     remedy: holder

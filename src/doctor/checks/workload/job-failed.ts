@@ -1,5 +1,6 @@
 import type { Job } from '../../../api/types/batch-v1.js'
 import type { Pod } from '../../../api/types/core-v1.js'
+import { dayMs } from '../../../base/duration.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Advice, Check, Finding } from '../../check.js'
@@ -10,7 +11,7 @@ import { msSince } from '../../age.js'
 import { shownLines, tellingLine } from '../../log-lines.js'
 import { isLikeSidecar, sidecarRemedy } from '../application/containers.js'
 
-const recentMs = 24 * 3_600_000
+const recentMs = dayMs
 const defaultRetries = 6
 
 /** Finds failed Jobs. For a CronJob, only the latest run counts, because a later success shows that the problem is fixed. */

@@ -1,9 +1,8 @@
-import { findCondition } from '../../../api/conditions.js'
+import { findCondition, isReady } from '../../../api/conditions.js'
 import type { StatefulSet } from '../../../api/types/apps-v1.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import { changedAt, msSince, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { jsonPatch } from '../../kubectl.js'
@@ -48,7 +47,7 @@ const revisionOf = ({ metadata }: Pod): string | undefined => metadata.labels?.[
 
 function blockingPod({ spec, status }: StatefulSet, pods: readonly Pod[], nowMs: number): Pod | undefined {
   if (!status?.updateRevision || pods.some(({ metadata }) => metadata.deletionTimestamp)) return undefined
-  const unready = pods.filter((pod) => !isPodReady(pod))
+  const unready = pods.filter((pod) => !isReady(pod))
   // If an updated pod is not ready either, the current template is no cure.
   if (unready.some((pod) => revisionOf(pod) === status.updateRevision)) return undefined
   const firstUpdated = (spec?.ordinals?.start ?? 0) + (spec?.updateStrategy?.rollingUpdate?.partition ?? 0)
@@ -68,7 +67,7 @@ function heldByStrategy(set: StatefulSet, pods: readonly Pod[], nowMs: number): 
   const isHeld = revision && pods.length > 0 && (isManual || partition >= replicas) && pods.every((pod) => revisionOf(pod) !== revision)
   if (!isHeld || set.metadata.ownerReferences?.length || msSince(nowMs, changedAt(set)) < startMs) return []
   const subject = subjectOf('StatefulSet', set)
-  const isBroken = pods.some((pod) => !isPodReady(pod))
+  const isBroken = pods.some((pod) => !isReady(pod))
   const finding: Finding = {
     cause: `the rollout of ${subjectText(subject)} updates no pod: ${isManual ? 'its updateStrategy is OnDelete' : `its partition (${partition}) is not below its replicas (${replicas})`}`,
     about: pods.map((pod) => specSubject(subjectOf('Pod', pod))),

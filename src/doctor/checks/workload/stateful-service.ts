@@ -1,8 +1,8 @@
+import { isReady } from '../../../api/conditions.js'
 import type { StatefulSet } from '../../../api/types/apps-v1.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -92,7 +92,7 @@ function isAddressed({ metadata, spec }: StatefulSet, services: readonly Service
 
 /** Returns a verdict if a pod that is not ready logs the name of a peer that ordered startup has not created. */
 async function awaitedPeer(cluster: ClusterView, { metadata, spec }: StatefulSet, pods: readonly Pod[]): Promise<Verdict | undefined> {
-  const unready = pods.find((pod) => !isPodReady(pod))
+  const unready = pods.find((pod) => !isReady(pod))
   if (!unready || spec?.podManagementPolicy === 'Parallel') return undefined
   const words = new Set(
     (await failingLog(cluster, unready)).filter((line) => peerFailure.test(line)).flatMap((line) => line.split(/[^\w-]+/)),
@@ -137,7 +137,7 @@ async function wrongService(cluster: ClusterView, set: StatefulSet, service: Ser
         }),
       ],
     }
-  const unready = pods.find((pod) => !isPodReady(pod))
+  const unready = pods.find((pod) => !isReady(pod))
   if (!unready || service.spec?.publishNotReadyAddresses) return undefined
   const lookups = failedPeerLookups(unready, await failingLog(cluster, unready))
   if (!lookups.some((lookup) => lookup.name === set.metadata.name)) return undefined

@@ -1,4 +1,4 @@
-import { findCondition } from '../../../api/conditions.js'
+import { findCondition, isReady } from '../../../api/conditions.js'
 import type { KubeObject } from '../../../api/object.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
@@ -8,7 +8,6 @@ import { kubectlOn } from '../../kubectl.js'
 import { controllerManagerSubjects, type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
 import { changedAt, msSince, startMs } from '../../age.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import { unreadyReasons } from '../node/lost-nodes.js'
 
 interface Workload {
@@ -39,7 +38,7 @@ export const unavailable: Check = {
     const podsOf = new Map(grouped(pods, (pod) => subjectText(owner(pod))).map((group) => [subjectText(owner(group[0])), group]))
     const short = (await workloadsOf(cluster)).flatMap((workload) => {
       const own = podsOf.get(subjectText(workload.subject)) ?? []
-      return isShort(cluster.nowMs, workload, own) ? [{ workload, unready: own.filter((pod) => isToRun(pod) && !isPodReady(pod)) }] : []
+      return isShort(cluster.nowMs, workload, own) ? [{ workload, unready: own.filter((pod) => isToRun(pod) && !isReady(pod)) }] : []
     })
     if (short.length === 0) return []
     const reasonsOf = await unreadyReasons(cluster)
@@ -80,9 +79,9 @@ async function workloadsOf(cluster: ClusterView): Promise<readonly Workload[]> {
 function isShort(nowMs: number, { object, wanted, ready, stuck }: Workload, pods: readonly Pod[]): boolean {
   if (stuck !== undefined) return true
   if (ready >= wanted) return false
-  if (pods.some((pod) => isToRun(pod) && !isPodReady(pod) && (isHeldUp(pod) || isLate(nowMs, pod)))) return true
+  if (pods.some((pod) => isToRun(pod) && !isReady(pod) && (isHeldUp(pod) || isLate(nowMs, pod)))) return true
   // Detect pods that are missing entirely, as opposed to starting or being replaced.
-  return pods.length < wanted && pods.every((pod) => isToRun(pod) && isPodReady(pod)) && msSince(nowMs, changedAt(object)) > startMs
+  return pods.length < wanted && pods.every((pod) => isToRun(pod) && isReady(pod)) && msSince(nowMs, changedAt(object)) > startMs
 }
 
 function isHeldUp({ status }: Pod): boolean {

@@ -1,6 +1,6 @@
 /** Finds the flag, volume or probe that breaks a control plane component. One mistake trips several rules, so only the first is reported. */
+import { isReady } from '../../../api/conditions.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Check, Finding } from '../../check.js'
 import { staticPodOn } from '../../checks/control-plane/components.js'
 import { shownLines } from '../../log-lines.js'
@@ -118,7 +118,7 @@ async function failsByItself({ host, component, manifest }: Instance, hosts: Hos
   const mirror = (await listIfAllowed(hosts, resources.pods)).find(
     ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
   )
-  return mirror !== undefined && !isPodReady(mirror) && (mirror.status?.containerStatuses?.[0]?.restartCount ?? 0) > 0
+  return mirror !== undefined && !isReady(mirror) && (mirror.status?.containerStatuses?.[0]?.restartCount ?? 0) > 0
 }
 
 function findingOf(site: Site, problem: Problem): Finding {

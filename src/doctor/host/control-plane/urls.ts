@@ -1,4 +1,6 @@
 /** Compares the URLs on which etcd listens with the URLs that its clients and peers use. */
+import { joinHostPort } from '../../../base/host-port.js'
+
 export interface Address {
   readonly scheme: string
   readonly host: string
@@ -12,7 +14,7 @@ export function addressOf(url: string): Address | undefined {
 
 export const addressesOf = (urls: readonly string[]): readonly Address[] => urls.flatMap((url) => addressOf(url) ?? [])
 
-export const urlOf = ({ scheme, host, port }: Address): string => `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`
+export const urlOf = ({ scheme, host, port }: Address): string => `${scheme}://${joinHostPort(host, port)}`
 
 export const isLoopback = (host: string): boolean => host.startsWith('127.') || host === '::1' || host === 'localhost'
 export const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::'

@@ -1,4 +1,4 @@
-import { isPodReady } from '../../../api/pods/pod-state.js'
+import { isReady } from '../../../api/conditions.js'
 import type { Check, Finding } from '../../check.js'
 import { type Addon, addonsOf, affectedBy } from '../../checks/network/addons/addons.js'
 import { corefileOf, forwardsToResolvConf } from '../../checks/network/addons/corefile.js'
@@ -37,7 +37,7 @@ async function inspect(kubelet: Kubelet, api: ClusterView): Promise<readonly Fin
   if (!addon) return []
   const servers = await Promise.all(candidates.map(serversIn))
   const usable = candidates.find((_, at) => servers[at]?.length && !servers[at].some(isLoop))
-  const failing = addon.pods.filter((pod) => pod.spec?.nodeName === node && !isPodReady(pod))
+  const failing = addon.pods.filter((pod) => pod.spec?.nodeName === node && !isReady(pod))
   return [
     {
       cause: `${path} on ${node} names the DNS server ${looping}, which sends CoreDNS on that node into a forwarding loop`,

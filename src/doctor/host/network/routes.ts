@@ -1,8 +1,9 @@
+import { findCondition } from '../../../api/conditions.js'
 import { sh } from '../../../base/shell-word.js'
 import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { podOn, productOf, usesPodCidr } from '../../checks/network/addons/addons.js'
-import { conditionOf, nodesText } from '../../checks/node/nodes.js'
+import { nodesText } from '../../checks/node/nodes.js'
 import { kubectlOn } from '../../kubectl.js'
 import { networkSubject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
@@ -31,7 +32,7 @@ async function inspect(context: NodeContext): Promise<readonly Finding[]> {
   if (!node || !addon || !networks.every(usesPodCidr) || productOf(addon) === 'kube-router') return []
   const routeTo = await routerOf(context)
   const targets = peers
-    .filter((peer) => podCidrOf(peer) && podOn(addon, peer.metadata.name ?? '') && conditionOf(peer, 'Ready')?.status === 'True')
+    .filter((peer) => podCidrOf(peer) && podOn(addon, peer.metadata.name ?? '') && findCondition(peer, 'Ready')?.status === 'True')
     .map((peer) => ({ peer, route: routeTo(podAddressOf(peer)) }))
   const about = [networkSubject('Traffic', name)]
   const diverted = targets.flatMap(({ peer, route }) => {

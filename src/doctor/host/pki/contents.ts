@@ -1,5 +1,6 @@
 /** Finds what is wrong with a certificate and its key, apart from the dates. */
 import type { X509Certificate } from 'node:crypto'
+import { nodeUserPrefix } from '../../../api/well-known.js'
 import { readCertificateNames } from '../../../pki/certificate-names.js'
 import { oids } from '../../../pki/certificates.js'
 import { setFlag } from '../control-plane/edits.js'
@@ -85,7 +86,7 @@ function wrongSubject(
   if (!kubeconfig || isAdmin) return undefined
   const { user, group } = kubeconfig.role.identity
   // Outside a local cluster, the doctor knows only the hostname, which may lack the domain or differ from a cloud provider's name.
-  const isSameNode = () => commonName.startsWith('system:node:') && (!node.isNameKnown || commonName.split('.')[0] === user.split('.')[0])
+  const isSameNode = () => commonName.startsWith(nodeUserPrefix) && (!node.isNameKnown || commonName.split('.')[0] === user.split('.')[0])
   const isRightUser = !role.component || commonName === user || (role.component === 'kubelet' && all.cluster === undefined && isSameNode())
   const isRight = isRightUser && (!group || organizations.includes(group))
   return isRight ? undefined : `has the subject ${actual}, but needs ${subjectText({ user, group })}`

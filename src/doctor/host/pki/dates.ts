@@ -1,5 +1,6 @@
 /** Reports certificates by their dates. A cluster's certificates age together, so each state is one finding for all hosts. */
 import type { X509Certificate } from 'node:crypto'
+import { dayMs } from '../../../base/duration.js'
 import { sh } from '../../../base/shell-word.js'
 import type { Advice, Finding } from '../../check.js'
 import { certificatesSubject } from '../components.js'
@@ -10,7 +11,7 @@ import { renew } from './repairs.js'
 import { restartCommands } from './restart.js'
 import { listText, nodesText, type Survey } from './survey.js'
 
-const soonMs = 30 * 86_400_000
+const soonMs = 30 * dayMs
 /** A kubelet rotates its certificate after 70 to 90 percent of its lifetime, however short that is. */
 const rotationShare = 0.1
 const evidenceMax = 12

@@ -1,6 +1,7 @@
 /** Parses the certificates and keys that the doctor reads on a host. A private key arrives as its public key (redact.ts). */
 import { createPublicKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
+import { withoutBrackets } from '../../../base/host-port.js'
 import { pemBlocks, pemCertificates } from '../../../base/pem.js'
 import type { HostView } from '../view.js'
 
@@ -65,7 +66,7 @@ export function coversName(certificate: X509Certificate, name: string): boolean 
 
 /** Returns the hostname or IP address of a URL, or nothing if the URL is invalid. */
 export function hostsIn(urls: string | undefined): string[] {
-  return (urls ?? '').split(',').flatMap((url) => (URL.canParse(url) ? new URL(url).hostname.replace(/^\[|\]$/g, '') || [] : []))
+  return (urls ?? '').split(',').flatMap((url) => (URL.canParse(url) ? withoutBrackets(new URL(url).hostname) || [] : []))
 }
 
 /** Describes a certificate in one line of evidence. */

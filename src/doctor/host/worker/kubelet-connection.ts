@@ -1,7 +1,7 @@
 /** Tests the path from each kubelet to the API server, from the kubelet's own host. */
+import { findCondition } from '../../../api/conditions.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
-import { conditionOf } from '../../checks/node/nodes.js'
 import { componentSubject, machineSubject, processSubject, type Subject } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { certificatesSubject } from '../components.js'
@@ -113,5 +113,5 @@ async function rejected(kubelet: Kubelet, all: Hosts): Promise<readonly Finding[
 async function mayBeSilent(node: string, { api, lacksKubeconfig }: Hosts): Promise<boolean> {
   if (!api) return lacksKubeconfig === true
   const found = (await visible(api, resources.nodes)).find(({ metadata }) => metadata.name === node)
-  return !found || conditionOf(found, 'Ready')?.status === 'Unknown'
+  return !found || findCondition(found, 'Ready')?.status === 'Unknown'
 }

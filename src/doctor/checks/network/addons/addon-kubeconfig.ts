@@ -2,6 +2,7 @@
 import type { Service } from '../../../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../../../api/types/discovery-v1.js'
 import { QuorateError } from '../../../../base/errors.js'
+import { withBrackets } from '../../../../base/host-port.js'
 import { currentCluster, parseKubeconfig } from '../../../../client/kubeconfig/config.js'
 import type { Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
@@ -67,7 +68,7 @@ export function invalidFile(addon: Addon, { key, configMap }: MountedFile, error
 /** Returns the address that joining nodes use, followed by the addresses of the individual API servers. */
 async function knownServers(cluster: ClusterView): Promise<readonly URL[]> {
   const [{ server }, slice] = await Promise.all([clusterSettings(cluster), apiServerEndpoints(cluster)])
-  const hosts = (slice?.endpoints ?? []).flatMap(({ addresses }) => addresses.map((each) => (each.includes(':') ? `[${each}]` : each)))
+  const hosts = (slice?.endpoints ?? []).flatMap(({ addresses }) => addresses.map(withBrackets))
   const urls = [server ?? '', ...hosts.map((host) => `https://${host}:${slice?.ports?.[0]?.port}`)]
   return urls.filter((url) => URL.canParse(url)).map((url) => new URL(url))
 }

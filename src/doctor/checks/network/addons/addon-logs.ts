@@ -1,6 +1,6 @@
 /** Reads the logs of an add-on's pods, and matches them against known errors. */
+import { isReady } from '../../../../api/conditions.js'
 import type { Pod } from '../../../../api/types/core-v1.js'
-import { isPodReady } from '../../../../api/pods/pod-state.js'
 import type { Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
 import { clipped } from '../../../text.js'
@@ -23,8 +23,8 @@ export interface PodLog {
 /** Returns the logs of a few failing pods, with the errors of their runtime and probes, and the recent lines of a few ready pods. */
 export function addonLogs(cluster: ClusterView, addon: Addon): Promise<readonly PodLog[]> {
   const running = addon.pods.filter(({ spec }) => spec?.nodeName)
-  const failing = running.filter((pod) => !isPodReady(pod))
-  const ready = running.filter(isPodReady).slice(0, readyPodsMax)
+  const failing = running.filter((pod) => !isReady(pod))
+  const ready = running.filter(isReady).slice(0, readyPodsMax)
   return Promise.all([
     ...failing.slice(0, failingPodsMax).map(async (pod, at) => ({
       pod,
@@ -76,7 +76,7 @@ export function logFindings(addon: Addon, logs: readonly PodLog[], rules: readon
 function matchOf(log: PodLog, { pattern, repeats, explain }: LogRule, index: number) {
   const lines = log.lines.filter((line) => pattern.test(line))
   const line = lines.at(-1)
-  if (line === undefined || (isPodReady(log.pod) && lines.length < (repeats ?? Number.POSITIVE_INFINITY))) return undefined
+  if (line === undefined || (isReady(log.pod) && lines.length < (repeats ?? Number.POSITIVE_INFINITY))) return undefined
   const explanation = explain(pattern.exec(line)?.slice(1) ?? [], log.pod)
   return explanation && { explanation, line, log, index }
 }

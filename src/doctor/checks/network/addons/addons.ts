@@ -1,6 +1,7 @@
 /** Finds the workloads that provide the cluster's network: CoreDNS, kube-proxy and the pod network. */
 import type { DaemonSet, Deployment } from '../../../../api/types/apps-v1.js'
 import type { Container, Node, Pod, PodSpec } from '../../../../api/types/core-v1.js'
+import { osLabel } from '../../../../api/well-known.js'
 import { resources } from '../../../../client/resources.js'
 import { targetNode } from '../../../../controllers/daemonset/daemon-pods.js'
 import type { ClusterView } from '../../../cluster-view.js'
@@ -50,7 +51,7 @@ async function findAddons(cluster: ClusterView): Promise<readonly Addon[]> {
 }
 
 function roleOf({ kind, namespace, name }: Subject, spec: PodSpec, container: Container): Addon['role'] | undefined {
-  if (spec.nodeSelector?.['kubernetes.io/os'] === 'windows') return undefined
+  if (spec.nodeSelector?.[osLabel] === 'windows') return undefined
   if (namespace === 'kube-system' && container.name === 'coredns') return 'dns'
   if (kind !== 'DaemonSet') return undefined
   if (namespace === 'kube-system' && name.startsWith('kube-proxy')) return 'proxy'

@@ -1,10 +1,10 @@
 /** Queries a bounded sample of kubelets through the API server, over the same path as `kubectl logs` and `kubectl exec`. */
+import { findCondition } from '../../../../api/conditions.js'
 import { StatusError } from '../../../../api/status.js'
 import type { Node } from '../../../../api/types/core-v1.js'
 import type { Status } from '../../../../api/types/meta-v1.js'
 import { resources } from '../../../../client/resources.js'
 import type { ClusterView } from '../../../cluster-view.js'
-import { conditionOf } from '../../node/nodes.js'
 import { needsAddons } from './addons.js'
 
 const sampleSize = 30
@@ -27,7 +27,7 @@ export const timedOut = 'the request timed out twice'
 /** Throws StatusError Forbidden if the user cannot list nodes or use their proxy subresource. */
 export async function sampleKubelets(cluster: ClusterView): Promise<KubeletSample> {
   const nodes = (await cluster.list(resources.nodes)).filter(
-    (node) => needsAddons(node) && conditionOf(node, 'Ready')?.status === 'True' && node.status?.daemonEndpoints?.kubeletEndpoint?.Port,
+    (node) => needsAddons(node) && findCondition(node, 'Ready')?.status === 'True' && node.status?.daemonEndpoints?.kubeletEndpoint?.Port,
   )
   // Nodes of one pool have similar names, so equal steps through the sorted list reach every large pool.
   const step = Math.ceil(nodes.length / sampleSize)
