@@ -57,5 +57,8 @@ export interface Finding {
   readonly isRisk?: true
 }
 
+/** A finding with the ID and area of the check that reported it. */
+export type Found = Finding & { readonly check: string; readonly area: Area }
+
 /** The next step for a finding. */
 export type Advice = Pick<Finding, 'remedy' | 'commands'>

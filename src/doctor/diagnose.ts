@@ -5,7 +5,7 @@
 import { StatusError } from '../api/status.js'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { ConnectionError } from '../client/client.js'
-import type { Area, Check, Finding } from './check.js'
+import type { Area, Check, Finding, Found } from './check.js'
 import { joinCauses } from './joint-causes.js'
 import { aimedAt, type KubectlTarget } from './kubectl.js'
 import { PartlyChecked } from './partly-checked.js'
@@ -48,9 +48,6 @@ export interface NotChecked {
   readonly check: string
   readonly why: string
 }
-
-/** A finding with the ID and area of the check that reported it. */
-export type Found = Finding & Pick<Cause, 'check' | 'area'>
 
 /** The findings of a set of checks, before root causes are separated from effects. */
 export interface Examination {

@@ -1,5 +1,5 @@
 /** Merges failures that are harmless alone but stop the cluster together, such as two of three etcd members being down. */
-import type { Found } from './diagnose.js'
+import type { Found } from './check.js'
 
 /** A root cause with the findings that follow from it. */
 export type Rooted = readonly [root: Found, consequences: readonly Found[]]

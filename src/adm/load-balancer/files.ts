@@ -2,7 +2,7 @@
  * Generates HAProxy and keepalived configurations for the API servers, as in kubeadm's "Options for Software Load Balancing". Every load
  * balancer host gets the same files, whether it is dedicated or a control plane node.
  */
-import { nodeFilePod } from './pods.js'
+import { type ConfigFile, nodeFilePod } from './pods.js'
 
 export interface LoadBalancerOptions {
   /** The virtual IP that keepalived moves between hosts. HAProxy listens on `port`. */
@@ -15,11 +15,6 @@ export interface LoadBalancerOptions {
   readonly routerId: number
   /** Whether HAProxy and keepalived run as static pods on control plane nodes, instead of from the host's packages. */
   readonly staticPods: boolean
-}
-
-export interface ConfigFile {
-  readonly path: string
-  readonly text: string
 }
 
 const haproxyPath = '/etc/haproxy/haproxy.cfg'

@@ -1,7 +1,11 @@
 /** Builds a static pod that runs a third-party image in the host network, with one configuration file. */
 import { manifestText } from '../../manifests/static-pod.js'
 import { manifestDirectory } from '../manifests/manifests.js'
-import type { ConfigFile } from './files.js'
+
+export interface ConfigFile {
+  readonly path: string
+  readonly text: string
+}
 
 interface FilePodOptions {
   readonly name: string

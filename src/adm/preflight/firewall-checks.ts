@@ -1,7 +1,7 @@
 /** Warns about host firewalls that block cluster traffic. Quorate never changes their rules. */
 import { sh } from '../../base/shell-word.js'
 import { type Check, warn } from './check.js'
-import type { PreflightContext } from './init-checks.js'
+import type { PreflightContext } from './context.js'
 
 /** The API server, etcd and the kubelet. */
 const tcpPorts: readonly string[] = ['6443', '2379', '2380', '10250']

@@ -1,27 +1,17 @@
 /** The preflight checks of `init` and `join`, with kubeadm's IDs. */
 import { type IpFamily, parseCidr, parseIp } from '../../api/ip.js'
-import type { ClusterConfiguration, NodeRegistration } from '../config/types.js'
+import type { ClusterConfiguration } from '../config/types.js'
 import { clusterDataIn } from '../etcd/data-directory.js'
 import { socketPath } from '../machine/cri-socket.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 import { type Check, fail, type Finding, warn } from './check.js'
+import type { PreflightContext } from './context.js'
 import { etcdHostChecks } from './etcd-checks.js'
 import { firewallChecks } from './firewall-checks.js'
 import { kubeletDropInCheck } from './kubelet-drop-in.js'
-import type { CheckedMachine } from './machine.js'
 import { cniConfigurationCheck, cniDirectoryCheck } from './other-network-checks.js'
 import { cniPluginsCheck, cniVersionCheck, oomScoreCheck, sandboxImageCheck } from './runtime-checks.js'
-
-export interface PreflightContext {
-  readonly machine: CheckedMachine
-  readonly node: NodeRegistration
-  /** The IP families that the cluster is known to use. Defaults to IPv4. */
-  readonly families?: ReadonlySet<IpFamily>
-  /** Whether the cluster uses the built-in pod network. It is undefined on a joining node that cannot find out. */
-  readonly builtInNetwork?: boolean | undefined
-  readonly podSubnet?: string | undefined
-}
 
 export interface ControlPlanePreflight extends PreflightContext {
   readonly cluster: ClusterConfiguration

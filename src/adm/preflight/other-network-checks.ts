@@ -2,7 +2,7 @@
 import { sh } from '../../base/shell-word.js'
 import { conflistName, isOtherConfig } from '../../network/cni/conflist.js'
 import { type Check, warn } from './check.js'
-import type { PreflightContext } from './init-checks.js'
+import type { PreflightContext } from './context.js'
 import { runtimeOf } from './runtime-checks.js'
 
 const configDirectory = '/etc/cni/net.d'

@@ -7,7 +7,7 @@ import { cniVersion, pluginsNeeded } from '../../network/cni/conflist.js'
 import { socketPath } from '../machine/cri-socket.js'
 import type { InspectedRuntime } from '../machine/runtime-settings.js'
 import { type Check, fail, type Finding, warn } from './check.js'
-import type { PreflightContext } from './init-checks.js'
+import type { PreflightContext } from './context.js'
 
 /** Where the upstream release, Debian and Fedora install the plugins. */
 const usualDirectories = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni']

@@ -15,7 +15,8 @@ import { bootstrapKubeconfigText } from '../../kubeconfigs/bootstrap-kubeconfig.
 import { kubeletConfigurationText } from '../../kubelet/config.js'
 import { hasBuiltInNetwork } from '../../objects/network-backend.js'
 import { runChecks } from '../../preflight/check.js'
-import { familiesOf, joinChecks, networkChecks, nodeChecks, type PreflightContext, workerChecks } from '../../preflight/init-checks.js'
+import type { PreflightContext } from '../../preflight/context.js'
+import { familiesOf, joinChecks, networkChecks, nodeChecks, workerChecks } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
 import {
   bootstrapKubeconfigPath,

@@ -4,22 +4,12 @@
  */
 import { amountOf, compareAmounts } from '../../../api/resource-usage/amount.js'
 import type { ContainerStateTerminated, Event } from '../../../api/types/core-v1.js'
-import type { Advice } from '../../check.js'
 import { seenAt } from '../../cluster-view.js'
-import type { Subject } from '../../subject.js'
 import type { ContainerSeen } from '../../workloads.js'
 import { isInit, portHint, probeAnswer, probeText } from './containers.js'
+import type { CrashFault } from './crash-cause.js'
 import { exitCodeMeaning } from './exit-codes.js'
 import { hookFault, startFault } from './start-fault.js'
-
-export interface CrashFault extends Partial<Advice> {
-  /** The phrase that follows the container's name, such as "fails with exit code 1". */
-  readonly says: string
-  /** The details from this pod. They can differ between pods with the same problem. */
-  readonly why?: string | undefined
-  /** Defaults to the objects that errors in the container's log refer to. */
-  readonly because?: readonly Subject[]
-}
 
 /** The waiting reasons of a container that cannot start or is in back-off. */
 export const heldUp: ReadonlySet<string> = new Set([

@@ -2,7 +2,7 @@
 import type { Container } from '../../../api/types/core-v1.js'
 import { clipped } from '../../text.js'
 import { handlerText } from './containers.js'
-import type { CrashFault } from './crash-fault.js'
+import type { CrashFault } from './crash-cause.js'
 
 const says = 'cannot start'
 
