@@ -63,7 +63,7 @@ function workloadState(workload: Deployment | StatefulSet, nowMs: number): strin
 /** Skips mirror pods, whose status lags behind a control plane that already serves. */
 function podState(pod: Pod, nowMs: number): string | undefined {
   if (!isToRun(pod) || isStatic(pod) || isReady(pod)) return undefined
-  const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {}
+  const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {}
   const since = findCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp
   if (msSince(nowMs, since) >= longestWaitMs) return undefined
   if (!pod.spec?.nodeName) return 'not scheduled'
