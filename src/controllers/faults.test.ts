@@ -1,4 +1,4 @@
-/** Controllers on a bad network: requests that get lost before or after they were carried out, watches that break, crashes. */
+/** Tests the controllers against lost requests, lost responses, broken watches and crashes. */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../api/types/apps-v1.js'
 import type { Job } from '../api/types/batch-v1.js'
@@ -20,7 +20,7 @@ const labels = { app: 'web' }
 const selector = { matchLabels: labels }
 const withImage = (image: string) => ({ metadata: { labels }, spec: { nodeName: 'n', containers: [{ name: 'c', image }] } })
 
-/** Loses some requests, half of them after the server has done what they ask for. */
+/** Fails some requests, half of them after the server has processed them. */
 class LossyTransport extends FaultyTransport {
   readonly #random: Random
   readonly #lossy: Transport
@@ -43,9 +43,9 @@ class LossyTransport extends FaultyTransport {
 interface Scenario {
   readonly controllers: readonly string[]
   prepare(client: Client): Promise<void>
-  /** Once, in the middle. */
+  /** Runs once during the scenario. */
   change?(client: Client): Promise<void>
-  /** Looks at the pods after each second and plays the kubelet. */
+  /** Runs every second to check the pods and simulate the kubelet. */
   each(active: readonly Pod[]): { ready?: readonly Pod[]; succeeded?: readonly Pod[] }
   check(client: Client, pods: readonly Pod[]): Promise<void>
 }
@@ -87,7 +87,7 @@ const statefulSet: Scenario = {
       .resource(resources.statefulSets)
       .patch('default', 'web', { type: 'merge', body: { spec: { template: withImage('two') } } })),
   each(active) {
-    // In order: no pod is made while an earlier one is not ready.
+    // No pod may be created while an earlier one is not ready.
     expect(starting(active).length).toBeLessThanOrEqual(1)
     return { ready: starting(active) }
   },
@@ -128,7 +128,7 @@ const daemonSet: Scenario = {
     const nodes = client.resource<Node>(resources.nodes)
     for (const name of ['a', 'b', 'c']) {
       await nodes.create({ metadata: { name, labels: { 'kubernetes.io/hostname': name } } })
-      // New nodes are tainted as not ready; these are.
+      // Remove the not-ready taint that new nodes receive.
       await nodes.patch('', name, { type: 'merge', body: { spec: { taints: null } } })
     }
     const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'one' }] } }
@@ -164,7 +164,7 @@ describe('on a bad network', () => {
   })
 
   const cases = Object.keys(scenarios).flatMap((name) => seeds.map((seed) => ({ name, seed })))
-  it.each(cases)('$name ends as it should and goes wrong nowhere on the way (seed $seed)', async ({ name, seed }) => {
+  it.each(cases)('$name converges without violating an invariant (seed $seed)', async ({ name, seed }) => {
     const scenario = scenarios[name] as Scenario
     const clock = new VirtualClock()
     const server = await testApiServer(clock)
@@ -202,7 +202,7 @@ describe('on a bad network', () => {
       }
       await second()
     }
-    // What was lost for good is waited for as long as an expectation lasts.
+    // Let the expectations for lost events expire.
     for (let step = 0; step < 12; step++) {
       await clock.advance(60_000)
       await second()

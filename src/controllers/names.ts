@@ -1,6 +1,6 @@
-/** The controllers of Kubernetes by upstream's names, as `--controllers` takes them. */
+/** The controller names that `--controllers` accepts. */
 
-/** Every controller that upstream's kube-controller-manager knows, whether it is here or not, and then Quorate's own. */
+/** All of upstream's controllers, implemented or not, followed by Quorate's own. */
 export const controllerNames: readonly string[] = [
   'serviceaccount-token-controller',
   'endpoints-controller',
@@ -58,14 +58,14 @@ export const controllerNames: readonly string[] = [
   'load-balancer-address-controller',
 ]
 
-/** Those that `*` leaves out. */
+/** The controllers that `*` does not enable. */
 export const disabledByDefault: ReadonlySet<string> = new Set([
   'bootstrap-signer-controller',
   'token-cleaner-controller',
   'selinux-warning-controller',
 ])
 
-/** Their names of before v1.28, which manifests still use (kubeadm's among them). */
+/** The names from before v1.28, which kubeadm's manifests and others still use. */
 export const controllerAliases: Readonly<Record<string, string>> = {
   'serviceaccount-token': 'serviceaccount-token-controller',
   endpoint: 'endpoints-controller',
@@ -112,8 +112,8 @@ export const controllerAliases: Readonly<Record<string, string>> = {
 }
 
 /**
- * The names that `--controllers` asks for: "*" is every one that is on by default, "-name" turns one off, "name" on; of two
- * words about one controller the first counts (upstream's rule). `unknown` are words that name none.
+ * Parses `--controllers`. "*" enables the defaults, "name" enables a controller, and "-name" disables it. As upstream, the first entry for
+ * a controller wins. `unknown` lists the entries that match no controller.
  */
 export function selectControllers(words: readonly string[]): {
   enabled: ReadonlySet<string>

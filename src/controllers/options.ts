@@ -1,8 +1,8 @@
 import type { Cidr } from '../api/ip.js'
 
 /**
- * What the flags of kube-controller-manager say to its controllers. Files are given as their text (PEM), durations in
- * milliseconds. How many keys a controller works on at once (--concurrent-*-syncs) is the runner's business, not in here.
+ * The kube-controller-manager flags that configure controllers. Files are passed as their PEM content. The runner handles
+ * --concurrent-*-syncs.
  */
 export interface ControllerOptions {
   /** --allocate-node-cidrs, --cluster-cidr (IPv4, IPv6 or one of each), --node-cidr-mask-size*, --service-cluster-ip-range. */
@@ -17,26 +17,26 @@ export interface ControllerOptions {
   readonly nodeMonitorPeriodMs: number
   readonly nodeMonitorGracePeriodMs: number
   readonly nodeStartupGracePeriodMs: number
-  /** Nodes a second, in a healthy zone and in one that is partly down. */
+  /** Nodes per second in a healthy zone. The secondary rate applies in a partially disrupted zone. */
   readonly nodeEvictionRate: number
   readonly secondaryNodeEvictionRate: number
   readonly largeClusterSizeThreshold: number
   readonly unhealthyZoneThreshold: number
 
-  /** --root-ca-file: goes into kube-root-ca.crt and into token Secrets. Undefined when not given. */
+  /** --root-ca-file, which is published in kube-root-ca.crt and in token Secrets. */
   readonly rootCa?: string
   /** --service-account-private-key-file: signs the tokens of Secrets. */
   readonly serviceAccountPrivateKey?: string
-  /** --cluster-signing-*. Without a pair for a signer its requests are left alone. */
+  /** --cluster-signing-*. CSRs for a signer without a key pair are ignored. */
   readonly clusterSigning: ClusterSigning
 
   readonly resourceQuotaSyncPeriodMs: number
   readonly persistentVolumeSyncPeriodMs: number
   readonly enableDynamicProvisioning: boolean
-  /** Claims of small clusters' usual classes get directories of the nodes. */
+  /** Whether to provision hostPath volumes for the StorageClasses of development clusters. */
   readonly enableHostPathProvisioner: boolean
   readonly terminatedPodGcThreshold: number
-  /** --legacy-service-account-token-clean-up-period: so long nobody must have used a token in a Secret. */
+  /** --legacy-service-account-token-clean-up-period: how long a token Secret must be unused before cleanup. */
   readonly legacyTokenCleanUpPeriodMs: number
   readonly endpointUpdatesBatchPeriodMs: number
   readonly endpointSliceUpdatesBatchPeriodMs: number
@@ -60,13 +60,13 @@ export interface SigningPair {
 export interface ClusterSigning {
   /** The longest validity of a certificate; a request may ask for less. */
   readonly durationMs: number
-  /** By signer name ("kubernetes.io/kube-apiserver-client" ...). One pair (--cluster-signing-cert-file) fills all four. */
+  /** The key pairs by signer name. --cluster-signing-cert-file sets the same pair for all four signers. */
   readonly pairs: Readonly<Record<string, SigningPair>>
 }
 
 const minuteMs = 60_000
 
-/** Upstream's defaults: what the controllers of a test or a one-process cluster are made with. */
+/** Upstream's defaults, used by tests and single-process clusters. */
 export const defaultControllerOptions: ControllerOptions = {
   allocateNodeCidrs: false,
   clusterCidrs: [],

@@ -1,7 +1,7 @@
 /**
- * What upstream calls the work queue of a controller in its metrics (`workqueue_depth{name="deployment"}`): dashboards and alerts
- * ask by these names. Where upstream has several queues, the one that does the main work lends its name; the two controllers of
- * certificates share one there and so keep their own here.
+ * Upstream's work queue names, which dashboards and alerts use in metrics such as `workqueue_depth{name="deployment"}`. If upstream's
+ * controller has several queues, this is the main one. The two certificate controllers share a queue name upstream, so they keep their own
+ * names here.
  */
 const queueNames: Readonly<Record<string, string>> = {
   'serviceaccount-token-controller': 'serviceaccount_tokens_service',

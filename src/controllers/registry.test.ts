@@ -17,12 +17,12 @@ describe('--controllers', () => {
     expect(unknown).toEqual([])
   })
 
-  it('turns off what has a minus, and without a star runs only what is named', () => {
+  it('disables names with a minus, and enables only the listed names without a star', () => {
     expect(selectControllers(['*', '-deployment-controller']).enabled.has('deployment-controller')).toBe(false)
     expect([...selectControllers(['deployment', '-job']).enabled]).toEqual(['deployment-controller'])
   })
 
-  it('reports words that name no controller', () => {
+  it('reports unknown controller names', () => {
     expect(selectControllers(['*', 'typo', '-other']).unknown).toEqual(['typo', '-other'])
   })
 })

@@ -59,7 +59,7 @@ import { podCertificateCleanerController } from './pod-certificate-cleaner/pod-c
 import { storageVersionMigratorController } from './storage-version-migrator/storage-version-migrator.js'
 import { trustBundlePublisher } from './trust-bundle-publisher/trust-bundle-publisher.js'
 
-/** What several controllers of one process share. */
+/** State shared by the controllers of one process. */
 export interface SharedParts {
   readonly monitors: ObjectMonitors
 }
@@ -85,7 +85,7 @@ export const controllerMakers: Readonly<Record<string, ControllerMaker>> = {
   'namespace-controller': () => namespaceController(),
   'serviceaccount-controller': () => serviceAccountController(),
   'clusterrole-aggregation-controller': () => clusterRoleAggregationController(),
-  // Without certificates the ConfigMap is empty, but there: pods mount it.
+  // Without a root CA, publish an empty ConfigMap, because pods mount it.
   'root-ca-certificate-publisher-controller': ({ rootCa = '' }) => rootCaPublisher(rootCa),
   'kube-apiserver-serving-clustertrustbundle-publisher-controller': ({ rootCa }) =>
     rootCa ? trustBundlePublisher(rootCa, bundleDigest(rootCa)) : undefined,
@@ -149,7 +149,7 @@ export const controllerMakers: Readonly<Record<string, ControllerMaker>> = {
   'load-balancer-address-controller': ({ loadBalancerRange }) => loadBalancerRange && loadBalancerAddressController(loadBalancerRange),
 }
 
-/** The controllers of these names that there are, in upstream's order. */
+/** Creates the named controllers that Quorate implements, in upstream's order. */
 export function makeControllers(names: ReadonlySet<string>, options: ControllerOptions): Controller[] {
   const shared = { monitors: new ObjectMonitors() }
   return controllerNames.filter((name) => names.has(name)).flatMap((name) => controllerMakers[name]?.(options, shared) ?? [])

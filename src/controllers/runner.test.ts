@@ -28,7 +28,7 @@ describe('runControllers', () => {
     return { ...running, clock, maps: running.client.resource<ConfigMap>(resources.configMaps) }
   }
 
-  it('starts with filled caches, then hears of what is there and of every change', async () => {
+  it('starts with synced caches, and reconciles existing objects and every change', async () => {
     const seen: string[] = []
     let atStart: readonly string[] = []
     const { maps, settled } = await run(
@@ -48,7 +48,7 @@ describe('runControllers', () => {
     expect(seen.filter((line) => !line.includes('kube-root'))).toEqual(['default/there=', 'default/new=1', 'default/new=gone'])
   })
 
-  it('wakes the keys of the object as it was and as it is', async () => {
+  it('enqueues the keys of both the old and the new object', async () => {
     const seen = new Set<string>()
     const { maps, settled } = await run(
       controller(async (key) => void seen.add(key), {
@@ -89,7 +89,7 @@ describe('runControllers', () => {
     expect(open.size).toBe(0)
   })
 
-  it('tries a key that failed again, later each time, until it goes well', async () => {
+  it('retries a failed key with exponential backoff', async () => {
     const tries: number[] = []
     const { clock } = await run(
       controller(async (key, view) => {
@@ -119,7 +119,7 @@ describe('runControllers', () => {
     expect(tries).toBe(2)
   })
 
-  it('comes back to a key when the reconcile asked for it', async () => {
+  it('requeues a key after requeueAfterMs', async () => {
     let tries = 0
     const { clock } = await run(
       controller(async (key) => {

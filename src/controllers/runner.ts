@@ -1,6 +1,6 @@
 /**
- * Runs controllers over shared informers: one work queue each, a key never twice at once, failures again with backoff.
- * A controller that waits for a cache (a resource that its API server does not serve, say) holds up no other one.
+ * Runs controllers on shared informers, each with its own work queue. A key is never reconciled concurrently, and failures are retried with
+ * backoff. A controller whose cache does not sync does not block the others.
  */
 import type { KubeObject } from '../api/object.js'
 import type { Client } from '../client/client.js'
@@ -13,25 +13,25 @@ import { ControllerRun } from './run/controller-run.js'
 
 export interface RunControllersOptions extends ComponentDeps {
   readonly client: Client
-  /** A client of its own for a controller (upstream's --use-service-account-credentials); `client` when left out. */
+  /** Returns a controller's own client, for --use-service-account-credentials. Defaults to `client`. */
   clientOf?(controller: Controller): Client
   /** Returns a controller's clock. Defaults to `clock`. */
   clockOf?(controller: Controller): Clock
-  /** Shared with others of the process; made (and stopped) by the runner when left out. */
+  /** An informer factory to share with other components. By default, the runner creates and stops its own. */
   readonly informers?: InformerFactory
   /** Called when the runner's own informers find that the store has gone back in time. */
   readonly onRestore?: () => void
   readonly controllers: readonly Controller[]
-  /** How many keys at once, by controller name; the controller's own figure where it is not named. */
+  /** Overrides the number of workers, by controller name. */
   readonly workers?: Readonly<Record<string, number>>
-  /** For metrics of a controller's queue. */
+  /** Returns the observer that records metrics for a controller's queue. */
   observerOf?(controller: Controller, queue: ObservedQueue): QueueObserver
   /** Aborting it stops every worker; `stopped` then resolves. */
   readonly signal: AbortSignal
 }
 
 export interface ObservedQueue {
-  /** Since when each key that is worked on has been, on the monotonic clock. */
+  /** Returns the monotonic start time of each running reconcile. */
   working(): Iterable<number>
 }
 
@@ -60,7 +60,7 @@ export function runControllers(options: RunControllersOptions): RunningControlle
         random,
         logger: logger.child({ controller: controller.name }),
         informers,
-        // Each has a signal of its own: a signal with dozens of listeners is taken for a leak.
+        // Use one signal per controller, because Node.js reports dozens of listeners on one signal as a leak.
         signal: (endings[i] as AbortController).signal,
         client: options.clientOf?.(controller) ?? client,
         workers: options.workers?.[controller.name] ?? controller.workers ?? workersDefault,
@@ -69,12 +69,12 @@ export function runControllers(options: RunControllersOptions): RunningControlle
   )
   informers.start()
   const synced = Promise.all(runs.map((run) => run.started)).then(() => undefined)
-  // A caller that does not look at it must not be ended by its rejection.
+  // Avoid an unhandled rejection if the caller ignores `synced`.
   synced.catch(() => undefined)
   return { synced, stopped: Promise.all(runs.map((run) => run.stopped)).then(() => undefined) }
 }
 
-/** Often half of an object, and no controller reads them; a write without them leaves them as they are. */
+/** managedFields is often half of an object, and no controller reads it. An update that omits it leaves it unchanged. */
 function dropManagedFields({ metadata }: KubeObject): void {
   metadata.managedFields = undefined
 }

@@ -64,7 +64,7 @@ describe('the attach-detach controller', () => {
     )
   const remove = (node: string) => pods().delete('default', `on-${node}`, { gracePeriodSeconds: 0 })
 
-  it('asks for an attachment, tells the node, and takes both back when the volume is no longer in use', async () => {
+  it('creates a VolumeAttachment, updates the node status, and undoes both once the volume is unused', async () => {
     await podOn('n1')
     const name = await attachmentName('h', 'disk.test', 'n1')
     const [attachment] = await run.eventually(async () => {
@@ -94,7 +94,7 @@ describe('the attach-detach controller', () => {
     expect((await nodes().get('', 'n1')).status?.volumesAttached ?? []).toEqual([])
   })
 
-  it('leaves nodes to themselves whose kubelets attach, and attachments that somebody else made', async () => {
+  it('ignores nodes whose kubelets attach volumes, and VolumeAttachments that it did not create', async () => {
     await nodes().patch('', 'n1', { type: 'merge', body: { metadata: { annotations: null } } })
     const spec = { attacher: 'disk.test', nodeName: 'n2', source: { persistentVolumeName: 'pv' } }
     await run.client.resource<VolumeAttachment>(resources.volumeAttachments).create({ metadata: { name: 'by-hand' }, spec })
@@ -106,7 +106,7 @@ describe('the attach-detach controller', () => {
     await run.eventually(async () => expect((await attachments()).map((each) => each.spec?.nodeName)).toEqual(['n1']))
   })
 
-  it('keeps a volume of one writer on its node until it is detached there', async () => {
+  it('does not attach a ReadWriteOnce volume to a second node until it is detached', async () => {
     await podOn('n1')
     const first = await attachmentName('h', 'disk.test', 'n1')
     await run.eventually(async () => expect(await attachments()).toHaveLength(1))
@@ -124,7 +124,7 @@ describe('the attach-detach controller', () => {
     await run.eventually(async () => expect((await attachments()).map(({ spec }) => spec?.nodeName)).toEqual(['n2']))
   })
 
-  it('gives up on a node that has been away for six minutes', async () => {
+  it('force-detaches from a node that has been unreachable for six minutes', async () => {
     await podOn('n1')
     await run.eventually(async () => expect(await attachments()).toHaveLength(1))
     await inUse('n1', ['kubernetes.io/csi/disk.test^h'])

@@ -1,7 +1,7 @@
 /**
- * Has volumes attached to the nodes whose pods use them, and detached when none does any more: for CSI drivers whose volumes need it. The
- * attaching itself is the driver's attacher's, asked by a VolumeAttachment; the node is told in its status. Guarantees: a volume that
- * a living node says is in use stays attached; a volume of one writer is attached to one node at a time.
+ * Attaches CSI volumes to the nodes whose pods use them, and detaches unused ones. The controller creates a VolumeAttachment for the
+ * driver's attacher and records the result in the node's status. A volume that a Ready node reports as in use stays attached. A single-node
+ * volume is attached to one node at a time.
  */
 import { keyOf } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
@@ -16,15 +16,15 @@ import { attachmentName, uniqueVolumeName } from './names.js'
 
 const byNode = 'node'
 const byVolume = 'volume'
-/** A node that is gone for so long no longer counts as using a volume (upstream's maxWaitForUnmountDuration). */
+/** How long to wait for an unhealthy node to unmount a volume (upstream's maxWaitForUnmountDuration). */
 const unmountMsMax = 360_000
 const recheckMs = 10_000
-/** A kubelet says with it that it leaves attaching to this controller. */
+/** A kubelet sets this annotation to leave attaching to this controller. */
 const managedAnnotation = 'volumes.kubernetes.io/controller-managed-attach-detach'
 const isManaged = (node: Node | undefined) => node?.metadata.annotations?.[managedAnnotation] !== undefined
 
 export function attachDetachController(): Controller {
-  /** Attachment → since when nobody needs it. */
+  /** The time at which each VolumeAttachment became unneeded, by name. */
   const unneeded = new Map<string, number>()
   return {
     name: 'persistentvolume-attach-detach-controller',
@@ -85,7 +85,7 @@ async function reconcile(nodeName: string, view: View, unneeded: Map<string, num
     ;(isKept ? keep : drop).push(attachment)
     if (isKept && !wanted.has(name)) waits = true
   }
-  // The node first: what it is told of must be there.
+  // Update the node first, so that its status never lists a detached volume.
   if (node) {
     await tellNode(node, keep, view)
     sayAttached(node, keep, wanted, view)
@@ -98,7 +98,7 @@ async function reconcile(nodeName: string, view: View, unneeded: Map<string, num
   if (waits) return { requeueAfterMs: recheckMs }
 }
 
-/** Those that this controller made, by their names: somebody else's are not its to delete. */
+/** Returns the VolumeAttachments that this controller created, identified by name. It must not delete any others. */
 async function ownAttachments(nodeName: string, view: View): Promise<VolumeAttachment[]> {
   const own: VolumeAttachment[] = []
   for (const attachment of view.lister<VolumeAttachment>(resources.volumeAttachments).by(byNode, nodeName)) {
@@ -114,7 +114,7 @@ interface Wanted {
   readonly pods: readonly Pod[]
 }
 
-/** Name of its attachment → a volume that pods of the node need attached. */
+/** Returns the volumes that the node's pods need attached, by VolumeAttachment name. */
 async function wantedVolumes(nodeName: string, view: View): Promise<Map<string, Wanted>> {
   const found = new Map<string, Wanted>()
   for (const pod of view.lister<Pod>(resources.pods).by(byNode, nodeName)) {
@@ -132,7 +132,7 @@ async function wantedVolumes(nodeName: string, view: View): Promise<Map<string, 
   return found
 }
 
-/** True when it is attached, as far as is known. */
+/** Requests the attachment if necessary. Returns true if the cache shows the volume as attached. */
 async function attach(name: string, { volume, pods, node }: Wanted & { readonly node: Node }, view: View): Promise<boolean> {
   const attachments = view.lister<VolumeAttachment>(resources.volumeAttachments)
   const present = attachments.get(name)
@@ -167,13 +167,13 @@ async function attach(name: string, { volume, pods, node }: Wanted & { readonly 
   }
 }
 
-/** Whether the node may still have it mounted: it says so, and lives or has not been away for long. */
+/** Returns whether the node may still have the volume mounted. An unhealthy node's report counts only for `unmountMsMax`. */
 function isInUse({ spec }: VolumeAttachment, node: Node | undefined, view: View, sinceMs: number): boolean {
   if (!node) return false
   const name = nameOf(spec?.source.persistentVolumeName ?? '', view)
   if (!node.status?.volumesInUse?.includes(name)) return false
   const ready = node.status.conditions?.find(({ type }) => type === 'Ready')?.status
-  // Out of service means that somebody has seen to it that nothing runs there (KEP-2268).
+  // With the out-of-service taint, an administrator confirms that nothing runs on the node (KEP-2268).
   if (node.spec?.taints?.some(({ key }) => key === 'node.kubernetes.io/out-of-service')) return false
   return ready === 'True' || view.clock.now() - sinceMs < unmountMsMax
 }
@@ -195,7 +195,7 @@ async function tellNode(node: Node, keep: readonly VolumeAttachment[], view: Vie
   )
 }
 
-/** Of volumes that the node, as it was, had not been told of. */
+/** Records events for the attached volumes that the node's status did not list before this sync. */
 function sayAttached(node: Node, keep: readonly VolumeAttachment[], wanted: ReadonlyMap<string, Wanted>, view: View): void {
   const known = new Set(node.status?.volumesAttached?.map(({ name }) => name))
   for (const { metadata, spec, status } of keep) {

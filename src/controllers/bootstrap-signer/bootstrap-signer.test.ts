@@ -21,7 +21,7 @@ describe('bootstrap-signer-controller', () => {
   let running: TestControllers | undefined
   afterEach(() => running?.stop())
 
-  it('signs cluster-info by each token that is for that, and takes signatures away with their tokens', async () => {
+  it('signs cluster-info with each signing token, and removes the signatures of expired or deleted tokens', async () => {
     const clock = new VirtualClock()
     const timer = vi.spyOn(clock, 'timer')
     running = await runTestControllers({ controllers: [bootstrapSignerController()], clock })
@@ -33,7 +33,7 @@ describe('bootstrap-signer-controller', () => {
         type: 'bootstrap.kubernetes.io/token',
         stringData: { 'token-id': id, 'token-secret': '0123456789abcdef', ...more },
       })
-    // Signing takes turns of the event loop in which nothing is written.
+    // Signing is asynchronous, so the controller can look idle before it writes.
     const expectKeys = (...keys: string[]) =>
       eventually(async () => {
         const { data = {} } = await get<ConfigMap>(resources.configMaps, 'kube-public', 'cluster-info')
@@ -49,7 +49,7 @@ describe('bootstrap-signer-controller', () => {
     const expiresAtMs = clock.now() + 45_000
     await make('cccccc', { 'usage-bootstrap-signing': 'true', expiration: new Date(expiresAtMs).toISOString() })
     await expectKeys('jws-kubeconfig-aaaaaa', 'jws-kubeconfig-cccccc', 'kubeconfig')
-    // A write on an outdated copy is tried again at once; then the expiry is waited for.
+    // The controller retries a conflicting write first, and then sets a timer for the expiration.
     await eventually(async () => {
       await clock.advance(1)
       expect(timer.mock.calls.some(([ms]) => Math.abs(clock.now() + ms - expiresAtMs) < 1_000)).toBe(true)

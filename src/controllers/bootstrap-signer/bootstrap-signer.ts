@@ -1,6 +1,6 @@
 /**
- * bootstrap-signer-controller: signs the kubeconfig in kube-public/cluster-info with every bootstrap token that vouches for it, so
- * that a node that knows a token can trust what it reads there anonymously.
+ * Signs the kubeconfig in kube-public/cluster-info with every bootstrap token that allows signing. A node that knows a token can then
+ * verify the kubeconfig that it reads anonymously.
  */
 import type { ConfigMap, Secret } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'

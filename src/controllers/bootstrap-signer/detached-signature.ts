@@ -1,6 +1,9 @@
 const encoder = new TextEncoder()
 
-/** A JSON Web Signature without its content (RFC 7515, appendix F), by HMAC SHA-256 with the token's secret, named by the token's id. */
+/**
+ * Returns a detached JSON Web Signature (RFC 7515, appendix F). It uses HMAC SHA-256 with the token's secret, and the token's ID as the key
+ * ID.
+ */
 export async function detachedSignature(content: string, token: { readonly id: string; readonly secret: string }): Promise<string> {
   const header = base64Url(encoder.encode(JSON.stringify({ alg: 'HS256', kid: token.id })))
   const algorithm = { name: 'HMAC', hash: 'SHA-256' }

@@ -17,7 +17,7 @@ const aggregate = (name: string, ...selectors: Record<string, string>[]): Cluste
 })
 
 describe('aggregated rules', () => {
-  it('are those of matching roles by name, selector after selector, each rule once, never its own', () => {
+  it('come from the other matching roles, ordered by selector and name, without duplicates', () => {
     const all = aggregate('all', { part: 'yes' }, { extra: 'yes' })
     const roles = [
       all,
@@ -33,7 +33,7 @@ describe('aggregated rules', () => {
     ])
   })
 
-  it('of no match are none', () => {
+  it('are empty if no role matches', () => {
     expect(aggregatedRules(aggregate('all', { part: 'no' }), [role('a', { part: 'yes' }, 'pods')])).toEqual([])
   })
 })
@@ -62,7 +62,7 @@ describe('clusterrole-aggregation-controller', () => {
     await settled()
     expect((await fresh()).rules).toEqual([rule('nodes')])
   })
-  it('leaves rules written by hand until a role matches, and has them from then on', async () => {
+  it('keeps manually written rules until a role matches, and then owns the field', async () => {
     running = await runTestControllers({ controllers: [clusterRoleAggregationController()], clock: new VirtualClock() })
     const { client, settled, get } = running
     const roles = client.resource<ClusterRole>(resources.clusterRoles)

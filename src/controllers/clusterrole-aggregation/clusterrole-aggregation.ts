@@ -1,4 +1,4 @@
-/** clusterrole-aggregation-controller: a ClusterRole with an aggregationRule has the rules of every role that its selectors match. */
+/** Fills each ClusterRole that has an aggregationRule with the rules of the roles that its selectors match. */
 import { labelSelectorOf } from '../../api/selectors/label.js'
 import type { ClusterRole, PolicyRule } from '../../api/types/rbac-v1.js'
 import { resources } from '../../client/resources.js'
@@ -6,7 +6,7 @@ import { canonical } from '../common/pod-template.js'
 import type { Controller, View } from '../controller.js'
 
 export function clusterRoleAggregationController(): Controller {
-  /** Any role may be part of any aggregate; there are few of these. */
+  /** Any role can affect any aggregated role. There are few aggregated roles, so enqueue them all. */
   const aggregates = (view: View) =>
     view
       .lister<ClusterRole>(resources.clusterRoles)
@@ -22,7 +22,7 @@ export function clusterRoleAggregationController(): Controller {
       if (!role?.aggregationRule || role.metadata.deletionTimestamp) return
       const rules = aggregatedRules(role, roles.list())
       if (canonical(rules) === canonical(role.rules ?? [])) return
-      // Applied, so that rules written by hand stay until the first role matches: only then do they become this controller's.
+      // With server-side apply, manually written rules stay until the first role matches and this controller takes over the field.
       const body = {
         apiVersion: 'rbac.authorization.k8s.io/v1',
         kind: 'ClusterRole',
@@ -35,7 +35,7 @@ export function clusterRoleAggregationController(): Controller {
   }
 }
 
-/** The rules of the roles that each selector matches, by name; each rule once, where it comes first. */
+/** Returns the rules of the matching roles, ordered by selector and role name, without duplicates. */
 export function aggregatedRules(role: ClusterRole, roles: readonly ClusterRole[]): PolicyRule[] {
   const rules = new Map<string, PolicyRule>()
   for (const wanted of role.aggregationRule?.clusterRoleSelectors ?? []) {

@@ -2,9 +2,8 @@ import type { GroupVersionResource, KubeObject } from '../../api/object.js'
 import type { Client } from '../../client/client.js'
 
 /**
- * Applies this much of an object's status under a manager's name, which is what upstream does in places: metadata.managedFields
- * tells who owns it, and what another component writes beside it stays. What the same manager applied before and does not name
- * now is taken away.
+ * Writes part of an object's status with server-side apply, as some upstream controllers do. Other managers' fields are preserved. Fields
+ * that this manager applied earlier and now omits are removed.
  */
 export async function applyStatus(
   client: Client,

@@ -1,11 +1,11 @@
-/** Bootstrap tokens: Secrets by which new nodes find and trust a cluster (KEP-130, authentication: bootstrap tokens). Pure. */
+/** Reads bootstrap tokens, the Secrets that new nodes use to discover and trust a cluster (KEP-130). */
 import type { Secret } from '../../api/types/core-v1.js'
 import { fromBase64 } from './base64.js'
 
 export const bootstrapTokenSelection = { namespace: 'kube-system', fieldSelector: 'type=bootstrap.kubernetes.io/token' }
 const namePrefix = 'bootstrap-token-'
 
-/** When the token ends, in ms since 1970; undefined: never. An unreadable time is over. */
+/** Returns the expiration in Unix milliseconds, or undefined if there is none. An invalid time counts as expired. */
 export function expiresAtMs({ data }: Secret): number | undefined {
   const text = fromBase64(data?.['expiration'])
   if (text === '') return undefined
@@ -13,7 +13,7 @@ export function expiresAtMs({ data }: Secret): number | undefined {
   return Number.isNaN(ms) ? 0 : ms
 }
 
-/** The token in a Secret that vouches for cluster-info; undefined when it does not, or is malformed or expired. */
+/** Returns the Secret's token if it is well-formed, unexpired and allowed to sign cluster-info. */
 export function signingToken(secret: Secret, nowMs: number): { id: string; secret: string } | undefined {
   const { data = {}, metadata } = secret
   const [id, value] = [fromBase64(data['token-id']), fromBase64(data['token-secret'])]

@@ -3,7 +3,7 @@ import type { CertificateSigningRequest } from '../../api/types/certificates-v1.
 import { nodeUserPrefix } from '../../api/well-known.js'
 import type { RequestContent } from '../../pki/signing-requests.js'
 
-/** How a controller reads what a request asks for; given to it, since cryptography is the platform's. Throws TypeError. */
+/** Parses a PEM certificate request, or throws a TypeError. It is injected because cryptography depends on the platform. */
 export type ReadRequest = (pem: string) => RequestContent
 
 export const signers = {
@@ -28,7 +28,7 @@ export function requestPem({ spec }: CertificateSigningRequest): string {
   return atob(spec.request ?? '')
 }
 
-/** Why this is no request for a kubelet's client certificate; undefined when it is one. */
+/** Returns an error message if the request is not valid for a kubelet client certificate. */
 export function kubeletClientFault(content: RequestContent, usages: readonly string[]): string | undefined {
   if (!isOnly(content.organizations, nodesGroup)) return 'subject organization is not system:nodes'
   if (content.dnsNames.length > 0) return 'DNS subjectAltNames are not allowed'
@@ -39,7 +39,7 @@ export function kubeletClientFault(content: RequestContent, usages: readonly str
   return usagesFault(usages, 'client auth')
 }
 
-/** Why this is no request for a kubelet's serving certificate. */
+/** Returns an error message if the request is not valid for a kubelet serving certificate. */
 export function kubeletServingFault(content: RequestContent, usages: readonly string[]): string | undefined {
   if (!isOnly(content.organizations, nodesGroup)) return 'subject organization is not system:nodes'
   if (content.dnsNames.length === 0 && content.ipAddressCount === 0) return 'DNS or IP subjectAltName is required'
@@ -49,7 +49,7 @@ export function kubeletServingFault(content: RequestContent, usages: readonly st
   return usagesFault(usages, 'server auth')
 }
 
-/** Exactly this purpose and digital signature; key encipherment, which RSA keys need, may be there. */
+/** Requires exactly `purpose` and digital signature. Key encipherment, which RSA keys need, is optional. */
 function usagesFault(usages: readonly string[], purpose: string): string | undefined {
   const asked = new Set(usages)
   asked.delete('key encipherment')

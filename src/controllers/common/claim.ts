@@ -8,18 +8,18 @@ export interface Claim<T extends KubeObject> {
   readonly ownerKind: GroupVersionKind
   /** The resource of the candidates. */
   readonly resource: GroupVersionResource
-  /** What the owner has and what nobody has: see ownerIndex. */
+  /** The owner's objects and the orphans. See ownerIndex. */
   readonly candidates: readonly T[]
   matches(object: T): boolean
-  /** Finalizers that come with being owned: set by adoption, removed by release. */
+  /** Finalizers to add on adoption and remove on release. */
   readonly finalizers?: readonly string[]
-  /** False when the owner, read live, is gone or being deleted: then nothing is adopted. */
+  /** Returns false if a live read shows that the owner is deleted or terminating. */
   mayAdopt(): Promise<boolean>
 }
 
 /**
- * The objects that belong to an owner, after adopting matching orphans and releasing those that no longer match
- * (client-go: ControllerRefManager). An owner that is being deleted neither adopts nor releases.
+ * Adopts matching orphans, releases objects that no longer match, and returns the owner's objects, like upstream's ControllerRefManager. A
+ * terminating owner neither adopts nor releases.
  */
 export async function claimObjects<T extends KubeObject>(client: Client, claim: Claim<T>): Promise<T[]> {
   const mine: T[] = []
@@ -34,14 +34,14 @@ export async function claimObjects<T extends KubeObject>(client: Client, claim: 
     }
     if (claim.owner.metadata.deletionTimestamp || object.metadata.deletionTimestamp || !claim.matches(object)) continue
     adoptable ??= await claim.mayAdopt()
-    // As it is now: what decides by its finalizers must see those that came with the adoption.
+    // Use the patched object, because callers must see the finalizers that adoption added.
     const adopted = adoptable ? await adopt(client, claim, object) : undefined
     if (adopted) mine.push(adopted)
   }
   return mine
 }
 
-/** Undefined: it has gone. */
+/** Returns the patched object, or undefined if it no longer exists. */
 async function adopt<T extends KubeObject>(client: Client, claim: Claim<T>, object: T): Promise<T | undefined> {
   const { namespace = '', name = '', uid } = object.metadata
   const finalizers = claim.finalizers ? { finalizers: claim.finalizers } : {}
@@ -61,12 +61,12 @@ async function release<T extends KubeObject>(client: Client, claim: Claim<T>, ob
   try {
     await client.resource(claim.resource).patch(namespace, name, { type: 'strategic', body })
   } catch (error) {
-    // Gone, or it lost the reference meanwhile: released either way.
+    // The object was deleted or has already lost the reference.
     if (!hasReason(error, 'NotFound') && !hasReason(error, 'Invalid')) throw error
   }
 }
 
-/** `mayAdopt` of the usual kind: the owner is read live, must have the same uid and not be going. */
+/** Returns a `mayAdopt` function that reads the owner from the API server and checks that it has the same UID and is not terminating. */
 export function liveOwner(client: Client, resource: GroupVersionResource, owner: KubeObject): () => Promise<boolean> {
   return async () => {
     const { namespace = '', name = '', uid } = owner.metadata

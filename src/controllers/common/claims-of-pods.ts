@@ -1,4 +1,4 @@
-/** Which pods use a PersistentVolumeClaim. */
+/** Finds the pods that use a PersistentVolumeClaim. */
 import type { Pod, PersistentVolumeClaim, Volume } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import type { View } from '../controller.js'
@@ -6,10 +6,10 @@ import { isControlledBy } from '../../api/owner.js'
 
 const claimIndex = 'volumeClaim'
 
-/** The name of the claim that a generic ephemeral volume gets (KEP-1698). */
+/** Returns the PVC name for a generic ephemeral volume (KEP-1698). */
 export const ephemeralClaimName = (pod: Pod, volume: Volume): string => `${pod.metadata.name}-${volume.name}`
 
-/** Names of the claims that a pod's volumes are, its ephemeral ones included. */
+/** Returns the names of a pod's PVCs, including those of its ephemeral volumes. */
 export function claimNamesOf(pod: Pod): readonly string[] {
   const names: string[] = []
   for (const volume of pod.spec?.volumes ?? []) {
@@ -28,7 +28,7 @@ export function podsOfClaim(view: View, claimKey: string): readonly Pod[] {
   return view.lister<Pod>(resources.pods).by(claimIndex, claimKey)
 }
 
-/** True when the pod uses this very claim: a claim with the name of an ephemeral volume must also belong to the pod. */
+/** Returns whether the pod uses the PVC. For an ephemeral volume, the pod must also own the PVC. */
 export function usesClaim(pod: Pod, claim: PersistentVolumeClaim): boolean {
   return (pod.spec?.volumes ?? []).some((volume) => {
     if (volume.persistentVolumeClaim) return volume.persistentVolumeClaim.claimName === claim.metadata.name

@@ -6,12 +6,12 @@ interface Expected {
   readonly setAtMs: number
 }
 
-/** After so long an expectation is given up: a watch event was lost or the write never happened. */
+/** Expectations expire after this time, in case a watch event was lost or the write never happened. */
 const expireMs = 5 * 60_000
 
 /**
- * What a controller has asked for and not seen in its cache yet. While a key's expectations are open, its cache is known
- * to be stale and making or deleting more would overshoot (client-go: ControllerExpectations).
+ * Tracks the creations and deletions that a controller has requested but not yet observed, like upstream's ControllerExpectations. Until
+ * they are observed, the cache is stale, and acting on it would create or delete too many objects.
  */
 export class Expectations {
   readonly #clock: Clock
@@ -21,18 +21,18 @@ export class Expectations {
     this.#clock = clock
   }
 
-  /** Opens expectations for the writes about to be made. `deletions` are "namespace/name/uid" or any name unique to the object. */
+  /** Records the writes that are about to be sent. Each of `deletions` must identify one object, such as "namespace/name/uid". */
   expect(key: string, creations: number, deletions: readonly string[] = []): void {
     this.#byKey.set(key, { creations, deletions: new Set(deletions), setAtMs: this.#clock.monotonic() })
   }
 
-  /** A creation was seen, or will never be (its request failed). */
+  /** Records that a creation was observed or that its request failed. */
   created(key: string): void {
     const expected = this.#byKey.get(key)
     if (expected) expected.creations--
   }
 
-  /** A deletion was seen, or will never be. */
+  /** Records that a deletion was observed or that its request failed. */
   deleted(key: string, name: string): void {
     this.#byKey.get(key)?.deletions.delete(name)
   }

@@ -3,8 +3,8 @@ import type { Client } from '../../client/client.js'
 import { unlessGone } from './refusals.js'
 
 /**
- * The finalizers of an object that one of them protects while it is in use: put on what is not being deleted, taken off what is
- * and is no longer used. Undefined when they are right.
+ * Returns the object's new finalizers, or undefined if they need no change. The protection finalizer is added to a live object and removed
+ * from a terminating one that is no longer in use.
  */
 export function finalizerStep(object: KubeObject, finalizer: string, isUsed: () => boolean): string[] | undefined {
   const { finalizers = [], deletionTimestamp } = object.metadata
@@ -13,8 +13,8 @@ export function finalizerStep(object: KubeObject, finalizer: string, isUsed: () 
   return has && !isUsed() ? finalizers.filter((each) => each !== finalizer) : undefined
 }
 
-/** Refused with a conflict when the object has changed since. */
+/** Fails with a Conflict error if the object has changed since it was read. */
 export async function writeFinalizers(client: Client, of: GroupVersionResource, object: KubeObject, finalizers: string[]): Promise<void> {
-  // An update, not a patch: that is what the roles of the protecting controllers allow.
+  // The RBAC roles of the protection controllers allow update but not patch.
   await unlessGone(client.resource(of).update({ ...object, metadata: { ...object.metadata, finalizers } }))
 }

@@ -1,4 +1,4 @@
-/** "25%" of `total` (rounded up or down), or the number itself. Anything else counts as 0. */
+/** Resolves an integer or a percentage of `total`, such as "25%". Any other value counts as 0. */
 export function scaledValue(value: number | string | undefined, total: number, round: 'up' | 'down'): number {
   if (typeof value === 'number') return value
   const percent = /^(\d+)%$/.exec(value ?? '')

@@ -1,6 +1,6 @@
 import type { Job, JobCondition } from '../../api/types/batch-v1.js'
 
-/** The condition that says that a Job has ended (Complete or Failed), if it has. */
+/** Returns the Job's Complete or Failed condition, if it has finished. */
 export function finishedCondition(job: Job): JobCondition | undefined {
   return job.status?.conditions?.find((each) => (each.type === 'Complete' || each.type === 'Failed') && each.status === 'True')
 }

@@ -1,10 +1,7 @@
 import { keyOf, type KubeObject } from '../../api/object.js'
 import type { Informer } from '../../client/informer.js'
 
-/**
- * A cache with one's own writes laid over it, so that a controller sees what it wrote a moment ago. An entry lives until the
- * cache has caught up with it.
- */
+/** Overlays a controller's own writes on an informer cache until the cache catches up with them. */
 export class Latest<T extends KubeObject> {
   readonly #informer: Informer<T>
   readonly #written = new Map<string, T>()
@@ -23,7 +20,7 @@ export class Latest<T extends KubeObject> {
     return cached
   }
 
-  /** An object of the cache, or the newer one that was written. */
+  /** Returns the cached object, or the newer version that this controller wrote. */
   of(cached: T): T {
     return this.get(keyOf(cached)) ?? cached
   }

@@ -5,7 +5,7 @@ export function isNamespaceActive(namespace: Namespace | undefined): boolean {
   return namespace !== undefined && !namespace.metadata.deletionTimestamp && namespace.status?.phase !== 'Terminating'
 }
 
-/** True for the refusal of a create because the namespace is gone or going: nothing is wrong then. */
+/** Returns whether a create failed because the namespace is deleted or terminating. Callers can ignore that error. */
 export function isNamespaceGoing(error: unknown): boolean {
   if (!(error instanceof StatusError)) return false
   if (error.reason === 'NotFound' && error.status.details?.kind === 'namespaces') return true

@@ -1,6 +1,6 @@
 /**
- * Watches over every kind of object, for controllers that are about all of them (garbage collection, object-count quotas): one
- * watch a resource however many want it. What other controllers keep whole anyway is read from there, everything else as metadata.
+ * Shares one watch per resource among the controllers that watch every resource: garbage collection and object count quotas. If another
+ * controller already caches full objects, that cache is used. Otherwise, only metadata is watched.
  */
 import { apiVersionOf, type GroupVersionResource, type KubeObject } from '../../api/object.js'
 import type { Informer } from '../../client/informer.js'
@@ -8,7 +8,7 @@ import { metadataInformer } from '../../client/informers/metadata-informer.js'
 import { resources } from '../../client/resources.js'
 import type { View } from '../controller.js'
 
-/** Kept whole by the controllers that work on them. */
+/** The resources for which other controllers cache full objects. */
 const keptWhole: ReadonlySet<string> = new Set(
   [
     resources.pods,
@@ -41,7 +41,7 @@ function nameOf(of: GroupVersionResource): string {
 
 export interface ObjectMonitor {
   readonly informer: Informer<KubeObject>
-  /** Says that this caller is through with it; the last one ends the watch. */
+  /** Releases the monitor. The watch stops when its last user releases it. */
   close(): void
 }
 
@@ -53,10 +53,10 @@ interface Entry {
 
 export class ObjectMonitors {
   readonly #entries = new Map<string, Entry>()
-  /** What each caller's end ends: one listener on its signal, however many watches. */
+  /** The watches to stop when each caller's signal aborts. Grouping them needs only one listener per signal. */
   readonly #openedBy = new WeakMap<AbortSignal, Set<AbortController>>()
 
-  /** The view is of the caller; the first one's client does the watching. */
+  /** Opens a monitor. The watch uses the client of the first caller. */
   open(of: GroupVersionResource, view: View): ObjectMonitor {
     const name = nameOf(of)
     if (keptWhole.has(name)) return { informer: view.informer(of), close: () => undefined }

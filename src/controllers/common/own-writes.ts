@@ -5,7 +5,7 @@ interface Written {
   readonly versions: Set<number>
   /** Names whose deletion the cache has not shown yet. */
   readonly deletions: Set<string>
-  /** A reconcile gave up because of them and wants to be woken. */
+  /** Whether a reconcile was skipped because of these writes and must be requeued. */
   waiting: boolean
 }
 
@@ -15,24 +15,23 @@ interface Cache {
 }
 
 /**
- * What a controller wrote on behalf of a key and its own cache has not shown yet: until then the cache is older than what the
- * controller knows, and deciding from it would write the same thing twice. Resource versions of one resource are ordered
- * (KEP-5504), so a cache that has reached a version shows every write up to it.
+ * Tracks, for each key, the controller's writes that have not reached its cache. Acting on the stale cache would repeat them. The resource
+ * versions of a resource are ordered (KEP-5504), so a cache that has reached a version includes all earlier writes.
  */
 export class OwnWrites {
   readonly #byKey = new Map<string, Written>()
 
-  /** `answer`: the object as the server gave it back. */
+  /** Records the object that the API server returned for a write. */
   wrote(key: string, answer: KubeObject): void {
     this.#of(key).versions.add(Number(answer.metadata.resourceVersion))
   }
 
-  /** `cacheKey`: "namespace/name" of the deleted object. */
+  /** Records a deletion. `cacheKey` is the object's "namespace/name". */
   deleted(key: string, cacheKey: string): void {
     this.#of(key).deletions.add(cacheKey)
   }
 
-  /** False while the cache lags behind; the key is then woken by `seen`. */
+  /** Returns false while the cache is stale. `seen` then requests a reconcile on the next event. */
   isCurrent(key: string, cache: Cache): boolean {
     const written = this.#byKey.get(key)
     if (!written) return true
@@ -50,7 +49,9 @@ export class OwnWrites {
     return false
   }
 
-  /** An event of the cache: true when the key should be reconciled for it, false when it only shows what the controller did. */
+  /**
+   * Handles an informer event. Returns whether to reconcile the key, which is unnecessary if the event only echoes the controller's write.
+   */
   seen(key: string, object: KubeObject, cacheKey: string, change: 'add' | 'update' | 'delete'): boolean {
     const written = this.#byKey.get(key)
     if (!written) return true

@@ -4,13 +4,13 @@ import { scaledValue } from './int-or-percent.js'
 import { Pace } from './pace.js'
 
 describe('Pace', () => {
-  it('lets owners of few pods be looked at whenever something changes', () => {
+  it('never delays an owner with few pods', () => {
     const pace = new Pace(new VirtualClock())
     pace.ran('small', 9)
     expect(pace.delayMs('small')).toBe(0)
     expect(pace.delayMs('never seen')).toBe(0)
   })
-  it('spaces out looks at many in proportion to how many', async () => {
+  it('delays reconciles in proportion to the number of pods', async () => {
     const clock = new VirtualClock()
     const pace = new Pace(clock)
     pace.ran('big', 5000)
@@ -26,7 +26,7 @@ describe('Pace', () => {
 })
 
 describe('scaledValue', () => {
-  it('rounds a percentage as asked, and takes a number as it is', () => {
+  it('rounds a percentage up or down, and returns a number unchanged', () => {
     expect([scaledValue('25%', 10, 'up'), scaledValue('25%', 10, 'down'), scaledValue(7, 10, 'up')]).toEqual([3, 2, 7])
     expect([scaledValue(undefined, 10, 'up'), scaledValue('many', 10, 'up')]).toEqual([0, 0])
   })

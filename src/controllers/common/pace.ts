@@ -1,12 +1,12 @@
 import type { Clock } from '../../base/clock.js'
 import type { View } from '../controller.js'
 
-/** A look at this many objects costs about a millisecond. */
+/** Reconciling this many objects takes about a millisecond. */
 const objectsPerMs = 10
 
 /**
- * Spaces out the reconciles of owners of many pods: one that looks at n pods is not run again for the sake of a pod's change
- * sooner than n/10 ms later, so that n changes in a row cost about n looks and not n². Small owners never wait.
+ * Rate-limits the reconciles of owners with many pods. After a reconcile of n pods, pod events wait for n/10 ms, so a burst of n events
+ * costs O(n) instead of O(n²). Owners with few pods never wait.
  */
 export class Pace {
   readonly #clock: Clock
@@ -16,12 +16,12 @@ export class Pace {
     this.#clock = clock
   }
 
-  /** How long a change should wait before `key` is looked at again; 0 for not at all. */
+  /** Returns how long to delay the next reconcile of `key`. */
   delayMs(key: string): number {
     return Math.max(0, (this.#nextMs.get(key) ?? 0) - this.#clock.monotonic())
   }
 
-  /** Notes that `key` is being looked at now, and how much there is to see. */
+  /** Records that `key` is being reconciled with this many objects. */
   ran(key: string, objects: number): void {
     if (objects < objectsPerMs) this.#nextMs.delete(key)
     else this.#nextMs.set(key, this.#clock.monotonic() + Math.floor(objects / objectsPerMs))
@@ -32,7 +32,7 @@ export class Pace {
   }
 }
 
-/** Of the keys that a pod's change wakes, those to look at now; the others are put on the queue for when it is their time. */
+/** Returns the keys to reconcile now, and enqueues the others with their delay. */
 export function paced(keys: readonly string[], view: View, pace: Pace): readonly string[] {
   return keys.filter((key) => {
     const wait = pace.delayMs(key)

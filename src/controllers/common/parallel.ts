@@ -1,4 +1,4 @@
-/** Calls `work` for each item, at most `width` at once. Never rejects: errors come back in the items' order of failing. */
+/** Calls `work` for each item, at most `width` at a time. Returns the errors in the order that they occurred, and never rejects. */
 export async function inParallel<T>(items: readonly T[], width: number, work: (item: T) => Promise<void>): Promise<unknown[]> {
   const errors: unknown[] = []
   let next = 0

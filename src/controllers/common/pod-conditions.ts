@@ -9,7 +9,7 @@ interface StatusChange {
   readonly phase?: 'Failed'
 }
 
-/** Writes a condition (and a phase) into a pod's status, unless it says so already. Only what changes is sent, for this very pod. */
+/** Patches a condition or phase into a pod's status, with the UID as a precondition. Returns false if nothing needed to change. */
 export async function patchPodStatus(client: Client, pod: Pod, change: StatusChange, nowMs: number): Promise<boolean> {
   const { namespace = '', name = '', uid } = pod.metadata
   const { condition, phase } = change
@@ -24,7 +24,9 @@ export async function patchPodStatus(client: Client, pod: Pod, change: StatusCha
   return true
 }
 
-/** Says beforehand that a pod is about to be ended by the control plane (KEP-3329: jobs do not count it as a failure). */
+/**
+ * Returns the condition that marks a pod that the control plane is about to terminate. A Job's pod failure policy can match it (KEP-3329).
+ */
 export function disruptionTarget(pod: Pod, reason: string, message: string): Omit<PodCondition, 'lastTransitionTime'> {
   const { generation } = pod.metadata
   return { type: 'DisruptionTarget', status: 'True', reason, message, ...(generation ? { observedGeneration: generation } : {}) }

@@ -3,7 +3,7 @@ import type { KubeObject } from '../../api/object.js'
 import type { Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
 
-/** A pod from a template: labels, annotations, finalizers and spec copied, named by generateName unless a name is given. */
+/** Builds a pod from a template. The pod uses generateName unless `name` is set. */
 export function podFromTemplate(template: PodTemplateSpec, parent: KubeObject, owner: OwnerReference, name?: string): Pod {
   const copy = cloneJson(template)
   const { labels, annotations, finalizers } = copy.metadata ?? {}
@@ -37,7 +37,7 @@ function safeEncode(text: string): string {
   return safe
 }
 
-/** JSON with sorted keys and without undefined members: equal values give equal text. */
+/** Returns JSON with sorted keys and no undefined members, so that equal values produce equal strings. */
 export function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`
   if (value !== null && typeof value === 'object') {

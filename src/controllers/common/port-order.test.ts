@@ -8,7 +8,7 @@ const ports = [
 ]
 const names = (of: readonly { name?: string }[]) => of.map(({ name }) => name).join('')
 
-it('ports stand in the order that upstream gives them, which differs between Endpoints and their slices', () => {
+it('orders ports as upstream does, differently for Endpoints and EndpointSlices', () => {
   expect(names(orderPorts(ports))).toBe('amz')
   expect(names(orderSlicePorts(ports))).toBe('azm')
 })

@@ -1,6 +1,6 @@
 /**
- * The order of ports in Endpoints and EndpointSlices: by the 128-bit FNV-1a hash of each, written as Go prints the struct. It means
- * nothing, but it is the order that clients have always seen. Pure.
+ * Orders the ports of Endpoints and EndpointSlices by the 128-bit FNV-1a hash of each port, formatted as Go prints the struct. The order is
+ * arbitrary, but it matches upstream.
  */
 import type { EndpointPort } from '../../api/types/core-v1.js'
 import type { EndpointPort as SlicePort } from '../../api/types/discovery-v1.js'

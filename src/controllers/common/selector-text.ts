@@ -1,6 +1,6 @@
 import type { LabelSelector } from '../../api/types/meta-v1.js'
 
-/** A label selector as Go prints the structure: upstream's events and conditions show it so. */
+/** Formats a label selector as Go prints the struct, to match upstream's events and conditions. */
 export function selectorText(selector: LabelSelector | undefined): string {
   if (!selector) return 'nil'
   const labels = Object.entries(selector.matchLabels ?? {}).sort(([a], [b]) => (a < b ? -1 : 1))

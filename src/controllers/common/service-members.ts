@@ -11,10 +11,10 @@ interface Members {
 }
 
 /**
- * The pods of each Service, kept up to date by the events of a controller, so that a sync costs what the Service has and not what
- * its namespace holds. The namespace is looked through once a Service, and again when its selector changes.
+ * Tracks the pods of each Service, so that a sync does not scan the namespace. The namespace is scanned once per Service, and again when
+ * the selector changes.
  *
- * The controller must pass every Service event to `serviceKeys` and every pod event in which labels change to `podKeys`.
+ * The controller must pass every Service event to `serviceKeys`, and every pod event that changes labels to `podKeys`.
  */
 export class ServiceMembers {
   readonly #view: View
@@ -32,7 +32,7 @@ export class ServiceMembers {
     return [key]
   }
 
-  /** The Services that select a pod. Of an update both states come here, the one that is in the cache last. */
+  /** Returns the keys of the Services that select a pod. An update calls it with the old pod first, then the new one. */
   podKeys(pod: Pod): readonly string[] {
     const key = keyOf(pod)
     const isThere = this.#view.lister<Pod>(resources.pods).get(key) === pod

@@ -7,7 +7,7 @@ const pod = (phase: 'Running' | 'Failed', ready: boolean, more: Pod['metadata'] 
   status: { phase, conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }] },
 })
 
-it("a pod's end is seen by its readiness, or while it is being deleted", () => {
+it('notices a finished pod only if its readiness changes or it is terminating', () => {
   expect(changesEndpoints(pod('Failed', false), pod('Running', true))).toBe(true)
   expect(changesEndpoints(pod('Failed', false), pod('Running', false))).toBe(false)
   const ending = { deletionTimestamp: '2026-01-01T00:00:00Z' }

@@ -1,7 +1,4 @@
-/**
- * Which Services a pod belongs to, and what of a pod its Services show: shared by the controllers that publish endpoints.
- * A pod finds its Services through an index, never by looking at all of them.
- */
+/** Maps pods to Services and endpoints for the controllers that publish endpoints. An index finds a pod's Services without a scan. */
 import type { KubeObject } from '../../api/object.js'
 import { keyOf } from '../../api/object.js'
 import type { Pod, Service, ServicePort } from '../../api/types/core-v1.js'
@@ -10,7 +7,7 @@ import type { View } from '../controller.js'
 import { isPodFinished, isPodReady } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
 
-/** Put on Endpoints and slices of a Service without a cluster IP, so that proxies need not look at them. */
+/** Marks the Endpoints and EndpointSlices of a headless Service, so that proxies can skip them. */
 export const headlessLabel = 'service.kubernetes.io/headless'
 /** When the change happened that the object shows: the start of the network programming latency (SLI). */
 export const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time'
@@ -18,8 +15,7 @@ export const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigge
 const selectorIndex = 'selectorPair'
 
 /**
- * One index value a Service: the longest of its selector's pairs, for long values tell most apart. A pod that the Service
- * selects has every pair, so it has this one.
+ * Indexes a Service by its longest selector pair, which tends to be the most selective. Every pod that the Service selects has that label.
  */
 function selectorPair(service: Service): readonly string[] {
   let longest = ''
@@ -56,8 +52,8 @@ export function indexServices(view: View): void {
 }
 
 /**
- * True when a pod's update changes what its Services show. Of the phase upstream sees nothing: a pod that ends without having been
- * ready stands among the unready ones until it goes or something else changes.
+ * Returns whether a pod update affects endpoints. Like upstream, it ignores a phase change alone. A pod that finishes without having been
+ * ready stays listed as not ready until the next change.
  */
 export function changesEndpoints(object: KubeObject, previous: KubeObject): boolean {
   const [pod, old] = [object as Pod, previous as Pod]
@@ -72,7 +68,7 @@ export function changesEndpoints(object: KubeObject, previous: KubeObject): bool
   )
 }
 
-/** A pod without an address or that has ended is nobody's endpoint; one that is ending is, where asked for. */
+/** Returns whether the pod belongs in endpoints. It must have an IP address and must not have finished. */
 export function isEndpoint(pod: Pod, includeTerminating: boolean): boolean {
   if (isPodFinished(pod)) return false
   if (!pod.status?.podIP && !pod.status?.podIPs?.length) return false
@@ -82,7 +78,7 @@ export function isEndpoint(pod: Pod, includeTerminating: boolean): boolean {
 export const isHeadless = (service: Service): boolean => service.spec?.clusterIP === 'None'
 export const hasClusterIp = (service: Service): boolean => Boolean(service.spec?.clusterIP) && !isHeadless(service)
 
-/** The container port that a Service port leads to; undefined when the pod names no such port. Sidecars count as containers. */
+/** Returns the container port that a Service port targets, or undefined if no container or sidecar has the named port. */
 export function targetPort(pod: Pod, port: ServicePort): number | undefined {
   const wanted = port.targetPort ?? port.port
   if (typeof wanted === 'number') return wanted === 0 ? port.port : wanted
@@ -95,7 +91,7 @@ export function targetPort(pod: Pod, port: ServicePort): number | undefined {
   return undefined
 }
 
-/** A pod that names a host and this Service as its subdomain has a DNS name of its own (the specification of cluster DNS). */
+/** Returns the pod's hostname if its subdomain is this Service. Cluster DNS gives such a pod its own record. */
 export function hostnameIn(service: Service, pod: Pod): string | undefined {
   return pod.spec?.hostname && pod.spec.subdomain === service.metadata.name ? pod.spec.hostname : undefined
 }
@@ -109,8 +105,8 @@ export type Family = 'IPv4' | 'IPv6'
 export const familyOf = (ip: string): Family => (ip.includes(':') ? 'IPv6' : 'IPv4')
 
 /**
- * Keys for now, or put on the queue for later when changes of pods are to be gathered (--*-updates-batch-period): one that waits
- * already is not put off again.
+ * Returns the keys if batching (--*-updates-batch-period) is off. Otherwise, enqueues them after the period. A key that is already waiting
+ * is not postponed.
  */
 export function batched(keys: readonly string[], periodMs: number, view: View): readonly string[] {
   if (periodMs <= 0) return keys

@@ -1,9 +1,8 @@
 const sizeMax = 500
 
 /**
- * Runs `count` calls in batches of 1, 2, 4 ... and stops after the first batch in which one failed, so that a refusal that
- * would meet every call (a quota, a bad template) costs few requests. No batch is larger than 500 (upstream's MaxBatchSize).
- * Returns how many succeeded and the first error.
+ * Runs `count` calls in batches of 1, 2, 4 and so on, up to 500 (upstream's MaxBatchSize). It stops after a batch with a failure, so an
+ * error that affects every call, such as an exceeded quota, costs few requests. Returns the number of successes and the first error.
  */
 export async function slowStartBatch(
   count: number,

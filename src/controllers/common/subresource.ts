@@ -2,7 +2,7 @@ import { apiVersionOf, type GroupVersionResource, type KubeObject } from '../../
 import type { Client } from '../../client/client.js'
 import { parseResponse } from '../../client/rest-client.js'
 
-/** PUT of an object to one of its subresources other than status: "approval", "finalize". */
+/** Updates a subresource other than status, such as "approval" or "finalize". */
 export async function updateSubresource<T extends KubeObject>(
   client: Client,
   of: GroupVersionResource,

@@ -1,7 +1,7 @@
 import { tolerates } from '../../api/selectors/node.js'
 import type { Taint, Toleration } from '../../api/types/core-v1.js'
 
-/** The tolerations that answer the taints, one a taint; undefined when one of them is not tolerated. */
+/** Returns one matching toleration for each taint, or undefined if a taint is not tolerated. */
 export function toleratedBy(taints: readonly Taint[], tolerations: readonly Toleration[]): Toleration[] | undefined {
   const used: Toleration[] = []
   for (const taint of taints) {
@@ -12,5 +12,5 @@ export function toleratedBy(taints: readonly Taint[], tolerations: readonly Tole
   return used
 }
 
-/** A taint is known by key and effect; its value may differ. */
+/** A taint is identified by its key and effect. */
 export const sameTaint = (a: Taint, b: Taint): boolean => a.key === b.key && a.effect === b.effect

@@ -7,13 +7,13 @@ interface Known {
 }
 
 /**
- * When the change happened that a sync of a Service publishes: the earliest time among what has changed since the sync before.
- * Bounded by the Services and pods that exist; `forget` a Service when it goes.
+ * Computes the last-change-trigger-time of a Service: the time of the earliest change since the previous sync. Call `forget` when a Service
+ * is deleted.
  */
 export class TriggerTimes {
   readonly #known = new Map<string, Known>()
 
-  /** Undefined when nothing that carries a time has changed. */
+  /** Returns the trigger time, or undefined if no timestamp has changed. */
   observe(key: string, service: Service, pods: readonly Pod[]): string | undefined {
     const before = this.#known.get(key)
     const created = service.metadata.creationTimestamp ?? ''

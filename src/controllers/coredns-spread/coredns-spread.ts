@@ -14,7 +14,7 @@ const namespace = 'kube-system'
 const key = `${namespace}/coredns`
 /** Gives the scheduler time to see the node that this controller has seen. */
 const settleMs = 2_000
-/** The replacement may return to the same node, for example if the other node is full. Each further attempt waits twice as long. */
+/** The replacement may return to the same node, for example if the other node is full. Each retry waits twice as long. */
 const firstRetryMs = 60_000
 
 export function corednsSpreadController(): Controller {

@@ -58,7 +58,7 @@ describe('cronjob-controller', () => {
   }
   const name = (minutes: number) => `c-${Date.UTC(2026, 0, 1) / minute + minutes}`
 
-  it('makes a Job at each time and keeps those that run in status.active', async () => {
+  it('creates a Job at each scheduled time and lists running Jobs in status.active', async () => {
     const { pass, list, read, finish, clock } = await start({})
     await pass(29_000)
     expect(await list()).toEqual([])
@@ -73,12 +73,12 @@ describe('cronjob-controller', () => {
     expect(status?.lastSuccessfulTime).toBe(timestamp(clock.now()))
   })
 
-  it('Forbid lets no second Job run beside the first', async () => {
+  it('Forbid prevents concurrent Jobs', async () => {
     const { pass, list, finish } = await start({ concurrencyPolicy: 'Forbid' })
     await pass(2 * minute)
     expect(await list()).toEqual([name(1)])
     await finish(name(1), 'Complete')
-    // The missed time is made up for as soon as there is room.
+    // The missed run starts as soon as the first Job finishes.
     expect(await list()).toEqual([name(1), name(2)])
   })
 
@@ -90,7 +90,7 @@ describe('cronjob-controller', () => {
     expect((await read()).status?.active?.map((each) => each.name)).toEqual([name(2)])
   })
 
-  it('suspended makes none, and after resuming only the latest missed one', async () => {
+  it('creates no Jobs while suspended, and only the latest missed one after resuming', async () => {
     const { pass, list, cronJobs } = await start({ suspend: true })
     await pass(10 * minute)
     expect(await list()).toEqual([])
@@ -99,19 +99,19 @@ describe('cronjob-controller', () => {
     expect(await list()).toEqual([name(10)])
   })
 
-  it('keeps to the history limits', async () => {
+  it('enforces the history limits', async () => {
     const { pass, list, finish, said } = await start({ successfulJobsHistoryLimit: 1, failedJobsHistoryLimit: 0 })
     for (let i = 1; i <= 3; i++) {
       await pass(minute)
       await finish(name(i), i === 3 ? 'Failed' : 'Complete')
     }
     expect(await list()).toEqual([name(2)])
-    // Of the failed Job, which went at once, only that.
+    // The failed Job was deleted immediately, so it has only a SuccessfulDelete event.
     expect(await said('SawCompletedJob')).toBe(2)
     expect(await said('SuccessfulDelete')).toBe(2)
   })
 
-  it('a changed schedule begins with its next time', async () => {
+  it('starts a changed schedule at its next run time', async () => {
     const { pass, list, cronJobs } = await start({ schedule: '0 0 1 6 *' })
     await pass(5 * minute)
     await cronJobs.patch('default', 'c', { type: 'merge', body: { spec: { schedule: '*/2 * * * *' } } })
@@ -121,7 +121,7 @@ describe('cronjob-controller', () => {
     expect(await list()).toEqual([name(6)])
   })
 
-  it('does nothing with a schedule it cannot read but say so', async () => {
+  it('creates no Job for a schedule that never fires', async () => {
     const { list, pass } = await start({ schedule: '0 0 31 2 *' })
     await pass(minute)
     expect(await list()).toEqual([])

@@ -1,6 +1,6 @@
 /**
- * Starts a Job at each time of a CronJob's schedule, as its concurrency policy and deadline allow, keeps the list of those that
- * run, and deletes finished ones beyond the history limits. Which time is due is decided in timing.ts.
+ * Creates a CronJob's Jobs on schedule, subject to its concurrency policy and starting deadline. It also maintains status.active and
+ * enforces the history limits. timing.ts decides which run is due.
  */
 import { CronError, namesZone, parseSchedule } from '../../api/cron/parse.js'
 import type { Schedule } from '../../api/cron/schedule.js'
@@ -20,7 +20,9 @@ import type { Controller, Outcome, View } from '../controller.js'
 import { jobFor, jobName, jobsBeyondHistory } from './jobs.js'
 import { dueTime, msUntilNext } from './timing.js'
 
-/** A machine that was asleep, or whose clock was set, is not later than this: waiting is by another clock than schedules are. */
+/**
+ * Timers use the monotonic clock, but schedules use the wall clock. This limit bounds the delay after the host sleeps or its clock is set.
+ */
 const longestWaitMs = 10 * 60_000
 
 export function cronJobController(): Controller {
@@ -44,12 +46,12 @@ export function cronJobController(): Controller {
         written.delete(key)
         return
       }
-      // The cache is behind: what it calls active may have been replaced. The update that is on its way wakes the key.
+      // The cached status.active is stale. The pending watch event will requeue the key.
       if (Number(cronJob.metadata.resourceVersion) < (written.get(key) ?? 0)) return
       const text = `${cronJob.spec.timeZone ?? ''} ${cronJob.spec.schedule}`
       const before = schedules.get(key)
       schedules.set(key, text)
-      // A changed schedule starts with its next time: times that it would have had before were never promised.
+      // A changed schedule starts at its next run time. Earlier times do not count as missed.
       return new Run(cronJob, view, (version) => written.set(key, version)).reconcile(before !== undefined && before !== text)
     },
   }
@@ -80,7 +82,7 @@ class Run {
     const jobs = this.#view.lister<Job>(resources.jobs).by(ownerIndex, this.#cronJob.metadata.uid ?? '')
     let outcome: Outcome | void = undefined
     let failure: unknown
-    // First, so that nothing more is said of Jobs that go.
+    // Delete old Jobs first, so that they cause no more events.
     for (const job of jobsBeyondHistory(this.#cronJob, jobs)) await this.#delete(job)
     try {
       await this.#follow(jobs)
@@ -88,13 +90,13 @@ class Run {
     } catch (error) {
       failure = error
     }
-    // What was done is reported even when the rest failed.
+    // Write the status even after a failure, to record the steps that succeeded.
     await this.#writeStatus()
     if (failure !== undefined) throw failure
     return outcome
   }
 
-  /** Brings the list of active Jobs and the time of the last success up to date with the Jobs that are there. */
+  /** Updates status.active and status.lastSuccessfulTime from the existing Jobs. */
   async #follow(jobs: readonly Job[]): Promise<void> {
     const children = new Set(jobs.map((job) => job.metadata.uid))
     for (const job of jobs) {
@@ -112,7 +114,7 @@ class Run {
         this.#status = { ...this.#status, lastSuccessfulTime: completed }
     }
     for (const active of this.#status.active ?? []) {
-      // The cache may not have shown a new Job yet: only one that is not there when read live is missing.
+      // A new Job may not be in the cache yet, so confirm with a live read that it is missing.
       if (children.has(active.uid ?? '') || (await this.#read(active))) continue
       this.#say('Normal', 'MissingJob', `Active job went missing: ${active.name}`)
       this.#drop(active.uid)
@@ -209,7 +211,10 @@ class Run {
     }
   }
 
-  /** The Job of this time: made now, or before by us without being noted. Undefined when it is somebody else's or already noted. */
+  /**
+   * Creates the Job for a run, or finds the one that an earlier sync created. Returns undefined if that Job has another owner or is already
+   * listed as active.
+   */
   async #create(atMs: number): Promise<Job | undefined> {
     const wanted = jobFor(this.#cronJob, atMs)
     try {
@@ -227,7 +232,7 @@ class Run {
     return this.#status.active?.some((each) => each.uid === existing.metadata.uid) ? undefined : existing
   }
 
-  /** With its pods, in the background. False when it did not work. */
+  /** Deletes a Job with background propagation. Returns false on failure. */
   async #delete(job: Job): Promise<boolean> {
     const { name = '' } = job.metadata
     try {

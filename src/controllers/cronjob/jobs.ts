@@ -1,4 +1,4 @@
-/** What a CronJob makes and keeps: the Job of a time, and which finished Jobs are too many. Pure. */
+/** Builds a CronJob's Jobs and selects the finished ones to delete. */
 import { cloneJson } from '../../api/clone-json.js'
 import { zonedTimestamp, zoneNamed } from '../../api/cron/zone.js'
 import type { CronJob, Job } from '../../api/types/batch-v1.js'
@@ -6,10 +6,10 @@ import { finishedCondition } from '../common/jobs.js'
 import { controllerReference } from '../../api/owner.js'
 
 export const cronJobKind = { group: 'batch', version: 'v1', kind: 'CronJob' } as const
-/** The time a Job was meant for, on the wall clock of the CronJob's zone. */
+/** Holds a Job's scheduled time in the CronJob's time zone. */
 const scheduledAnnotation = 'batch.kubernetes.io/cronjob-scheduled-timestamp'
 
-/** One name a time: whoever makes it twice meets AlreadyExists. Times are whole minutes. */
+/** Derives the name from the scheduled minute, so that a duplicate create fails with AlreadyExists. */
 export function jobName(cronJob: CronJob, atMs: number): string {
   return `${cronJob.metadata.name}-${Math.floor(atMs / 60_000)}`
 }

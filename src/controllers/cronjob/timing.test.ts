@@ -21,10 +21,10 @@ describe('the due time of a CronJob', () => {
   })
   it('is the latest of several missed times', () => {
     expect(due(cronJob('0 * * * *'), '2026-01-01T05:10:00Z')).toEqual({ kind: 'due', atMs: at('2026-01-01T05:00:00Z'), tooMany: false })
-    // Uneven: 1, 2 and 20 o'clock.
+    // The intervals are uneven: 01:00, 02:00 and 20:00.
     expect(due(cronJob('0 1,2,20 * * *'), '2026-01-03T12:00:00Z')).toMatchObject({ atMs: at('2026-01-03T02:00:00Z') })
   })
-  it('says when more than 100 were missed, and still runs the latest', () => {
+  it('reports more than 100 missed runs, and still starts the latest', () => {
     expect(due(cronJob('* * * * *'), '2026-01-01T02:00:00Z')).toEqual({ kind: 'due', atMs: at('2026-01-01T02:00:00Z'), tooMany: true })
   })
   it('does not look back beyond startingDeadlineSeconds', () => {
@@ -33,10 +33,10 @@ describe('the due time of a CronJob', () => {
     expect(due(job, '2026-01-01T05:00:30Z')).toMatchObject({ kind: 'due', atMs: at('2026-01-01T05:00:00Z') })
     expect(due(cronJob('* * * * *', { startingDeadlineSeconds: 90 }), '2026-02-01T00:00:00Z')).toMatchObject({ tooMany: false })
   })
-  it('refuses a schedule without times', () => {
+  it('detects a schedule that never fires', () => {
     expect(due(cronJob('0 0 31 2 *'), '2026-01-01T05:10:00Z')).toEqual({ kind: 'never' })
   })
-  it('looks again a moment after the next time', () => {
+  it('requeues just after the next run time', () => {
     expect(wait(cronJob('* * * * *'), '2026-01-01T00:00:40Z')).toBe(20_100)
     expect(wait(cronJob('0 * * * *', { startingDeadlineSeconds: 1 }), '2026-01-01T05:10:00Z')).toBe(50 * 60_000 + 100)
     expect(wait(cronJob('0 0 31 2 *'), '2026-01-01T05:10:00Z')).toBeUndefined()
@@ -44,7 +44,7 @@ describe('the due time of a CronJob', () => {
 })
 
 describe('the Jobs of a CronJob', () => {
-  it('are named by the minute, owned, and say their time in the zone', () => {
+  it('are named after the scheduled minute, with an owner and a timestamp in the time zone', () => {
     const job = jobFor(
       cronJob('0 9 * * *', { timeZone: 'Asia/Tokyo', jobTemplate: { metadata: { labels: { a: 'b' }, annotations: { x: 'y' } } } }),
       at('2026-01-02T00:00:00Z'),
@@ -57,7 +57,7 @@ describe('the Jobs of a CronJob', () => {
       ownerReferences: [{ apiVersion: 'batch/v1', kind: 'CronJob', name: 'c', uid: 'u', controller: true, blockOwnerDeletion: true }],
     })
   })
-  it('go beyond the history limits by age of start, successes and failures apart', () => {
+  it('are pruned oldest first, with separate limits for successes and failures', () => {
     const job = (name: string, type: string, startTime?: string): Job => ({
       metadata: { name },
       status: { ...(startTime ? { startTime } : {}), conditions: [{ type, status: 'True' }] },

@@ -1,26 +1,26 @@
-/** Which of a CronJob's times is due, and when to look again. Pure; times are ms since 1970. */
+/** Computes which run of a CronJob is due and when to requeue. Times are in Unix milliseconds. */
 import type { Schedule } from '../../api/cron/schedule.js'
 import type { CronJob } from '../../api/types/batch-v1.js'
 
-/** A little later than the very second, so that a clock that runs behind has reached it too (upstream's nextScheduleDelta). */
+/** Delays the requeue slightly to allow for clock skew (upstream's nextScheduleDelta). */
 const lateMs = 100
-/** From so many missed times on the schedule or the clock is likely wrong, which an event says. */
+/** More missed runs than this suggest a wrong schedule or clock, and cause a warning event. */
 const manyMissed = 100
 
 export type Due =
   | { readonly kind: 'none' }
   | { readonly kind: 'due'; readonly atMs: number; readonly tooMany: boolean }
-  /** The schedule has no two times to tell apart (31 February). */
+  /** The schedule never fires, for example because it specifies February 31. */
   | { readonly kind: 'never' }
 
 interface Missed {
-  /** Since when times count: the last run, the creation, or the start of the deadline. */
+  /** The time from which runs count as missed: the last run, the creation, or the start of the deadline window. */
   readonly sinceMs: number
   readonly latestMs?: number
   readonly count: number
 }
 
-/** The latest time at or before `nowMs` that has not been run yet; older ones are skipped (CronJob API: one run for all missed). */
+/** Returns the most recent scheduled time that has not run yet. Older missed runs are skipped. */
 export function dueTime(cronJob: CronJob, schedule: Schedule, nowMs: number): Due {
   const missed = missedTimes(cronJob, schedule, nowMs, true)
   if (!missed) return { kind: 'never' }
@@ -28,7 +28,7 @@ export function dueTime(cronJob: CronJob, schedule: Schedule, nowMs: number): Du
   return { kind: 'due', atMs: missed.latestMs, tooMany: missed.count > manyMissed }
 }
 
-/** How long until the next time of the schedule; undefined when there is none. */
+/** Returns the delay until the next scheduled run, or undefined if there is none. */
 export function msUntilNext(cronJob: CronJob, schedule: Schedule, nowMs: number): number | undefined {
   const missed = missedTimes(cronJob, schedule, nowMs, false)
   const fromMs = missed ? (missed.latestMs ?? (missed.count === 0 ? missed.sinceMs : nowMs)) : nowMs
@@ -36,7 +36,7 @@ export function msUntilNext(cronJob: CronJob, schedule: Schedule, nowMs: number)
   return next === undefined ? undefined : Math.max(0, next + lateMs - nowMs)
 }
 
-/** The number of missed times is an estimate from the first two: a minutely schedule that was off for a year is not counted through. */
+/** Estimates the number of missed runs from the first interval, to avoid iterating over a year of one-minute runs. */
 function missedTimes(cronJob: CronJob, schedule: Schedule, nowMs: number, withDeadline: boolean): Missed | undefined {
   let sinceMs = Date.parse(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp ?? '')
   const deadline = cronJob.spec.startingDeadlineSeconds
@@ -51,7 +51,9 @@ function missedTimes(cronJob: CronJob, schedule: Schedule, nowMs: number, withDe
   return { sinceMs, count, latestMs: latestBefore(schedule, nowMs, first, apartMs) }
 }
 
-/** The last time up to `nowMs`, looked for from ever further back, since intervals need not be equal. `first` is one of them. */
+/**
+ * Returns the last scheduled time between `first` and `nowMs`. Intervals can be uneven, so the search window doubles until it contains one.
+ */
 function latestBefore(schedule: Schedule, nowMs: number, first: number, apartMs: number): number {
   for (let back = 2 * apartMs; ; back *= 2) {
     const fromMs = Math.max(first, nowMs - back)

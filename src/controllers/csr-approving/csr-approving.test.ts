@@ -22,13 +22,13 @@ const request = (username: string, signerName: string = signers.kubeletClient): 
   spec: { request: '', signerName, username, usages: ['digital signature', 'client auth'] },
 })
 
-describe('the rights that a request asks for', () => {
-  it('are those of a node about itself before those about any node', () => {
+describe('the permissions checked for a CSR', () => {
+  it('are selfnodeclient before nodeclient for a renewal', () => {
     expect(permissionsFor(request('system:node:n'), content)).toEqual(['selfnodeclient', 'nodeclient'])
     expect(permissionsFor(request('system:bootstrap:abcdef'), content)).toEqual(['nodeclient'])
   })
 
-  it('are none for what is no kubelet client request', () => {
+  it('are empty unless it is a kubelet client request', () => {
     expect(permissionsFor(request('system:node:n', signers.kubeletServing), content)).toEqual([])
     expect(permissionsFor(request('system:node:n'), { ...content, dnsNames: ['x'] })).toEqual([])
     expect(permissionsFor(request('system:node:n'), undefined)).toEqual([])
@@ -39,7 +39,7 @@ describe('certificatesigningrequest-approving-controller', () => {
   let running: TestControllers | undefined
   afterEach(() => running?.stop())
 
-  it('approves when the maker of the request has the right', async () => {
+  it('approves a CSR only if the requester is authorized', async () => {
     const clock = new VirtualClock()
     running = await runTestControllers({ controllers: [certificateApprovingController(readRequest)], clock })
     const { api, client, settled, get } = running

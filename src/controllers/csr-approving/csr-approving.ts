@@ -1,6 +1,6 @@
 /**
- * certificatesigningrequest-approving-controller: approves a kubelet's request for its client certificate when its maker may
- * ask for that (RBAC on the virtual subresources "nodeclient" and, for a node renewing its own, "selfnodeclient").
+ * Approves a CSR for a kubelet client certificate if the requester is authorized. It checks the virtual subresource "nodeclient", and
+ * "selfnodeclient" for a node that renews its own certificate.
  */
 import type { SubjectAccessReview } from '../../api/types/authorization-v1.js'
 import type { CertificateSigningRequest } from '../../api/types/certificates-v1.js'
@@ -34,7 +34,7 @@ export function certificateApprovingController(read: ReadRequest): Controller {
       if (!request || request.status?.certificate || hasCondition(request, 'Approved') || hasCondition(request, 'Denied')) return
       const permissions = permissionsFor(request, contentOf(request, read))
       for (const permission of permissions) if (await mayAsk(request, permission, view)) return approve(request, messages[permission], view)
-      // The right may be granted later, and nothing would say so.
+      // Throw to retry, because no event arrives if the permission is granted later.
       if (permissions.length > 0)
         throw new Error(`recognized csr "${name}" as ${permissions.join(', ')} but subject access review was not approved`)
     },
@@ -49,7 +49,10 @@ function contentOf(request: Request, read: ReadRequest): RequestContent | undefi
   }
 }
 
-/** What the maker of the request must be allowed, in the order of asking; nothing for requests that are others' business. */
+/**
+ * Returns the subresources that can authorize the CSR, in the order to check them. The list is empty if this controller does not handle the
+ * CSR.
+ */
 export function permissionsFor({ spec }: Request, content: RequestContent | undefined): Permission[] {
   if (!content || spec.signerName !== signers.kubeletClient || kubeletClientFault(content, spec.usages ?? []) !== undefined) return []
   return spec.username === content.commonName ? ['selfnodeclient', 'nodeclient'] : ['nodeclient']

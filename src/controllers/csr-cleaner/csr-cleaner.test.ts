@@ -18,7 +18,7 @@ const request = (status: CertificateSigningRequest['status']): CertificateSignin
 const conditions = (type: string) => [{ type, status: 'True', lastUpdateTime: made }]
 const never = () => Number.POSITIVE_INFINITY
 
-describe('a certificate request is past', () => {
+describe('a CSR is due for cleanup', () => {
   it.each<[string, CertificateSigningRequest['status'], number]>([
     ['a day after it was made, undecided', {}, 24],
     ['an hour after it was denied', { conditions: conditions('Denied') }, 1],
@@ -39,7 +39,7 @@ describe('certificatesigningrequest-cleaner-controller', () => {
   let running: TestControllers | undefined
   afterEach(() => running?.stop())
 
-  it('deletes what is past within the hour', async () => {
+  it('deletes old CSRs in the hourly cleanup', async () => {
     const clock = new VirtualClock()
     running = await runTestControllers({ controllers: [certificateCleanerController(never)], clock })
     const { client, settled, list } = running

@@ -1,4 +1,4 @@
-/** certificatesigningrequest-cleaner-controller: requests that have run their course are deleted, looked at every hour. */
+/** Deletes old CertificateSigningRequests once an hour. */
 import { hasReason } from '../../api/status.js'
 import type { CertificateSigningRequest } from '../../api/types/certificates-v1.js'
 import { messageOf } from '../../base/errors.js'
@@ -11,7 +11,7 @@ type Request = CertificateSigningRequest
 const hourMs = 3_600_000
 const deletionsAtOnce = 5
 
-/** Reads the end of a certificate's validity; undefined when it is none. */
+/** Returns a certificate's expiration time, or undefined if the PEM is not a certificate. */
 export type NotAfter = (pem: string) => number | undefined
 
 export function certificateCleanerController(notAfter: NotAfter): Controller {
@@ -38,7 +38,7 @@ async function clean(requests: readonly Request[], { client, logger }: View): Pr
     if (!hasReason(error, 'NotFound')) logger.warn('Failed to delete a CertificateSigningRequest', { error: messageOf(error) })
 }
 
-/** An hour after it was granted, denied or failed; a day after it was made and nobody cared; when the certificate has expired. */
+/** Returns whether the CSR was issued, denied or failed over an hour ago, has been pending for a day, or has an expired certificate. */
 export function isPast(request: Request, nowMs: number, notAfter: NotAfter): boolean {
   const { status, metadata } = request
   const conditions = status?.conditions ?? []

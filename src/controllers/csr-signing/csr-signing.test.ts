@@ -29,7 +29,7 @@ describe('the signers of kubernetes.io', () => {
     ['kubelet serving', signers.kubeletServing, { ipAddressCount: 1 }, servingUsages],
     ['any client', signers.apiServerClient, { commonName: 'jane', organizations: ['dev'] }, ['client auth']],
     ['anything', signers.legacyUnknown, { commonName: 'x', dnsNames: ['x'] }, ['code signing']],
-  ])('certify %s', (_, signer, content, usages) => {
+  ])('sign %s', (_, signer, content, usages) => {
     expect(signerFault(signer, { ...node, ...content }, usages)).toBeUndefined()
   })
 
@@ -44,14 +44,14 @@ describe('the signers of kubernetes.io', () => {
     ['a serving kubelet with a URI', signers.kubeletServing, { dnsNames: ['x'], uris: ['y'] }, servingUsages],
     ['a client that is no client', signers.apiServerClient, {}, ['digital signature']],
     ['a client that would serve', signers.apiServerClient, {}, ['client auth', 'server auth']],
-  ])('do not certify %s', (_, signer, content, usages) => {
+  ])('do not sign %s', (_, signer, content, usages) => {
     expect(signerFault(signer, { ...node, ...content }, usages)).toEqual(expect.any(String))
   })
 })
 
 describe('validity', () => {
   const hourMs = 3_600_000
-  it('is what the signer grants or the request asks, whichever is less, and ten minutes at least', () => {
+  it('is the shorter of the signer duration and the requested duration, and at least ten minutes', () => {
     const ms = (granted: number, asked?: number) => validity(granted, asked, 0).notAfterMs
     expect(ms(24 * hourMs)).toBe(24 * hourMs - 300_000)
     expect(ms(24 * hourMs, 3600)).toBe(hourMs)
@@ -86,7 +86,7 @@ describe('certificatesigningrequest-signing-controller', () => {
     }
   }
 
-  it('certifies what was approved, and nothing else', async () => {
+  it('signs only approved CSRs of its own signers', async () => {
     const { authority, request } = await start()
     const jane = { commonName: 'jane' }
     const { certificate = '' } = await request('a', signers.apiServerClient, jane, 'Approved')
@@ -96,7 +96,7 @@ describe('certificatesigningrequest-signing-controller', () => {
     expect((await request('d', 'example.com/mine', jane, 'Approved')).certificate).toBeUndefined()
   })
 
-  it('says by the condition Failed that an approved request does not fit its signer', async () => {
+  it('sets the Failed condition on an approved CSR that is invalid for its signer', async () => {
     const { request } = await start()
     const status = await request('a', signers.kubeletClient, { commonName: 'jane' }, 'Approved')
     expect(status.certificate).toBeUndefined()

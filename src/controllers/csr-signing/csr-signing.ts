@@ -1,4 +1,4 @@
-/** certificatesigningrequest-signing-controller: certifies approved requests of the signers that it has an authority for. */
+/** Issues certificates for the approved CSRs of each signer that has a CA configured. */
 import type { CertificateSigningRequest } from '../../api/types/certificates-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
@@ -11,7 +11,7 @@ import { signerFault, validity } from './signing.js'
 
 export interface CertificateSigningOptions extends ClusterSigning {
   readonly read: ReadRequest
-  /** Throws TypeError. */
+  /** Issues a certificate. Throws a TypeError if the request is invalid. */
   readonly issue: (authority: SigningPair, pem: string, options: IssueOptions) => string
 }
 

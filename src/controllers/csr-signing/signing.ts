@@ -1,8 +1,8 @@
-/** What the four signers of kubernetes.io certify, and for how long (API reference: kubernetes signers). Pure. */
+/** The validation rules and certificate lifetimes of the four kubernetes.io signers. */
 import { kubeletClientFault, kubeletServingFault, signers } from '../common/certificate-requests.js'
 import type { RequestContent } from '../../pki/signing-requests.js'
 
-/** Why the signer does not certify this; undefined when it does. */
+/** Returns an error message if the request is not valid for the signer. */
 export function signerFault(signer: string, content: RequestContent, usages: readonly string[]): string | undefined {
   switch (signer) {
     case signers.kubeletClient:
@@ -12,7 +12,7 @@ export function signerFault(signer: string, content: RequestContent, usages: rea
     case signers.apiServerClient:
       return clientUsagesFault(usages)
     default:
-      // legacy-unknown restricts nothing: whoever approves is trusted.
+      // legacy-unknown has no restrictions and trusts the approver.
       return undefined
   }
 }
@@ -28,8 +28,8 @@ const shortMs = 8 * 3_600_000
 const askedMsMin = 10 * 60_000
 
 /**
- * From five minutes ago (clocks of hosts differ), for as long as the signer grants or the request asks, whichever is less.
- * The five minutes are taken off the end of all but short-lived certificates.
+ * Returns the validity period: the shorter of the signer's duration and the requested one. The start is backdated by five minutes for clock
+ * skew, and so is the end, unless the certificate is short-lived.
  */
 export function validity(
   grantedMs: number,

@@ -1,4 +1,4 @@
-/** A DaemonSet's pods: making one for a node, and telling which node and template one is of. Pure. */
+/** Builds daemon pods, and identifies a pod's node and template revision. */
 import type { DaemonSet } from '../../api/types/apps-v1.js'
 import type { Affinity, Pod } from '../../api/types/core-v1.js'
 import { controllerReference } from '../../api/owner.js'
@@ -27,7 +27,7 @@ export function makeDaemonPod(set: DaemonSet, nodeName: string, hash: string): P
   }
 }
 
-/** Which nodes the set wants is decided already: the pod's own required terms give way to the node's name. */
+/** Replaces the required node affinity with the node's name. The controller has already evaluated the original terms. */
 function onNode(affinity: Affinity | undefined, nodeName: string): Affinity {
   const terms = [{ matchFields: [{ key: nameField, operator: 'In' as const, values: [nodeName] }] }]
   return {
@@ -36,7 +36,7 @@ function onNode(affinity: Affinity | undefined, nodeName: string): Affinity {
   }
 }
 
-/** The node that a pod is on, or is meant for while it is not scheduled. */
+/** Returns the pod's node, or the node in its affinity if it is not scheduled yet. */
 export function targetNode(pod: Pod): string | undefined {
   if (pod.spec?.nodeName) return pod.spec.nodeName
   const terms = pod.spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
@@ -47,7 +47,7 @@ export function targetNode(pod: Pod): string | undefined {
   return undefined
 }
 
-/** By node. A pod that has ended and is being deleted is as good as gone: it holds up no new one. */
+/** Groups pods by target node. It skips finished pods that are being deleted, so that they do not block a replacement. */
 export function podsByNode(pods: readonly Pod[]): Map<string, Pod[]> {
   const byNode = new Map<string, Pod[]>()
   for (const pod of pods) {
@@ -68,7 +68,7 @@ export function oldestFirst(pods: readonly Pod[]): Pod[] {
   return [...pods].sort((a, b) => (rank(a) < rank(b) ? -1 : 1))
 }
 
-/** Made from the present template: by hash, or by the template's generation for pods from before there were hashes. */
+/** Returns whether the pod has the current template. Pods that predate revision hashes are matched by template generation. */
 export function isUpdated(set: DaemonSet, pod: Pod, hash: string): boolean {
   const generation = set.metadata.annotations?.[generationAnnotation]
   const labels = pod.metadata.labels

@@ -18,7 +18,7 @@ describe('daemonset-controller', () => {
     running = made
     const sets = made.client.resource<DaemonSet>(resources.daemonSets)
     const nodeClient = made.client.resource<Node>(resources.nodes)
-    /** New nodes are tainted as not ready; here they are well at once. */
+    /** Remove the not-ready taint that new nodes receive. */
     const addNode = async (name: string, labels: Record<string, string> = {}) => {
       await nodeClient.create({ metadata: { name, labels } })
       await nodeClient.patch('', name, { type: 'merge', body: { spec: { taints: null } } })
@@ -44,7 +44,7 @@ describe('daemonset-controller', () => {
         await sets.patch('default', 'd', { type: 'merge', body: { spec: change } })
         await made.settled()
       },
-      /** As the scheduler would, to the node that each is for. */
+      /** Binds each pod to its target node, as the scheduler would. */
       async bind() {
         for (const pod of (await all()).filter(({ spec }) => !spec?.nodeName)) {
           const { name = '' } = pod.metadata
@@ -86,7 +86,7 @@ describe('daemonset-controller', () => {
     expect(await set.status()).toMatchObject({ desiredNumberScheduled: 1, currentNumberScheduled: 1, numberMisscheduled: 0 })
   })
 
-  it('looks again for a changed node only where a pod has to come or go, or was misplaced', async () => {
+  it('syncs on a node change only if a pod must be created or deleted, or was misscheduled', async () => {
     const set = await start({}, ['a'])
     await set.bind()
     const taint = async (...effects: string[]) => {
@@ -110,7 +110,7 @@ describe('daemonset-controller', () => {
     const set = await start({})
     await set.play('ready', 'a')
     await set.patch({ template: { metadata: { labels: { v: 'b' } } } })
-    // The pod that was ended is gone only when its kubelet says so.
+    // A terminating pod remains until its kubelet deletes it.
     for (let rounds = 0; rounds < 6; rounds++) {
       const pods = await set.list<Pod>(resources.pods, 'default')
       const ending = pods.filter((pod) => pod.metadata.deletionTimestamp)
@@ -124,11 +124,11 @@ describe('daemonset-controller', () => {
     expect(await set.revisions()).toEqual([1, 2])
   })
 
-  it("keeps its template in Go's very text, which clients compare with the revision's data", async () => {
+  it('serializes the revision data byte for byte as Go does, because clients compare it', async () => {
     const container = { name: 'c', image: 'one', args: ['a && b > "c"'] }
     const set = await start({ template: { spec: { containers: [container] }, metadata: { labels: { b: 'x', app: 'd' } } } })
     const { body } = await set.client.raw({ method: 'GET', path: '/apis/apps/v1/controllerrevisions' })
-    // What encoding/json makes of the DaemonSet in the types of k8s.io/api v0.36.
+    // The output of encoding/json for this DaemonSet with the types of k8s.io/api v0.36.
     const goText =
       '{"spec":{"template":{"$patch":"replace","metadata":{"labels":{"app":"d","b":"x"}},"spec":{"containers":[' +
       String.raw`{"args":["a \u0026\u0026 b \u003e \"c\""],"image":"one","imagePullPolicy":"Always","name":"c","resources":{},` +
@@ -137,7 +137,7 @@ describe('daemonset-controller', () => {
     expect(new TextDecoder().decode(body)).toContain(`"data":${goText}`)
   })
 
-  it('surges: the old pod goes once the new one is available', async () => {
+  it('with maxSurge, deletes the old pod once the new one is available', async () => {
     const set = await start({ updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } }, ['a'])
     await set.play('ready', 'a')
     await set.patch({ template: { metadata: { labels: { v: 'b' } } } })
@@ -148,7 +148,7 @@ describe('daemonset-controller', () => {
     expect(await set.status()).toMatchObject({ desiredNumberScheduled: 1, currentNumberScheduled: 1, updatedNumberScheduled: 1 })
   })
 
-  it('OnDelete waits for somebody to delete the pods', async () => {
+  it('OnDelete waits for the user to delete the pods', async () => {
     const set = await start({ updateStrategy: { type: 'OnDelete' } })
     await set.play('ready', 'a')
     await set.patch({ template: { metadata: { labels: { v: 'b' } } } })

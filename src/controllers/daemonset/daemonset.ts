@@ -1,6 +1,6 @@
 /**
- * Keeps one pod of a DaemonSet on each node that its template fits, and moves them to a new template within maxUnavailable or
- * maxSurge. What to do next is decided in plan.ts; here it is read, written and reported.
+ * Runs one pod of a DaemonSet on each eligible node, and rolls out template changes within maxUnavailable or maxSurge. plan.ts makes the
+ * decisions, and this file carries them out.
  */
 import { keyOf } from '../../api/object.js'
 import { labelSelectorOf, type Selector } from '../../api/selectors/label.js'
@@ -60,7 +60,7 @@ interface Compiled {
   readonly placement: (node: Node) => Placement
 }
 
-/** What is remembered from one reconcile to the next. */
+/** The state that persists between reconciles. */
 class State {
   readonly expectations: Expectations
   readonly pace: Pace
@@ -73,7 +73,7 @@ class State {
     this.failed = new FailedPods(view.clock)
   }
 
-  /** The set's selector and node rule, made anew only when its spec changes. */
+  /** Returns the DaemonSet's compiled selector and placement rule, cached until its spec changes. */
   compiled(set: DaemonSet): Compiled {
     const key = keyOf(set)
     const { uid, generation } = set.metadata
@@ -108,8 +108,8 @@ function keysOfPod(pod: Pod, view: View, change: 'add' | 'update' | 'delete', st
 }
 
 /**
- * Sets that have to make a pod on the node or take one off it, and those with misplaced pods, of which this one may be right again.
- * Of any other change their status tells only when something else wakes them, and of a node's end when its pod is gone.
+ * Returns the DaemonSets that must create or delete a pod on the node, or whose pod there may no longer be misscheduled. Other node changes
+ * reach the status at the next sync. A deleted node is noticed when its pod is deleted.
  */
 function keysOfNode(node: Node, view: View, state: State): readonly string[] {
   const onNode = new Set(podsOnNode(view, node.metadata.name ?? '').map((pod) => controllerOf(pod)?.uid))
@@ -193,7 +193,7 @@ class Sync {
     })
   }
 
-  /** Gives back when the next failed pod may be replaced. */
+  /** Creates and deletes pods. Returns the delay until the next failed pod may be replaced. */
   async #act(scene: Scene): Promise<number | undefined> {
     let retryMs: number | undefined
     const say = sayOf(this.#view, this.#set)
@@ -229,7 +229,7 @@ class Sync {
     await this.#view.client.resource<DaemonSet>(resources.daemonSets).updateStatus({ ...this.#set, status })
   }
 
-  /** A pod becomes available, and a failed one may be replaced, without any event: look again then. */
+  /** Requeues for the time when a pod becomes available or a backoff expires, because neither causes a watch event. */
   #nextLook(pods: readonly Pod[], retryMs: number | undefined): Outcome | undefined {
     const waits = retryMs === undefined ? [] : [retryMs]
     const minReadySeconds = this.#set.spec?.minReadySeconds ?? 0

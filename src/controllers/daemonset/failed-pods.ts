@@ -9,8 +9,8 @@ interface Entry {
 }
 
 /**
- * How often failed pods are replaced on one node: after 1 s, 2 s, 4 s ... 15 min, since a kubelet that rejects a pod rejects the
- * next one too. A node without a failure for twice the longest wait begins anew.
+ * Backs off the replacement of failed pods on each node, from 1 s up to 15 min. A kubelet that rejects a pod will likely reject the next
+ * one too. The backoff resets after 30 min without a failure.
  */
 export class FailedPods {
   readonly #clock: Clock
@@ -20,7 +20,7 @@ export class FailedPods {
     this.#clock = clock
   }
 
-  /** How long until the place's failed pod may be replaced; 0 for now, and then the next one waits longer. */
+  /** Returns the remaining backoff. If it is 0, the caller may replace the pod, and the next backoff doubles. */
   waitMs(place: string): number {
     const now = this.#clock.monotonic()
     const entry = this.#entries.get(place)
@@ -36,7 +36,7 @@ export class FailedPods {
     return 0
   }
 
-  /** Places come with every node; those that have not failed for long are not kept. */
+  /** Drops expired entries, so that the map does not grow with every node that ever existed. */
   #forgetOld(now: number): void {
     if (this.#entries.size % 1000 !== 999) return
     for (const [place, entry] of this.#entries) if (now - entry.atMs > 2 * longestMs) this.#entries.delete(place)

@@ -1,11 +1,11 @@
-/** On which nodes a DaemonSet wants its pod, and where one that is there may stay. Pure. */
+/** Decides on which nodes a daemon pod should run, and where an existing one may stay. */
 import { requiredNodeMatcher, untoleratedTaint } from '../../api/selectors/node.js'
 import type { DaemonSet } from '../../api/types/apps-v1.js'
 import type { Node, PodSpec, Toleration } from '../../api/types/core-v1.js'
 
 export interface Placement {
   readonly run: boolean
-  /** A pod that runs there may go on: a NoSchedule taint that came later does not end it. */
+  /** Whether an existing pod may keep running. A new NoSchedule taint does not evict it. */
   readonly stay: boolean
 }
 
@@ -31,12 +31,12 @@ export function daemonTolerations(spec: PodSpec): Toleration[] {
   return [...given.map((each) => own.find((one) => sameToleration(one, each)) ?? each), ...own.filter((one) => !isGiven(one))]
 }
 
-/** Equal but for tolerationSeconds, which daemon pods do not keep to. */
+/** Compares tolerations without tolerationSeconds, which the built-in tolerations override. */
 function sameToleration(a: Toleration, b: Toleration): boolean {
   return a.key === b.key && a.effect === b.effect && a.operator === b.operator && !b.value
 }
 
-/** The set's rule, compiled; each node object is looked at once, since it does not change while it is the same object. */
+/** Compiles the DaemonSet's placement rule. Node objects are immutable, so the result is cached for each one. */
 export function placementOf(set: DaemonSet): (node: Node) => Placement {
   const spec = set.spec?.template.spec ?? { containers: [] }
   const tolerations = daemonTolerations(spec)

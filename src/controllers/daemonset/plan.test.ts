@@ -69,7 +69,7 @@ describe('which nodes a DaemonSet runs on', () => {
     expect(place({ nodeSelector: { a: 'b' } }, node('x', { labels: { a: 'b' } }))).toEqual({ run: true, stay: true })
     expect(place({ nodeName: 'y' }, node('x'))).toEqual({ run: false, stay: false })
   })
-  it('a new NoSchedule taint ends no pod, a NoExecute taint does', () => {
+  it('keeps a pod under a new NoSchedule taint, but not under NoExecute', () => {
     expect(place({}, node('x', { taints: [{ key: 'k', effect: 'NoSchedule' }] }))).toEqual({ run: false, stay: true })
     expect(place({}, node('x', { taints: [{ key: 'k', effect: 'NoExecute' }] }))).toEqual({ run: false, stay: false })
     expect(place({}, node('x', { taints: [{ key: 'k', effect: 'PreferNoSchedule' }] }))).toEqual({ run: true, stay: true })
@@ -88,7 +88,7 @@ describe('which nodes a DaemonSet runs on', () => {
 })
 
 describe('a daemon pod', () => {
-  it('is meant for one node and says what it was made from', () => {
+  it('targets one node and is labeled with its revision', () => {
     const tolerations = [{ key: 'mine', operator: 'Exists' }]
     const made = makeDaemonPod(setOf({}, { tolerations, affinity: { podAffinity: {} } }), 'x', 'abc')
     expect(made.metadata.labels).toEqual({ 'controller-revision-hash': 'abc', 'pod-template-generation': '2' })
@@ -112,7 +112,7 @@ describe('a daemon pod', () => {
 
 describe('managing', () => {
   const tainted = node('t', { taints: [{ key: 'k', effect: 'NoSchedule' }] })
-  it('makes a pod where one should run, and ends those that may not stay', () => {
+  it('creates missing pods and deletes those on ineligible nodes', () => {
     expect(managed(setOf(), [node('a'), node('b'), tainted], [pod('a')])).toEqual({ create: ['b'], delete: [] })
     expect(managed(setOf(), [tainted], [pod('t')])).toEqual(nothing)
     expect(managed(setOf({}, { nodeSelector: { a: 'b' } }), [node('a')], [pod('a')])).toEqual({ create: [], delete: ['pod-a'] })
@@ -121,14 +121,14 @@ describe('managing', () => {
     const pods = [pod('a', { name: 'young' }), pod('a', { name: 'older', age: 9 })]
     expect(managed(setOf(), [node('a')], pods)).toEqual({ create: [], delete: ['young'] })
   })
-  it('replaces pods that have ended, failed ones when they have waited', () => {
+  it('replaces succeeded pods immediately and failed pods after the backoff', () => {
     const pods = [pod('a', { phase: 'Failed' }), pod('b', { phase: 'Succeeded' })]
     expect(managed(setOf(), [node('a'), node('b')], pods)).toEqual({ create: [], delete: ['pod-a', 'pod-b'] })
     expect(managed(setOf(), [node('a'), node('b')], pods, false)).toEqual({ create: [], delete: ['pod-b'] })
     expect(managed(setOf(), [node('a')], [pod('a', { phase: 'Failed', ending: true })])).toEqual({ create: ['a'], delete: [] })
     expect(managed(setOf(), [node('a')], [pod('a', { ending: true })])).toEqual(nothing)
   })
-  it('ends pods that wait for a node that has gone', () => {
+  it('deletes unscheduled pods whose node was deleted', () => {
     const waiting = makeDaemonPod(setOf(), 'gone', 'new')
     expect(managed(setOf(), [], [{ ...waiting, metadata: { ...waiting.metadata, name: 'w' } }, pod('other')])).toEqual({
       create: [],
@@ -152,11 +152,11 @@ describe('a rolling update', () => {
     const pods = nodes.map((each) => pod(each.metadata.name ?? '', old))
     expect(rolled(setOf(), nodes, pods)).toEqual({ create: [], delete: ['pod-a'] })
     expect(rolled(unavailable('50%'), nodes, pods)).toEqual({ create: [], delete: ['pod-a', 'pod-b'] })
-    // Neither surge nor unavailability allowed would never move.
+    // With both limits at 0, the rollout could never progress.
     expect(rolled(unavailable(0), nodes, pods)).toEqual({ create: [], delete: ['pod-a'] })
     expect(rolled(setOf({ updateStrategy: { type: 'OnDelete' } }), nodes, pods)).toEqual(nothing)
   })
-  it('counts what is unavailable already, and replaces broken old pods in any case', () => {
+  it('counts unavailable pods against the limit, and always replaces unready old pods', () => {
     expect(rolled(unavailable(2), nodes, [pod('a', unready), pod('b', old), pod('c', old), pod('d', old)])).toEqual({
       create: [],
       delete: ['pod-b'],
@@ -169,7 +169,7 @@ describe('a rolling update', () => {
       delete: ['pod-b', 'pod-c'],
     })
   })
-  it('surges: a new pod first, the old one goes when the new one is available', () => {
+  it('with maxSurge, creates the new pod first and deletes the old one once it is available', () => {
     const set = setOf({ updateStrategy: { rollingUpdate: { maxSurge: '25%', maxUnavailable: 0 } } })
     const pods = nodes.map((each) => pod(each.metadata.name ?? '', old))
     expect(rolled(set, nodes, pods)).toEqual({ create: ['a'], delete: [] })
@@ -197,7 +197,7 @@ describe('status', () => {
 })
 
 describe('replacing failed pods', () => {
-  it('waits ever longer on one node', async () => {
+  it('backs off exponentially for each node', async () => {
     const clock = new VirtualClock()
     const failed = new FailedPods(clock)
     expect(failed.waitMs('x')).toBe(0)

@@ -1,4 +1,4 @@
-/** What a DaemonSet does next: pods to make and end by node, and the steps of a rolling update. Pure. */
+/** Plans a DaemonSet's pod creations, deletions and rolling update steps. */
 import type { DaemonSet, DaemonSetStatus } from '../../api/types/apps-v1.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { scaledValue } from '../common/int-or-percent.js'
@@ -6,14 +6,14 @@ import { isPodAvailable, isPodReady } from '../../api/pods/pod-state.js'
 import { isUpdated, oldestFirst } from './daemon-pods.js'
 import type { Placement } from './nodes.js'
 
-/** The world as one reconcile sees it. */
+/** The inputs of one reconcile. */
 export interface Scene {
   readonly set: DaemonSet
   readonly nodes: readonly Node[]
-  /** By target node: see podsByNode. */
+  /** The pods by target node. See podsByNode. */
   readonly pods: ReadonlyMap<string, readonly Pod[]>
   readonly placement: (node: Node) => Placement
-  /** Of the present template. */
+  /** The hash of the current template. */
   readonly hash: string
   readonly nowMs: number
 }
@@ -25,13 +25,13 @@ export interface Steps {
 }
 
 export interface Management extends Steps {
-  /** Pods among `delete` that have ended by themselves. */
+  /** The pods in `delete` that have succeeded or failed. */
   readonly ended: readonly Pod[]
 }
 
 /**
- * One pod on each node that should run one, none where none may stay, ended ones replaced. `mayReplace` says whether a failed
- * pod's node has waited long enough.
+ * Plans one pod for each eligible node, and deletes finished or misplaced pods. `mayReplace` returns whether the backoff for a failed pod
+ * has expired.
  */
 export function manage(scene: Scene, mayReplace: (pod: Pod, node: string) => boolean): Management {
   const create: string[] = []
@@ -57,14 +57,14 @@ export function manage(scene: Scene, mayReplace: (pod: Pod, node: string) => boo
       else gone.push(...beyondSurge(scene, running))
     }
   }
-  // The node went before its pod was scheduled: the pod waits for nothing.
+  // Delete unscheduled pods whose target node no longer exists.
   for (const [name, pods] of scene.pods) {
     if (!known.has(name)) gone.push(...pods.filter((pod) => !pod.spec?.nodeName && !pod.metadata.deletionTimestamp))
   }
   return { create, delete: [...ended, ...gone], ended }
 }
 
-/** While surging a node has at most an old pod that is ready and a new one that is not available yet. */
+/** Returns a node's excess pods. During a surge, a node keeps one ready old pod until its one new pod is available. */
 function beyondSurge({ set, hash, nowMs }: Scene, running: readonly Pod[]): Pod[] {
   if (running.length < 2) return []
   const sorted = oldestFirst(running)
@@ -82,13 +82,13 @@ export function rollingUpdate(scene: Scene): Steps {
   const { set, nodes, placement } = scene
   if (set.spec?.updateStrategy?.type === 'OnDelete') return none
   const wanted = new Set(nodes.filter((node) => placement(node).run).map((node) => node.metadata.name ?? ''))
-  // A node without its pod counts as unavailable; nodes that only have a pod to lose are looked at too.
+  // Include eligible nodes without a pod, which count as unavailable, and ineligible nodes that still have one.
   const names = new Set([...scene.pods.keys(), ...wanted])
   const surge = surgeOf(set, wanted.size)
   return surge > 0 ? surgeSteps(scene, names, surge) : replaceSteps(scene, names, unavailableOf(set, wanted.size, surge))
 }
 
-/** Without surge: old pods that are not available go at once, available ones as far as maxUnavailable allows. */
+/** Plans an update without surge. It deletes all unavailable old pods, and as many available ones as maxUnavailable allows. */
 function replaceSteps(scene: Scene, names: ReadonlySet<string>, maxUnavailable: number): Steps {
   let unavailable = 0
   const broken: Pod[] = []
@@ -106,7 +106,7 @@ function replaceSteps(scene: Scene, names: ReadonlySet<string>, maxUnavailable: 
   return { create: [], delete: [...broken, ...candidates.slice(0, Math.max(0, maxUnavailable - unavailable))] }
 }
 
-/** With surge: a new pod beside the old one, which goes once the new one is available. */
+/** Plans an update with surge. It creates the new pod first, and deletes the old one once the new one is available. */
 function surgeSteps(scene: Scene, names: ReadonlySet<string>, maxSurge: number): Steps {
   let surging = 0
   const atOnce: string[] = []
@@ -126,7 +126,7 @@ function surgeSteps(scene: Scene, names: ReadonlySet<string>, maxSurge: number):
   return { create: [...atOnce, ...candidates.slice(0, Math.max(0, maxSurge - surging))], delete: done }
 }
 
-/** The node's pod of the present template and its old one; `tooMany` when there is more than one of either. */
+/** Returns the node's updated pod and old pod, or `tooMany` if it has several of either. */
 function onNode({ set, pods, hash }: Scene, name: string): { fresh?: Pod; old?: Pod; tooMany?: boolean } {
   let fresh: Pod | undefined
   let old: Pod | undefined
@@ -148,13 +148,13 @@ function surgeOf(set: DaemonSet, desired: number): number {
   return type === 'OnDelete' ? 0 : scaledValue(rolling?.maxSurge, desired, 'up')
 }
 
-/** When neither is allowed, one may be unavailable, or nothing could ever move. */
+/** Returns maxUnavailable. If both limits are 0, it returns 1 so that the rollout can progress. */
 function unavailableOf(set: DaemonSet, desired: number, surge: number): number {
   const most = scaledValue(set.spec?.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1, desired, 'up')
   return desired > 0 && most === 0 && surge === 0 ? 1 : most
 }
 
-/** `settled`: everything asked for has been seen, so that the generation counts as observed. */
+/** Computes the status. observedGeneration advances only if `settled`, which means that the expectations are satisfied. */
 export function daemonSetStatus(scene: Scene, settled: boolean): DaemonSetStatus {
   const { set, nodes, pods, placement, hash } = scene
   const count = { desired: 0, current: 0, updated: 0, ready: 0, available: 0, misscheduled: 0 }

@@ -1,4 +1,4 @@
-/** The writes of a DaemonSet: its pods, with the events that tell of them. */
+/** Creates and deletes a DaemonSet's pods, and records events for them. */
 import { hasReason } from '../../api/status.js'
 import type { DaemonSet } from '../../api/types/apps-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -11,7 +11,7 @@ import type { View } from '../controller.js'
 import { makeDaemonPod } from './daemon-pods.js'
 import type { Steps } from './plan.js'
 
-/** What one reconcile creates or deletes at most (upstream's BurstReplicas). */
+/** The maximum number of pods that one reconcile creates or deletes (upstream's BurstReplicas). */
 const burst = 250
 
 export interface Writing {
@@ -22,7 +22,7 @@ export interface Writing {
   readonly expectations: Expectations
 }
 
-/** Makes and ends pods; throws the first error after everything else was tried. */
+/** Creates and deletes pods. Throws the first error after all requests have finished. */
 export async function applySteps(writing: Writing, steps: Steps): Promise<void> {
   const create = steps.create.slice(0, burst)
   const gone = steps.delete.slice(0, burst)
@@ -53,7 +53,7 @@ async function createPods({ view, set, key, hash, expectations }: Writing, nodes
     }
   })
   for (let skipped = nodes.length - tried; skipped > 0; skipped--) expectations.created(key)
-  // In a namespace that is being deleted nothing can be made, and nothing is wrong.
+  // Creates are expected to fail in a terminating namespace.
   if (error !== undefined && !isGoingNamespace(error)) throw error
 }
 

@@ -1,4 +1,4 @@
-/** The ControllerRevision of a DaemonSet's present template: found, moved to the front, or made. */
+/** Finds or creates the ControllerRevision of a DaemonSet's current template, and makes it the latest revision. */
 import type { ControllerRevision, DaemonSet } from '../../api/types/apps-v1.js'
 import { resources } from '../../client/resources.js'
 import type { View } from '../controller.js'
@@ -20,7 +20,7 @@ export async function presentRevision(view: View, set: DaemonSet, sorted: readon
   })
   const made = await createRevision(view, wanted)
   if ('revision' in made) return made.revision
-  // Noted first, so that whoever goes on from here hashes with the same count.
+  // Store the collision count first, so that the next sync computes the same hash even on another leader.
   const status = { ...emptyStatus, ...set.status, collisionCount: collisionCount + 1 }
   await view.client.resource<DaemonSet>(resources.daemonSets).updateStatus({ ...set, status })
   throw new Error(`the ControllerRevision name ${wanted.metadata.name} is already in use; retrying with a new hash`)

@@ -1,4 +1,4 @@
-/** The arithmetic of a rollout: how far it may go above and below the wanted number of pods. */
+/** Computes how far a rollout may go above and below the desired number of replicas. */
 import type { Deployment } from '../../api/types/apps-v1.js'
 import { scaledValue } from '../common/int-or-percent.js'
 
@@ -8,10 +8,7 @@ export interface Bounds {
   readonly maxUnavailable: number
 }
 
-/**
- * maxSurge rounds up and maxUnavailable down; when both come out as 0 one pod may be unavailable, or nothing could ever move
- * (Deployment API, rollingUpdate).
- */
+/** Rounds maxSurge up and maxUnavailable down. If both are 0, one pod may be unavailable so that the rollout can progress. */
 export function boundsOf(deployment: Deployment): Bounds {
   const wanted = deployment.spec?.replicas ?? 1
   if (!isRolling(deployment)) return { wanted, maxSurge: 0, maxUnavailable: 0 }

@@ -48,7 +48,7 @@ describe('deployment-controller with replicaset-controller', () => {
     await deployments().patch('default', 'web', { type: 'merge', body: { spec } })
     await running.settled()
   }
-  /** One move of a kubelet: pods that are going go, others become ready. Time passes, so that ages differ. */
+  /** Simulates one kubelet step: it removes terminating pods and makes the others ready. The clock advances so that pod ages differ. */
   const move = async () => {
     await clock.advance(1_000)
     const all = await pods()
@@ -65,7 +65,7 @@ describe('deployment-controller with replicaset-controller', () => {
   }
   const condition = async (type: string) => (await get()).status?.conditions?.find((each) => each.type === type)
 
-  it('makes a set for its template and reports what the pods do', async () => {
+  it('creates a ReplicaSet for its template and reports status', async () => {
     await create()
     expect(await sizes()).toEqual([3])
     const [set] = await sets()
@@ -101,7 +101,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect((await pods()).map((pod) => pod.spec?.containers[0]?.image)).toEqual(new Array(10).fill('two'))
   })
 
-  it('goes back to an earlier revision where an annotation asks for it, with what was noted on it then', async () => {
+  it('rolls back to the revision in the rollback annotation and restores its annotations', async () => {
     const ask = (revision: string, more: Record<string, string> = {}) =>
       deployments().patch('default', 'web', {
         type: 'merge',
@@ -142,7 +142,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect((await get()).status).toMatchObject({ availableReplicas: 3, updatedReplicas: 2, unavailableReplicas: 2 })
   })
 
-  it('goes back to an earlier template with its old set, under a new revision', async () => {
+  it('reuses the old ReplicaSet under a new revision when the template is reverted', async () => {
     await create()
     await untilStill()
     const [first] = await sets()
@@ -159,7 +159,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect(await sizes()).toEqual([0, 3])
   })
 
-  it('counts on from the revision of a set that it adopts, to the last digit, and finds it again', async () => {
+  it('continues exactly from the 64-bit revision of an adopted ReplicaSet, and rolls back to it', async () => {
     const revision = 'deployment.kubernetes.io/revision'
     const adopted: ReplicaSet = {
       metadata: { name: 'older', namespace: 'default', labels, annotations: { [revision]: '3546343826724305832' } },
@@ -191,7 +191,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect((await get()).metadata.annotations?.['deployment.kubernetes.io/revision']).toBe('1')
   })
 
-  it('shares a change of size in the middle of a rollout among the sets by their size', async () => {
+  it('scales ReplicaSets proportionally during a rollout', async () => {
     await create({ replicas: 10, strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } })
     await untilStill()
     await change({ template: withImage('broken') })
@@ -203,7 +203,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect(young).toBeGreaterThan(5)
   })
 
-  it('paused from the start has no set, and says that nothing of it is ending', async () => {
+  it('creates no ReplicaSet if created paused, and reports 0 terminating replicas', async () => {
     await create({ paused: true })
     expect(await sizes()).toEqual([])
     expect((await get()).status?.terminatingReplicas).toBe(0)
@@ -224,7 +224,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect(await condition('Progressing')).toMatchObject({ status: 'True', reason: 'NewReplicaSetAvailable' })
   })
 
-  it('with Recreate lets nothing new run beside the old pods', async () => {
+  it('with Recreate, starts no new pod while old pods exist', async () => {
     await create({ strategy: { type: 'Recreate' } })
     await untilStill()
     await change({ template: withImage('two') })
@@ -234,7 +234,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect((await pods()).map((pod) => pod.spec?.containers[0]?.image)).toEqual(['two', 'two', 'two'])
   })
 
-  it('reports that the progress deadline has passed, and the progress that comes after all', async () => {
+  it('reports an exceeded progress deadline, and recovers when the rollout completes', async () => {
     await create({ replicas: 1, progressDeadlineSeconds: 30 })
     await clock.advance(29_000)
     expect((await condition('Progressing'))?.reason).toBe('ReplicaSetUpdated')
@@ -254,7 +254,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect((await sets()).map(revisionOf)).toEqual([3, 4, 5])
   })
 
-  it('starts its progress anew with a new set, also when somebody else has just written the Deployment', async () => {
+  it('resets the Progressing condition for a new ReplicaSet despite a write conflict', async () => {
     await create({ replicas: 1, strategy: { type: 'Recreate' } })
     await untilStill()
     expect(await condition('Progressing')).toMatchObject({ reason: 'NewReplicaSetAvailable' })
@@ -271,7 +271,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect((await running.list<Event>(resources.events, 'default')).map(({ reason }) => reason)).not.toContain('ReplicaSetCreateError')
   })
 
-  it('notes on a set what is wanted of all only when it sizes it', async () => {
+  it('sets the desired-replicas annotation only when it scales a ReplicaSet', async () => {
     const { selector, template } = deployment().spec ?? {}
     const own = {
       metadata: { name: 'own', namespace: 'default', labels },
@@ -296,7 +296,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect((await of.get('default', name)).metadata.ownerReferences ?? []).toEqual([])
   })
 
-  it('finds another name when a foreign set has the one its template hashes to', async () => {
+  it('picks another ReplicaSet name after a hash collision', async () => {
     await create()
     const [set] = await sets()
     await deployments().delete('default', 'web', { propagationPolicy: 'Background' })
@@ -312,7 +312,7 @@ describe('deployment-controller with replicaset-controller', () => {
     expect(own).toHaveLength(1)
   })
 
-  it('says in events what it scales', async () => {
+  it('records an event when it scales a ReplicaSet', async () => {
     await create()
     await untilStill()
     const events = await running.list<Event>(resources.events, 'default')

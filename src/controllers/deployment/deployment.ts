@@ -1,7 +1,6 @@
 /**
- * Rolls a Deployment's template out over ReplicaSets: finds or makes the set of the present template, shifts pods to it as the
- * strategy allows, shares out pods when the wanted number changes, forgets old revisions, and reports progress.
- * The decisions are pure functions beside this file; here they are read, written and reported.
+ * Rolls out a Deployment through ReplicaSets. It creates the new ReplicaSet, shifts replicas to it according to the strategy, scales
+ * proportionally, deletes old revisions and reports progress. Pure functions in this folder make the decisions.
  */
 import { keyOf, splitKey } from '../../api/object.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
@@ -30,7 +29,7 @@ export function deploymentController(): Controller {
     watches: [
       { resource: resources.deployments, toKeys: (object) => [keyOf(object)] },
       { resource: resources.replicaSets, toKeys: (object, view) => keysOfReplicaSet(object as ReplicaSet, view) },
-      // Only the last pod's going matters, and only to the Recreate strategy.
+      // The Recreate strategy waits for the deletion of the last old pod. No other pod event matters.
       { resource: resources.pods, toKeys: (object, view, change) => (change === 'delete' ? keysOfPod(object as Pod, view) : []) },
     ],
     start(view) {
@@ -96,7 +95,7 @@ class Rollout {
     })
   }
 
-  /** Says in the Progressing condition that the deadline stands still, or goes on. */
+  /** Records a pause or resume in the Progressing condition, which stops or restarts the progress deadline. */
   async #markPaused(): Promise<void> {
     const deployment = this.#deployment
     const progressing = deployment.status?.conditions?.find((each) => each.type === 'Progressing')
@@ -142,7 +141,7 @@ class Rollout {
     return this.#finish(sized, newSet)
   }
 
-  /** Recreate: nothing new runs before the last old pod has gone. */
+  /** Starts new pods only after all old pods have stopped. */
   async #recreate(sets: readonly ReplicaSet[]): Promise<Outcome | void> {
     const present = await this.#newSet(sets, false)
     const old = sets.filter((set) => set.metadata.uid !== present?.metadata.uid)
@@ -171,7 +170,10 @@ class Rollout {
     return this.#report(present, sized)
   }
 
-  /** The set of the present template with its annotations right; made when `create`. Also numbers the Deployment itself. */
+  /**
+   * Returns the new ReplicaSet, and creates it if it is missing and `create` is set. It also syncs the revision annotations of the
+   * ReplicaSet and the Deployment.
+   */
   async #newSet(sets: readonly ReplicaSet[], create: boolean): Promise<ReplicaSet | undefined> {
     const existing = findNewReplicaSet(this.#deployment, sets)
     const revision = nextRevision(sets.filter((set) => set !== existing))
@@ -202,7 +204,7 @@ class Rollout {
       set = await this.#sets().create(made)
     } catch (error) {
       if (hasReason(error, 'AlreadyExists')) return this.#afterCollision(made, error)
-      // In a namespace that is being deleted nothing can be made, and nothing is wrong.
+      // Creates are expected to fail in a terminating namespace.
       if (!isGoingNamespace(error)) await this.#noteFailure(`Failed to create new replica set "${made.metadata.name}": ${messageOf(error)}`)
       throw error
     }
@@ -212,7 +214,10 @@ class Rollout {
     return set
   }
 
-  /** The name is taken: by our own set that the cache has not shown yet (use it), or by another one (count the collision and hash anew). */
+  /**
+   * Handles AlreadyExists. If the existing ReplicaSet is this Deployment's and the cache was stale, it is returned. Otherwise,
+   * collisionCount is incremented so that the retry uses another hash.
+   */
   async #afterCollision(made: ReplicaSet, error: unknown): Promise<ReplicaSet> {
     const other = await this.#sets().get(made.metadata.namespace ?? '', made.metadata.name ?? '')
     if (isControlledBy(other, this.#deployment) && sameTemplate(other.spec?.template, this.#deployment.spec?.template)) return other
@@ -222,8 +227,8 @@ class Rollout {
   }
 
   /**
-   * Numbers the Deployment and notes that there is something to make progress with (`always`: also over an older note). One write
-   * of the status does both: annotations that are written beside a status do not move the generation.
+   * Sets the revision annotation and the Progressing condition. `always` overwrites an existing condition. One status update writes both,
+   * so the annotation does not increment the generation.
    */
   async #note(revision: bigint, reason: string, message: string, always: boolean): Promise<void> {
     const { metadata, status, spec } = this.#deployment
@@ -243,7 +248,8 @@ class Rollout {
       this.#deployment = await noteOn(this.#deployment)
     } catch (error) {
       if (!always || !hasReason(error, 'Conflict')) throw error
-      // The cache was a moment late, and to the next reconcile the new set would be no news. A newer spec is that one's business.
+      // Retry now with a live read, because the next reconcile would not know that the ReplicaSet is new. Leave a newer spec to that
+      // reconcile.
       const noted = await noteOn(await this.#deployments().get(metadata.namespace ?? '', metadata.name ?? ''))
       this.#deployment = { ...noted, spec, metadata: { ...noted.metadata, generation: metadata.generation } }
     }
@@ -265,7 +271,7 @@ class Rollout {
     await this.#deployments().updateStatus({ ...this.#deployment, status })
   }
 
-  /** Writes the sizes and gives the sets back as they are then, oldest first. Only with its size does a set learn what is wanted of all. */
+  /** Scales the ReplicaSets in `steps` and updates their replica annotations. Returns all ReplicaSets, oldest first. */
   async #apply(steps: readonly Scale[], all: readonly ReplicaSet[]): Promise<ReplicaSet[]> {
     const size = sizeAnnotations(this.#deployment)
     const target = new Map(steps.map(({ set, replicas }) => [set.metadata.uid, replicas]))
@@ -302,7 +308,7 @@ class Rollout {
     )
   }
 
-  /** `counts`: what is not a step of a rollout (a change of size, a pause) says nothing about its progress. */
+  /** Writes the status. Pass 'counts' to leave the Progressing condition alone, because scaling or pausing is not rollout progress. */
   async #report(newSet: ReplicaSet | undefined, sets: readonly ReplicaSet[], what?: 'counts'): Promise<Outcome | void> {
     const deployment = this.#deployment
     const nowMs = this.#view.clock.now()
@@ -311,7 +317,7 @@ class Rollout {
     if (!sameJson(status, deployment.status)) await this.#deployments().updateStatus({ ...deployment, status })
     const left = deadlineMs(deployment, status, nowMs)
     if (left === undefined || left === 0 || totalReplicas(sets) === 0) return undefined
-    // One second later than the deadline, so that the look finds it passed.
+    // Add one second, so that the deadline has passed when the reconcile runs.
     return { requeueAfterMs: left + 1000 }
   }
 

@@ -1,4 +1,4 @@
-/** What a Deployment reads off its ReplicaSets: which one is new, how many pods they have, and its notes on them. */
+/** Finds a Deployment's new ReplicaSet, and reads the replica counts and annotations of its ReplicaSets. */
 import { withDefaultGrpcServices } from '../../api/pods/grpc-probes.js'
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
 import type { PodTemplateSpec } from '../../api/types/core-v1.js'
@@ -15,7 +15,7 @@ export const annotations = {
   lastApplied: 'kubectl.kubernetes.io/last-applied-configuration',
 } as const
 
-/** Oldest first; equal times by name, so that every reader sees one order. */
+/** Sorts oldest first and breaks ties by name, so that the order is deterministic. */
 export function byAge(a: ReplicaSet, b: ReplicaSet): number {
   const [left, right] = [a.metadata.creationTimestamp ?? '', b.metadata.creationTimestamp ?? '']
   return left === right ? compareText(a.metadata.name, b.metadata.name) : compareText(left, right)
@@ -23,12 +23,12 @@ export function byAge(a: ReplicaSet, b: ReplicaSet): number {
 
 const compareText = (a = '', b = '') => (a < b ? -1 : a > b ? 1 : 0)
 
-/** The set whose template is the Deployment's own; the oldest where several are. */
+/** Returns the oldest ReplicaSet that has the Deployment's template. */
 export function findNewReplicaSet(deployment: Deployment, sets: readonly ReplicaSet[]): ReplicaSet | undefined {
   return [...sets].sort(byAge).find((set) => sameTemplate(set.spec?.template, deployment.spec?.template))
 }
 
-/** Templates are the same but for the hash label that the controller itself adds. */
+/** Compares templates, ignoring the pod-template-hash label. */
 export function sameTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
   return sameJson(withDefaultGrpcServices(withoutHash(a)), withDefaultGrpcServices(withoutHash(b)))
 }
@@ -47,7 +47,7 @@ export const totalOf = (
   field: 'replicas' | 'readyReplicas' | 'availableReplicas' | 'terminatingReplicas',
 ): number => sets.reduce((sum, set) => sum + (set.status?.[field] ?? 0), 0)
 
-/** An int64 to the last digit: an adopted set may bring any number, and the next revision is one more. 0 where there is none. */
+/** Returns the revision, or 0 if there is none. It is a bigint because an adopted ReplicaSet can have any int64. */
 export function revisionOf(object: { metadata: { annotations?: Record<string, string> } }): bigint {
   return parseInt64(object.metadata.annotations?.[annotations.revision] ?? '') ?? 0n
 }

@@ -1,4 +1,4 @@
-/** A Deployment's notes: revision numbers and the annotations that its ReplicaSets carry. Pure. */
+/** Computes the revision numbers and annotations of a Deployment's ReplicaSets. */
 import { cloneJson } from '../../api/clone-json.js'
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
 import { controllerReference } from '../../api/owner.js'
@@ -10,12 +10,12 @@ import { annotations, podTemplateHashLabel, revisionOf } from './replica-sets.js
 const notInherited = new Set<string>(Object.values(annotations))
 export const deploymentKind = { group: 'apps', version: 'v1', kind: 'Deployment' } as const
 
-/** Those of a Deployment's annotations that its sets have too, or of a set's that came from there. */
+/** Returns the annotations that are copied between a Deployment and its ReplicaSets. */
 export function inheritedAnnotations(all: Readonly<Record<string, string>> = {}): Record<string, string> {
   return Object.fromEntries(Object.entries(all).filter(([key]) => !notInherited.has(key)))
 }
 
-/** The annotations that `set` should have as the set of `revision`. A set that served before keeps its old numbers as history. */
+/** Returns the annotations for the ReplicaSet of `revision`. A reused ReplicaSet keeps its earlier revisions in the history annotation. */
 export function annotationsFor(deployment: Deployment, set: ReplicaSet | undefined, revision: bigint): Record<string, string> {
   const next: Record<string, string> = { ...set?.metadata.annotations, ...inheritedAnnotations(deployment.metadata.annotations) }
   const before = set ? revisionOf(set) : 0n
@@ -29,7 +29,7 @@ export function annotationsFor(deployment: Deployment, set: ReplicaSet | undefin
   return next
 }
 
-/** What the Deployment wanted when the set was last sized; proportional scaling reads it. */
+/** Returns the annotations that record the Deployment's size when a ReplicaSet is scaled. Proportional scaling reads them. */
 export function sizeAnnotations(deployment: Deployment): Record<string, string> {
   const { wanted, maxSurge } = boundsOf(deployment)
   return { [annotations.desiredReplicas]: String(wanted), [annotations.maxReplicas]: String(wanted + maxSurge) }

@@ -1,19 +1,16 @@
-/**
- * Going back to an earlier revision on request of the annotation `deprecated.deployment.rollback.to`, which is how a rollback of
- * extensions/v1beta1 reads in apps/v1. Pure.
- */
+/** Implements the annotation `deprecated.deployment.rollback.to`, the apps/v1 form of an extensions/v1beta1 rollback. */
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
 import { compareInt64, parseInt64 } from '../common/int64.js'
 import { annotations, revisionOf, sameTemplate, withoutHash } from './replica-sets.js'
 import { inheritedAnnotations } from './revision.js'
 
 export interface Rollback {
-  /** The Deployment without the request, and with the older template and its annotations where there is one. */
+  /** The Deployment without the rollback annotation. If the revision was found, it has that revision's template and annotations. */
   readonly deployment: Deployment
   readonly event: readonly [type: 'Normal' | 'Warning', reason: string, message: string]
 }
 
-/** The revision asked for: 0 is the one before the present; undefined when none is. */
+/** Returns the requested revision, if any. 0 means the previous revision. */
 export function requestedRollback({ metadata }: Deployment): bigint | undefined {
   return parseInt64(metadata.annotations?.[annotations.rollbackTo] ?? '')
 }

@@ -48,26 +48,26 @@ describe('the new set', () => {
 })
 
 describe('old sets', () => {
-  it('lose unhealthy pods first, then what availability allows', () => {
+  it('lose unhealthy pods first, then as many as maxUnavailable allows', () => {
     const [old, fresh] = [set(4, 2), set(0)]
     expect(shrinkOldSets(deployment(4, { maxSurge: 0, maxUnavailable: 2 }), [old], fresh).map((step) => step.replicas)).toEqual([2])
   })
-  it('keep what must stay available while new pods are not', () => {
+  it('keep minimum availability while new pods are unavailable', () => {
     const [old, fresh] = [set(8), set(5, 0)]
     expect(shrinkOldSets(deployment(10, { maxSurge: 3, maxUnavailable: 2 }), [old], fresh)).toEqual([])
   })
-  it('stay as they are until one that was shrunk a moment ago says what is left', () => {
+  it('are not scaled down again until their status reflects the last scale-down', () => {
     const [old, fresh] = [set(4, 8), set(3, 0)]
     expect(shrinkOldSets(deployment(4, { maxSurge: 3, maxUnavailable: 2 }), [old], fresh)).toEqual([])
   })
-  it('go altogether once the new pods are available', () => {
+  it('scale to zero once the new pods are available', () => {
     const [old, fresh] = [set(1), set(3)]
     expect(shrinkOldSets(deployment(3, { maxSurge: 1, maxUnavailable: 0 }), [old], fresh).map((step) => step.replicas)).toEqual([0])
   })
 })
 
 describe('scaling', () => {
-  it('is noticed by the size a set was made for', () => {
+  it('is detected from the desired-replicas annotation', () => {
     expect(isScalingEvent(deployment(5), [set(3, 3, { 'deployment.kubernetes.io/desired-replicas': '3' })])).toBe(true)
     expect(isScalingEvent(deployment(3), [set(3, 3, { 'deployment.kubernetes.io/desired-replicas': '3' })])).toBe(false)
   })
@@ -75,7 +75,7 @@ describe('scaling', () => {
     const only = set(3)
     expect(proportionalScale(deployment(7), only, [])).toEqual([{ set: only, replicas: 7 }])
   })
-  it('shares out by size, with all pods accounted for', () => {
+  it('distributes all replicas in proportion to size', () => {
     const note = { 'deployment.kubernetes.io/max-replicas': '13' }
     const [old, fresh] = [set(8, 8, note), set(5, 5, note)]
     const steps = proportionalScale(deployment(20, { maxSurge: 3, maxUnavailable: 2 }), fresh, [old])

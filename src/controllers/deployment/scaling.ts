@@ -1,6 +1,5 @@
 /**
- * Which ReplicaSet should have how many pods next. Pure: the controller writes what these functions say.
- * Sources of the rules: the Deployment documentation (rolling update, proportional scaling).
+ * Computes the next size of each ReplicaSet. The rules come from the Deployment documentation on rolling updates and proportional scaling.
  */
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
 import { compareInt64 } from '../common/int64.js'
@@ -12,7 +11,7 @@ export interface Scale {
   readonly replicas: number
 }
 
-/** How many pods the new set should have: as many as maxSurge leaves room for, never fewer than it has. */
+/** Returns the size of the new ReplicaSet. It grows as far as maxSurge allows, up to the desired replicas. */
 export function newSetReplicas(deployment: Deployment, newSet: ReplicaSet, all: readonly ReplicaSet[]): number {
   const { wanted, maxSurge } = boundsOf(deployment)
   if (!isRolling(deployment)) return wanted
@@ -23,8 +22,8 @@ export function newSetReplicas(deployment: Deployment, newSet: ReplicaSet, all: 
 }
 
 /**
- * Steps that shrink the old sets in a rolling update: first pods that are not healthy anyway, then as availability allows. A set
- * that reports more pods than it is to have was shrunk a moment ago: nothing more goes before it says what is left.
+ * Scales down old ReplicaSets by their unhealthy pods first, then as far as availability allows. If a ReplicaSet reports more available
+ * pods than it specifies, its status is stale and nothing is scaled down.
  */
 export function shrinkOldSets(deployment: Deployment, old: readonly ReplicaSet[], newSet: ReplicaSet): Scale[] {
   const { wanted, maxUnavailable } = boundsOf(deployment)
@@ -53,7 +52,7 @@ export function shrinkOldSets(deployment: Deployment, old: readonly ReplicaSet[]
   return sorted.map((set) => ({ set, replicas: sizes.get(set) ?? 0 })).filter(({ set, replicas }) => replicas !== replicasOf(set))
 }
 
-/** True when the wanted number changed since the active sets were last sized: then pods are shared out, not rolled. */
+/** Returns whether spec.replicas has changed since the active ReplicaSets were last scaled. */
 export function isScalingEvent(deployment: Deployment, sets: readonly ReplicaSet[]): boolean {
   const wanted = deployment.spec?.replicas ?? 1
   return sets.some((set) => {
@@ -62,7 +61,10 @@ export function isScalingEvent(deployment: Deployment, sets: readonly ReplicaSet
   })
 }
 
-/** Sizes for all sets when the wanted number changed: one active set takes it all, several share the difference by their size. */
+/**
+ * Returns the ReplicaSet sizes after spec.replicas has changed. If several are active, they share the difference in proportion to their
+ * size.
+ */
 export function proportionalScale(deployment: Deployment, newSet: ReplicaSet | undefined, old: readonly ReplicaSet[]): Scale[] {
   const { wanted, maxSurge } = boundsOf(deployment)
   const all = newSet ? [...old, newSet] : [...old]
@@ -79,13 +81,16 @@ export function proportionalScale(deployment: Deployment, newSet: ReplicaSet | u
   return shareOut(active, allowed - totalReplicas(active), { allowed, existing: deployment.status?.replicas ?? 0 })
 }
 
-/** The rollout has ended, and the wanted number has not changed since: the old sets have nothing to serve any more. */
+/** Returns whether the new ReplicaSet has all desired replicas available, so that the old ones can scale to zero. */
 function isSaturated(newSet: ReplicaSet, wanted: number): boolean {
   const desired = Number(newSet.metadata.annotations?.[annotations.desiredReplicas] ?? Number.NaN)
   return replicasOf(newSet) === wanted && desired === wanted && availableOf(newSet) === wanted
 }
 
-/** Shares `difference` among the sets by their size; growing favours the newest, shrinking the oldest, the first takes the rest. */
+/**
+ * Distributes `difference` in proportion to size, and gives the remainder to the largest ReplicaSet. On a tie, the newest grows first and
+ * the oldest shrinks first.
+ */
 function shareOut(active: readonly ReplicaSet[], difference: number, size: Size): Scale[] {
   const order = [...active].sort((a, b) => {
     const size = replicasOf(b) - replicasOf(a)
@@ -104,13 +109,13 @@ function shareOut(active: readonly ReplicaSet[], difference: number, size: Size)
 }
 
 interface Size {
-  /** Pods that may be there from now on. */
+  /** The new limit on the total number of pods. */
   readonly allowed: number
-  /** Pods that are there. */
+  /** The current number of pods. */
   readonly existing: number
 }
 
-/** One set's part of the difference, measured against the size that the Deployment had when the set was last sized. */
+/** Returns one ReplicaSet's share of the difference, based on the Deployment's size when that ReplicaSet was last scaled. */
 function fraction(set: ReplicaSet, difference: number, given: number, { allowed, existing }: Size): number {
   const before = Number(set.metadata.annotations?.[annotations.maxReplicas] ?? 0) || existing
   const target = allowed === 0 ? 0 : before === 0 ? replicasOf(set) : Math.round((replicasOf(set) * allowed) / before)
@@ -119,7 +124,7 @@ function fraction(set: ReplicaSet, difference: number, given: number, { allowed,
   return difference > 0 ? Math.min(share, left) : Math.max(share, left)
 }
 
-/** Old sets beyond revisionHistoryLimit, oldest revisions first, that have nothing left to do. */
+/** Returns the empty old ReplicaSets that exceed revisionHistoryLimit, oldest revision first. */
 export function setsToForget(deployment: Deployment, old: readonly ReplicaSet[], revision: (set: ReplicaSet) => bigint): ReplicaSet[] {
   const limit = deployment.spec?.revisionHistoryLimit
   if (limit === undefined) return []

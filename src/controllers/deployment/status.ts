@@ -1,4 +1,4 @@
-/** A Deployment's status: counts, the Available and Progressing conditions, and when progress must have been made by. Pure. */
+/** Computes a Deployment's replica counts, conditions and progress deadline. */
 import { timestamp } from '../../base/clock.js'
 import type { Deployment, DeploymentCondition, DeploymentStatus, ReplicaSet } from '../../api/types/apps-v1.js'
 import { withCondition, withoutCondition } from '../../api/conditions.js'
@@ -37,7 +37,7 @@ export function deploymentStatus(
     ...count('readyReplicas', totalOf(all, 'readyReplicas')),
     ...count('availableReplicas', available),
     ...count('unavailableReplicas', totalReplicas(all) - available),
-    // Known only where every set that its controller has seen says it.
+    // The total is known only if every synced ReplicaSet reports the field.
     ...(all.every(({ status }) => status?.terminatingReplicas !== undefined || !status?.observedGeneration)
       ? { terminatingReplicas: totalOf(all, 'terminatingReplicas') }
       : {}),
@@ -46,7 +46,7 @@ export function deploymentStatus(
   }
 }
 
-/** Everything updated, available, and nothing old left. */
+/** Returns whether all replicas are updated and available, and no old ones remain. */
 export function isComplete(deployment: Deployment, status: DeploymentStatus): boolean {
   const wanted = deployment.spec?.replicas ?? 1
   return (
@@ -57,7 +57,7 @@ export function isComplete(deployment: Deployment, status: DeploymentStatus): bo
   )
 }
 
-/** The status with its Progressing and ReplicaFailure conditions: complete, moving, or past its deadline. */
+/** Returns the status with updated Progressing and ReplicaFailure conditions. */
 export function withProgress(
   deployment: Deployment,
   status: DeploymentStatus,
@@ -78,7 +78,7 @@ export function withProgress(
       )
     } else if (hasProgressed(deployment.status, status)) {
       const condition = { type: 'Progressing', status: 'True', reason: 'ReplicaSetUpdated', message: `${name} is progressing.` }
-      // Every step of progress moves lastUpdateTime, from which the deadline counts, even when nothing else changes.
+      // The deadline counts from lastUpdateTime, so any progress updates it, even if the rest of the condition is unchanged.
       conditions =
         old?.status === 'True'
           ? [
@@ -94,7 +94,7 @@ export function withProgress(
       )
     }
   }
-  // What the new set cannot do matters more than what an old one cannot.
+  // A failure of the new ReplicaSet takes precedence over failures of old ones.
   const failure = [...(newSet ? [newSet] : []), ...all]
     .flatMap((set) => set.status?.conditions ?? [])
     .find((condition) => condition.type === 'ReplicaFailure')
@@ -119,7 +119,7 @@ export function hasDeadline(deployment: Deployment): boolean {
   return seconds !== undefined && seconds !== noDeadline
 }
 
-/** Milliseconds until the progress deadline, 0 when it has passed; undefined when none is running. */
+/** Returns the time left until the progress deadline, 0 if it has passed, or undefined if no deadline applies. */
 export function deadlineMs(deployment: Deployment, status: DeploymentStatus, nowMs: number): number | undefined {
   const condition = status.conditions?.find((each) => each.type === 'Progressing')
   if (!hasDeadline(deployment) || !condition) return undefined
@@ -129,7 +129,7 @@ export function deadlineMs(deployment: Deployment, status: DeploymentStatus, now
   return Math.max(0, from + (deployment.spec?.progressDeadlineSeconds ?? 0) * 1000 - nowMs)
 }
 
-/** Sets a condition with both of a Deployment's times. */
+/** Sets a condition with its lastUpdateTime and lastTransitionTime. */
 export function setCondition(
   conditions: readonly DeploymentCondition[] | undefined,
   condition: DeploymentCondition,

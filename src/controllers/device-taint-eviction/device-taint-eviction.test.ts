@@ -40,7 +40,7 @@ describe('device-taint-eviction-controller (KEP-5055)', () => {
     await slices.update({ ...old, spec: slice(1, taints).spec })
   }
 
-  /** A pod on the node, and the claim by which it holds the device. */
+  /** Creates a scheduled pod and the ResourceClaim that holds its device. */
   async function podWithDevice(...tolerations: DeviceToleration[]): Promise<void> {
     const pod = await run.client.resource<Pod>(resources.pods).create({
       metadata: { name: 'p', namespace: 'default' },
@@ -81,7 +81,7 @@ describe('device-taint-eviction-controller (KEP-5055)', () => {
     )
   })
 
-  it('ends a pod whose device gets a NoExecute taint, and says why', async () => {
+  it('evicts a pod whose device gets a NoExecute taint, and reports the reason', async () => {
     await podWithDevice()
     await taintDevice(taint('NoSchedule'))
     await run.settled()
@@ -94,7 +94,7 @@ describe('device-taint-eviction-controller (KEP-5055)', () => {
     await run.eventually(async () => expect(await said()).toEqual(['Marking for deletion']))
   })
 
-  it('waits for the shortest time that the claim tolerates, and stops when the taint goes', async () => {
+  it('waits for the shortest tolerationSeconds, and cancels when the taint is removed', async () => {
     const forSeconds = (tolerationSeconds: number): DeviceToleration => ({ operator: 'Exists', effect: 'NoExecute', tolerationSeconds })
     await podWithDevice(forSeconds(60), forSeconds(30))
     await taintDevice({ ...taint('NoExecute'), timeAdded: timestamp(clock.now()) })
@@ -110,7 +110,7 @@ describe('device-taint-eviction-controller (KEP-5055)', () => {
     await run.eventually(async () => expect(await isLeaving()).toBe(true))
   })
 
-  it('lets a pod stay that tolerates the taint by its effect; a toleration of every effect is for scheduling only', async () => {
+  it('keeps a pod only while it tolerates every NoExecute taint', async () => {
     await podWithDevice({ key: 'broken', operator: 'Exists', effect: 'NoExecute' })
     await taintDevice(taint('NoExecute'))
     await run.settled()
@@ -119,7 +119,7 @@ describe('device-taint-eviction-controller (KEP-5055)', () => {
     await run.eventually(async () => expect(await isLeaving()).toBe(true))
   })
 
-  it('believes the newest slices of a pool', async () => {
+  it('uses only the newest generation of a pool', async () => {
     await podWithDevice()
     await run.client.resource<ResourceSlice>(resources.resourceSlices).create(slice(2))
     await taintDevice(taint('NoExecute'))

@@ -1,6 +1,6 @@
 /**
- * Deletes pods whose claims hold devices with NoExecute taints that the claims do not tolerate (KEP-5055), at once or when the
- * tolerated time is over. Taints come from the drivers' ResourceSlices and from DeviceTaintRules.
+ * Evicts pods whose ResourceClaims hold a device with an untolerated NoExecute taint, or whose toleration has expired (KEP-5055). Taints
+ * come from ResourceSlices and DeviceTaintRules.
  */
 import { keyOf, splitKey } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
@@ -19,7 +19,7 @@ import { RuleReports } from './rule-reports.js'
 const rulesKey = 'rules'
 const slicesByPool = 'slicesByPool'
 const claimsByPool = 'claimsByPool'
-/** Upstream says here, unlike for nodes' taints, no generation. */
+/** Upstream omits observedGeneration here, although it sets it for node taints. */
 const beingEvicted = {
   type: 'DisruptionTarget',
   status: 'True',
@@ -29,7 +29,7 @@ const beingEvicted = {
 const poolKey = ({ driver, pool }: PoolName): string => `${driver}/${pool}`
 
 export function deviceTaintEvictionController(): Controller {
-  /** Pods that are to leave, with their uid; `done` once their deletion was asked for. */
+  /** The pending evictions by pod key. `done` is set once the deletion has been requested. */
   const planned = new Map<string, { readonly uid: string | undefined; readonly done: boolean }>()
   const reports = new RuleReports()
   return {
@@ -121,7 +121,7 @@ function podsEvictedBy(rule: DeviceTaintRule, view: View): Pod[] {
 
 const concern = ({ spec, status }: Pod) => [spec?.nodeName, status?.resourceClaimStatuses]
 
-/** Counts claims that are reserved for this very pod; before it has a node there is nothing to leave. */
+/** Returns the pod's eviction time, based on the ResourceClaims reserved for its UID. Unscheduled pods are never evicted. */
 function podDueMs(pod: Pod, view: View, tainted: (slices: readonly ResourceSlice[]) => readonly ResourceSlice[]): number | undefined {
   if (!pod.spec?.nodeName) return undefined
   const slices = view.lister<ResourceSlice>(resources.resourceSlices)

@@ -1,4 +1,4 @@
-/** When pods have to leave the devices of their claims (KEP-5055). Pure. */
+/** Computes when device taints evict a pod (KEP-5055). */
 import { toleratesDeviceTaint } from '../../api/selectors/device.js'
 import type { Device, DeviceRequestAllocationResult, DeviceTaint, ResourceClaim, ResourceSlice } from '../../api/types/resource-v1.js'
 
@@ -7,7 +7,7 @@ export interface PoolName {
   readonly pool: string
 }
 
-/** The slices of one pool: those of an older generation than the newest say nothing any more. */
+/** Finds a device in the ResourceSlices of one pool, ignoring all but the newest generation. */
 export function deviceIn(slices: readonly ResourceSlice[], name: string): Device | undefined {
   const newest = Math.max(...slices.map(({ spec }) => spec.pool.generation))
   const current = slices.filter(({ spec }) => spec.pool.generation === newest)
@@ -16,7 +16,7 @@ export function deviceIn(slices: readonly ResourceSlice[], name: string): Device
 
 export const evictingTaints = ({ taints = [] }: Device): readonly DeviceTaint[] => taints.filter(({ effect }) => effect === 'NoExecute')
 
-/** The earliest time at which one of the claim's devices wants to be left; undefined when all may stay. */
+/** Returns the earliest eviction time among the ResourceClaim's devices, or undefined if there is none. */
 export function evictionDueMs(claim: ResourceClaim, slicesOf: (pool: PoolName) => readonly ResourceSlice[]): number | undefined {
   const due = (claim.status?.allocation?.devices?.results ?? []).flatMap((result) => {
     const device = deviceIn(slicesOf(result), result.device)
@@ -26,8 +26,8 @@ export function evictionDueMs(claim: ResourceClaim, slicesOf: (pool: PoolName) =
 }
 
 /**
- * A taint counts from the time it was added, the shortest toleration from there. Only tolerations that name the effect hold an
- * eviction off; those for every effect help with scheduling alone.
+ * Returns the taint's timeAdded plus the shortest toleration. Only tolerations that specify NoExecute delay an eviction. A toleration
+ * without an effect applies only to scheduling.
  */
 function taintDueMs(taint: DeviceTaint, { tolerations = [] }: DeviceRequestAllocationResult): number | undefined {
   const used = tolerations.filter((each) => each.effect === 'NoExecute' && toleratesDeviceTaint(each, taint))

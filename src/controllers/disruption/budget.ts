@@ -1,4 +1,4 @@
-/** The arithmetic of a PodDisruptionBudget (policy API, KEP-85): how many pods must be healthy, are, and may be evicted. Pure. */
+/** Computes the desired healthy pods, current healthy pods and allowed disruptions of a PodDisruptionBudget (KEP-85). */
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from '../../api/types/policy-v1.js'
 import type { Condition } from '../../api/types/meta-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -6,7 +6,7 @@ import { timestamp } from '../../base/clock.js'
 import { scaledValue } from '../common/int-or-percent.js'
 import { isPodReady } from '../../api/pods/pod-state.js'
 
-/** An evicted pod that is not being deleted after so long was not evicted after all. */
+/** If a pod is not terminating this long after its eviction, the eviction is assumed to have failed. */
 const deletionTimeoutMs = 2 * 60_000
 
 export interface Expected {
@@ -14,12 +14,14 @@ export interface Expected {
   readonly desiredHealthy: number
 }
 
-/** True when percentages (or maxUnavailable) ask for the pods that the owners want, not just for those that are there. */
+/**
+ * Returns whether the PDB is relative to the scale of the pods' owners. That applies to maxUnavailable and to a percentage in minAvailable.
+ */
 export function asksForScale({ spec }: PodDisruptionBudget): boolean {
   return spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === 'string'
 }
 
-/** `scale`: what the owners of the pods want together, where the budget asks for it. Percentages round up. */
+/** Computes the expected and desired pod counts. `scale` is the total desired replicas of the pods' owners. Percentages round up. */
 export function expectedOf({ spec }: PodDisruptionBudget, pods: number, scale: number): Expected {
   const { maxUnavailable, minAvailable } = spec ?? {}
   if (maxUnavailable !== undefined)
@@ -29,15 +31,15 @@ export function expectedOf({ spec }: PodDisruptionBudget, pods: number, scale: n
 }
 
 export interface Disrupted {
-  /** Pods whose eviction was granted and that are still to go. */
+  /** The pods whose eviction was allowed but that are not terminating yet. */
   readonly pods: Readonly<Record<string, string>>
-  /** Pods that should have gone by now. */
+  /** The pods that were not deleted in time. */
   readonly overdue: readonly Pod[]
-  /** When the next of them is overdue. */
+  /** The delay until the next pod becomes overdue. */
   readonly recheckMs?: number
 }
 
-/** What the eviction API noted in status.disruptedPods, without those that are being deleted or were not deleted in time. */
+/** Returns status.disruptedPods without the pods that are terminating or overdue. */
 export function disruptedOf({ status }: PodDisruptionBudget, pods: readonly Pod[], nowMs: number): Disrupted {
   const noted = status?.disruptedPods
   const still: Record<string, string> = {}
@@ -60,7 +62,7 @@ export function disruptedOf({ status }: PodDisruptionBudget, pods: readonly Pod[
   return { pods: still, overdue, ...(recheckMs === undefined ? {} : { recheckMs }) }
 }
 
-/** Ready, not being deleted, and no eviction under way. */
+/** Counts the ready pods that are neither terminating nor being evicted. */
 export function healthyOf(pods: readonly Pod[], disrupted: Disrupted): number {
   return pods.filter((pod) => isPodReady(pod) && !pod.metadata.deletionTimestamp && disrupted.pods[pod.metadata.name ?? ''] === undefined)
     .length
@@ -73,7 +75,7 @@ export function budgetStatus(
   disrupted: Disrupted,
   nowMs: number,
 ): PodDisruptionBudgetStatus {
-  // Without an expected pod nothing is allowed: the first pods are safe until this has been worked out for them.
+  // Allow no disruptions while no pods are expected. This protects the first pods until the status includes them.
   const disruptionsAllowed = expectedPods > 0 ? Math.max(0, currentHealthy - desiredHealthy) : 0
   const allowed = disruptionsAllowed > 0
   return {
@@ -96,12 +98,12 @@ export function budgetStatus(
   }
 }
 
-/** When the numbers cannot be had, nothing may be evicted. */
+/** Returns a status that blocks all evictions, for use when the counts cannot be computed. */
 export function failSafeStatus(budget: PodDisruptionBudget, message: string, nowMs: number): PodDisruptionBudgetStatus {
   return {
     ...budget.status,
     disruptionsAllowed: 0,
-    // The numbers beside it are of the generation that they were worked out for.
+    // Keep the old observedGeneration, because the counts are still the old ones.
     conditions: withAllowed(
       budget,
       { status: 'False', reason: 'SyncFailed', message, observedGeneration: budget.status?.observedGeneration || undefined },

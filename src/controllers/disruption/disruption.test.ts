@@ -41,7 +41,7 @@ describe('a budget', () => {
       conditions: [{ status: 'True', reason: 'SufficientPods' }],
     })
   })
-  it('counts out pods whose eviction is under way, for two minutes', () => {
+  it('treats a pod that is being evicted as unhealthy for two minutes', () => {
     const pod = (name: string, more = {}): Pod => ({
       metadata: { name, ...more },
       status: { conditions: [{ type: 'Ready', status: 'True' }] },
@@ -98,7 +98,7 @@ describe('disruption-controller', () => {
     expect(await status()).toMatchObject({ expectedPods: 10, desiredHealthy: 7, disruptionsAllowed: 0 })
   })
 
-  it('takes in what the eviction API has noted', async () => {
+  it('accounts for evictions recorded by the Eviction API', async () => {
     const { status, client, settled, list, clock } = await start({ minAvailable: 3 })
     expect(await status()).toMatchObject({ disruptionsAllowed: 1 })
     const [one, two] = (await list<Pod>(resources.pods, 'default')).map((pod) => pod.metadata.name ?? '')
@@ -113,7 +113,7 @@ describe('disruption-controller', () => {
     await clock.advance(0)
   })
 
-  it('is on the safe side with owners that have no size', async () => {
+  it('allows no disruptions if an owner has no scale subresource', async () => {
     const { status, client, settled, list } = await start({ maxUnavailable: 1 })
     for (const pod of await list<Pod>(resources.pods, 'default')) {
       const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: 'gone', uid: 'x', controller: true }]
@@ -126,7 +126,7 @@ describe('disruption-controller', () => {
     expect(await status()).toMatchObject({ disruptionsAllowed: 0, conditions: [condition] })
   })
 
-  it('says of a pod that several budgets match it', async () => {
+  it('warns when several budgets match a pod', async () => {
     const { budgets, client, settled, list } = await start({ minAvailable: 1 })
     await budgets.create({
       metadata: { name: 'c', namespace: 'default' },
@@ -140,7 +140,7 @@ describe('disruption-controller', () => {
     expect(said.map(({ involvedObject, count }) => [involvedObject.name, count])).toEqual([[pod?.metadata.name, 1]])
   })
 
-  it('takes DisruptionTarget back after two minutes', async () => {
+  it('resets a stale DisruptionTarget condition after two minutes', async () => {
     const { client, settled, list, clock } = await start({ minAvailable: 1 })
     const [pod] = await list<Pod>(resources.pods, 'default')
     const name = pod?.metadata.name ?? ''

@@ -1,6 +1,6 @@
 /**
- * Works out how many pods of each PodDisruptionBudget may be evicted; the eviction API grants by that. Also takes the condition
- * DisruptionTarget back from pods that were to be disrupted and were not.
+ * Computes the allowed disruptions of each PodDisruptionBudget, which the Eviction API enforces. It also resets the DisruptionTarget
+ * condition of pods that were never deleted.
  */
 import { findCondition } from '../../api/conditions.js'
 import { type GroupVersionResource, keyOf } from '../../api/object.js'
@@ -20,9 +20,9 @@ import type { Controller, Outcome, View } from '../controller.js'
 import { asksForScale, budgetStatus, disruptedOf, expectedOf, failSafeStatus, healthyOf } from './budget.js'
 import { Scales } from './scale.js'
 
-/** After so long without a deletion the pod is not going to be disrupted (KEP-3329). */
+/** A DisruptionTarget condition is stale if the pod is not deleted within this time (KEP-3329). */
 const staleMs = 2 * 60_000
-/** Before the key of a pod. Keys of budgets have one slash, these two. */
+/** Distinguishes pod keys from PDB keys in the queue. */
 const podPrefix = 'pod/'
 
 export function disruptionController(): Controller {
@@ -39,12 +39,12 @@ export function disruptionController(): Controller {
   const keysOfPod = (pod: Pod, view: View, change: string): readonly string[] => {
     const budgets = view.lister<PodDisruptionBudget>(resources.podDisruptionBudgets).list(pod.metadata.namespace)
     const keys = budgets.filter((budget) => selectorOf(budget).matches(pod.metadata.labels)).map(keyOf)
-    // Of a change this is called with the old pod too.
+    // An update also calls this with the old pod. Record the event only for the new one.
     if (keys.length > 1 && view.lister<Pod>(resources.pods).get(keyOf(pod)) === pod) sayAmbiguous(pod, keys, view)
     const now = paced(keys, view, paceOf(view))
     return change !== 'delete' && isDisruptionTarget(pod) ? [...now, podPrefix + keyOf(pod)] : now
   }
-  /** Owners' sizes matter to every budget of their namespace that selects their pods. */
+  /** An owner's scale affects every PDB that selects its pods. */
   const keysOfOwner = (namespace: string, labels: Readonly<Record<string, string>> | undefined, view: View): readonly string[] =>
     view
       .lister<PodDisruptionBudget>(resources.podDisruptionBudgets)
@@ -82,7 +82,7 @@ export function disruptionController(): Controller {
   }
 }
 
-/** The eviction API refuses such a pod. */
+/** Records a warning, because the Eviction API rejects a pod that has several PDBs. */
 function sayAmbiguous(pod: Pod, budgets: readonly string[], view: View): void {
   const message = `The pod matches more than one PodDisruptionBudget: ${budgets.join(', ')}`
   view.events.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', 'MultiplePodDisruptionBudgets', message)
@@ -125,7 +125,7 @@ async function syncBudget(budget: PodDisruptionBudget, pods: readonly Pod[], sca
 
 async function write(budget: PodDisruptionBudget, status: PodDisruptionBudgetStatus, view: View): Promise<void> {
   if (sameJson(status, budget.status ?? {})) return
-  // The eviction API writes here too: with the resource version that was read, neither loses what the other has noted.
+  // The Eviction API also writes this status. The resourceVersion check keeps either writer from overwriting the other.
   await view.client.resource<PodDisruptionBudget>(resources.podDisruptionBudgets).updateStatus({ ...budget, status })
 }
 

@@ -1,6 +1,6 @@
 /**
- * How many pods the owners of some pods want together. Built-in owners are read from the caches; any other kind is asked through
- * its scale subresource (KEP-85: budgets over arbitrary controllers).
+ * Sums the desired replicas of the owners of a set of pods. Built-in owners come from the caches. Other kinds are read through their scale
+ * subresource (KEP-85).
  */
 import { apiVersionOf, parseApiVersion } from '../../api/object.js'
 import { StatusError } from '../../api/status.js'
@@ -11,12 +11,12 @@ import { resources } from '../../client/resources.js'
 import { controllerOf } from '../../api/owner.js'
 import type { View } from '../controller.js'
 
-/** How long what an API group serves is remembered. */
+/** How long discovery results are cached. */
 const discoveryMs = 30_000
 
 export interface OwnersScale {
   readonly scale: number
-  /** Nobody manages some of the pods. */
+  /** Whether any pod has no controller. */
   readonly hasUnmanaged: boolean
 }
 
@@ -29,7 +29,7 @@ interface Served {
 export class Scales {
   readonly #served = new Map<string, Served>()
 
-  /** Throws an Error that says which pod's owner has no scale. */
+  /** Returns the total scale. Throws if an owner is missing or has no scale subresource. */
   async of(pods: readonly Pod[], view: View): Promise<OwnersScale> {
     const known = new Map<string, number>()
     let hasUnmanaged = false
@@ -39,7 +39,7 @@ export class Scales {
       else if (!known.has(owner.uid)) {
         const found = await this.#scaleOf(pod.metadata.namespace ?? '', owner, view)
         if (!found) throw new Error(`found no controllers for pod "${pod.metadata.name}"`)
-        // Several ReplicaSets may be of one Deployment, which counts once.
+        // Count a Deployment once, even if it has several ReplicaSets.
         known.set(owner.uid, known.has(found.uid) ? 0 : found.scale)
         if (found.uid !== owner.uid && !known.has(found.uid)) known.set(found.uid, 0)
       }
@@ -106,7 +106,7 @@ function pathOf(apiVersion: string): string {
   return of.group === '' ? `/api/${of.version}` : `/apis/${apiVersionOf(of)}`
 }
 
-/** Undefined when it is not there. */
+/** Returns undefined for a 404 response. */
 async function getJson(path: string, view: View): Promise<unknown> {
   const response = await view.client.raw({ method: 'GET', path })
   if (response.status === 404) return undefined

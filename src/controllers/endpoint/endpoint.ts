@@ -1,6 +1,6 @@
 /**
- * Writes the Endpoints object of every Service with a selector: one address a ready pod, unready ones apart. The object is there
- * also when it is empty, and goes with its Service. What somebody made for a Service without a selector is left alone.
+ * Maintains the Endpoints object of every Service that has a selector. The object exists even if it is empty, and is deleted with its
+ * Service. The Endpoints of a Service without a selector are not modified.
  */
 import { keyOf, splitKey } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -18,10 +18,10 @@ import type { Controller, Outcome, View } from '../controller.js'
 import { addressesMax, countAddresses, subsetsOf, truncate } from './subsets.js'
 
 const managedByLabel = 'endpoints.kubernetes.io/managed-by'
-/** An address that is written costs as much as ten pods that are looked at: the largest object is written once a second at most. */
+/** For pacing, writing an address counts as reconciling ten pods. The largest object is then written at most once a second. */
 const costPerAddress = 10
 const overCapacityAnnotation = 'endpoints.kubernetes.io/over-capacity'
-/** Endpoints that are somebody's lock, from before Leases: they have no Service and are none of ours. */
+/** Marks an Endpoints object as a legacy leader election lock. It has no Service and must not be deleted. */
 export const leaderAnnotation = 'control-plane.alpha.kubernetes.io/leader'
 
 export interface EndpointOptions {
@@ -41,7 +41,7 @@ export function endpointController({ batchPeriodMs = 0 }: EndpointOptions = {}):
         toKeys: (object, view) => batched(memory?.members.podKeys(object as Pod) ?? [], batchPeriodMs, view),
         changed: changesEndpoints,
       },
-      // Endpoints that are deleted are made again.
+      // Recreate deleted Endpoints.
       { resource: resources.endpoints, toKeys: (object, _view, change) => (change === 'delete' ? [keyOf(object)] : []) },
     ],
     start(view) {
@@ -51,7 +51,7 @@ export function endpointController({ batchPeriodMs = 0 }: EndpointOptions = {}):
         latest: new Latest(view.informer<Endpoints>(resources.endpoints)),
         pace: new Pace(view.clock),
       }
-      // Their Service may have gone while nobody looked.
+      // A Service may have been deleted while the controller was not running.
       for (const endpoints of view.lister<Endpoints>(resources.endpoints).list()) {
         if (!endpoints.metadata.annotations?.[leaderAnnotation]) view.enqueue(keyOf(endpoints))
       }
@@ -87,12 +87,12 @@ async function reconcile(key: string, view: View, { members, times, latest, pace
   const wanted = desired(service, pods, present, triggerTime)
   if (!wanted) return undefined
   await write(view, wanted, present, latest)
-  // The object is written whole: what it costs grows with its addresses.
+  // Each write sends the whole object, so its cost grows with the number of addresses.
   pace.ran(key, countAddresses(wanted.subsets ?? []) * costPerAddress)
   return undefined
 }
 
-/** The object as it should be; undefined when it is so already. The trigger time alone is no reason to write. */
+/** Returns the desired Endpoints, or undefined if no update is needed. A new trigger time alone does not cause an update. */
 export function desired(
   service: Service,
   pods: readonly Pod[],

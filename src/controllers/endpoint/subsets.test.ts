@@ -33,7 +33,7 @@ const pod = (
 const ips = (list: readonly { ip: string }[] | undefined) => (list ?? []).map(({ ip }) => ip)
 
 describe('subsets of Endpoints', () => {
-  it('share what serves the same ports, and split where a named port differs', () => {
+  it('group addresses by port, and split where a named port differs', () => {
     const subsets = subsetsOf(
       service({
         ports: [
@@ -49,14 +49,14 @@ describe('subsets of Endpoints', () => {
       [[{ name: 'b', port: 9, protocol: 'TCP' }], ['10.1.0.1', '10.1.0.2']],
     ])
   })
-  it('keep unready pods apart, or not where the Service publishes them', () => {
+  it('list unready pods separately unless publishNotReadyAddresses is set', () => {
     const pods = [pod('p', '10.1.0.1'), pod('q', '10.1.0.2', { ready: false })]
     const [apart] = subsetsOf(service({ ports: [{ port: 80 }] }), pods)
     expect([ips(apart?.addresses), ips(apart?.notReadyAddresses)]).toEqual([['10.1.0.1'], ['10.1.0.2']])
     const [all] = subsetsOf(service({ ports: [{ port: 80 }], publishNotReadyAddresses: true }), pods)
     expect([ips(all?.addresses), all?.notReadyAddresses]).toEqual([['10.1.0.1', '10.1.0.2'], undefined])
   })
-  it('leave out pods that have ended or are ending', () => {
+  it('omit finished and terminating pods', () => {
     const pods = [pod('p', '10.1.0.1', { going: true }), pod('q', '10.1.0.2', { phase: 'Failed' })]
     expect(subsetsOf(service({ ports: [{ port: 80 }] }), pods)).toEqual([])
     const published = subsetsOf(service({ ports: [{ port: 80 }], publishNotReadyAddresses: true }), pods)
@@ -78,7 +78,7 @@ describe('Endpoints over capacity (KEP-1904)', () => {
     const cut = truncate(subsetsOf(service({ ports: [{ port: 80 }] }), many))
     expect(cut.map(({ addresses, notReadyAddresses }) => [addresses?.length, notReadyAddresses?.length])).toEqual([[995, 5]])
   })
-  it('say so in an annotation, and write nothing when the present object is so', () => {
+  it('are annotated as truncated, and are not rewritten if unchanged', () => {
     const first = desired(service({ ports: [{ port: 80 }] }), many, undefined, '2026-01-01T00:00:00Z') as Endpoints
     expect(first.metadata.annotations).toEqual({
       'endpoints.kubernetes.io/over-capacity': 'truncated',
@@ -94,7 +94,7 @@ describe('Endpoints over capacity (KEP-1904)', () => {
 })
 
 describe('labels of Endpoints', () => {
-  it('are the labels of the Service, who manages them, and whether it is headless', () => {
+  it('are the labels of the Service plus the managed-by and headless labels', () => {
     const labels = (spec: Service['spec']) => desired(service(spec, { team: 'x' }), [], undefined, undefined)?.metadata.labels
     expect(labels({})).toEqual({ team: 'x', 'endpoints.kubernetes.io/managed-by': 'endpoint-controller' })
     expect(labels({ clusterIP: 'None' })).toHaveProperty(['service.kubernetes.io/headless'], '')

@@ -1,19 +1,19 @@
 /**
- * The subsets of an Endpoints object. Pure. Addresses that serve one and the same set of ports share a subset; an address stands
- * in a subset once, ready or not; everything is sorted, so that equal worlds give equal objects.
+ * Builds the subsets of an Endpoints object. Ports with the same addresses share a subset, which lists each address once. The result is
+ * sorted, so that equal inputs produce equal objects.
  */
 import type { EndpointAddress, EndpointPort, EndpointSubset, Pod, Service } from '../../api/types/core-v1.js'
 import { familyOf, hostnameIn, isEndpoint, isHeadless, podIps, targetPort } from '../common/service-pods.js'
 import { isPodReady } from '../../api/pods/pod-state.js'
 import { orderPorts } from '../common/port-order.js'
 
-/** More addresses than this are cut off and the object says so (KEP-1904). */
+/** An object with more addresses is truncated and annotated as over capacity (KEP-1904). */
 export const addressesMax = 1000
 
 interface Entry {
   readonly address: EndpointAddress
   readonly ready: boolean
-  /** Undefined: a headless Service without ports. */
+  /** Undefined for a headless Service without ports. */
   readonly port: EndpointPort | undefined
 }
 
@@ -41,7 +41,7 @@ export function subsetsOf(service: Service, pods: readonly Pod[]): EndpointSubse
   return pack(entries)
 }
 
-/** The pod's address of the Service's first family; a headless Service without families takes the pod's first. */
+/** Returns the pod's address in the Service's primary IP family. A headless Service without ipFamilies uses the pod's first address. */
 function addressOf(service: Service, pod: Pod): EndpointAddress | undefined {
   const [family = service.spec?.clusterIP && !isHeadless(service) ? familyOf(service.spec.clusterIP) : undefined] =
     service.spec?.ipFamilies ?? []
@@ -66,7 +66,7 @@ interface Serving {
   readonly addresses: Map<string, Entry>
 }
 
-/** Gathers addresses by port, then ports by what serves them. */
+/** Groups addresses by port, and then merges the ports that have the same addresses. */
 function pack(entries: readonly Entry[]): EndpointSubset[] {
   const byPort = new Map<string, Serving>()
   for (const entry of entries) {
@@ -74,7 +74,7 @@ function pack(entries: readonly Entry[]): EndpointSubset[] {
     let serving = byPort.get(key)
     if (!serving) byPort.set(key, (serving = { port: entry.port, addresses: new Map() }))
     const at = addressKey(entry.address)
-    // Two pods of one address and port: ready wins.
+    // If an address appears twice for a port, the ready entry wins.
     if (!serving.addresses.get(at)?.ready) serving.addresses.set(at, entry)
   }
   const groups = new Map<string, { ports: EndpointPort[]; addresses: Entry[] }>()
@@ -108,7 +108,7 @@ export function countAddresses(subsets: readonly EndpointSubset[]): number {
   return subsets.reduce((sum, each) => sum + (each.addresses?.length ?? 0) + (each.notReadyAddresses?.length ?? 0), 0)
 }
 
-/** At most `max` addresses: ready ones first, each subset keeping its share. The same subsets when they fit. */
+/** Truncates the subsets proportionally to `max` addresses in total. Unready addresses are dropped first. */
 export function truncate(subsets: readonly EndpointSubset[], max = addressesMax): readonly EndpointSubset[] {
   if (countAddresses(subsets) <= max) return subsets
   const ready = subsets.reduce((sum, each) => sum + (each.addresses?.length ?? 0), 0)

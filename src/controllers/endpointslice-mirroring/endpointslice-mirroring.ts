@@ -1,6 +1,6 @@
 /**
- * Shows Endpoints that were made by hand, of Services without a selector, as EndpointSlices too, so that proxies need to look at
- * slices only. Endpoints labelled endpointslice.kubernetes.io/skip-mirror=true are left out.
+ * Mirrors the Endpoints of Services without a selector to EndpointSlices, so that proxies need to watch only EndpointSlices. It skips
+ * Endpoints labeled endpointslice.kubernetes.io/skip-mirror=true.
  */
 import { keyOf } from '../../api/object.js'
 import type { Endpoints, Service } from '../../api/types/core-v1.js'

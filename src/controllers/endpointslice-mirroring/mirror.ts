@@ -1,4 +1,4 @@
-/** The slices that show an Endpoints object which somebody made by hand. Pure. One slice a subset and address family. */
+/** Computes the EndpointSlices that mirror an Endpoints object, one for each set of ports and IP family. */
 import type { EndpointAddress, EndpointPort as OldPort, Endpoints } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort, EndpointSlice } from '../../api/types/discovery-v1.js'
 import { controllerReference } from '../../api/owner.js'
@@ -15,7 +15,7 @@ const endpointsKind = { group: '', version: 'v1', kind: 'Endpoints' }
 export interface Mirrored {
   readonly changes: SliceChanges
   readonly invalidAddresses: number
-  /** Beyond what one subset may have. */
+  /** The number of addresses that exceeded the limit per subset. */
   readonly surplusAddresses: number
 }
 
@@ -82,7 +82,7 @@ function changesFor(endpoints: Endpoints, groups: Map<string, Group>, present: r
   for (const slice of present) {
     const key = groupKey(slice.addressType, slice.ports)
     const group = groups.get(key)
-    // Of several with the same ports, one is enough.
+    // Keep only one slice for each set of ports.
     if (!group || seen.has(key)) changes.remove.push(slice)
     else {
       seen.add(key)
@@ -91,7 +91,7 @@ function changesFor(endpoints: Endpoints, groups: Map<string, Group>, present: r
     }
   }
   for (const [key, group] of groups) if (!seen.has(key)) changes.create.push(sliceFor(endpoints, group, max))
-  // A slice that goes can become one that comes, if the family (immutable) is the same.
+  // Turn a delete and a create into one update if the immutable addressType is the same.
   changes.create = changes.create.filter((made) => {
     const at = changes.remove.findIndex((old) => old.addressType === made.addressType)
     const [old] = at < 0 ? [] : changes.remove.splice(at, 1)
@@ -131,5 +131,5 @@ function isSame(slice: EndpointSlice, wanted: EndpointSlice): boolean {
 
 const sorted = (slice: EndpointSlice): Endpoint[] => [...(slice.endpoints ?? [])].sort((a, b) => (identityOf(a) < identityOf(b) ? -1 : 1))
 
-/** The API server takes no others; Endpoints from before its validation may hold them. */
+/** The API server validates addresses, but Endpoints that predate the validation can hold invalid ones. */
 const isIp = (ip: string): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(ip) || (ip.includes(':') && /^[0-9a-fA-F:.]+$/.test(ip))

@@ -1,12 +1,12 @@
-/** What a pod is in a slice of a Service. Pure. */
+/** Converts pods to EndpointSlice endpoints and ports. */
 import type { Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort } from '../../api/types/discovery-v1.js'
 import { familyOf, hostnameIn, isHeadless, podIps, targetPort, type Family } from '../common/service-pods.js'
 import { isPodReady } from '../../api/pods/pod-state.js'
 
 /**
- * A terminating pod is never ready, so that a client that knows no other condition leaves it alone, unless the Service publishes
- * everything; whether it still answers is `serving` (KEP-1672).
+ * Builds a pod's endpoint. Unless publishNotReadyAddresses is set, a terminating pod is never `ready`, so clients that check only that
+ * condition avoid it. `serving` reports its actual readiness (KEP-1672).
  */
 export function endpointOf(service: Service, pod: Pod, node: Node | undefined, family: Family): Endpoint {
   const serving = isPodReady(pod)
@@ -24,7 +24,7 @@ export function endpointOf(service: Service, pod: Pod, node: Node | undefined, f
   }
 }
 
-/** The ports of the Service as this pod has them; a named target port may differ from pod to pod. */
+/** Resolves the Service's ports for one pod. A named target port can differ between pods. */
 export function portsOf(service: Service, pod: Pod): EndpointPort[] {
   const ports: EndpointPort[] = []
   for (const port of service.spec?.ports ?? []) {
@@ -36,7 +36,7 @@ export function portsOf(service: Service, pod: Pod): EndpointPort[] {
   return ports
 }
 
-/** Equal for equal sets of ports, in whatever order. */
+/** Returns a key for a set of ports that does not depend on their order. */
 export function portMapKey(ports: readonly EndpointPort[] | undefined): string {
   return (ports ?? [])
     .map(({ name, port, protocol, appProtocol }) => [name ?? '', port ?? '', protocol ?? '', appProtocol ?? ''].join('\0'))
@@ -44,12 +44,12 @@ export function portMapKey(ports: readonly EndpointPort[] | undefined): string {
     .join('\n')
 }
 
-/** What makes an endpoint the same one in the next sync, whatever its conditions. */
+/** Returns a key that identifies an endpoint across syncs, regardless of its conditions. */
 export function identityOf({ addresses, hostname, targetRef }: Endpoint): string {
   return [hostname ?? '', targetRef?.namespace ?? '', targetRef?.name ?? '', ...addresses].join('\0')
 }
 
-/** The address families of a Service's slices. One without families was made before dual stack. */
+/** Returns the IP families of a Service's slices. A Service without ipFamilies predates dual-stack. */
 export function familiesOf(service: Service): readonly Family[] {
   const { ipFamilies, clusterIP } = service.spec ?? {}
   if (ipFamilies?.length) return ipFamilies as Family[]

@@ -47,7 +47,7 @@ describe('Services and their endpoints, on an API server', () => {
     (await slices()).flatMap(({ endpoints }) => endpoints ?? []).map((each) => [each.addresses[0], each.conditions?.ready, each.zone])
   const endpoints = () => run.get<Endpoints>(resources.endpoints, 'default', 's')
 
-  it('follow pods, readiness and the selector, and go with the Service', async () => {
+  it('follow pods, readiness and the selector, and are deleted with the Service', async () => {
     await makeService({ selector: { app: 'a' }, ports: [{ port: 80 }] })
     await makePod('p', '10.1.0.1')
     await makePod('q', '10.1.0.2', { ready: false })
@@ -68,7 +68,7 @@ describe('Services and their endpoints, on an API server', () => {
     )
   })
 
-  it('are those of the pods that have the labels now, whatever they had', async () => {
+  it('follow changes to pod labels', async () => {
     await makeService({ selector: { app: 'a' }, ports: [{ port: 80 }] })
     for (const [name, ip] of [
       ['p', '10.1.0.1'],
@@ -91,7 +91,7 @@ describe('Services and their endpoints, on an API server', () => {
     await run.eventually(async () => expect(await ips()).toEqual([['10.1.0.1'], ['10.1.0.1']]))
   })
 
-  it('are written once for pods that come together, never twice for one', async () => {
+  it('list concurrently created pods in one slice without duplicates', async () => {
     await makeService({ selector: { app: 'a' }, ports: [{ port: 80 }] })
     await Promise.all(Array.from({ length: 30 }, (_, i) => makePod(`p${i}`, `10.1.0.${i}`)))
     await run.eventually(async () => expect(await shown()).toHaveLength(30))
@@ -109,7 +109,7 @@ describe('Services and their endpoints, on an API server', () => {
     await run.eventually(async () => expect(await shown()).toEqual([['10.1.0.1', true, undefined]]))
   })
 
-  it('have hints by the zones of the nodes where the Service asks for them, and lose them with a zone', async () => {
+  it('have topology hints on request, and lose them when only one zone remains', async () => {
     const nodes = run.client.resource<Node>(resources.nodes)
     const status = { allocatable: { cpu: '4' }, conditions: [{ type: 'Ready', status: 'True' }] }
     await nodes.create({ metadata: { name: 'm', labels: { 'topology.kubernetes.io/zone': 'y' } } })

@@ -1,6 +1,6 @@
 /**
- * Writes the EndpointSlices of every Service with a selector, one kind of slice an address family and set of ports. The slices go
- * with their Service (garbage collection).
+ * Maintains the EndpointSlices of every Service that has a selector, with separate slices for each IP family and set of ports. The garbage
+ * collector deletes them with their Service.
  */
 import { keyOf } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -40,7 +40,7 @@ export function endpointSliceController({ endpointsPerSliceMax = 100, batchPerio
         toKeys: (object, view) => batched(memory?.members.podKeys(object as Pod) ?? [], batchPeriodMs, view),
         changed: changesEndpoints,
       },
-      // A node's zone is read when its pods change; slices are not rewritten for it, unless their hints go by the zones' CPU.
+      // A node update syncs only Services with topology aware routing. Other slices pick up a new zone when their pods change.
       {
         resource: resources.nodes,
         toKeys: (object, _view, change) => [
@@ -105,7 +105,7 @@ interface Sync {
   readonly max: number
 }
 
-/** True when it had anything to write. */
+/** Returns whether any slice was written. */
 async function sync(key: string, { service, pods, view, memory, max }: Sync): Promise<boolean> {
   const { times, writes, waiting, routing } = memory
   const triggerTime = times.observe(key, service, pods)
@@ -127,14 +127,14 @@ async function sync(key: string, { service, pods, view, memory, max }: Sync): Pr
     total.update.push(...hinted.update)
     total.remove.push(...hinted.remove)
   }
-  // A Service that is going gets no new slices: the garbage collector could miss them.
+  // Create no slices for a terminating Service, because the garbage collector could miss them.
   if (service.metadata.deletionTimestamp) total.create = []
   try {
     await writeSlices(key, total, { view, writes, triggerTime })
   } catch (error) {
     const message = `Error updating Endpoint Slices for Service ${key}: ${messageOf(error)}`
     const about = { ...service, apiVersion: 'v1', kind: 'Service' }
-    // A conflict says only that the cache was behind.
+    // A conflict only means that the cache was stale.
     if (!hasReason(error, 'Conflict')) view.events.event(about, 'Warning', 'FailedToUpdateEndpointSlices', message)
     throw error
   }
@@ -142,7 +142,7 @@ async function sync(key: string, { service, pods, view, memory, max }: Sync): Pr
   return total.create.length + total.update.length + total.remove.length > 0
 }
 
-/** What of a node counts for topology aware routing. */
+/** Returns the node fields that affect topology aware routing. */
 const capacity = ({ metadata, status }: Node) => [
   metadata.labels,
   status?.allocatable?.cpu,
@@ -151,11 +151,11 @@ const capacity = ({ metadata, status }: Node) => [
 
 interface Grouped {
   groupsOf(family: Family): PortGroup[]
-  /** Nodes that are not known (yet); their pods were left out. */
+  /** The nodes that are not in the cache. Their pods were omitted. */
   readonly missingNodes: ReadonlySet<string>
 }
 
-/** The pods by the ports they have. A pod on an unknown node is left out, unless the Service wants to show everything. */
+/** Groups pods by their resolved ports. A pod on an unknown node is omitted unless publishNotReadyAddresses is set. */
 function group(service: Service, pods: readonly Pod[], view: View): Grouped {
   const nodes = view.lister<Node>(resources.nodes)
   const byPorts = new Map<string, { ports: PortGroup['ports']; pods: Pod[] }>()
@@ -195,7 +195,7 @@ class WaitingForNodes {
     else this.#byNode.set(node, new Set([key]))
   }
 
-  /** Takes the keys that waited for it. */
+  /** Removes and returns the keys of the Services that were waiting for the node. */
   arrived(node: string): readonly string[] {
     const keys = this.#byNode.get(node)
     this.#byNode.delete(node)

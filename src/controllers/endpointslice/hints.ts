@@ -1,11 +1,11 @@
-/** Hints that keep traffic near, as a Service's trafficDistribution asks (KEP-4444, KEP-3015). Pure. */
+/** Computes the endpoint hints for a Service's trafficDistribution (KEP-4444, KEP-3015). */
 import type { Endpoint, EndpointHints, EndpointSlice } from '../../api/types/discovery-v1.js'
 import { sameJson } from '../../api/same-json.js'
 import type { SliceChanges } from './slices.js'
 
 const close: ReadonlySet<string> = new Set(['PreferClose', 'PreferSameZone', 'PreferSameNode'])
 
-/** Adds the right hints to what is written, and slices to what is updated whose hints alone are wrong. */
+/** Sets the hints on the slices to write, and adds updates for unchanged slices whose hints are wrong. */
 export function withHints(
   changes: SliceChanges,
   unchanged: readonly EndpointSlice[],
@@ -23,7 +23,7 @@ export function withHints(
 
 function hint(endpoint: Endpoint, trafficDistribution: string | undefined): Endpoint {
   const isClose = trafficDistribution !== undefined && close.has(trafficDistribution)
-  // Proxies look at ready endpoints only: a hint of another one is left as it is, which spares a write.
+  // Proxies use only the hints of ready endpoints. Leaving the others alone saves a write.
   if (isClose && !endpoint.conditions?.ready) return endpoint
   const { hints: _, ...plain } = endpoint
   if (!isClose) return plain

@@ -20,7 +20,7 @@ const named = (changes: SliceChanges, prefix = 'a'): EndpointSlice[] =>
 const sizes = (slices: EndpointSlice[]) => slices.map(({ metadata, endpoints }) => [metadata.name, endpoints?.length])
 
 describe('the slices of a Service', () => {
-  it('hold at most so many endpoints', () => {
+  it('hold at most the maximum number of endpoints', () => {
     expect(run([], range(0, 25)).create.map(({ endpoints }) => endpoints?.length)).toEqual([10, 10, 5])
   })
   it('are written only when their own endpoints change', () => {
@@ -29,7 +29,7 @@ describe('the slices of a Service', () => {
     const { create, update, remove } = run(present, [...range(0, 3), endpoint(3, false), ...range(4, 25)])
     expect([create, sizes(update), remove]).toEqual([[], [['a0', 10]], []])
   })
-  it('are filled where they change anyway, before others are touched', () => {
+  it('receive new endpoints first if they need an update anyway', () => {
     const present = named(run([], range(0, 25)))
     const { create, update } = run(present, range(2, 27))
     expect([create, sizes(update)]).toEqual([[], [['a0', 10]]])
@@ -40,7 +40,7 @@ describe('the slices of a Service', () => {
     const { create, update } = run(present, range(0, 31))
     expect([create.map(({ endpoints }) => endpoints?.length), update]).toEqual([[6], []])
   })
-  it('never vanish: one without endpoints stays', () => {
+  it('include a placeholder when there are no endpoints', () => {
     const empty = run([], [])
     expect(empty.create.map(({ ports: p, endpoints }) => [p, endpoints])).toEqual([[[], []]])
     expect(run(named(empty), [])).toEqual({ create: [], update: [], remove: [] })
@@ -48,7 +48,7 @@ describe('the slices of a Service', () => {
     const { create, update, remove } = run(present, [])
     expect([create, sizes(update), remove]).toEqual([[], [['a0', 0]], []])
   })
-  it('of ports that nobody has any more become slices of the new ports', () => {
+  it('are reused when the ports change', () => {
     const present = named(run([], range(0, 3)))
     const { create, update, remove } = run(present, [], { groups: [{ ports: [{ name: '', port: 81 }], endpoints: range(0, 3) }] })
     expect([create, update.map(({ metadata, ports: p }) => [metadata.name, p]), remove]).toEqual([
@@ -57,7 +57,7 @@ describe('the slices of a Service', () => {
       [],
     ])
   })
-  it('of an older Service of the same name are removed, not reused', () => {
+  it('are deleted if they belong to an earlier Service with the same name', () => {
     const present = named(run([], range(0, 3), { service: { ...service, metadata: { ...service.metadata, uid: 'old' } } }))
     const { create, update, remove } = run(present, range(0, 3))
     expect([create.length, update, sizes(remove)]).toEqual([1, [], [['a0', 3]]])
@@ -84,12 +84,12 @@ describe('an endpoint', () => {
     },
   })
   const node: Node = { metadata: { name: 'n', labels: { 'topology.kubernetes.io/zone': 'z' } } }
-  it('serves while it ends, but is not ready (KEP-1672)', () => {
+  it('is serving but not ready while its pod terminates (KEP-1672)', () => {
     expect(endpointOf(service, pod(true), node, 'IPv4').conditions).toEqual({ ready: false, serving: true, terminating: true })
     const published = { ...service, spec: { publishNotReadyAddresses: true } }
     expect(endpointOf(published, pod(true, 'False'), node, 'IPv4').conditions).toEqual({ ready: true, serving: false, terminating: true })
   })
-  it('says where it is', () => {
+  it('has the address, hostname, node and zone of its pod', () => {
     expect(endpointOf(service, pod(false), node, 'IPv6')).toMatchObject({ addresses: ['fd00::1'], hostname: 'h', nodeName: 'n', zone: 'z' })
   })
 })
@@ -105,7 +105,7 @@ describe('hints (KEP-4444)', () => {
     expect(hints('PreferSameNode')).toEqual({ forZones: [{ name: 'z' }], forNodes: [{ name: 'n' }] })
     expect(hints('Elsewhere')).toBeUndefined()
   })
-  it('go when they are no longer asked for, and cost no write while they are right', () => {
+  it('are removed with trafficDistribution, and cause no write while they are correct', () => {
     const hinted = withHints(none, [slice([placed])], 'PreferClose').update
     expect(withHints(none, hinted, 'PreferClose').update).toEqual([])
     expect(withHints(none, hinted, undefined).update[0]?.endpoints).toEqual([placed])

@@ -1,7 +1,6 @@
 /**
- * How the endpoints of a Service lie in its slices. Pure. What is in a slice stays there, so that a change rewrites as few slices
- * as it can: endpoints that are new go to slices that change anyway, then to the fullest unchanged one that has room for all of
- * them, then to new slices. The price are slices that are not full.
+ * Distributes a Service's endpoints over its slices with as few writes as possible, at the cost of partly filled slices. Existing endpoints
+ * never move. New ones go to slices that need an update anyway, then to the fullest slice with room for all of them, then to new slices.
  */
 import type { Service } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort, EndpointSlice } from '../../api/types/discovery-v1.js'
@@ -31,7 +30,7 @@ export interface SliceChanges {
 export interface Layout {
   readonly service: Service
   readonly family: Family
-  /** Slices of this family, those being deleted left out. */
+  /** The existing slices of this IP family that are not being deleted. */
   readonly present: readonly EndpointSlice[]
   readonly groups: readonly PortGroup[]
   /** --max-endpoints-per-slice. */
@@ -91,7 +90,7 @@ function fill({ service, family, ports, endpoints, slices, max }: Filling, chang
   changes.update.push(...touched)
 }
 
-/** The endpoints of a slice that are still wanted, as they are now; they are taken out of `desired`. */
+/** Returns the current state of the slice's endpoints that are still desired, and removes them from `desired`. */
 function keep(slice: EndpointSlice, desired: Map<string, Endpoint>): { kept: Endpoint[]; changed: boolean } {
   const kept: Endpoint[] = []
   let changed = false
@@ -125,7 +124,7 @@ function fullestWithRoom(slices: readonly EndpointSlice[], count: number, max: n
   return best
 }
 
-/** A Service always has a slice, if an empty one without ports: clients then know that there is nothing. */
+/** Keeps an empty placeholder slice, so that clients can see that the Service has no endpoints. */
 function keepOne(service: Service, family: Family, changes: SliceChanges): void {
   const placeholder = newSlice(service, family, [])
   const [only, ...others] = changes.remove
@@ -142,7 +141,7 @@ function keepOne(service: Service, family: Family, changes: SliceChanges): void 
 
 const isEmpty = (slice: EndpointSlice): boolean => !slice.ports?.length && !slice.endpoints?.length
 
-/** A slice that would be made takes the place of one that would go: one write instead of two. */
+/** Turns each pair of a delete and a create into one update. */
 function recycle(service: Service, changes: SliceChanges): void {
   changes.remove = changes.remove.filter((old) => {
     if (!isControlledBy(old, service)) return true

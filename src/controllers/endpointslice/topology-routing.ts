@@ -16,18 +16,18 @@ interface Routing {
   readonly unchanged: readonly EndpointSlice[]
 }
 
-/** Decides which hints a Service's slices get: by its annotation (which goes first) or by its trafficDistribution. */
+/** Decides which hints a Service's slices get. The topology annotation takes precedence over trafficDistribution. */
 export class TopologyRouting {
   readonly #view: View
   #shares: { readonly value: Shares | undefined } | undefined
-  /** Services that ask for hints by the zones' CPU: whether each has them, last we looked. */
+  /** For each Service that requests topology aware routing, whether the last sync enabled hints. */
   readonly #isOn = new Map<string, boolean>()
 
   constructor(view: View) {
     this.#view = view
   }
 
-  /** The Services whose hints depend on the nodes. */
+  /** Invalidates the zone shares, and returns the Services whose hints depend on them. */
   nodesChanged(): Iterable<string> {
     this.#shares = undefined
     return this.#isOn.keys()
@@ -49,7 +49,7 @@ export class TopologyRouting {
     this.#isOn.delete(key)
   }
 
-  /** Once when hints come, and with each look while there are none: the event's count and age tell that it goes on. */
+  /** Records one event when hints are enabled. While they are disabled, it records one on every sync, to show that the problem persists. */
   #say(key: string, service: Service, family: Family, off: string | undefined): void {
     const isOn = off === undefined
     const wasOn = this.#isOn.get(key)

@@ -26,7 +26,7 @@ const even = new Map([
 ])
 
 describe('topology aware routing (KEP-2433)', () => {
-  it('goes by the CPU of ready workers in each zone', () => {
+  it('weights each zone by the CPU of its ready worker nodes', () => {
     expect([...(zoneShares([node('a', '2'), node('b', '4'), node('a', '2'), node('b', '9', 'False')]) ?? [])]).toEqual([
       ['a', 0.5],
       ['b', 0.5],
@@ -43,7 +43,7 @@ describe('topology aware routing (KEP-2433)', () => {
     ])
     expect([allocate(even, 3), allocate(even, 1)]).toEqual([undefined, undefined])
   })
-  it('gives endpoints of a zone with many to one with few', () => {
+  it('reassigns endpoints from a zone with a surplus to one with a deficit', () => {
     const { changes, off } = withTopologyHints({ ...none, create: [slice('a', 'a', 'a', 'b')] }, [], even)
     expect([hints(changes.create), off]).toEqual([{ a: 2, b: 2 }, undefined])
     const three = new Map([
@@ -61,7 +61,7 @@ describe('topology aware routing (KEP-2433)', () => {
     const { create } = withTopologyHints({ ...none, create: [slice('a', 'a', 'b', 'b')] }, [], even).changes
     expect(withTopologyHints(none, create, even)).toEqual({ changes: none })
   })
-  it('is off, its hints taken away, where it cannot be done', () => {
+  it('removes the hints if its requirements are not met', () => {
     const { create } = withTopologyHints({ ...none, create: [slice('a', 'a', 'b', 'b')] }, [], even).changes
     const { changes, off } = withTopologyHints(none, create, undefined)
     expect([hints(changes.update), changes.update.length, off !== undefined]).toEqual([{}, 1, true])

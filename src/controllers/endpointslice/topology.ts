@@ -1,7 +1,6 @@
 /**
- * Hints of topology aware routing (KEP-2433): every zone gets a share of a Service's endpoints as large as its share of the
- * nodes' CPU, so that traffic stays in its zone and no endpoint is loaded by more than a fifth above the mean. Where that cannot
- * be done there are no hints at all. Pure.
+ * Computes hints for topology aware routing (KEP-2433). Each zone gets endpoints in proportion to its allocatable CPU, so that traffic
+ * stays in the zone. If an endpoint would get over 20% more than the average load, no hints are set.
  */
 import { quantityMilliValue } from '../../api/quantity.js'
 import type { Node } from '../../api/types/core-v1.js'
@@ -15,7 +14,10 @@ const zoneLabel = 'topology.kubernetes.io/zone'
 
 export type Shares = ReadonlyMap<string, number>
 
-/** Each zone's share of the CPU of ready workers; undefined when a node's is not known, or there is but one zone. */
+/**
+ * Returns each zone's share of the CPU of ready worker nodes. Returns undefined if a node lacks a zone or CPU, or if there are fewer than
+ * two zones.
+ */
 export function zoneShares(nodes: readonly Node[]): Shares | undefined {
   const cpu = new Map<string, number>()
   let total = 0
@@ -37,7 +39,7 @@ interface Allocation {
   readonly desired: number
 }
 
-/** How many of so many endpoints each zone should have; undefined when a zone would have too few. */
+/** Returns the number of endpoints for each zone, or undefined if a zone would have too few. */
 export function allocate(shares: Shares, endpoints: number): ReadonlyMap<string, Allocation> | undefined {
   const minima = new Map([...shares].map(([zone, share]) => [zone, Math.ceil((share * endpoints) / (1 + overloadMax))]))
   const sum = [...minima.values()].reduce((total, minimum) => total + minimum, 0)
@@ -84,7 +86,7 @@ class Zones {
     this.#allocations = allocations
   }
 
-  /** Counts the hints of a slice that need not be written; false when it must be. */
+  /** Counts a slice's existing hints if they are valid. Returns false if the slice must be updated. */
   keep(slice: EndpointSlice): boolean {
     const counts = new Map<string, number>()
     for (const endpoint of slice.endpoints ?? []) {
@@ -103,7 +105,7 @@ class Zones {
     return true
   }
 
-  /** A copy of the slice whose ready endpoints are for their own zones. */
+  /** Returns a copy of the slice in which each ready endpoint is hinted for its own zone. */
   assign(slice: EndpointSlice): EndpointSlice {
     const endpoints = (slice.endpoints ?? []).map(({ hints: _, ...endpoint }): Endpoint => {
       if (!isReady(endpoint) || !endpoint.zone) return endpoint
@@ -114,7 +116,7 @@ class Zones {
     return { ...slice, endpoints }
   }
 
-  /** Gives endpoints of zones with many to zones with few. */
+  /** Reassigns endpoints from zones with a surplus to zones with a deficit. */
   balance(): void {
     for (;;) {
       const to = this.#neediest()
@@ -147,7 +149,7 @@ class Zones {
     return neediest
   }
 
-  /** The zone with most above what it should have. Unless another falls short, only a whole endpoint too many is given away. */
+  /** Returns the zone with the largest surplus. With `onlyWhole`, the surplus must be at least one endpoint. */
   #richest(onlyWhole: boolean): string | undefined {
     let richest: string | undefined
     let most = 0

@@ -1,4 +1,4 @@
-/** Finds and writes the slices of a Service; shared with the mirroring of Endpoints. */
+/** Finds and writes the EndpointSlices of a Service. The mirroring controller uses it too. */
 import { keyOf } from '../../api/object.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import { resources } from '../../client/resources.js'
@@ -17,7 +17,7 @@ export function indexSlices(view: View): void {
   })
 }
 
-/** The slices of the Service `key` that `manager` keeps. */
+/** Returns the Service's slices that are managed by `manager`. */
 export function slicesOf(view: View, key: string, manager: string): readonly EndpointSlice[] {
   return view.lister<EndpointSlice>(resources.endpointSlices).by(serviceIndex, `${manager}/${key}`)
 }
@@ -51,7 +51,9 @@ export async function writeSlices(key: string, changes: SliceChanges, { view, wr
   }
 }
 
-/** Upstream's controllers write protobuf, which has no empty lists: the slice of a Service without pods says null. */
+/**
+ * Omits empty lists to match upstream, whose controllers write protobuf. The slice of a Service without pods then has null in those fields.
+ */
 function withoutEmptyLists({ endpoints, ports, ...slice }: EndpointSlice): EndpointSlice {
   return { ...slice, ...(endpoints?.length ? { endpoints } : {}), ...(ports?.length ? { ports } : {}) } as EndpointSlice
 }

@@ -20,7 +20,7 @@ describe('ephemeral-volume-controller (KEP-1698)', () => {
       spec: { containers: [{ name: 'c', image: 'i' }], volumes: [{ name: 'v', ephemeral: { volumeClaimTemplate } }] },
     })
 
-  it("says at the pod that its claim is somebody else's", async () => {
+  it('records an event if the PVC exists but the pod does not own it', async () => {
     await run.client
       .resource<PersistentVolumeClaim>(resources.persistentVolumeClaims)
       .create({ metadata: { name: 'p-v', namespace: 'default' }, spec })
@@ -29,7 +29,7 @@ describe('ephemeral-volume-controller (KEP-1698)', () => {
     await run.eventually(async () => expect((await said())[0]).toMatch(/^FailedBinding: ephemeral volume v: .*not created for pod/))
   })
 
-  it('makes the claim of an ephemeral volume, the pod its owner, and again when it is deleted', async () => {
+  it('creates a PVC owned by the pod, and recreates it after deletion', async () => {
     await makePod()
     const claim = () => run.get<PersistentVolumeClaim>(resources.persistentVolumeClaims, 'default', 'p-v')
     const first = await run.eventually(claim)

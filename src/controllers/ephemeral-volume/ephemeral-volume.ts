@@ -1,4 +1,4 @@
-/** Makes the claims of pods' generic ephemeral volumes (KEP-1698). They are the pod's and go with it (garbage collection). */
+/** Creates the PVCs for generic ephemeral volumes (KEP-1698). The pod owns them, so they are garbage collected with it. */
 import { keyOf } from '../../api/object.js'
 import type { PersistentVolumeClaim, Pod, Volume } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
@@ -19,12 +19,12 @@ export function ephemeralVolumeController(): Controller {
       {
         resource: resources.pods,
         toKeys: (object, _view, change) => (change !== 'delete' && ephemeralVolumes(object as Pod).length > 0 ? [keyOf(object)] : []),
-        // A pod's volumes do not change: there is nothing to do that was not there at first.
+        // A pod's volumes are immutable.
         changed: () => false,
       },
       {
         resource: resources.persistentVolumeClaims,
-        // One that is deleted while its pod stays is made again.
+        // Recreate a PVC that is deleted while its pod still exists.
         toKeys: (object, view, change) =>
           change === 'delete'
             ? podsOfClaim(view, keyOf(object))

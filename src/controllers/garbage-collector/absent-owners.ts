@@ -3,8 +3,8 @@ import type { Identity } from './node.js'
 const remembered = 500
 
 /**
- * Owners that a live read (or their deletion) has shown to be absent, so that each of thousands of dependents need not ask
- * again. A uid never comes back, so this never gets stale; the oldest are forgotten first.
+ * Caches owners that are known not to exist, to save a live read for each dependent. UIDs are never reused, so entries cannot become stale.
+ * The oldest entries are evicted first.
  */
 export class AbsentOwners {
   readonly #keys = new Set<string>()

@@ -1,7 +1,7 @@
 /**
- * What is done about one object of the graph. What watches have brought is trusted for what is there (its deletion would wake
- * the dependents again); that something is absent is believed only after a live read. A write holds only for the state that it
- * was decided on, so a stale cache costs a try, never an object.
+ * Processes one node of the dependency graph. The cache is enough to show that an owner exists, because its deletion would requeue the
+ * dependents. Only a live read can show that it is absent. Writes have preconditions, so a stale cache causes a retry and never a wrong
+ * deletion.
  */
 import type { KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -14,10 +14,10 @@ import { foregroundFinalizer, type Identity, type Node, orphanFinalizer, refersT
 import { classify, type Verdict, verdictOn } from './references.js'
 import { deleteKnown, type Located, patchMetadata, readLive } from './writer.js'
 
-/** Dependents that are freed of an owner at once. */
+/** The number of dependents to orphan concurrently. */
 const orphansAtOnce = 20
 
-/** Nothing can be decided now, and a later try may. */
+/** Signals that the object cannot be processed yet and should be retried. */
 export class Undecided extends Error {
   override readonly name = 'Undecided'
 }
@@ -26,7 +26,7 @@ export interface CollectorDeps {
   readonly client: Client
   readonly graph: Graph
   readonly kinds: Kinds
-  /** The object as the watch last brought it. */
+  /** Returns the object from the informer cache. */
   cached(node: Node): KubeObject | undefined
   /** Puts the node on the queue. */
   attemptToDelete(node: Node): void
@@ -39,7 +39,7 @@ export class Collector {
     this.#deps = deps
   }
 
-  /** Whether the object goes, loses references or stays. */
+  /** Checks the object's owners, and deletes it or removes owner references if necessary. */
   async attemptToDelete(node: Node): Promise<void> {
     if (!node.resource) return this.#verify(node)
     if (node.isBeingDeleted && !node.isDeletingDependents) return
@@ -61,7 +61,7 @@ export class Collector {
       const kept = new Set(verdict.keep.map(({ uid }) => uid))
       const judged = new Set(object.metadata.ownerReferences?.map(({ uid }) => uid))
       return patchMetadata(client, at, object, ({ metadata: { ownerReferences = [] } }) => ({
-        // An owner that came meanwhile was not judged: it stays.
+        // Keep any owner that was added after the references were classified.
         ownerReferences: ownerReferences.filter(({ uid }) => kept.has(uid) || !judged.has(uid)),
       }))
     }
@@ -75,7 +75,7 @@ export class Collector {
     if (live) await deleteKnown(client, at, live, verdict.policy)
   }
 
-  /** Frees the dependents of the owner, then lets the owner go. */
+  /** Removes the owner reference from all dependents, and then removes the owner's orphan finalizer. */
   async attemptToOrphan(node: Node): Promise<void> {
     const { client, cached } = this.#deps
     if (!node.resource) return
@@ -95,7 +95,7 @@ export class Collector {
     await this.#removeFinalizer(located(node.identity, node.resource), orphanFinalizer)
   }
 
-  /** An object that was deleted in the foreground goes when nothing blocks it any more. */
+  /** Completes a foreground deletion once no dependent blocks it. */
   async #finishForeground(node: Node, at: Located, object: KubeObject): Promise<void> {
     const blocking = [...node.blockingDependents()]
     if (blocking.length === 0) return this.#removeFinalizer(at, foregroundFinalizer, object)
@@ -111,14 +111,14 @@ export class Collector {
     )
   }
 
-  /** An owner known by hearsay: it is there and its watch will bring it, or it is absent. */
+  /** Checks whether a virtual node, which is known only from owner references, exists. */
   async #verify({ identity }: Node): Promise<void> {
     const found = await this.#live(identity)
     if (!found) return this.#deps.graph.absent(identity)
     throw new Undecided(`${identity.kind} ${identity.name} exists, but the watch has not reported it yet`)
   }
 
-  /** undefined: absent, by a live read. */
+  /** Returns the owner, or undefined if it is confirmed to be absent. */
   async #ownerOf(reference: OwnerReference, node: Node): Promise<KubeObject | undefined> {
     const { graph, cached } = this.#deps
     const { apiVersion, kind, name, uid } = reference
@@ -137,7 +137,7 @@ export class Collector {
 
   async #live(identity: Identity): Promise<KubeObject | undefined> {
     const resource = await this.#deps.kinds.find(identity.apiVersion, identity.kind)
-    // Also a kind that is gone for good ends here: what it owned stays, as upstream has it.
+    // This includes permanently removed kinds. Their dependents are kept, as they are upstream.
     if (!resource) throw new Undecided(`the API server does not serve the kind ${identity.kind} in ${identity.apiVersion}`)
     // A cluster-scoped object cannot have a namespaced owner; there is no namespace in which to look for it.
     if (resource.namespaced && identity.namespace === '')

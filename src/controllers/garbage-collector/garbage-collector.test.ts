@@ -37,7 +37,7 @@ describe('garbage-collector-controller', () => {
     }
   }
 
-  it('deletes a chain of dependents in the background, of whatever kinds', async () => {
+  it('deletes a chain of dependents of different kinds in the background', async () => {
     const { client, maps, map, names, list, settled } = await start()
     const a = await map('a')
     const b = await map('b', [ownedBy(a)])
@@ -49,7 +49,7 @@ describe('garbage-collector-controller', () => {
     expect(await list(resources.secrets, 'default')).toEqual([])
   })
 
-  it('takes only the reference away while another owner stays', async () => {
+  it('only removes the reference while another owner exists', async () => {
     const { maps, map, settled } = await start()
     const [a, b] = [await map('a'), await map('b')]
     await map('c', [ownedBy(a), ownedBy(b)])
@@ -62,7 +62,7 @@ describe('garbage-collector-controller', () => {
     await expect(maps.get('default', 'c')).rejects.toMatchObject({ reason: 'NotFound' })
   })
 
-  it('does not take an object of the same name for the owner', async () => {
+  it('does not mistake an object with the same name for the owner', async () => {
     const { map, names, settled } = await start()
     await map('a')
     await map('c', [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'a', uid: '11111111-2222-3333-4444-555555555555' }])
@@ -70,7 +70,7 @@ describe('garbage-collector-controller', () => {
     expect(await names()).toEqual(['a'])
   })
 
-  it('frees dependents of what is deleted with propagationPolicy Orphan', async () => {
+  it('orphans dependents with propagationPolicy Orphan', async () => {
     const { maps, map, names, settled } = await start()
     const a = await map('a')
     await map('b', [ownedBy(a)])
@@ -81,7 +81,7 @@ describe('garbage-collector-controller', () => {
     expect((await maps.get('default', 'b')).metadata.ownerReferences).toBeUndefined()
   })
 
-  it('orphans the pods of a Job that is deleted without a word on them, as its API has always done', async () => {
+  it('orphans the dependents of a Job that is deleted without a propagationPolicy', async () => {
     const { client, map, names, list, settled } = await start()
     const jobs = client.resource<Job>(resources.jobs)
     const template = { spec: { restartPolicy: 'Never' as const, containers: [{ name: 'c', image: 'i' }] } }
@@ -94,7 +94,7 @@ describe('garbage-collector-controller', () => {
     expect(await names()).toEqual(['m'])
   })
 
-  it('lets an owner deleted in the foreground wait for the dependents that block it, and only for those', async () => {
+  it('waits only for blocking dependents in a foreground deletion', async () => {
     const { maps, map, names, settled } = await start()
     const a = await map('a')
     await map('blocking', [ownedBy(a, { blockOwnerDeletion: true })], ['example.com/hold'])
@@ -109,7 +109,7 @@ describe('garbage-collector-controller', () => {
     expect(await names()).toEqual(['other'])
   })
 
-  it('breaks a circle of owners that are all deleted in the foreground', async () => {
+  it('breaks an ownership cycle in a foreground deletion', async () => {
     const { maps, map, names, settled } = await start()
     const a = await map('a')
     const b = await map('b', [ownedBy(a, { blockOwnerDeletion: true })])
@@ -121,7 +121,7 @@ describe('garbage-collector-controller', () => {
     expect(await names()).toEqual([])
   })
 
-  it('refuses an owner in another namespace, with an event', async () => {
+  it('treats an owner in another namespace as absent, and records an event', async () => {
     const { client, maps, map, names, list, settled } = await start()
     await client.resource(resources.namespaces).create({ metadata: { name: 'other' } })
     const far = await maps.create({ metadata: { namespace: 'other', name: 'far' } })
@@ -146,7 +146,7 @@ describe('garbage-collector-controller', () => {
     expect((await client.resource(resources.namespaces).get('', 'other')).metadata.deletionTimestamp).toBeUndefined()
   })
 
-  it('leaves objects alone whose owner is of a kind that nobody serves', async () => {
+  it('keeps objects whose owner has a kind that is not served', async () => {
     const { clock, map, names, settled } = await start()
     await map('c', [{ apiVersion: 'example.com/v1', kind: 'Thing', name: 'x', uid: '11111111-2222-3333-4444-555555555555' }])
     await clock.advance(60_000)
@@ -154,7 +154,7 @@ describe('garbage-collector-controller', () => {
     expect(await names()).toEqual(['c'])
   })
 
-  it('finds what lost its owner while nobody was looking', async () => {
+  it('collects dependents whose owner was deleted before the controller started', async () => {
     const clock = new VirtualClock()
     running = await runTestControllers({
       controllers: [garbageCollector(new ObjectMonitors())],

@@ -1,7 +1,4 @@
-/**
- * garbage-collector-controller: objects whose owners are all gone are deleted; deletions in the foreground and with orphans run
- * their course (API concepts: owners and dependents, cascading deletion).
- */
+/** Deletes objects whose owners no longer exist, and implements foreground and orphan cascading deletion. */
 import type { ObjectMonitors } from '../common/object-monitors.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { Collector, Undecided } from './collector.js'
@@ -12,7 +9,7 @@ import { WatchedResources } from './watched-resources.js'
 const retryMsMin = 5
 const retryMsMax = 1_000_000
 
-/** Keys of the queue: what to attempt, and the uid. */
+/** A queue key is one of these action prefixes followed by a UID. */
 const toDelete = 'delete/'
 const toVerify = 'verify/'
 const toOrphan = 'orphan/'
@@ -25,7 +22,7 @@ interface Running {
 
 export function garbageCollector(monitors: ObjectMonitors): Controller {
   let running: Running | undefined
-  /** Nodes that nothing could be decided about, and how often. */
+  /** The retry count of each key that could not be decided yet. */
   const undecided = new Map<string, number>()
   return {
     name: 'garbage-collector-controller',
@@ -72,7 +69,7 @@ async function attempt(key: string, { graph, collector }: Running): Promise<void
   const node = graph.get(uid)
   if (!node) return
   if (what === toOrphan) return collector.attemptToOrphan(node)
-  // What was to be verified has been seen meanwhile: at the start that is so for nearly every owner.
+  // The watch has reported the virtual node in the meantime. At startup, this is true of nearly every owner.
   if (what === toVerify && node.isObserved) return
   return collector.attemptToDelete(node)
 }

@@ -44,7 +44,7 @@ function graphWithLog() {
 }
 
 describe('the graph of owners', () => {
-  it('has an owner that was not seen verified, and forgets it with its last dependent', () => {
+  it('verifies an unobserved owner, and drops it with its last dependent', () => {
     const { graph, taken } = graphWithLog()
     graph.observe(maps, object('b', [owner('a')]))
     expect(taken()).toEqual(['delete a?'])
@@ -52,7 +52,7 @@ describe('the graph of owners', () => {
     expect(graph.size).toBe(0)
   })
 
-  it('wakes the dependents of what is gone, and remembers that it is', () => {
+  it('enqueues the dependents of a deleted object, and caches it as absent', () => {
     const { graph, taken } = graphWithLog()
     graph.observe(maps, object('a'))
     graph.observe(maps, object('b', [owner('a')]))
@@ -70,7 +70,7 @@ describe('the graph of owners', () => {
     expect(taken()).toEqual([])
   })
 
-  it('starts a deletion in the foreground with the dependents, and looks again whenever one has gone or blocks no more', () => {
+  it('starts a foreground deletion with the dependents, and requeues the owner when one stops blocking', () => {
     const { graph, taken } = graphWithLog()
     const going = { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['foregroundDeletion'] }
     graph.observe(maps, object('a'))
@@ -86,13 +86,13 @@ describe('the graph of owners', () => {
     expect([...(graph.get('a')?.blockingDependents() ?? [])]).toEqual([])
   })
 
-  it('frees the dependents of what is deleted with the orphan finalizer', () => {
+  it('orphans the dependents of an object deleted with the orphan finalizer', () => {
     const { graph, taken } = graphWithLog()
     graph.observe(maps, object('a', [], { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['orphan'] }))
     expect(taken()).toEqual(['orphan a'])
   })
 
-  it('refuses an owner in another namespace, whichever of the two is seen first', () => {
+  it('rejects an owner in another namespace, whichever object is observed first', () => {
     const first = graphWithLog()
     first.graph.observe(maps, object('a', [], { namespace: 'other' }))
     first.graph.observe(maps, object('b', [owner('a')]))
@@ -104,14 +104,14 @@ describe('the graph of owners', () => {
     expect(second.taken()).toEqual(['invalid b of a', 'delete b'])
   })
 
-  it('takes a cluster-scoped owner from every namespace', () => {
+  it('accepts a cluster-scoped owner of a namespaced object', () => {
     const { graph, taken } = graphWithLog()
     graph.observe(roles, object('r', [], { namespace: undefined }))
     graph.observe(maps, object('b', [owner('r', { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole' })]))
     expect(taken()).toEqual([])
   })
 
-  it('tries each place where dependents say an unseen owner is before it is given up', () => {
+  it('tries each identity that dependents use for an unobserved owner', () => {
     const { graph, taken } = graphWithLog()
     graph.observe(maps, object('b', [owner('a', { name: 'one' })]))
     graph.observe(maps, object('c', [owner('a', { name: 'two' })]))
@@ -121,7 +121,7 @@ describe('the graph of owners', () => {
     expect(graph.get('a')?.identity.name).toBe('two')
   })
 
-  it('does not lose a seen object to a reference that places it wrongly', () => {
+  it('keeps an observed object despite a reference with the wrong name', () => {
     const { graph, taken } = graphWithLog()
     graph.observe(maps, object('a'))
     graph.observe(maps, object('b', [owner('a', { name: 'wrong' })]))

@@ -1,9 +1,9 @@
 /**
- * Who owns whom, kept from watch events. Pure bookkeeping: what must be looked at is given to `work`, nothing is read or written.
+ * The dependency graph, built from watch events. It does no I/O and reports the nodes to process to `work`.
  *
- * An owner that is referred to and not (yet) seen is in the graph as a node without resource; whoever works on it reads it live
- * and reports by `absent` when there is no such object. References are taken at their word only once the owner was seen: two
- * dependents may place the same uid differently, and a made-up reference must not cost a foreign object its life.
+ * An owner that is referenced but not yet observed is a virtual node, which has no resource. The collector reads it live and calls `absent`
+ * if it does not exist. References are not trusted until the owner is observed. Two dependents can use different names for one UID, and a
+ * forged reference must not cause the deletion of an unrelated object.
  */
 import { apiVersionOf, type KubeObject } from '../../api/object.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
@@ -12,11 +12,11 @@ import { AbsentOwners } from './absent-owners.js'
 import { foregroundFinalizer, hasFinalizer, type Identity, Node, orphanFinalizer, refersTo, sameIdentity } from './node.js'
 
 export interface GraphWork {
-  /** Whether it must go, or lose references, is to be found out. */
+  /** Enqueues the node for a check of its owners. */
   attemptToDelete(node: Node): void
-  /** Its dependents are to be freed from it. */
+  /** Enqueues the node to have its dependents orphaned. */
   attemptToOrphan(node: Node): void
-  /** It names an owner in another namespace, which there cannot be. */
+  /** Reports that the node references an owner in another namespace, which is invalid. */
   invalidNamespace(node: Node, owner: Identity): void
 }
 
@@ -37,7 +37,7 @@ export class Graph {
     return this.#nodes.get(uid)
   }
 
-  /** The object was added or changed. `old` is its former state where that is known. */
+  /** Records that an object was added or updated. `old` is its previous state, if known. */
   observe(resource: DiscoveredResource, object: KubeObject, old?: KubeObject): void {
     const identity = identityOf(resource, object)
     let node = this.#nodes.get(identity.uid)
@@ -50,13 +50,13 @@ export class Graph {
     this.#react(node, object, isNew ? undefined : old)
   }
 
-  /** The object is gone. */
+  /** Records that an object was deleted. */
   remove(uid: string): void {
     const node = this.#nodes.get(uid)
     if (node) this.#remove(node, node.identity)
   }
 
-  /** A live read has shown that there is no object of this identity (there may be one with the same uid elsewhere). */
+  /** Records that a live read found no object with this identity. The UID may still exist under another identity. */
   absent(identity: Identity): void {
     const node = this.#nodes.get(identity.uid)
     if (!node) return
@@ -75,14 +75,14 @@ export class Graph {
     this.#work.attemptToDelete(node)
   }
 
-  /** Dependents of an owner that is known to be absent. */
+  /** Caches the owner as absent and enqueues its dependents. */
   #orphaned(owner: Identity, dependents: readonly Node[]): void {
     if (dependents.length === 0) return
     this.absentOwners.add(owner)
     for (const dependent of dependents) this.#work.attemptToDelete(dependent)
   }
 
-  /** A node that was known by hearsay is seen (for the first time): those that placed it wrongly must be judged. */
+  /** Sets a node's observed identity. If the node was virtual, it enqueues the dependents whose references do not match. */
   #place(node: Node, identity: Identity, resource: DiscoveredResource): void {
     if (!node.isObserved && !sameIdentity(node.identity, identity))
       for (const dependent of partition(node.dependents, identity).others) {
@@ -103,14 +103,14 @@ export class Graph {
     const has = new Map(owners.map((owner) => [owner.uid, owner]))
     for (const owner of before) {
       const now = has.get(owner.uid)
-      // An owner that waits for its blocking dependents may have been waiting for this one.
+      // This dependent may have been blocking the owner's foreground deletion.
       if (owner.blockOwnerDeletion && !now?.blockOwnerDeletion) this.#wake(owner.uid)
       if (!now) this.#disown(node, owner.uid)
     }
     if (this.#addToOwners(node, added) && (isNew || added.length > 0)) this.#work.attemptToDelete(node)
   }
 
-  /** Whether one of the owners is not where the reference says. */
+  /** Links the node to its owners. Returns true if any reference does not match its owner's identity. */
   #addToOwners(node: Node, owners: readonly OwnerReference[]): boolean {
     let doubtful = false
     for (const owner of owners) {
@@ -141,11 +141,11 @@ export class Graph {
     const owner = this.#nodes.get(uid)
     if (!owner) return
     owner.removeDependent(node)
-    // Nobody refers to it and nobody has seen it: there is nothing to know about it.
+    // Drop a virtual node that has no dependents left.
     if (!owner.isObserved && owner.dependents.size === 0) this.#nodes.delete(uid)
   }
 
-  /** A deletion that begins, with a word on what is to become of the dependents. */
+  /** Handles the start of an orphan or foreground deletion. */
   #react(node: Node, object: KubeObject, old: KubeObject | undefined): void {
     if (begins(object, old, orphanFinalizer)) return this.#work.attemptToOrphan(node)
     if (!begins(object, old, foregroundFinalizer)) return
@@ -180,7 +180,10 @@ function sameOwners(a: readonly OwnerReference[], b: readonly OwnerReference[]):
   return a.length === b.length && a.every((owner, i) => owner.uid === b[i]?.uid && owner.blockOwnerDeletion === b[i].blockOwnerDeletion)
 }
 
-/** Dependents by whether they mean this identity by its uid. One that refers to it in two ways is among both. */
+/**
+ * Splits dependents by whether their reference to the UID matches this identity. A dependent with two different references is in both
+ * lists.
+ */
 function partition(dependents: ReadonlySet<Node>, identity: Identity): { matching: Node[]; others: Node[] } {
   const matching: Node[] = []
   const others: Node[] = []
@@ -192,7 +195,7 @@ function partition(dependents: ReadonlySet<Node>, identity: Identity): { matchin
   return { matching, others }
 }
 
-/** Another place where one of these dependents says the owner is; in a fixed order, so that each is tried in turn. */
+/** Returns the next identity that the dependents use for the owner. The order is fixed, so that each is tried in turn. */
 function otherIdentity(dependents: readonly Node[], tried: Identity): Identity | undefined {
   const text = ({ apiVersion, kind, namespace, name }: Identity) => [apiVersion, kind, namespace, name].join('\0')
   const candidates = dependents.flatMap((dependent) =>

@@ -2,17 +2,17 @@ import { parseApiVersion } from '../../api/object.js'
 import type { Clock } from '../../base/clock.js'
 import { type DiscoveredResource, type Discovery, kindKey } from '../../client/served-resources.js'
 
-/** Between two looks at discovery for the sake of a kind that is not known. */
+/** The minimum interval between discovery refreshes caused by an unknown kind. */
 const refreshMsMin = 10_000
 
-/** Which resource has the objects of a kind, in any version that is served. */
+/** Maps each served kind and version to its resource. */
 export class Kinds {
   readonly #clock: Clock
   readonly #refresh: () => Promise<void>
   #byKind: ReadonlyMap<string, DiscoveredResource> = new Map()
   #refreshedAtMs = Number.NEGATIVE_INFINITY
 
-  /** `refresh` calls `set`. */
+  /** `refresh` must run discovery and pass the result to `set`. */
   constructor(clock: Clock, refresh: () => Promise<void>) {
     this.#clock = clock
     this.#refresh = refresh
@@ -23,7 +23,7 @@ export class Kinds {
     this.#refreshedAtMs = this.#clock.monotonic()
   }
 
-  /** undefined: nothing serves this kind now. It may have come since the last look, so another one is taken, not too often. */
+  /** Returns the kind's resource, or undefined if it is not served. An unknown kind triggers a rate-limited discovery refresh. */
   async find(apiVersion: string, kind: string): Promise<DiscoveredResource | undefined> {
     const key = kindKey({ ...parseApiVersion(apiVersion), kind })
     if (!this.#byKind.has(key) && this.#clock.monotonic() - this.#refreshedAtMs >= refreshMsMin) await this.#refresh()

@@ -5,7 +5,7 @@ import type { DiscoveredResource } from '../../client/served-resources.js'
 export const orphanFinalizer = 'orphan'
 export const foregroundFinalizer = 'foregroundDeletion'
 
-/** Where an object is said to be: by itself, or by an object that names it as its owner. */
+/** Identifies an object, based on either its own metadata or an owner reference to it. */
 export interface Identity {
   readonly apiVersion: string
   readonly kind: string
@@ -17,10 +17,10 @@ export interface Identity {
 /** An object in the graph of owners, found by its uid. */
 export class Node {
   identity: Identity
-  /** Undefined for an owner that is only known by name: nobody has seen it yet. */
+  /** Undefined for a virtual node, which is known only from owner references. */
   resource: DiscoveredResource | undefined
   owners: readonly OwnerReference[] = []
-  /** Set when it was deleted in the foreground: it goes once its blocking dependents are gone. */
+  /** Whether the object is in foreground deletion and waits for its blocking dependents. */
   isDeletingDependents = false
   isBeingDeleted = false
   #dependents: Set<Node> | undefined
@@ -48,7 +48,7 @@ export class Node {
     if (this.#dependents?.size === 0) this.#dependents = undefined
   }
 
-  /** Dependents that must be gone before this object goes. */
+  /** Yields the dependents that have blockOwnerDeletion set for this object. */
   *blockingDependents(): Iterable<Node> {
     const { uid } = this.identity
     for (const node of this.dependents) if (node.owners.some((owner) => owner.uid === uid && owner.blockOwnerDeletion)) yield node
@@ -65,7 +65,7 @@ export function sameIdentity(a: Identity, b: Identity): boolean {
   return a.uid === b.uid && a.name === b.name && a.namespace === b.namespace && a.kind === b.kind && a.apiVersion === b.apiVersion
 }
 
-/** Whether a dependent's reference is about exactly this identity; a cluster-scoped owner may have dependents everywhere. */
+/** Returns whether a dependent's owner reference matches the identity. A cluster-scoped owner matches from any namespace. */
 export function refersTo(owner: OwnerReference, dependent: Identity, identity: Identity): boolean {
   return (
     owner.uid === identity.uid &&

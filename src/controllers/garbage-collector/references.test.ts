@@ -9,7 +9,7 @@ const none = { count: 0, isDeletingDependents: false }
 const classified = (more: object) => ({ solid: [], dangling: [], waiting: [], ...more })
 
 describe('owners', () => {
-  it('are solid, dangling or waiting for this object to go', async () => {
+  it('are classified as solid, dangling or waiting', async () => {
     const going = { metadata: { deletionTimestamp: 'now', finalizers: ['foregroundDeletion'] } }
     const owners: Record<string, typeof going | typeof object | undefined> = { a: object, b: undefined, c: going }
     const c = { ...a, name: 'c', uid: 'c' }
@@ -18,21 +18,21 @@ describe('owners', () => {
   })
 })
 
-describe('the verdict', () => {
+describe('the collection decision', () => {
   it('keeps an object with a solid owner, which loses its other references', () => {
     expect(verdictOn(object, classified({ solid: [a] }), none)).toEqual({ do: 'nothing' })
     expect(verdictOn(object, classified({ solid: [a], dangling: [b] }), none)).toEqual({ do: 'disown', keep: [a] })
     expect(verdictOn(object, classified({ solid: [a], waiting: [b] }), none)).toEqual({ do: 'disown', keep: [a] })
   })
 
-  it('deletes the others in the background, or as their finalizers ask', () => {
+  it('deletes other objects in the background, unless a finalizer selects another policy', () => {
     const gone = classified({ dangling: [a] })
     expect(verdictOn(object, gone, none)).toMatchObject({ do: 'delete', policy: 'Background' })
     expect(verdictOn({ metadata: { finalizers: ['orphan'] } }, gone, none)).toMatchObject({ policy: 'Orphan' })
     expect(verdictOn({ metadata: { finalizers: ['foregroundDeletion'] } }, gone, none)).toMatchObject({ policy: 'Foreground' })
   })
 
-  it('goes in the foreground when an owner waits and it has dependents; a circle is broken', () => {
+  it('uses foreground deletion if an owner waits and the object has dependents, and breaks cycles', () => {
     const waiting = classified({ waiting: [a] })
     expect(verdictOn(object, waiting, none)).toMatchObject({ policy: 'Background', unblock: false })
     expect(verdictOn(object, waiting, { count: 2, isDeletingDependents: false })).toMatchObject({ policy: 'Foreground', unblock: false })

@@ -2,17 +2,17 @@ import type { KubeObject } from '../../api/object.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
 import { foregroundFinalizer, hasFinalizer } from './node.js'
 
-/** How an object's owners stand. */
+/** An object's owner references, grouped by the state of the owner. */
 export interface Classified {
-  /** Owners that are there and stay. */
+  /** Owners that exist and are not waiting for their dependents to be deleted. */
   readonly solid: readonly OwnerReference[]
-  /** References to what is not there. */
+  /** Owners that do not exist. */
   readonly dangling: readonly OwnerReference[]
-  /** Owners that are being deleted in the foreground, so that this object has to go first. */
+  /** Owners in foreground deletion, which wait for this object to be deleted. */
   readonly waiting: readonly OwnerReference[]
 }
 
-/** `ownerOf` gives undefined for an owner that is absent. */
+/** Groups owner references by state. `ownerOf` returns undefined for an absent owner. */
 export async function classify(
   references: readonly OwnerReference[],
   ownerOf: (reference: OwnerReference) => KubeObject | undefined | Promise<KubeObject | undefined>,
@@ -36,9 +36,8 @@ export type Verdict =
   | { readonly do: 'delete'; readonly policy: 'Orphan' | 'Foreground' | 'Background'; readonly unblock: boolean }
 
 /**
- * What becomes of an object, by how its owners stand: one solid owner keeps it (and it loses the other references); without
- * one it goes. When an owner waits for it, it goes in the foreground as well if it has dependents of its own; `unblock` then
- * frees the owners of a circle, in which everybody would wait for everybody.
+ * Decides whether to delete an object. With a solid owner, it stays and loses its other references. If an owner is waiting and the object
+ * has dependents, it is deleted in the foreground too. `unblock` then clears blockOwnerDeletion to break a possible cycle.
  */
 export function verdictOn(
   object: KubeObject,

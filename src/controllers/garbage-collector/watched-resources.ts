@@ -8,14 +8,14 @@ import type { View } from '../controller.js'
 import { Kinds } from './kinds.js'
 import type { Node } from './node.js'
 
-/** Discovery is asked so often without cause (upstream's figure), and so long after a CRD or an APIService has changed. */
+/** Discovery runs at this interval, as it does upstream, and `changedMs` after a CRD or APIService changes. */
 const resyncMs = 30_000
 const changedMs = 500
-/** A new watch that does not fill holds deletions up for so long at most. */
+/** The longest time that deletions wait for a new watch to sync. */
 const fillMsMax = 10_000
-/** Objects that own nothing, are owned by nothing and come in masses. */
+/** Events are numerous and have no owners or dependents. */
 const ignored = new Set(['events.', 'events.events.k8s.io'])
-/** What is served changes with these. */
+/** Changes to these resources change the set of served APIs. */
 const servingResources = new Set(['customresourcedefinitions.apiextensions.k8s.io', 'apiservices.apiregistration.k8s.io'])
 
 export interface Sink {
@@ -49,7 +49,7 @@ export class WatchedResources {
     view.signal.addEventListener('abort', () => this.#stop(), { once: true })
   }
 
-  /** Resolves when the graph has what the watches know. */
+  /** Resolves when the watches have synced and populated the graph. */
   filled(): Promise<void> {
     return this.#filled
   }
@@ -61,7 +61,7 @@ export class WatchedResources {
     return object?.metadata.uid === uid ? object : undefined
   }
 
-  /** Asks discovery and opens and closes watches accordingly. Never rejects. */
+  /** Runs discovery, and opens and closes watches to match. Never rejects. */
   sync(): Promise<void> {
     this.#syncing ??= this.#sync().finally(() => {
       this.#syncing = undefined
@@ -70,7 +70,7 @@ export class WatchedResources {
     return this.#syncing
   }
 
-  /** Nothing is judged before every kind of object is known: what is not seen yet would look absent. */
+  /** Waits for the initial sync of all resources. Before that, unobserved objects would look absent. */
   async #first(): Promise<void> {
     const { clock, signal } = this.#view
     for (let waitMs = 100; this.#watched.size === 0; waitMs = Math.min(2 * waitMs, 5_000)) {
@@ -106,7 +106,7 @@ export class WatchedResources {
       if (old) close(old)
     }
     for (const [name, watched] of this.#watched) {
-      // A group whose server does not answer is not gone.
+      // Keep watching a group whose discovery failed, because it may still exist.
       if (wanted.has(name) || discovery.failures.has(apiVersionOf(watched.resource))) continue
       this.#watched.delete(name)
       close(watched)

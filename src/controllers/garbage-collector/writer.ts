@@ -1,4 +1,4 @@
-/** Writes of the garbage collector: each holds only for the state that it was decided on. */
+/** The garbage collector's writes. Each uses the UID and resourceVersion as preconditions. */
 import type { KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
@@ -7,7 +7,7 @@ import type { DiscoveredResource } from '../../client/served-resources.js'
 
 const triesMax = 5
 
-/** An object with where it lies. */
+/** The resource, name and UID of an object. */
 export interface Located {
   readonly resource: DiscoveredResource
   readonly namespace: string
@@ -15,7 +15,7 @@ export interface Located {
   readonly uid: string
 }
 
-/** The object's metadata read live; undefined when it is not there, or another one is in its place. */
+/** Reads the object's metadata from the API server. Returns undefined if it does not exist or has another UID. */
 export async function readLive(client: Client, { resource, namespace, name, uid }: Located): Promise<KubeObject | undefined> {
   try {
     const object = await client.resource(resource, { metadataOnly: true }).get(namespace, name)
@@ -26,7 +26,7 @@ export async function readLive(client: Client, { resource, namespace, name, uid 
   }
 }
 
-/** Deletes the object as long as its owners are those of `known`; throws the conflict when they have become others. */
+/** Deletes the object. It retries a conflict only if the owner references still equal those of `known`. */
 export async function deleteKnown(
   client: Client,
   at: Located,
@@ -50,7 +50,10 @@ export async function deleteKnown(
   }
 }
 
-/** Changes metadata by a merge patch that `change` makes of the present state; undefined: nothing to change. */
+/**
+ * Applies the merge patch that `change` computes from the current object, and retries conflicts. `change` returns undefined to skip the
+ * patch.
+ */
 export async function patchMetadata(
   client: Client,
   at: Located,
@@ -74,7 +77,7 @@ export async function patchMetadata(
   }
 }
 
-/** In a merge patch null takes a member away: an empty list would stay. */
+/** Replaces empty lists with null, which removes the field in a merge patch. */
 function withoutEmpty(metadata: object): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(metadata).map(([member, list]) => [member, Array.isArray(list) && list.length === 0 ? null : list]),

@@ -20,7 +20,7 @@ describe('a revision', () => {
     expect(templateOf(make('one', 1))).toEqual(template)
     expect([isOfTemplate(make('one', 1), template), isOfTemplate(make('two', 1), template)]).toEqual([true, false])
   })
-  it('has one name a template, until names collide', () => {
+  it('is named after its template and the collision count', () => {
     expect(make('one', 1).metadata.name).toBe(make('one', 7).metadata.name)
     expect(make('one', 1).metadata.name).not.toBe(make('two', 1).metadata.name)
     expect(make('one', 1).metadata.name).not.toBe(make('one', 1, 1).metadata.name)
@@ -31,11 +31,11 @@ describe('a revision', () => {
 describe('the history', () => {
   const named = (name: string, revision: number): ControllerRevision => ({ metadata: { name }, revision })
   const sorted = [named('c', 3), named('a', 1), named('d', 4), named('b', 2)].sort(byRevision)
-  it('goes on from the highest number', () => {
+  it('continues from the highest revision', () => {
     expect(sorted.map((each) => each.revision)).toEqual([1, 2, 3, 4])
     expect([nextRevision(sorted), nextRevision([])]).toEqual([5, 1])
   })
-  it('forgets the oldest that nothing uses', () => {
+  it('prunes the oldest unused revisions', () => {
     const forgotten = (limit: number, ...live: string[]) =>
       revisionsToForget(sorted, (name) => live.includes(name), limit).map((each) => each.metadata.name)
     expect(forgotten(1, 'd')).toEqual(['a', 'b'])

@@ -1,6 +1,6 @@
 /**
- * The past templates of a StatefulSet or DaemonSet, kept as ControllerRevisions so that a pod can be told by which one it was
- * made, and kubectl rollout undo can go back. A revision's data is the patch that restores its template.
+ * Stores the templates of a StatefulSet or DaemonSet as ControllerRevisions. They identify each pod's template and enable `kubectl rollout
+ * undo`. A revision's data is the patch that restores its template.
  */
 import type { GroupVersionKind, GroupVersionResource, KubeObject } from '../../api/object.js'
 import type { Selector } from '../../api/selectors/label.js'
@@ -15,7 +15,7 @@ import { sameJson } from '../../api/same-json.js'
 import { sortedMembers } from '../../api/sorted-members.js'
 import type { View } from '../controller.js'
 
-/** On a pod: the revision that made it (a StatefulSet writes the revision's name, a DaemonSet its hash). */
+/** The pod label that identifies its revision. A StatefulSet uses the revision's name, and a DaemonSet uses its hash. */
 export const revisionLabel = 'controller-revision-hash'
 
 export interface HistoryOwner {
@@ -40,7 +40,7 @@ export async function ownRevisions(view: View, owner: HistoryOwner): Promise<Con
   return mine.sort(byRevision)
 }
 
-/** By number; equal numbers by age, then by name. */
+/** Sorts by revision number, then by age, then by name. */
 export function byRevision(a: ControllerRevision, b: ControllerRevision): number {
   if (a.revision !== b.revision) return a.revision - b.revision
   const key = (each: ControllerRevision) => `${each.metadata.creationTimestamp ?? ''} ${each.metadata.name ?? ''}`
@@ -52,8 +52,8 @@ export function nextRevision(sorted: readonly ControllerRevision[]): number {
 }
 
 /**
- * A revision's data: a strategic merge patch that puts the template back, members that came later taken away. Its members are in
- * Go's order: clients tell the present revision (kubectl rollout undo, which then has nothing to do) by comparing the text.
+ * Returns a strategic merge patch that replaces the whole template. The keys are in Go's order, because `kubectl rollout undo` identifies
+ * the current revision by comparing bytes.
  */
 export function templatePatch(template: PodTemplateSpec): unknown {
   return sortedMembers({ spec: { template: { ...template, $patch: 'replace' } } })
@@ -75,7 +75,7 @@ export interface NewRevision {
   readonly kind: GroupVersionKind
   readonly template: PodTemplateSpec
   readonly revision: number
-  /** Where the hash is written on the revision. */
+  /** The key of the label that holds the hash. */
   readonly hashLabel: string
   readonly collisionCount: number
 }
@@ -98,7 +98,10 @@ export function makeRevision({ owner, kind, template, revision, hashLabel, colli
   }
 }
 
-/** Creates the revision. `collision`: another template's revision has the name; hash anew with a raised collision count. */
+/**
+ * Creates the revision. Returns `collision` if another template's revision has the same name. The caller must then retry with a higher
+ * collision count.
+ */
 export async function createRevision(
   view: View,
   wanted: ControllerRevision,
@@ -108,19 +111,19 @@ export async function createRevision(
     return { revision: await revisions.create(wanted) }
   } catch (error) {
     if (!hasReason(error, 'AlreadyExists')) throw error
-    // Our own that the cache has not shown yet, or another's.
+    // This is either the same revision, missing from a stale cache, or a hash collision.
     const existing = await revisions.get(wanted.metadata.namespace ?? '', wanted.metadata.name ?? '')
     return sameJson(templateOf(existing), templateOf(wanted)) ? { revision: existing } : { collision: true }
   }
 }
 
-/** Moves a revision to the front of the history: a rollback to it. */
+/** Gives an existing revision a new number, which makes it the latest after a rollback. */
 export async function renumber(view: View, old: ControllerRevision, revision: number): Promise<ControllerRevision> {
   if (old.revision === revision) return old
   return view.client.resource<ControllerRevision>(resources.controllerRevisions).update({ ...old, revision })
 }
 
-/** The oldest revisions beyond the limit, of those that nothing uses. */
+/** Returns the oldest unused revisions that exceed the limit. */
 export function revisionsToForget(
   sorted: readonly ControllerRevision[],
   isLive: (name: string) => boolean,

@@ -49,12 +49,12 @@ describe('horizontal-pod-autoscaler-controller', () => {
   const reasons = async () =>
     Object.fromEntries(((await status())?.conditions ?? []).map(({ type, status: is, reason }) => [type, `${is} ${reason}`]))
 
-  it('says that its target is missing', async () => {
+  it('reports a missing target', async () => {
     await create(undefined)
     expect(await reasons()).toEqual({ AbleToScale: 'False FailedGetScale' })
   })
 
-  it('brings a target that is out of bounds back, without any metric', async () => {
+  it('scales a target back into its bounds without metrics', async () => {
     await create(9)
     expect(await size()).toBe(5)
     expect(await status()).toMatchObject({ currentReplicas: 9, desiredReplicas: 5, lastScaleTime: expect.any(String) as string })
@@ -65,7 +65,7 @@ describe('horizontal-pod-autoscaler-controller', () => {
     )
   })
 
-  it('sizes a target also when somebody else has just written it', async () => {
+  it('retries a scale update after a conflict', async () => {
     let conflicts = 0
     network.intercept = ({ method, path }) => (method === 'PUT' && path.endsWith('/scale') && conflicts++ < 2 ? conflict : undefined)
     await create(9)
@@ -84,7 +84,7 @@ describe('horizontal-pod-autoscaler-controller', () => {
     expect(await types()).toEqual(['AbleToScale', 'ScalingActive', 'ScaledToZero'])
   })
 
-  it('leaves a target of size zero off', async () => {
+  it('disables scaling for a target with zero replicas', async () => {
     await create(0)
     expect(await size()).toBe(0)
     expect(await reasons()).toEqual({ AbleToScale: 'True SucceededGetScale', ScalingActive: 'False ScalingDisabled' })
@@ -126,14 +126,14 @@ describe('horizontal-pod-autoscaler-controller', () => {
     })
   })
 
-  it('leaves the size alone when metrics cannot be had, and says so', async () => {
+  it('keeps the replica count and reports the failure when metrics are unavailable', async () => {
     await create(3, { metrics: [{ type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 50 } } }] })
     expect(await size()).toBe(3)
     expect(await status()).toMatchObject({ currentReplicas: 3, desiredReplicas: 0 })
     expect(await reasons()).toEqual({ AbleToScale: 'True SucceededGetScale', ScalingActive: 'False FailedGetResourceMetric' })
   })
 
-  it('looks again every sync period', async () => {
+  it('reconciles every sync period', async () => {
     await create(3, { metrics: [{ type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 50 } } }] })
     await running.client.resource(resources.deployments).patch('default', 'web', { type: 'merge', body: { spec: { replicas: 9 } } })
     await clock.advance(15_000)
@@ -172,16 +172,16 @@ describe('replicas by metric', () => {
     expect(replicasByUtilization(asked([540, 540], onlyUp), requests, 50).replicas).toBe(3)
     expect(replicasByUtilization(asked([260, 260], onlyUp), requests, 50).replicas).toBe(2)
   })
-  it('takes a pod without a metric for idle when growing, and for fully used when shrinking', () => {
+  it('assumes that a pod without metrics is idle for a scale-up and fully used for a scale-down', () => {
     expect(replicasByUtilization(asked([1000, 1000, undefined]), requests, 50).replicas).toBe(4)
     expect(replicasByUtilization(asked([100, 100, undefined]), requests, 50).replicas).toBe(3)
   })
-  it('takes pods that are not ready for idle when growing', () => {
+  it('assumes that unready pods are idle for a scale-up', () => {
     const input = asked([1000, 1000])
     const unready = { ...input, current: 3, pods: [...input.pods, pod('p2', { phase: 'Pending' })] }
     expect(replicasByUtilization(unready, requests, 50).replicas).toBe(4)
   })
-  it('says nothing without any pod that counts', () => {
+  it('throws if no pod has usable metrics', () => {
     expect(() => replicasByUtilization(asked([undefined]), requests, 50)).toThrow('did not receive metrics for targeted pods')
     expect(() => replicasByUtilization(asked([]), requests, 50)).toThrow('no pods returned by selector')
   })
@@ -205,7 +205,7 @@ describe('limits of scaling', () => {
   }
   const recommended = (replicas: number, secondsAgo: number) => ({ replicas, atMs: nowMs - secondsAgo * 1000 })
 
-  it('at most doubles without rules of its own', () => {
+  it('at most doubles the replicas without spec.behavior', () => {
     expect(outcome({ proposed: 50 })).toEqual([20, 'True ReadyForNewScale', 'True ScaleUpLimit'])
     expect(outcome({ current: 1, proposed: 50 })).toEqual([4, 'True ReadyForNewScale', 'True ScaleUpLimit'])
     expect(outcome({ proposed: 18, max: 15 })).toEqual([15, 'True ReadyForNewScale', 'True TooManyReplicas'])

@@ -1,6 +1,6 @@
 /**
- * Sets the size of what an autoscaler points at: between its bounds, and where metrics say it should be. It looks every sync
- * period, whatever happens in between; the target is reached by its scale subresource alone, so any kind that has one will do.
+ * Scales the target of each HorizontalPodAutoscaler according to its metrics and bounds, once every sync period. It uses only the scale
+ * subresource, so it supports any kind that has one.
  */
 import type {
   HorizontalPodAutoscaler,
@@ -42,7 +42,7 @@ export function horizontalPodAutoscalerController(options: AutoscalerOptions): C
       {
         resource: resources.horizontalPodAutoscalers,
         toKeys: (object) => [keyOf(object)],
-        // Its own status writes wait for the next sync period.
+        // Ignore the controller's own status updates.
         changed: (object, old) => object.metadata.generation !== old.metadata.generation,
       },
       { resource: resources.pods, toKeys: () => [] },
@@ -69,7 +69,7 @@ function forget(past: Past, beforeMs: number): void {
   past.downs = past.downs.filter(({ atMs }) => atMs > beforeMs)
 }
 
-/** By autoscaler: whom its target selects, as it was last seen. */
+/** The last known pod selector of each HPA's target, by HPA key. */
 type Selectors = Map<string, Selector>
 
 function toleranceOf({ spec: { behavior } }: HorizontalPodAutoscaler, standard: number): Tolerance {
@@ -86,14 +86,14 @@ interface Means {
 }
 
 interface Decision {
-  /** undefined: nothing can be said, the size stays. */
+  /** The desired replicas, or undefined if they could not be computed. */
   readonly replicas: number | undefined
-  /** Why the size changes; for the event. */
+  /** The reason for the change, for the rescale event. */
   readonly reason: string
   readonly metrics?: readonly MetricStatus[]
 }
 
-/** One look at one autoscaler. */
+/** One reconcile of one HorizontalPodAutoscaler. */
 class Look {
   readonly #autoscaler: HorizontalPodAutoscaler
   readonly #means: Means
@@ -167,10 +167,7 @@ class Look {
     return { replicas: limited.replicas, reason, metrics }
   }
 
-  /**
-   * Every metric is asked and the highest answer counts. One that fails is passed over only when another one asks for growth:
-   * what is not known must not make anything smaller.
-   */
+  /** Evaluates every metric and returns the highest proposal. If any metric fails, the target is not scaled down. */
   async #askMetrics(scale: Scale, current: number): Promise<{ highest?: MetricProposal; metrics: MetricStatus[] }> {
     const { view, options, targets } = this.#means
     const selector = scale.status?.selector ?? ''
@@ -200,7 +197,7 @@ class Look {
       } catch (error) {
         if (!(error instanceof MetricFailure)) throw error
         failures.push(error)
-        // Each metric has its place in the status, an unknown one an empty one.
+        // Add an empty entry, so that the status lines up with spec.metrics.
         metrics.push({ type: '' })
         this.#say('Warning', error.reason, error.message)
       }
@@ -223,7 +220,10 @@ class Look {
     return { highest, metrics }
   }
 
-  /** undefined, and said why: it is not clear whose use counts. Two autoscalers of the same pods would pull at each other. */
+  /**
+   * Returns the target's pods. If the selector is missing or another HPA selects the same pods, it reports the problem and returns
+   * undefined.
+   */
   #selectedPods(selector: string): readonly Pod[] | undefined {
     const { view, selectors } = this.#means
     const inactive = (reason: string, message: string, event = message, eventReason = reason) => {

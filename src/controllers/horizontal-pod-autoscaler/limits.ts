@@ -1,10 +1,7 @@
-/**
- * How far and how fast a target may be scaled (HorizontalPodAutoscaler documentation, KEP-853): the recommendation that held over
- * the stabilization window, within the policies' rates and the autoscaler's own bounds. Pure.
- */
+/** Limits a recommendation by the stabilization window, the scaling policies, minReplicas and maxReplicas (KEP-853). */
 import type { HPAScalingRules, HorizontalPodAutoscalerBehavior, HorizontalPodAutoscalerCondition } from '../../api/types/autoscaling-v2.js'
 
-/** What was recommended and done for one autoscaler, as far back as any rule looks. */
+/** The recent recommendations and scale events of one HPA. */
 export interface Past {
   recommendations: { readonly atMs: number; readonly replicas: number }[]
   ups: Change[]
@@ -18,7 +15,7 @@ interface Change {
 
 export interface LimitsInput {
   readonly current: number
-  /** What the metrics ask for. */
+  /** The replica count that the metrics propose. */
   readonly proposed: number
   readonly min: number
   readonly max: number
@@ -84,7 +81,7 @@ const tooMany = { reason: 'TooManyReplicas', message: 'the desired replica count
 const tooFastUp = { reason: 'ScaleUpLimit', message: 'the desired replica count is increasing faster than the maximum scale rate' }
 const tooFastDown = { reason: 'ScaleDownLimit', message: 'the desired replica count is decreasing faster than the maximum scale rate' }
 
-/** Without rules of its own an autoscaler at most doubles, or reaches four. */
+/** Without spec.behavior, one step scales up to twice the replicas or to four, whichever is greater. */
 function bounded({ current, min, max }: LimitsInput, proposed: number): Verdict {
   const rate = Math.max(2 * current, 4)
   if (proposed < min) return { replicas: min, ...tooFew }
@@ -124,7 +121,7 @@ function rateLimit({ current, past, nowMs }: LimitsInput, { policies = [], selec
     if (way === 'up') return type === 'Pods' ? before + value : Math.ceil(before * (1 + value / 100))
     return type === 'Pods' ? before - value : Math.trunc(before * (1 - value / 100))
   })
-  // The policy that changes most is taken, unless the least is asked for.
+  // Use the policy that allows the largest change, unless selectPolicy is Min.
   const highest = (way === 'up') === (selectPolicy !== 'Min')
   return highest ? Math.max(...limits) : Math.min(...limits)
 }

@@ -1,4 +1,4 @@
-/** What each metric of an autoscaler asks for, and what is shown of it in the status. */
+/** Computes the proposed replica count and the status for each metric of an HPA. */
 import type { HorizontalPodAutoscaler, MetricSpec, MetricStatus, MetricTarget } from '../../api/types/autoscaling-v2.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import { quantityMilliValue } from '../../api/quantity.js'
@@ -21,7 +21,7 @@ import {
 export interface MetricsInput {
   readonly client: Client
   readonly autoscaler: HorizontalPodAutoscaler
-  /** Of the target, as its scale says it. */
+  /** The target's pod selector, from its scale subresource. */
   readonly selector: string
   readonly current: number
   readonly statusReplicas: number
@@ -29,23 +29,23 @@ export interface MetricsInput {
   readonly readiness: Readiness
   readonly tolerance: Tolerance
   readonly nowMs: number
-  /** The resource of a kind ("deployments"). */
+  /** Returns the resource name of a kind, such as "deployments". */
   resourceOf(apiVersion: string, kind: string): Promise<string>
 }
 
 export interface MetricProposal {
   readonly replicas: number
-  /** "cpu resource utilization (percentage of request)": for events. */
+  /** The metric's name in events, such as "cpu resource utilization (percentage of request)". */
   readonly name: string
   readonly status: MetricStatus
 }
 
-/** A metric that could not be used: the reason of the ScalingActive condition. */
+/** Thrown for a metric that cannot be used. `reason` becomes the reason of the ScalingActive condition. */
 export class MetricFailure extends Error {
   constructor(
     readonly reason: string,
     message: string,
-    /** What could not be had: "cpu resource metric value". */
+    /** Describes the unavailable metric, such as "cpu resource metric value". */
     readonly metric?: string,
   ) {
     super(message)
@@ -60,7 +60,7 @@ const failures: Readonly<Record<string, string>> = {
   External: 'FailedGetExternalMetric',
 }
 
-/** Throws MetricFailure. */
+/** Returns the proposal for one metric, or throws a MetricFailure. */
 export async function proposalOf(spec: MetricSpec, input: MetricsInput): Promise<MetricProposal> {
   const reason = failures[spec.type]
   if (!reason) throw new MetricFailure('InvalidMetricSourceType', `unknown metric source type ${JSON.stringify(spec.type)}`)
@@ -176,7 +176,7 @@ async function ofExternal({ metric, target }: NonNullable<MetricSpec['external']
   return { replicas, name: `external metric ${metric.name}(${selector})`, status: { type: 'External', external: { metric, current } } }
 }
 
-/** A value that all pods share: held at a value, or at so much a pod. */
+/** Computes the replicas for an Object or External metric, whose target is either a total value or an average per pod. */
 function sharedUse(use: number, target: MetricTarget, { current, statusReplicas, pods, tolerance }: MetricsInput) {
   if (target.averageValue !== undefined) {
     const each = quantityMilliValue(target.averageValue)
@@ -193,12 +193,12 @@ function askedOf({ current, pods, readiness, tolerance, nowMs }: MetricsInput, m
   return { current, pods, metrics, isCpu, readiness, tolerance, nowMs }
 }
 
-/** What the pods ask for, in thousandths. A container that asks for nothing makes a percentage meaningless. */
+/** Returns each pod's request in milli-units. Throws if a container has no request, because utilization is then undefined. */
 function requestsOf(pods: readonly Pod[], resource: string, only?: string): Map<string, number> {
   const requests = new Map<string, number>()
   for (const pod of pods) {
     const name = pod.metadata.name ?? ''
-    // What the pod asks for as a whole (KEP-2837) is what its use is held against, unless one container is meant.
+    // Pod-level requests (KEP-2837) take precedence, unless the metric is for one container.
     if (only === undefined && pod.spec?.resources?.requests) {
       const whole = podUsage(pod, 'requests').get(resource)
       if (!whole) throw new Error(`missing pod-level request for ${resource} in Pod ${name}`)

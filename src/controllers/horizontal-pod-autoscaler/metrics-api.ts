@@ -1,4 +1,4 @@
-/** The metrics APIs that extension servers offer: of pods' use (metrics.k8s.io), of anything in the cluster, of anything outside. */
+/** Clients for the resource, custom and external metrics APIs. */
 import type { LabelSelector } from '../../api/types/meta-v1.js'
 import type { CrossVersionObjectReference } from '../../api/types/autoscaling-v2.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
@@ -28,7 +28,7 @@ interface MetricValueList {
   }[]
 }
 
-/** Throws an Error that names the API ("resource") and, as client-go does when no server explains itself, what was asked for. */
+/** Queries a metrics API. An error names the API and, as in client-go, also the request if the server gave no details. */
 async function ask<T>(
   client: Client,
   { api, path, what }: { api: 'resource' | 'custom' | 'external'; path: string; what: string },
@@ -46,7 +46,7 @@ async function ask<T>(
   }
 }
 
-/** A resource's use by pod: of one container, or of all. A pod whose containers are not all measured is left out. */
+/** Returns each pod's usage of a resource, for one container or all. Pods with an unmeasured container are omitted. */
 export async function resourceUse(
   client: Client,
   { namespace, selector, resource, container }: { namespace: string; selector: string; resource: string; container?: string },
@@ -83,7 +83,7 @@ export async function podsMetric(
   return found
 }
 
-/** In thousandths. `resource`: the object's, "deployments". */
+/** Returns an object's metric in milli-units. `resource` is the object's resource name, such as "deployments". */
 export async function objectMetric(
   client: Client,
   of: { namespace: string; object: CrossVersionObjectReference; resource: string; metric: string; metricSelector?: LabelSelector },
@@ -113,7 +113,7 @@ function selectorText(selector: LabelSelector | undefined): string {
   return selector ? labelSelectorOf(selector).text : ''
 }
 
-/** "30s", "1m30s". */
+/** Parses a duration such as "30s" or "1m30s". */
 function secondsOf(text: string): number {
   let seconds = 0
   for (const [, amount, unit] of text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/g))

@@ -1,12 +1,12 @@
 /**
- * How many pods a metric asks for (HorizontalPodAutoscaler documentation, "Algorithm details"): the ratio of use to target, with
- * pods that are not ready, and those without a metric, counted so that they never make the change bigger. Pure.
+ * Computes a replica count from the ratio of usage to target ("Algorithm details" in the HPA documentation). Unready pods and pods without
+ * metrics are counted conservatively, so that they never enlarge the change.
  */
 import { findCondition } from '../../api/conditions.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { isPodReady } from '../../api/pods/pod-state.js'
 
-/** Of one pod, in thousandths. */
+/** One pod's metric sample. The value is in milli-units. */
 export interface PodMetric {
   readonly value: number
   readonly atMs: number
@@ -18,7 +18,7 @@ export interface Readiness {
   readonly initialReadinessDelayMs: number
 }
 
-/** How far from 1 the ratio of use to target may be without any change (KEP-4951: each way its own). */
+/** How far the usage ratio may deviate from 1, in each direction, without causing scaling (KEP-4951). */
 export interface Tolerance {
   readonly down: number
   readonly up: number
@@ -29,7 +29,7 @@ export const isWithin = ({ down, up }: Tolerance, ratio: number): boolean => rat
 export interface Asked {
   readonly current: number
   readonly pods: readonly Pod[]
-  /** By pod name. */
+  /** The metric samples by pod name. */
   readonly metrics: ReadonlyMap<string, PodMetric>
   readonly isCpu: boolean
   readonly readiness: Readiness
@@ -39,9 +39,9 @@ export interface Asked {
 
 export interface Answer {
   readonly replicas: number
-  /** Percent of the requests, where the target is one. */
+  /** Usage as a percentage of requests. Set only for a Utilization target. */
   readonly utilization?: number
-  /** Of all pods that count, in thousandths. */
+  /** The average usage of the ready pods, in milli-units. */
   readonly average: number
 }
 
@@ -67,7 +67,7 @@ function groupPods({ pods, metrics, isCpu, readiness, nowMs }: Asked): Groups {
   return { ready, unready, missing }
 }
 
-/** Its CPU use says nothing yet: it starts, or was measured before it was ready. */
+/** Returns whether to ignore a CPU sample because the pod is starting or was measured before it was ready. */
 function isStarting(pod: Pod, metric: PodMetric, { cpuInitializationMs, initialReadinessDelayMs }: Readiness, nowMs: number): boolean {
   const condition = findCondition(pod, 'Ready')
   if (!condition || !pod.status?.startTime) return true
@@ -78,7 +78,10 @@ function isStarting(pod: Pod, metric: PodMetric, { cpuInitializationMs, initialR
   return !isReady && startMs + initialReadinessDelayMs > changedMs
 }
 
-/** `requests` in thousandths by pod name. Throws with upstream's words when nothing can be said. */
+/**
+ * Computes the replicas for a Utilization target. `requests` is in milli-units by pod name. Throws upstream's errors if no metrics are
+ * usable.
+ */
 export function replicasByUtilization(asked: Asked, requests: ReadonlyMap<string, number>, targetPercent: number): Answer {
   const measure = (values: ReadonlyMap<string, number>) => {
     let used = 0
@@ -93,7 +96,7 @@ export function replicasByUtilization(asked: Asked, requests: ReadonlyMap<string
     const utilization = Math.trunc((used * 100) / requested)
     return { ratio: utilization / targetPercent, utilization, average: Math.trunc(used / values.size) }
   }
-  // A pod that is not measured is taken to use all that it asks for before others are ended for want of use.
+  // For a scale-down, assume that a pod without metrics uses at least its full request.
   const full = (name: string) => ((requests.get(name) ?? 0) * Math.max(100, targetPercent)) / 100
   return replicasOf(asked, measure, full)
 }
@@ -130,7 +133,7 @@ function replicasOf(asked: Asked, measure: Measure, assumedWhenLow: (pod: string
   return { replicas: isNear(careful) || turned || against ? current : replicas, ...seen }
 }
 
-/** For a value of something else than the pods: those that are ready share it. */
+/** Computes the replicas for an Object or External metric by scaling the number of ready pods. */
 export function replicasByValue({ current, tolerance, pods }: Pick<Asked, 'current' | 'tolerance' | 'pods'>, ratio: number): number {
   if (current === 0) return Math.ceil(ratio)
   if (isWithin(tolerance, ratio)) return current

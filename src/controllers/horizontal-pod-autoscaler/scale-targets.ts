@@ -1,4 +1,4 @@
-/** The scale subresource of anything that has one. */
+/** Reads and updates the scale subresource of any kind. */
 import { apiVersionOf, type GroupVersionResource, parseApiVersion } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { CrossVersionObjectReference } from '../../api/types/autoscaling-v2.js'
@@ -16,7 +16,7 @@ interface Resize {
 }
 
 export class ScaleTargets {
-  /** "apps/v1/Deployment" → its resource. Kinds do not move between resources; those not found are looked up again. */
+  /** Caches resources by keys such as "apps/v1/Deployment". The mapping never changes, and failed lookups are not cached. */
   readonly #resources = new Map<string, GroupVersionResource>()
 
   async resourceOf(client: Client, apiVersion: string, kind: string): Promise<GroupVersionResource> {
@@ -39,7 +39,7 @@ export class ScaleTargets {
     return parseResponse<Scale>(await client.raw({ method: 'GET', path, headers: { accept: 'application/json' } }))
   }
 
-  /** Sizes the target. Its own controller writes it too, which makes the Scale that was read an old one: then it is read again. */
+  /** Sets the target's replicas. It retries conflicts, because the target's own controller also writes the object. */
   async resize(client: Client, target: CrossVersionObjectReference, { scale, replicas }: Resize): Promise<void> {
     const namespace = scale.metadata.namespace ?? ''
     const path = await this.#path(client, namespace, target)

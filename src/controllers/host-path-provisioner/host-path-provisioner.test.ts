@@ -42,7 +42,7 @@ describe('the host-path provisioner', () => {
       .resource<Pod>(resources.pods)
       .patch('kube-system', pod.metadata.name ?? '', { type: 'merge', body: { status: { phase } } }, { subresource: 'status' })
 
-  it('makes a directory on the chosen node, then a volume of that node alone, and removes both with the claim', async () => {
+  it('creates a directory and a PV on the selected node, and removes both with the PVC', async () => {
     const { metadata } = await claims().create(claim('ReadWriteOnce', 'n1'))
     const maker = await run.eventually(() => helper('create'))
     expect(maker.spec).toMatchObject({ nodeName: 'n1', restartPolicy: 'Never', volumes: [{ hostPath: { path: '/var/lib/volumes' } }] })
@@ -66,7 +66,7 @@ describe('the host-path provisioner', () => {
     const remover = await run.eventually(() => helper('delete'))
     await finish(remover, 'Succeeded')
     await run.eventually(async () => {
-      // Its protection is another controller's.
+      // The PV protection controller is not running, so remove its finalizer here.
       await run.client
         .resource<PersistentVolume>(resources.persistentVolumes)
         .patch('', volume.metadata.name ?? '', { type: 'merge', body: { metadata: { finalizers: null } } })
@@ -94,7 +94,7 @@ describe('the host-path provisioner', () => {
     })
   })
 
-  it('refuses what a directory of one node cannot be', async () => {
+  it('rejects the ReadWriteMany access mode', async () => {
     await claims().create(claim('ReadWriteMany', 'n1'))
     const event = await run.eventually(async () => {
       const [found] = (await run.list<Event>(resources.events, 'default')).filter(({ reason }) => reason === 'ProvisioningFailed')
@@ -106,7 +106,7 @@ describe('the host-path provisioner', () => {
   })
 })
 
-describe('on nodes without programs', () => {
+describe('without helper pods', () => {
   const classOf = (name: string, provisioner: string, volumeBindingMode: 'Immediate' | 'WaitForFirstConsumer'): StorageClass => ({
     metadata: { name },
     provisioner,
@@ -138,14 +138,14 @@ describe('on nodes without programs', () => {
     return run.get<PersistentVolume>(resources.persistentVolumes, '', bound.spec?.volumeName ?? '')
   }
 
-  it('a claim of minikube’s class gets its volume at once, on every node; also when it names the class as before v1.6', async () => {
+  it('provisions a PVC of minikube’s class immediately for any node, also with the beta class annotation', async () => {
     const volume = await boundTo({ 'volume.beta.kubernetes.io/storage-class': 'minikube' })
     expect(volume.metadata.annotations).toMatchObject({ 'pv.kubernetes.io/provisioned-by': 'k8s.io/minikube-hostpath' })
     expect(volume.spec?.nodeAffinity).toBeUndefined()
     expect(await run.list(resources.pods)).toEqual([])
   })
 
-  it('one of kind’s on the node of its pod', async () => {
+  it('provisions a PVC of kind’s class on the selected node', async () => {
     const volume = await boundTo({ [selectedNode]: 'n1' }, { storageClassName: 'kind' })
     expect(JSON.stringify(volume.spec?.nodeAffinity)).toContain('"values":["n1"]')
   })

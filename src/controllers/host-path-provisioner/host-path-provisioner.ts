@@ -1,9 +1,8 @@
 /**
- * Makes volumes for claims out of directories of the nodes, as the local-path provisioner of small clusters does. A claim waits for
- * its first pod; the directory is made on the node that the scheduler chose, by a pod on that node; the volume is usable there only.
- * The data go with the claim when the reclaim policy says so. Capacity is not enforced.
+ * Provisions PVs from node directories, like the local-path provisioner. Once the scheduler selects a node for a PVC, a helper pod creates
+ * the directory, and the PV gets node affinity. The Delete reclaim policy removes the data. Capacity is not enforced.
  *
- * Without such pods (on simulated nodes there is nothing to make) a claim may be bound at once too: its volume is on every node.
+ * Without helper pods, as on simulated nodes, Immediate binding also works. Such a PV has no node affinity.
  */
 import { type KubeObject, keyOf } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -61,7 +60,7 @@ export function hostPathProvisioner(options: HostPathOptions): Controller {
 function keysOfHelper({ metadata }: Pod, view: View): string[] {
   const volume = metadata.labels?.[helperLabel] ?? ''
   const claims = view.lister<PersistentVolumeClaim>(resources.persistentVolumeClaims).list()
-  // Helpers are few, and so are looks for theirs.
+  // Helper pods are rare, so a scan is cheap enough.
   const claim = claims.find((candidate) => volumeName(candidate) === volume)
   return [`volume/${volume}`, ...(claim ? [`claim/${keyOf(claim)}`] : [])]
 }
@@ -140,12 +139,15 @@ interface Task {
   readonly task: HelperTask
   readonly volume: string
   readonly path: string
-  /** With a node its disk has gone. */
+  /** Undefined if no node was selected or the node was deleted. No helper pod runs in that case. */
   readonly node: Node | undefined
   readonly options: HostPathOptions
 }
 
-/** Where the pod for a task is: made now, at work, or done. One that failed is taken away, so that the next try makes a new one. */
+/**
+ * Creates the helper pod for a task if necessary, and returns its state. A failed pod is deleted, so that the next attempt creates a new
+ * one.
+ */
 async function runHelper(
   { task, volume, path, node, options }: Task,
   view: View,
@@ -154,7 +156,7 @@ async function runHelper(
   const { helper: place } = options
   if (!place || !node) return 'done'
   const pods = view.client.resource<Pod>(resources.pods)
-  // Not from the cache: what was made a moment ago may not be in it.
+  // Read live, because a pod that was just created may not be in the cache.
   const pod = await pods.get(place.namespace, helperName(task, volume)).catch((error: unknown) => {
     if (hasReason(error, 'NotFound')) return undefined
     throw error

@@ -2,13 +2,13 @@ import type { KubeObject } from '../../api/object.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
 import { provisionerName } from './objects.js'
 
-/** What a cluster needs for the provisioner: its account and rights, its Deployment, and the default StorageClass. */
+/** Options for the provisioner's ServiceAccount, RBAC objects, Deployment and default StorageClass. */
 export interface HostPathManifestOptions {
   readonly image: string
   readonly helperImage: string
-  /** On each node. */
+  /** The parent directory of the volumes on each node. */
   readonly path: string
-  /** Default "standard". */
+  /** The name of the StorageClass. Defaults to "standard". */
   readonly storageClass?: string
 }
 
@@ -86,7 +86,7 @@ export function hostPathManifests({ image, helperImage, path, storageClass = 'st
   }
 }
 
-/** What claims get that name no class. */
+/** Returns the StorageClass for PVCs that do not specify one. */
 export function defaultStorageClass(provisioner: string, name = 'standard'): StorageClass {
   return {
     apiVersion: 'storage.k8s.io/v1',

@@ -2,9 +2,9 @@ import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../a
 import type { StorageClass } from '../../api/types/storage-v1.js'
 import { hostnameLabel } from '../../api/well-known.js'
 
-/** The objects that the provisioner makes: a volume that is a directory of a node, and the pod that makes or removes the directory. Pure. */
+/** Builds the provisioner's PVs, and the helper pods that create and remove their directories. */
 export const provisionerName = 'quorate.dev/host-path'
-/** kube-controller-manager's own, of --enable-hostpath-provisioner. */
+/** The provisioner that kube-controller-manager runs with --enable-hostpath-provisioner. */
 export const inTreeProvisionerName = 'kubernetes.io/host-path'
 export const provisionedBy = 'pv.kubernetes.io/provisioned-by'
 export const selectedNode = 'volume.kubernetes.io/selected-node'
@@ -13,15 +13,15 @@ const betaStorageProvisioner = 'volume.beta.kubernetes.io/storage-provisioner'
 export const helperLabel = 'quorate.dev/host-path-helper'
 
 export interface HostPathOptions {
-  /** Where the directories are made on each node; a class's parameter `path` wins. */
+  /** The parent directory of the volumes on each node. The StorageClass parameter `path` overrides it. */
   readonly path: string
-  /** The provisioners of StorageClasses whose claims get a volume. */
+  /** The StorageClass provisioner names to handle. */
   readonly provisioners: readonly string[]
-  /** Without it a kubelet makes a directory when it mounts it, and nobody removes it. */
+  /** Without helper pods, the kubelet creates a directory when it mounts it, and the directory is never removed. */
   readonly helper?: HelperPlace
 }
 
-/** Pods that make and remove directories on the nodes. */
+/** Configures the pods that create and remove directories on the nodes. */
 export interface HelperPlace {
   /** An image with sh, mkdir and rm. */
   readonly image: string
@@ -29,8 +29,8 @@ export interface HelperPlace {
 }
 
 /**
- * What --enable-hostpath-provisioner provides, which upstream calls fit for testing and development: its own directory, and claims of the
- * classes of minikube and kind too, so that what was written for those clusters runs here as it is.
+ * The options for --enable-hostpath-provisioner, which is meant for testing and development. They include the provisioners of minikube and
+ * kind, so that manifests for those clusters work unchanged.
  */
 export const developmentVolumes: HostPathOptions = {
   path: '/tmp/hostpath_pv',
@@ -44,13 +44,13 @@ export function isOurs({ metadata }: PersistentVolumeClaim, { provisioners }: Ho
 
 export const volumeName = ({ metadata }: PersistentVolumeClaim): string => `pvc-${metadata.uid}`
 
-/** A name that says whose the data are, for who looks at the node's disk. */
+/** Returns the volume's directory. It includes the PVC's name, so that an administrator can identify the data. */
 export function directoryOf(claim: PersistentVolumeClaim, storageClass: StorageClass, { path }: HostPathOptions): string {
   const { namespace, name } = claim.metadata
   return `${storageClass.parameters?.path ?? path}/${volumeName(claim)}_${namespace}_${name}`
 }
 
-/** Why no volume can be made for a claim; undefined when one can. */
+/** Returns an error message if the provisioner does not support the PVC. */
 export function claimFault({ spec }: PersistentVolumeClaim): string | undefined {
   if (spec?.volumeMode === 'Block') return 'block volumes are not supported, because this provisioner creates directories'
   const shared = (spec?.accessModes ?? []).find((mode) => mode !== 'ReadWriteOnce' && mode !== 'ReadWriteOncePod')
@@ -60,7 +60,7 @@ export function claimFault({ spec }: PersistentVolumeClaim): string | undefined 
   return undefined
 }
 
-/** Without a node it is a directory of whichever node its pod is on. */
+/** Builds the PV. Without `node`, it has no node affinity and uses the directory on the pod's node. */
 export function volumeFor(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
@@ -98,7 +98,7 @@ function onlyOn({ metadata }: Node): NonNullable<PersistentVolume['spec']>['node
   return { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: hostnameLabel, operator: 'In', values: [hostname] }] }] } }
 }
 
-/** The node that a volume of ours is on. */
+/** Returns the hostname in the node affinity of a PV that this provisioner created. */
 export function hostnameOf({ spec }: PersistentVolume): string | undefined {
   const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? []
   return terms.flatMap(({ matchExpressions = [] }) => matchExpressions).find(({ key }) => key === hostnameLabel)?.values?.[0]
@@ -108,7 +108,7 @@ export type HelperTask = 'create' | 'delete'
 
 export const helperName = (task: HelperTask, volume: string): string => `helper-pod-${task}-${volume}`
 
-/** Open to every user, as the directory of an emptyDir is: whom the pod runs as is not known here. */
+/** The directory is world-writable, like an emptyDir, because the pod's user is not known here. */
 const commands: Readonly<Record<HelperTask, string>> = {
   create: 'mkdir -m 0777 -p "$VOL_DIR" && chmod 0777 "$VOL_DIR"',
   delete: 'rm -rf "$VOL_DIR"',
@@ -122,7 +122,7 @@ export interface HelperOptions {
   readonly place: HelperPlace
 }
 
-/** It sees the parent of the volume's directory and nothing else of the node. */
+/** Builds a helper pod, which mounts only the parent of the volume's directory. */
 export function helperPod({ task, volume, path, nodeName, place }: HelperOptions): Pod {
   const slash = path.lastIndexOf('/')
   const [parent, name] = [path.slice(0, slash) || '/', path.slice(slash + 1)]

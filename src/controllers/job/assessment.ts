@@ -1,8 +1,8 @@
 /**
- * A Job's pods counted, and whether the Job has thereby ended. Pure.
+ * Counts a Job's pods and decides whether the Job has finished.
  *
- * A pod is counted once: while it has the tracking finalizer and its uid is not in status.uncountedTerminatedPods. Those listed
- * there are on their way into the counters; those without the finalizer are in them.
+ * Each pod is counted once. A finished pod is new if it has the tracking finalizer and is not in status.uncountedTerminatedPods. The status
+ * already accounts for all other finished pods.
  */
 import type { Job, JobCondition } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -28,20 +28,20 @@ export interface Assessment {
   readonly active: readonly Pod[]
   readonly ready: number
   readonly terminating: number
-  /** Ended and not counted yet. */
+  /** The finished pods that the status does not include yet. */
   readonly newlySucceeded: readonly Pod[]
   readonly newlyFailed: readonly Pod[]
-  /** With those that are not counted yet. */
+  /** The totals, including pods that are not in the status counters yet. */
   readonly succeeded: number
   readonly failed: number
-  /** Of an Indexed Job: as the status has them, and with what has newly succeeded. */
+  /** The completed indexes in the status. `succeededIndexes` adds the newly succeeded ones. */
   readonly succeededBefore: IndexSet
   readonly succeededIndexes: IndexSet
-  /** With backoffLimitPerIndex. */
+  /** Set only with backoffLimitPerIndex. */
   readonly failedIndexes?: IndexSet
-  /** Failed pods that stay until the next pod of their index has taken over their count of failures. */
+  /** Failed pods, by index, that keep their finalizer until a replacement pod inherits their failure count. */
   readonly kept: ReadonlyMap<number, Pod>
-  /** Tracked, and no removal of the finalizer was under way. */
+  /** Returns whether the pod has the tracking finalizer and its removal is not pending. */
   isCountable(pod: Pod): boolean
 }
 
@@ -85,14 +85,14 @@ export function assess(job: Job, pods: readonly Pod[], released: ReadonlySet<str
   }
 }
 
-/** The pod's failure is one too many for its index. */
+/** Returns whether the pod's failure marks its index as failed. */
 function failsIndex(job: Job, pod: Pod): boolean {
   if (!isFailed(job, pod)) return false
   const { action, counts } = matchFailurePolicy(job.spec?.podFailurePolicy, pod)
   return action === 'FailIndex' || (counts && failuresOf(pod) >= (job.spec?.backoffLimitPerIndex ?? 0))
 }
 
-/** By index, the last failed pod of each that is neither done nor running again (KEP-3850). */
+/** Returns the last failed pod of each index that has neither finished nor been restarted (KEP-3850). */
 function podsToKeep(job: Job, pods: readonly Pod[], active: readonly Pod[], done: IndexSet): Map<number, Pod> {
   const running = new Set(active.map((pod) => indexOf(job, pod)))
   const kept = new Map<number, Pod>()
@@ -105,7 +105,7 @@ function podsToKeep(job: Job, pods: readonly Pod[], active: readonly Pod[], done
   return kept
 }
 
-/** Why a Job ends: the interim condition first, then, when its pods have gone, the final one with the same reason. */
+/** The outcome of a Job. It is written to an interim condition first, and to the terminal condition once all pods have terminated. */
 export interface Verdict {
   readonly success: boolean
   readonly reason: string
@@ -120,7 +120,7 @@ export const completionsReached: Verdict = {
 
 const failure = (reason: string, message: string): Verdict => ({ success: false, reason, message })
 
-/** The verdict, said before or new; undefined while the Job goes on (or is about to complete by its count). */
+/** Returns the recorded or newly reached outcome, if any. `isComplete` checks the completion count separately. */
 export function verdictOf(job: Job, assessment: Assessment, nowMs: number): Verdict | undefined {
   return saidBefore(job) ?? failedPolicy(job, assessment) ?? beyondLimits(job, assessment, nowMs) ?? byIndexes(job, assessment)
 }
@@ -153,7 +153,7 @@ function beyondLimits(job: Job, assessment: Assessment, nowMs: number): Verdict 
   return left !== undefined && left <= 0 ? failure('DeadlineExceeded', 'Job was active longer than specified deadline') : undefined
 }
 
-/** Pods that restart in place count their restarts towards the limit. */
+/** With restartPolicy OnFailure, container restarts count toward backoffLimit. */
 function restartsBeyond(job: Job, pods: readonly Pod[], limit: number): boolean {
   if (job.spec?.template.spec?.restartPolicy !== 'OnFailure') return false
   let restarts = 0
@@ -164,7 +164,7 @@ function restartsBeyond(job: Job, pods: readonly Pod[], limit: number): boolean 
   return limit === 0 ? restarts > 0 : restarts >= limit
 }
 
-/** Until activeDeadlineSeconds is over; undefined when it does not run. */
+/** Returns the time left until activeDeadlineSeconds expires, or undefined if no deadline applies. */
 export function deadlineMs(job: Job, nowMs: number): number | undefined {
   const seconds = job.spec?.activeDeadlineSeconds
   const start = job.status?.startTime
@@ -185,7 +185,7 @@ function byIndexes(job: Job, { failedIndexes, succeededIndexes }: Assessment): V
   return message === undefined ? undefined : { success: true, reason: 'SuccessPolicy', message }
 }
 
-/** By count: enough pods have succeeded and none runs any more. Without completions one success is enough. */
+/** Returns whether enough pods have succeeded and none is active. Without spec.completions, one success is enough. */
 export function isComplete(job: Job, succeeded: number, active: number): boolean {
   const completions = job.spec?.completions
   return active === 0 && (completions === undefined ? succeeded > 0 : succeeded >= completions)

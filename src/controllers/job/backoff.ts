@@ -13,14 +13,14 @@ export interface Failures {
 
 export const noFailures: Failures = { count: 0, lastMs: 0 }
 
-/** After a number of failures in a row, the last of them then. */
+/** Returns the remaining backoff after consecutive failures. */
 export function remainingMs({ count, lastMs }: Failures, nowMs: number): number {
   if (count === 0) return 0
   const waitMs = Math.min(firstMs * 2 ** Math.min(count - 1, 30), longestMs)
   return Math.max(0, lastMs + waitMs - nowMs)
 }
 
-/** The failures with those of pods that have newly ended. A success forgets what failed before it. */
+/** Updates the failure record with newly finished pods. A success clears earlier failures. */
 export function withEnded(before: Failures, succeeded: readonly Pod[], failed: readonly Pod[]): Failures {
   if (succeeded.length === 0 && failed.length === 0) return before
   const failedMs = failed.map(finishedAtMs)

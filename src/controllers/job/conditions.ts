@@ -1,10 +1,10 @@
-/** The conditions of a Job. Pure. */
+/** Updates the conditions of a Job. */
 import type { Job, JobCondition, JobStatus } from '../../api/types/batch-v1.js'
 import { timestamp } from '../../base/clock.js'
 import type { Verdict } from './assessment.js'
 import { isSuspended } from './job-pods.js'
 
-/** The list with this condition. One that says False is only kept where it said otherwise before. */
+/** Returns the list with the condition set. A False condition only replaces an existing one and is never added. */
 export function ensureCondition(
   list: readonly JobCondition[] | undefined,
   wanted: { type: string; status: string; reason: string; message: string },
@@ -18,14 +18,14 @@ export function ensureCondition(
   return old ? list?.map((each) => (each === old ? condition : each)) : [...(list ?? []), condition]
 }
 
-/** Says that the Job will end so, before its pods are let go. */
+/** Adds the interim condition, which records the outcome before the pods' finalizers are removed. */
 export function withInterim(status: JobStatus, { success, reason, message }: Verdict, nowMs: number): JobStatus {
   const type = success ? 'SuccessCriteriaMet' : 'FailureTarget'
   if (status.conditions?.some((each) => each.type === type && each.status === 'True')) return status
   return { ...status, conditions: ensureCondition(status.conditions, { type, status: 'True', reason, message }, nowMs) }
 }
 
-/** Says that the Job has ended. */
+/** Adds the Complete or Failed condition. */
 export function withFinal(status: JobStatus, { success, reason, message }: Verdict, nowMs: number): JobStatus {
   const type = success ? 'Complete' : 'Failed'
   const conditions = ensureCondition(status.conditions, { type, status: 'True', reason, message }, nowMs)
@@ -33,8 +33,8 @@ export function withFinal(status: JobStatus, { success, reason, message }: Verdi
 }
 
 /**
- * Says that the Job is suspended, or no longer. The clock of activeDeadlineSeconds stands still meanwhile: the start time goes
- * with the suspension and is new after it (KEP-2232, KEP-5440).
+ * Updates the Suspended condition. startTime is cleared on suspend and reset on resume, so activeDeadlineSeconds does not apply in between
+ * (KEP-2232, KEP-5440).
  */
 export function withSuspension(job: Job, status: JobStatus, nowMs: number): { status: JobStatus; event?: 'Suspended' | 'Resumed' } {
   const suspended = isSuspended(job)

@@ -86,7 +86,7 @@ describe('index sets', () => {
     expect(IndexSet.parse('0-3', 5).firstMissing(3, 5)).toEqual([4])
     expect(IndexSet.empty.firstMissing(9, 2)).toEqual([0, 1])
   })
-  it('know their members and what they share', () => {
+  it('support membership, size and intersection size', () => {
     const set = IndexSet.parse('1-3,7', 9)
     expect([0, 1, 3, 4, 7, 8].map((index) => set.has(index))).toEqual([false, true, true, false, true, false])
     expect(set.size).toBe(4)
@@ -95,7 +95,7 @@ describe('index sets', () => {
 })
 
 describe('counting', () => {
-  it('counts each end once: new ones, listed uids, and the counters', () => {
+  it('counts each finished pod once across new pods, uncounted UIDs and counters', () => {
     const job = jobOf({}, { succeeded: 1, failed: 1, uncountedTerminatedPods: { succeeded: ['listed'] } })
     const listed = pod(done)
     listed.metadata.uid = 'listed'
@@ -107,11 +107,11 @@ describe('counting', () => {
     )
     expect([succeeded, failures]).toEqual([3, 2])
   })
-  it('a deleted pod has failed, unless only failed ones are replaced', () => {
+  it('counts a terminating pod as failed unless podReplacementPolicy is Failed', () => {
     expect(assess(jobOf(), [pod({ ending: true })], none)).toMatchObject({ failed: 1, terminating: 1 })
     expect(assess(jobOf({ podReplacementPolicy: 'Failed' }), [pod({ ending: true })], none)).toMatchObject({ failed: 0, terminating: 1 })
   })
-  it('the pods of a Job that is being deleted are let go and counted no more', () => {
+  it('releases the pods of a terminating Job without counting them', () => {
     const job = jobOf()
     const deleted: Job = { ...job, metadata: { ...job.metadata, deletionTimestamp: timestamp(nowMs) } }
     const pods = [pod({ ending: true }), pod()]
@@ -119,7 +119,7 @@ describe('counting', () => {
     expect(status.uncountedTerminatedPods).toEqual({})
     expect(release).toEqual(pods)
   })
-  it('lists uids, lets pods go, and moves them to the counters later', () => {
+  it('lists UIDs, removes finalizers, and then updates the counters', () => {
     const job = jobOf({}, { uncountedTerminatedPods: { failed: ['gone'] } })
     const pods = [pod(done), pod(failed), pod()]
     const { status, release } = trackingOf(job, assess(job, pods, none), job.status ?? {}, undefined)
@@ -129,7 +129,7 @@ describe('counting', () => {
     })
     expect(release).toEqual(pods.slice(0, 2))
   })
-  it('at the end of a failed Job, what still ran has failed', () => {
+  it('counts running pods as failed when the Job fails', () => {
     const job = jobOf()
     const pods = [pod()]
     const failing = { success: false, reason: 'x', message: '' }
@@ -142,7 +142,7 @@ describe('counting', () => {
     const pods = Array.from({ length: 600 }, () => pod(done))
     expect(trackingOf(job, assess(job, pods, none), {}, undefined)).toMatchObject({ more: true, release: { length: 500 } })
   })
-  it('indexes are counted by themselves, those out of range not at all', () => {
+  it('counts indexes without listing UIDs, and ignores those out of range', () => {
     const job = jobOf({ ...indexed, completions: 3 }, { completedIndexes: '0' })
     const assessment = assess(job, [pod({ ...done, index: 2 }), pod({ ...done, index: 0 }), pod({ ...done, index: 7 })], none)
     expect(assessment.succeeded).toBe(2)
@@ -153,39 +153,39 @@ describe('counting', () => {
   })
 })
 
-describe('the end of a Job', () => {
-  it('comes when more pods have failed than backoffLimit', () => {
+describe('the outcome of a Job', () => {
+  it('is failure when more pods have failed than backoffLimit', () => {
     expect(verdict(jobOf({ backoffLimit: 1 }), [pod(failed)])).toBeUndefined()
     expect(verdict(jobOf({ backoffLimit: 1 }), [pod(failed), pod(failed)])).toBe('BackoffLimitExceeded')
     expect(verdict(jobOf({ backoffLimit: 0 }), [pod(failed)])).toBe('BackoffLimitExceeded')
   })
-  it('counts restarts in place of pods with restartPolicy OnFailure', () => {
+  it('depends on container restarts with restartPolicy OnFailure', () => {
     const template = { spec: { containers: [], restartPolicy: 'OnFailure' as const } }
     expect(verdict(jobOf({ backoffLimit: 3, template }), [pod({ restarts: 2 })])).toBeUndefined()
     expect(verdict(jobOf({ backoffLimit: 3, template }), [pod({ restarts: 2 }), pod({ restarts: 1 })])).toBe('BackoffLimitExceeded')
   })
-  it('comes with activeDeadlineSeconds, which stands still while suspended', () => {
+  it('is failure after activeDeadlineSeconds, unless the Job is suspended', () => {
     expect(verdict(jobOf({ activeDeadlineSeconds: 10 }), [pod()])).toBe('DeadlineExceeded')
     expect(verdict(jobOf({ activeDeadlineSeconds: 11 }), [pod()])).toBeUndefined()
     expect(verdict(jobOf({ activeDeadlineSeconds: 10, suspend: true }), [pod()])).toBeUndefined()
   })
-  it('is kept once it has been said', () => {
+  it('does not change once it is recorded', () => {
     const conditions = [{ type: 'FailureTarget', status: 'True', reason: 'Because' }]
     expect(verdict(jobOf({}, { conditions }), [])).toBe('Because')
   })
-  it('by count, waits for the last pod', () => {
+  it('is completion only after the last active pod finishes', () => {
     expect(isComplete(jobOf(), 3, 0)).toBe(true)
     expect(isComplete(jobOf(), 3, 1)).toBe(false)
     expect(isComplete(jobOf({ completions: undefined }), 1, 0)).toBe(true)
   })
-  it('comes with failed indexes, at the last one or beyond maxFailedIndexes (KEP-3850)', () => {
+  it('is failure with failed indexes, once all finish or maxFailedIndexes is exceeded (KEP-3850)', () => {
     const job = (more: Partial<JobSpec> = {}) => jobOf({ ...indexed, completions: 2, backoffLimitPerIndex: 1, ...more })
     expect(verdict(job(), [pod({ ...failed, index: 0, failures: 0 })])).toBeUndefined()
     expect(verdict(job(), [pod({ ...failed, index: 0, failures: 1 })])).toBeUndefined()
     expect(verdict(job({ maxFailedIndexes: 0 }), [pod({ ...failed, index: 0, failures: 1 })])).toBe('MaxFailedIndexesExceeded')
     expect(verdict(job(), [pod({ ...failed, index: 0, failures: 1 }), pod({ ...done, index: 1 })])).toBe('FailedIndexes')
   })
-  it('comes with the success policy (KEP-3998)', () => {
+  it('is success when the success policy is met (KEP-3998)', () => {
     const policy = (rule: object) => jobOf({ ...indexed, completions: 5, successPolicy: { rules: [rule] } })
     const met = (rule: object, text: string) => matchSuccessPolicy(policy(rule), IndexSet.parse(text, 5)) !== undefined
     expect([met({ succeededCount: 2 }, '0'), met({ succeededCount: 2 }, '0,4')]).toEqual([false, true])
@@ -223,7 +223,7 @@ describe('the pod failure policy (KEP-3329)', () => {
     expect(assess(job, [pod({ ...failed, index: 1, exitCode: 3, failures: 0 })], none).failedIndexes?.toString()).toBe('1')
   })
 
-  it('a pod that is being let go, as those that a success has ended, fails no index any more', () => {
+  it('does not fail the index of a pod whose finalizer was already removed', () => {
     const ended = pod({ ending: true, index: 2, failures: 0 })
     const job = jobOf({ ...indexed, backoffLimitPerIndex: 0 })
     expect(assess(job, [ended], none).failedIndexes?.toString()).toBe('2')
@@ -244,7 +244,7 @@ describe('scaling', () => {
     expect(scaling(jobOf(queue), [pod()])).toEqual({ kind: 'create', count: 2 })
     expect(scaling(jobOf(queue), [pod(), pod(done)])).toEqual({ kind: 'none' })
   })
-  it('makes the lowest indexes that are neither done nor running, ends doubles and those out of range', () => {
+  it('creates the lowest pending indexes, and deletes duplicate and out-of-range pods', () => {
     const job = jobOf({ ...indexed, completions: 4, parallelism: 3 }, { completedIndexes: '1', succeeded: 1 })
     expect(scaling(job, [pod({ index: 2 })])).toEqual({ kind: 'create', count: 2, indexes: [0, 3] })
     const [a, b, c] = [pod({ index: 0 }), pod({ index: 0 }), pod({ index: 9 })]
@@ -259,12 +259,12 @@ describe('scaling', () => {
     expect(withEnded({ count: 5, lastMs: 1 }, [pod({ ...done, endedAgoMs: 5_000 })], [pod(failed)])).toEqual(noFailures)
     expect(withEnded({ count: 5, lastMs: 1 }, [pod(done)], [pod({ ...failed, endedAgoMs: 5_000 })]).count).toBe(1)
   })
-  it('replaces a pod that is ending at once, or only when it has ended (KEP-3939)', () => {
+  it('replaces a terminating pod according to podReplacementPolicy (KEP-3939)', () => {
     const pods = [pod(), pod({ ending: true, counted: true })]
     expect(scaling(jobOf(), pods)).toEqual({ kind: 'create', count: 1 })
     expect(scaling(jobOf({ podReplacementPolicy: 'Failed' }), pods)).toEqual({ kind: 'none' })
   })
-  it('with backoffLimitPerIndex each index waits for itself and hands on its failures', () => {
+  it('with backoffLimitPerIndex, backs off each index separately and passes on its failure count', () => {
     const job = jobOf({ ...indexed, completions: 2, parallelism: 2, backoffLimitPerIndex: 3 })
     const just = pod({ ...failed, index: 0, failures: 1, endedAgoMs: 5_000 })
     expect(scaling(job, [just])).toEqual({ kind: 'create', count: 1, indexes: [1] })
@@ -277,7 +277,7 @@ describe('scaling', () => {
       'batch.kubernetes.io/job-index-failure-count': '2',
     })
   })
-  it('suspended ends all', () => {
+  it('deletes all pods of a suspended Job', () => {
     expect(scaling(jobOf({ suspend: true }), [pod(), pod()])).toMatchObject({ remove: { length: 2 } })
   })
 })
@@ -296,12 +296,12 @@ describe('pods and conditions', () => {
     const long = { ...jobOf(indexed), metadata: { name: 'x'.repeat(63) } }
     expect(makeJobPod(long, 12).metadata.generateName).toBe(`${'x'.repeat(54)}-12-`)
   })
-  it('a condition that was never true is not made to say so', () => {
+  it('does not add a condition with the status False', () => {
     const wanted = { type: 'Suspended', status: 'False', reason: 'JobResumed', message: '' }
     expect(ensureCondition([], wanted, nowMs)).toEqual([])
     expect(ensureCondition([{ type: 'Suspended', status: 'True' }], wanted, nowMs)).toMatchObject([{ status: 'False' }])
   })
-  it('the start time goes with the suspension and is new after it', () => {
+  it('clears startTime on suspend and resets it on resume', () => {
     const paused = withSuspension(jobOf({ suspend: true }), { startTime: timestamp(0) }, nowMs)
     expect(paused).toMatchObject({ event: 'Suspended', status: { startTime: undefined } })
     expect(withSuspension(jobOf(), paused.status, nowMs)).toMatchObject({ event: 'Resumed', status: { startTime: timestamp(nowMs) } })

@@ -1,6 +1,6 @@
 /**
- * Sets of completion indexes in the form of status.completedIndexes: sorted, runs of three and more as "first-last"
- * ("0,1,3-5"). Kept as intervals, so that a Job of a hundred thousand indexes is a few numbers.
+ * Sets of completion indexes in the format of status.completedIndexes, such as "0,1,3-5". They are stored as intervals, so that large Jobs
+ * need little memory.
  */
 
 interface Interval {
@@ -16,7 +16,7 @@ export class IndexSet {
     this.#intervals = intervals
   }
 
-  /** Of its text. What is not below `completions` is left out: an elastic Job may have shrunk. Parts that cannot be read are too. */
+  /** Parses the status format. It drops invalid parts, and indexes at or above `completions`, because an elastic Job can shrink. */
   static parse(text: string | undefined, completions: number): IndexSet {
     const intervals: Interval[] = []
     for (const part of (text ?? '').split(',')) {
@@ -54,7 +54,7 @@ export class IndexSet {
     return this.#intervals.reduce((sum, { first, last }) => sum + last - first + 1, 0)
   }
 
-  /** How many indexes both have. */
+  /** Returns the size of the intersection. */
   sizeOfCommon(other: IndexSet): number {
     let common = 0
     let i = 0

@@ -1,4 +1,4 @@
-/** A Job's pods: making one, and reading index, failures and times off one. Pure. */
+/** Builds a Job's pods, and reads their indexes, failure counts and finish times. */
 import { findCondition } from '../../api/conditions.js'
 import type { Job } from '../../api/types/batch-v1.js'
 import type { Container, Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
@@ -7,13 +7,13 @@ import { podFromTemplate } from '../common/pod-template.js'
 import { matchFailurePolicy } from './policies.js'
 
 export const jobKind = { group: 'batch', version: 'v1', kind: 'Job' } as const
-/** Keeps an ended pod until its end has been counted in the Job's status (KEP-2307). */
+/** Keeps a finished pod until the Job's status has counted it (KEP-2307). */
 export const trackingFinalizer = 'batch.kubernetes.io/job-tracking'
 const indexAnnotation = 'batch.kubernetes.io/job-completion-index'
 const failureCountAnnotation = 'batch.kubernetes.io/job-index-failure-count'
 const ignoredCountAnnotation = 'batch.kubernetes.io/job-index-ignored-failure-count'
 const indexVariable = 'JOB_COMPLETION_INDEX'
-/** Names that the server completes are cut to this length before the random part. */
+/** The API server truncates generateName to this length before it appends the random suffix. */
 const generateNameMax = 58
 
 export const isIndexed = (job: Job): boolean => job.spec?.completionMode === 'Indexed'
@@ -21,10 +21,10 @@ export const hasLimitPerIndex = (job: Job): boolean => isIndexed(job) && job.spe
 export const isSuspended = (job: Job): boolean => job.spec?.suspend === true
 export const isTracked = (pod: Pod): boolean => pod.metadata.finalizers?.includes(trackingFinalizer) ?? false
 
-/** podReplacementPolicy: Failed. A pod that is ending is neither failed nor replaced before it has ended. */
+/** With podReplacementPolicy Failed, a terminating pod is neither counted as failed nor replaced until it has finished. */
 export const replacesOnlyFailed = (job: Job): boolean => job.spec?.podReplacementPolicy === 'Failed'
 
-/** A pod of no index; `index` makes it the pod of one. `replaced`: the failed pod of that index before it. */
+/** Builds a pod. For an Indexed Job, `index` is its completion index, and `replaced` is the previous failed pod of that index. */
 export function makeJobPod(job: Job, index?: number, replaced?: Pod): Pod {
   const template: PodTemplateSpec = job.spec?.template ?? {}
   const pod = podFromTemplate(template, job, controllerReference(job, jobKind))
@@ -76,7 +76,7 @@ export function indexOf(job: Job, pod: Pod): number | undefined {
   return index !== undefined && index < (job.spec?.completions ?? 0) ? index : undefined
 }
 
-/** How often the pods before this one of its index have failed, and how many more failures were ignored. */
+/** Returns the number of earlier failures of the pod's index, excluding ignored ones. */
 export const failuresOf = (pod: Pod): number => numberIn(pod, failureCountAnnotation) ?? 0
 const ignoredFailuresOf = (pod: Pod): number => numberIn(pod, ignoredCountAnnotation) ?? 0
 export const allFailuresOf = (pod: Pod): number => failuresOf(pod) + ignoredFailuresOf(pod)
@@ -87,8 +87,8 @@ function numberIn(pod: Pod, annotation: string): number | undefined {
 }
 
 /**
- * Deleted pods count as failed too, since they may never get to say so; but not where only failed ones are replaced, nor where
- * they go because the Job itself is being deleted.
+ * Returns whether the pod counts as failed. A terminating pod does, because it may never report a terminal phase. The exceptions are
+ * podReplacementPolicy Failed and a Job that is being deleted.
  */
 export function isFailed(job: Job, pod: Pod): boolean {
   if (pod.status?.phase === 'Failed') return true
@@ -98,12 +98,15 @@ export function isFailed(job: Job, pod: Pod): boolean {
 
 export const hasSucceeded = (pod: Pod): boolean => pod.status?.phase === 'Succeeded'
 
-/** Being deleted and not ended yet. */
+/** Returns whether the pod is being deleted and has not reached a terminal phase. */
 export function isTerminating(pod: Pod): boolean {
   return Boolean(pod.metadata.deletionTimestamp) && pod.status?.phase !== 'Succeeded' && pod.status?.phase !== 'Failed'
 }
 
-/** When the pod ended (ms since 1970), as well as can be told: its containers, its readiness, its deletion, its creation. */
+/**
+ * Estimates when the pod finished, in Unix milliseconds. It tries the container states, the Ready condition, the deletion and the creation,
+ * in that order.
+ */
 export function finishedAtMs(pod: Pod): number {
   const ends = (pod.status?.containerStatuses ?? []).map((each) => each.state?.terminated?.finishedAt)
   if (ends.length > 0 && ends.every((each) => each)) return Math.max(...ends.map((each) => Date.parse(each ?? '')))

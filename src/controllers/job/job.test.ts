@@ -31,7 +31,7 @@ describe('job-controller', () => {
       pods,
       running: running_,
       status: async () => (await jobs.get('default', 'j')).status ?? {},
-      /** "Type Reason", of those that say True. */
+      /** Returns "Type Reason" for each True condition. */
       conditions: async () =>
         ((await jobs.get('default', 'j')).status?.conditions ?? [])
           .filter((each) => each.status === 'True')
@@ -40,7 +40,7 @@ describe('job-controller', () => {
         await jobs.patch('default', 'j', { type: 'merge', body: { spec: change } })
         await made.settled()
       },
-      /** Sets the status of so many pods that have not ended (of these indexes). */
+      /** Sets the status of `count` unfinished pods, optionally limited to `indexes`. */
       async play(what: Play, count: number, indexes?: string[], exitCode?: number) {
         const chosen = (await running_()).filter((pod) => !indexes || indexes.includes(pod.metadata.labels?.[indexLabel] ?? ''))
         expect(chosen.length).toBeGreaterThanOrEqual(count)
@@ -92,7 +92,7 @@ describe('job-controller', () => {
     expect(await job.conditions()).toContain('Complete CompletionsReached')
   })
 
-  it('retries with backoff, and fails beyond backoffLimit, ending what runs', async () => {
+  it('retries with backoff, and fails and deletes its pods after backoffLimit', async () => {
     const job = await start({ completions: 2, parallelism: 2, backoffLimit: 1 })
     await job.play('failed', 1)
     expect(await job.status()).toMatchObject({ failed: 1 })
@@ -108,7 +108,7 @@ describe('job-controller', () => {
     expect(status.failed).toBe(3)
   })
 
-  it('while it holds new pods back has none active, and beside ready pods records nothing', async () => {
+  it('during backoff, reports no active pods, or skips the status update if pods are ready', async () => {
     const job = await start({ completions: 3, parallelism: 3 })
     await job.play('failed', 1)
     expect([(await job.status()).active, (await job.status()).failed]).toEqual([undefined, 1])
@@ -165,7 +165,7 @@ describe('job-controller', () => {
     expect([status.active, status.failed]).toEqual([undefined, undefined])
   })
 
-  it('waits with the end for pods that take their time to go', async () => {
+  it('delays the terminal condition until all pods have terminated', async () => {
     const template = { spec: { containers: [{ name: 'c', image: 'one' }], restartPolicy: 'Never', nodeName: 'n' } }
     const job = await start({ completions: 1, activeDeadlineSeconds: 5, template } as Partial<JobSpec>)
     await job.play('ready', 1)
@@ -213,7 +213,7 @@ describe('job-controller', () => {
     expect((await job.status()).startTime).toBeUndefined()
   })
 
-  it('adopts what matches, and lets go of the pods of a Job that is gone', async () => {
+  it('adopts matching pods, and removes the finalizer from the pods of a deleted Job', async () => {
     const job = await start({ completions: 1 })
     const [pod] = await job.pods()
     const podClient = job.client.resource<Pod>(resources.pods)
@@ -227,9 +227,9 @@ describe('job-controller', () => {
     expect((await podClient.get('default', name)).metadata.finalizers).toBeUndefined()
   })
 
-  it('an adopted pod that is one too many goes uncounted', async () => {
+  it('deletes an excess adopted pod without counting it', async () => {
     const job = await start({ completions: 1 })
-    // Of the two the one that is not ready goes.
+    // The unready pod is deleted first.
     await job.play('ready', 1)
     const [pod] = await job.pods()
     const { labels } = pod?.metadata ?? {}

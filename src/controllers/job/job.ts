@@ -1,6 +1,6 @@
 /**
- * Runs a Job's pods to completion, counts each end exactly once, and says when the Job has completed or failed. The decisions
- * are pure functions beside this file (assessment, scaling, tracking); here they are read, written and reported.
+ * Runs a Job's pods to completion, counts each finished pod exactly once, and marks the Job as complete or failed. assessment.ts,
+ * scaling.ts and tracking.ts make the decisions.
  */
 import { keyOf } from '../../api/object.js'
 import type { Selector } from '../../api/selectors/label.js'
@@ -26,7 +26,7 @@ import { countReleased, trackingOf } from './tracking.js'
 
 /** The value of spec.managedBy that means this controller (KEP-4368). */
 const ourName = 'kubernetes.io/job-controller'
-/** Before the key of a pod whose Job is not there to count it. Keys of Jobs have one slash, these two. */
+/** Distinguishes the keys of orphaned pods from Job keys in the queue. */
 const strayPrefix = 'pod/'
 
 export function jobController(): Controller {
@@ -84,7 +84,7 @@ function keysOfPod(pod: Pod, view: View, change: Change, memory: JobMemory): rea
   return alive ? paced([key], view, memory.pace) : [...paced([key], view, memory.pace), ...stray]
 }
 
-/** Lets a pod go that no Job will count: its Job is gone, has ended, or never was its owner. */
+/** Removes the tracking finalizer from a pod that has no Job, or whose Job is deleted or finished. */
 async function releaseStray(key: string, view: View): Promise<void> {
   const pod = view.lister<Pod>(resources.pods).get(key)
   if (!pod || !isTracked(pod)) return
@@ -92,7 +92,7 @@ async function releaseStray(key: string, view: View): Promise<void> {
   if (controller && controller.kind !== 'Job') return
   if (controller) {
     try {
-      // The cache may not have shown the Job yet: only what is read live decides.
+      // Read live, because a new Job may not be in the cache yet.
       const job = await view.client.resource<Job>(resources.jobs).get(pod.metadata.namespace ?? '', controller.name)
       const ours = job.spec?.managedBy === undefined || job.spec.managedBy === ourName
       if (job.metadata.uid === controller.uid && (!isJobFinished(job) || !ours)) return
@@ -103,7 +103,7 @@ async function releaseStray(key: string, view: View): Promise<void> {
   await untrack(view, pod)
 }
 
-/** What the writes of a reconcile have changed in the numbers that it goes on with. */
+/** The pod counts, adjusted for the writes of the current reconcile. */
 interface Progress {
   active: number
   ready: number
@@ -145,7 +145,7 @@ class Sync {
     let status: JobStatus = job.status ?? {}
     let verdict = verdictOf(job, assessment, nowMs)
     if (verdict) {
-      // Pods that are not seen yet, or would not go, have to be dealt with before the Job may end.
+      // The Job cannot finish while expectations are pending or a pod deletion has failed.
       if (!(await this.#endAll(assessment, progress)) || !settled) verdict = undefined
     } else {
       const managed = settled && !job.metadata.deletionTimestamp
@@ -184,8 +184,8 @@ class Sync {
     const scaling = scalingOf(this.#job, assessment, failures, this.#view.clock.now())
     if (scaling.kind === 'remove') applyEnded(progress, await this.#writer.remove(scaling.pods))
     else if (scaling.kind === 'wait') {
-      // While it holds new pods back upstream's counts none as active, which its API server refuses beside ready ones: nothing is
-      // recorded then, not even the failure, before the wait is over.
+      // During backoff, upstream reports 0 active pods, and its API server rejects that status if any pod is ready. To match, nothing is
+      // recorded in that case until the backoff expires, not even the failure.
       progress.waitMs = scaling.ms
       progress.active = 0
     } else if (scaling.kind === 'create') {
@@ -201,7 +201,7 @@ class Sync {
     return status
   }
 
-  /** Counts what has ended (see tracking.ts), and ends the Job when there is nothing left to count. */
+  /** Counts finished pods (see tracking.ts), and adds the terminal condition once none are left to count. */
   async #track(assessment: Assessment, plain: JobStatus, verdict: Verdict | undefined, failures: Failures): Promise<void> {
     const tracking = trackingOf(this.#job, assessment, plain, verdict)
     const interim = verdict ? withInterim(tracking.status, verdict, this.#view.clock.now()) : tracking.status

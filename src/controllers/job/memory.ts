@@ -1,4 +1,4 @@
-/** What the Job controller remembers from one reconcile to the next, beyond what the caches show. */
+/** The Job controller's in-memory state, which persists between reconciles. */
 import { labelSelectorOf, type Selector } from '../../api/selectors/label.js'
 import type { Job } from '../../api/types/batch-v1.js'
 import type { Clock } from '../../base/clock.js'
@@ -9,7 +9,7 @@ import { type Failures, noFailures } from './backoff.js'
 export class JobMemory {
   readonly expectations: Expectations
   readonly pace: Pace
-  /** Uids of pods whose finalizer has been taken off, which the cache has not shown yet: they are counted. */
+  /** The UIDs of counted pods whose finalizer removal has not reached the cache yet. */
   readonly released = new Set<string>()
   readonly #failures = new Map<string, Failures>()
   readonly #written = new Map<string, Job>()
@@ -40,8 +40,8 @@ export class JobMemory {
   }
 
   /**
-   * The cached Job, or the one that was written last while the cache has not caught up with it: pods' changes come by another
-   * watch and may be seen first, and counting them against an older status would make pods anew.
+   * Returns the newer of the cached Job and the last written one. Pod events can arrive before the Job's, and counting them against a stale
+   * status would create duplicate pods.
    */
   latest(key: string, cached: Job): Job {
     const written = this.#written.get(key)

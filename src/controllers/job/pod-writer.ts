@@ -1,4 +1,4 @@
-/** The writes of a Job to its pods, with the events that tell of them. */
+/** Creates, deletes and releases a Job's pods, and records events for them. */
 import { hasReason } from '../../api/status.js'
 import type { Job } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -30,7 +30,7 @@ export class PodWriter {
     this.#expectations = expectations
   }
 
-  /** Makes pods, of these indexes in an Indexed Job. `replaced`: the failed pods whose place they take. */
+  /** Creates pods. For an Indexed Job, `indexes` lists their indexes, and `replaced` holds the failed pods that they replace. */
   async create(count: number, indexes: readonly number[] | undefined, replaced: ReadonlyMap<number, Pod>): Promise<Ended> {
     this.#expectations.expect(this.#key, count)
     let tried = 0
@@ -47,11 +47,11 @@ export class PodWriter {
       }
     })
     for (let skipped = count - tried; skipped > 0; skipped--) this.#expectations.created(this.#key)
-    // In a namespace that is being deleted nothing can be made, and nothing is wrong.
+    // Creates are expected to fail in a terminating namespace.
     return { count: succeeded, ready: 0, ...(isGoingNamespace(error) ? {} : { error }) }
   }
 
-  /** Ends pods that are not needed: they are not counted, so the finalizer goes first. */
+  /** Deletes excess pods. They must not be counted, so the finalizer is removed first. */
   async remove(pods: readonly Pod[]): Promise<Ended> {
     this.#expectations.expect(
       this.#key,
@@ -69,12 +69,12 @@ export class PodWriter {
     })
   }
 
-  /** Ends pods of a Job that has ended: they keep the finalizer until they are counted. */
+  /** Deletes the pods of a finishing Job. They keep the finalizer until they are counted. */
   end(pods: readonly Pod[]): Promise<Ended> {
     return this.#end(pods, (pod) => this.#delete(pod))
   }
 
-  /** Takes the tracking finalizer off; gives back the uids of the pods that are without it, and the first error. */
+  /** Removes the tracking finalizer. Returns the UIDs for which that succeeded, and the first error. */
   async release(pods: readonly Pod[]): Promise<{ released: Set<string>; error?: unknown }> {
     const results = await Promise.allSettled(pods.map((pod) => this.#untrack(pod)))
     const released = new Set<string>()
@@ -114,13 +114,13 @@ export class PodWriter {
   readonly #pods = () => this.#view.client.resource<Pod>(resources.pods)
 }
 
-/** Takes the tracking finalizer off a pod; one that has gone is fine. */
+/** Removes the tracking finalizer from a pod, if it still exists. */
 export async function untrack(view: View, { metadata: { namespace = '', name = '', uid } }: Pod): Promise<void> {
   const body = { metadata: { uid, '$deleteFromPrimitiveList/finalizers': [trackingFinalizer] } }
   try {
     await view.client.resource(resources.pods).patch(namespace, name, { type: 'strategic', body })
   } catch (error) {
-    // Gone; or, with Conflict, another pod of the same name.
+    // A conflict means that another pod now has the same name.
     if (!hasReason(error, 'NotFound') && !hasReason(error, 'Conflict')) throw error
   }
 }

@@ -1,4 +1,4 @@
-/** podFailurePolicy (KEP-3329) and successPolicy (KEP-3998) of a Job. Pure. */
+/** Evaluates a Job's podFailurePolicy (KEP-3329) and successPolicy (KEP-3998). */
 import type { Job, PodFailurePolicy, PodFailurePolicyOnExitCodesRequirement, SuccessPolicyRule } from '../../api/types/batch-v1.js'
 import type { ContainerStatus, Pod } from '../../api/types/core-v1.js'
 import { IndexSet } from './indexes.js'
@@ -11,7 +11,7 @@ export interface FailureMatch {
   readonly message?: string
 }
 
-/** The first rule that a failed pod matches decides; without one its failure counts. */
+/** Applies the first rule that matches a failed pod. If none matches, the failure counts. */
 export function matchFailurePolicy(policy: PodFailurePolicy | undefined, pod: Pod): FailureMatch {
   for (const [index, rule] of (policy?.rules ?? []).entries()) {
     const why = rule.onExitCodes ? matchExitCodes(rule.onExitCodes, pod) : matchConditions(rule.onPodConditions, pod)
@@ -42,7 +42,7 @@ function matchConditions(patterns: readonly { type: string; status?: string }[] 
 
 const nameOf = (pod: Pod): string => `${pod.metadata.namespace}/${pod.metadata.name}`
 
-/** A message when the succeeded indexes meet one of the success policy's rules. */
+/** Returns a message if the succeeded indexes satisfy a rule of the success policy. */
 export function matchSuccessPolicy(job: Job, succeeded: IndexSet): string | undefined {
   const completions = job.spec?.completions ?? 0
   const index = (job.spec?.successPolicy?.rules ?? []).findIndex((rule) => isMet(rule, succeeded, completions))

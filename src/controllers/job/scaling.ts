@@ -1,4 +1,4 @@
-/** Which pods a Job makes or ends next. Pure. */
+/** Decides which pods a Job creates or deletes next. */
 import type { Job } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { podsToDelete } from '../replicaset/ranking.js'
@@ -15,20 +15,20 @@ import {
   replacesOnlyFailed,
 } from './job-pods.js'
 
-/** What one reconcile makes or ends at most (upstream's MaxPodCreateDeletePerSync). */
+/** The maximum number of pods that one reconcile creates or deletes (upstream's MaxPodCreateDeletePerSync). */
 const burst = 500
 
 export type Scaling =
   | { readonly kind: 'none' }
   | { readonly kind: 'remove'; readonly pods: readonly Pod[] }
-  /** `indexes` of an Indexed Job, as many as `count`. */
+  /** For an Indexed Job, `indexes` has `count` entries. */
   | { readonly kind: 'create'; readonly count: number; readonly indexes?: readonly number[] }
-  /** Failed pods are not replaced before that. */
+  /** Pod creation is backed off for `ms`. */
   | { readonly kind: 'wait'; readonly ms: number }
 
 const none: Scaling = { kind: 'none' }
 
-/** Ending goes before making: a reconcile does one or the other. */
+/** Returns the next step. A reconcile either deletes or creates pods, and deletion comes first. */
 export function scalingOf(job: Job, assessment: Assessment, failures: Failures, nowMs: number): Scaling {
   const { active, terminating } = assessment
   if (isSuspended(job)) return active.length === 0 ? none : { kind: 'remove', pods: active }
@@ -46,12 +46,12 @@ export function scalingOf(job: Job, assessment: Assessment, failures: Failures, 
 
 function wantedActive(job: Job, { active, succeeded }: Assessment): number {
   const { completions, parallelism = 1 } = job.spec ?? {}
-  // A work queue: after the first success what runs may run on, and nothing new is made.
+  // In a work queue Job, existing pods keep running after the first success, but no new ones are created.
   if (completions === undefined) return succeeded > 0 ? active.length : parallelism
   return Math.max(0, Math.min(completions - succeeded, parallelism))
 }
 
-/** At least so many; of an Indexed Job also pods without a valid index and all but one of each. */
+/** Selects at least `atLeast` pods to delete. For an Indexed Job, it always includes pods with an invalid or duplicate index. */
 function podsToRemove(job: Job, active: readonly Pod[], atLeast: number, nowMs: number): Pod[] {
   if (!isIndexed(job)) return atLeast === 0 ? [] : podsToDelete(active, atLeast, [], nowMs)
   const byIndex = new Map<number, Pod[]>()
@@ -71,14 +71,14 @@ function podsToRemove(job: Job, active: readonly Pod[], atLeast: number, nowMs: 
   return more > 0 ? [...invalid, ...podsToDelete(single, more, [], nowMs)] : invalid
 }
 
-/** The lowest indexes that neither have succeeded nor failed for good nor have a pod. */
+/** Returns the lowest indexes that have not finished and have no pod. */
 function pendingIndexes(job: Job, { active, pods, succeededIndexes, failedIndexes }: Assessment): number[] {
   const there = replacesOnlyFailed(job) ? [...active, ...pods.filter(isTerminating)] : active
   const taken = succeededIndexes.with(there.map((pod) => indexOf(job, pod)).filter((index) => index !== undefined))
   return (failedIndexes ? taken.union(failedIndexes) : taken).firstMissing(burst, job.spec?.completions ?? 0)
 }
 
-/** With backoffLimitPerIndex each index waits for itself. */
+/** With backoffLimitPerIndex, each index has its own backoff. */
 function createIndependent(job: Job, assessment: Assessment, missing: number, nowMs: number): Scaling {
   const pending = pendingIndexes(job, assessment).slice(0, Math.min(missing, burst))
   const waits = pending.map((index) => {

@@ -1,6 +1,6 @@
 /**
- * How ended pods get into a Job's counters exactly once (KEP-2307): their uids are listed in status.uncountedTerminatedPods,
- * then the finalizer is taken off them, then the uids move into the counters. Whoever is interrupted goes on from the status. Pure.
+ * Counts each finished pod exactly once (KEP-2307). The controller lists its UID in status.uncountedTerminatedPods, removes its finalizer,
+ * and then moves the UID to a counter. After an interruption, it resumes from the status.
  */
 import type { Job, JobStatus } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -14,13 +14,13 @@ const uncountedMax = 500
 export interface Tracking {
   /** The status with the uids listed. */
   readonly status: JobStatus
-  /** Pods to take the finalizer off, once that status is written. */
+  /** The pods whose finalizer to remove after the status is written. */
   readonly release: readonly Pod[]
-  /** There is more to count than fits: the Job has not ended yet. */
+  /** Whether the limit on UIDs was reached, so that the Job cannot finish yet. */
   readonly more: boolean
 }
 
-/** `status` is the Job's, with what else is new in it; `verdict` when the Job ends. */
+/** Computes the next tracking step. `status` includes the other changes of this reconcile. `outcome` is set if the Job is finishing. */
 export function trackingOf(job: Job, assessment: Assessment, status: JobStatus, verdict: Verdict | undefined): Tracking {
   const stillTracked = new Set(assessment.pods.filter(assessment.isCountable).map((pod) => pod.metadata.uid ?? ''))
   const settled = countReleased(status, stillTracked)
@@ -39,7 +39,7 @@ export function trackingOf(job: Job, assessment: Assessment, status: JobStatus, 
     if (hasSucceeded(pod) && !known.failed.has(uid)) {
       const index = indexOf(job, pod)
       if (!isIndexed(job) && !known.succeeded.has(uid)) listed.succeeded.push(uid)
-      // An index is counted once by itself; it needs no uid.
+      // Adding an index is idempotent, so its UID does not need to be listed.
       else if (index !== undefined && !assessment.succeededBefore.has(index)) succeededIndexes.push(index)
     } else if (!known.failed.has(uid) && countsAsFailed(job, pod, verdict)) listed.failed.push(uid)
     if (succeededIndexes.length + listed.succeeded.length + listed.failed.length >= uncountedMax) {
@@ -62,7 +62,7 @@ function mayRelease(job: Job, pod: Pod, assessment: Assessment, verdict: Verdict
   return index === undefined || assessment.kept.get(index)?.metadata.uid !== pod.metadata.uid
 }
 
-/** When the Job fails, pods that still ran have failed with it. */
+/** When the Job fails, its running pods count as failed too. */
 function countsAsFailed(job: Job, pod: Pod, verdict: Verdict | undefined): boolean {
   if (!isFailed(job, pod) && (!verdict || verdict.success)) return false
   if (isIndexed(job) && indexOf(job, pod) === undefined) return false

@@ -1,7 +1,6 @@
 /**
- * legacy-serviceaccount-token-cleaner-controller (KEP-2799): a token that the cluster itself once put into a Secret for a service
- * account is taken out of use when nobody has used it for a year, and deleted when nobody has wanted it back for another. Tokens that
- * users asked for, and those that pods mount, are left alone.
+ * Invalidates auto-generated ServiceAccount token Secrets that were unused for the cleanup period, a year by default, and deletes them
+ * after another period (KEP-2799). It skips manually created tokens and tokens that pods mount.
  */
 import { keyOf } from '../../api/object.js'
 import { podReferences } from '../../api/pods/references.js'
@@ -31,14 +30,14 @@ export function legacyTokenCleanerController(cleanUpPeriodMs: number): Controlle
     async reconcile(_, view) {
       const horizonMs = view.clock.now() - cleanUpPeriodMs
       const since = await trackedSinceMs(view)
-      // Of the time before uses were noted nobody knows who used what.
+      // Usage is known only if tracking has been on for the whole period.
       if (since !== undefined && since <= horizonMs) await clean(view, horizonMs)
       return { requeueAfterMs: dayMs }
     },
   }
 }
 
-/** The first whole day on which uses were noted: API servers keep the date. */
+/** Returns the start of the first full day of usage tracking, as recorded by the API servers. */
 async function trackedSinceMs({ client }: View): Promise<number | undefined> {
   try {
     const name = 'kube-apiserver-legacy-service-account-token-tracking'
@@ -77,19 +76,19 @@ async function clean(view: View, horizonMs: number): Promise<void> {
 const accountKeyOf = ({ metadata: { namespace, annotations = {} } }: Secret) =>
   `${namespace}/${annotations['kubernetes.io/service-account.name']}`
 
-/** Whether the cluster made it: only then does its account name it. */
+/** Returns whether the token was auto-generated. Only those tokens are listed in their ServiceAccount. */
 function isGenerated({ metadata: { name, annotations = {} } }: Secret, account: ServiceAccount | undefined): boolean {
   const uid = annotations['kubernetes.io/service-account.uid']
   return (!uid || uid === account?.metadata.uid) && (account?.secrets ?? []).some((secret) => secret.name === name)
 }
 
-/** What becomes of a generated token: `horizonMs` is the time since which it should have been used. */
+/** Decides how to handle an auto-generated token. It is kept if it was created or used since `horizonMs`. */
 export function fateOf({ metadata }: Secret, horizonMs: number): 'keep' | 'invalidate' | 'delete' {
   const { creationTimestamp = '', deletionTimestamp, labels = {} } = metadata
   if (deletionTimestamp || !(Date.parse(creationTimestamp) < horizonMs)) return 'keep'
   const horizon = dateOf(horizonMs)
   const used = labels[lastUsed]
-  // Without a date it has not been used since uses are noted; one that cannot be read says nothing.
+  // A missing label means no use since tracking began. An invalid date proves nothing, so keep the token.
   if (used !== undefined && !(isDate(used) && used < horizon)) return 'keep'
   const since = labels[invalidSince]
   if (!isDate(since)) return 'invalidate'

@@ -43,7 +43,7 @@ function addressesOf({ status }: Service): string[] {
   return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? [])
 }
 
-/** All Services share a range of one address. */
+/** Returns a free address. If the range has only one address, all Services share it. */
 function chooseAddress(range: Cidr, { spec }: Service, used: ReadonlySet<string>): string | undefined {
   const { family, first, last } = range
   if (first === last) return formatIp({ family, value: first })

@@ -89,7 +89,7 @@ describe('controller manager', () => {
     expect((await lease()).spec?.holderIdentity).toBe('a')
   })
 
-  it('ends its controllers and itself when it loses the lease', async () => {
+  it('stops when it loses the lease', async () => {
     const manager = start('a')
     await clock.advance(1_000)
     transport.down = true

@@ -1,6 +1,6 @@
 /**
- * The controllers of a cluster under one leader: they run while this process leads (or at once, without election), and end before
- * the lease is released. A manager that lost its leadership has ended; whoever runs it starts a new one.
+ * Runs the controllers while this process is the leader, or immediately without leader election. They stop before the Lease is released. A
+ * manager that loses leadership stops for good, and the caller must start a new one.
  */
 import type { ComponentDeps } from '../../base/component.js'
 import type { Client } from '../../client/client.js'
@@ -15,11 +15,11 @@ export interface ControllerManagerOptions
     Pick<RunControllersOptions, 'client' | 'clientOf' | 'workers' | 'observerOf'> {
   /** Called when the controllers are to run, and again after the store has been restored. */
   makeControllers(): readonly Controller[]
-  /** Without it the controllers run at once, whoever else runs some. */
+  /** Leader election settings. Without them, the controllers run even if another manager is running. */
   readonly election?: Election
-  /** How long an orderly stop waits for reconciles that are under way. */
+  /** How long a graceful shutdown waits for running reconciles. */
   readonly shutdownTimeoutMs: number
-  /** Told when this process begins and ends to lead. */
+  /** Called when this process gains or loses leadership. */
   onLeading?(leads: boolean): void
 }
 
@@ -27,15 +27,15 @@ export type Election = Pick<
   LeaderElectionOptions,
   'namespace' | 'name' | 'identity' | 'leaseDurationMs' | 'renewDeadlineMs' | 'retryPeriodMs'
 > & {
-  /** Renewals should not wait behind the controllers' requests: a client of its own where there is one. */
+  /** An optional separate client, so that Lease renewals do not queue behind controller requests. */
   readonly client?: Client
 }
 
 export interface ControllerManager {
-  /** False when it leads by a lease that has long run out. */
+  /** Returns false if this process acts as the leader although its Lease expired long ago. */
   isHealthy(): boolean
   readonly isLeader: boolean
-  /** Resolves when it has ended; never rejects. */
+  /** Resolves when the manager has stopped. Never rejects. */
   readonly ended: Promise<'lost' | 'stopped'>
   stop(how?: { crash?: boolean }): Promise<void>
 }

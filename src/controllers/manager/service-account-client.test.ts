@@ -9,7 +9,7 @@ const encoder = new TextEncoder()
 const json = (status: number, body: unknown): TransportResponse => ({ status, headers: {}, body: encoder.encode(JSON.stringify(body)) })
 const failure = (code: number, reason: string) => json(code, { kind: 'Status', status: 'Failure', code, reason })
 
-/** An API server that gives tokens to accounts that exist, and knows which tokens are still good. */
+/** A fake API server that issues tokens for existing ServiceAccounts and tracks which are valid. */
 function fakeServer() {
   const accounts = new Set(['node-controller'])
   const good = new Set<string>()
@@ -60,7 +60,7 @@ describe('clients of service accounts', () => {
     ])
   })
 
-  it('make an account that is missing', async () => {
+  it('create a missing ServiceAccount', async () => {
     const { asked, list } = make()
     await list('deployment-controller')
     expect(asked).toEqual([
@@ -86,7 +86,7 @@ describe('clients of service accounts', () => {
     ])
   })
 
-  it('ask for another token when theirs is refused', async () => {
+  it('request a new token after a 401 response', async () => {
     const { asked, good, list } = make()
     await list('node-ipam-controller')
     good.clear()
@@ -94,7 +94,7 @@ describe('clients of service accounts', () => {
     expect(asked.at(-1)).toBe('GET as node-controller-2')
   })
 
-  it('leave the maker of tokens to the manager itself', () => {
+  it('use the root client for the token controller', () => {
     const { root, clientOf } = make()
     expect(clientOf({ name: 'serviceaccount-token-controller' })).toBe(root)
   })

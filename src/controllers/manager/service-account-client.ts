@@ -1,6 +1,6 @@
 /**
- * A client that acts as a service account of kube-system, one for each controller (--use-service-account-credentials): what a
- * controller may do is then what its own role says. Tokens come from TokenRequests and are renewed before they end.
+ * Gives each controller a client for its ServiceAccount in kube-system, so that its own RBAC role applies
+ * (--use-service-account-credentials). Tokens come from TokenRequests and are renewed before they expire.
  */
 import type { TokenRequest } from '../../api/types/authentication-v1.js'
 import type { ServiceAccount } from '../../api/types/core-v1.js'
@@ -11,9 +11,9 @@ import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
 
 export interface ServiceAccountClientOptions {
-  /** May create service accounts and their tokens. */
+  /** A client with permission to create ServiceAccounts and tokens. */
   readonly root: Client
-  /** Carries requests that prove themselves by their token. */
+  /** The transport for requests that authenticate with a bearer token. */
   readonly transport: Transport
   readonly userAgent: string
   readonly clock: Clock
@@ -24,7 +24,7 @@ const tokenSeconds = 3600
 /** A token is renewed when this part of its life has passed. */
 const renewAfter = 0.8
 
-/** Upstream's service accounts of controllers that are not named like the controller itself. */
+/** Upstream's ServiceAccount names, for the controllers whose own name differs. */
 const accountOf: Readonly<Record<string, string>> = {
   'endpoints-controller': 'endpoint-controller',
   'endpointslice-mirroring-controller': 'endpointslicemirroring-controller',
@@ -59,10 +59,10 @@ const accountOf: Readonly<Record<string, string>> = {
   'service-cidr-controller': 'service-cidrs-controller',
 }
 
-/** These act as the manager itself: they make what the others' credentials come from. */
+/** These controllers use the manager's credentials, because they issue tokens themselves. */
 const actAsManager: ReadonlySet<string> = new Set(['serviceaccount-token-controller'])
 
-/** One client an account, shared by the controllers that use it. */
+/** Returns a function that provides each controller's client. Controllers with the same ServiceAccount share one. */
 export function serviceAccountClients(options: ServiceAccountClientOptions): (controller: { readonly name: string }) => Client {
   const clients = new Map<string, Client>()
   return ({ name }) => {
@@ -82,7 +82,7 @@ function serviceAccountClient(account: string, { root, transport, userAgent, clo
     async request(request) {
       const answer = await send(request, (each) => transport.request(each))
       if (answer.status !== 401) return answer
-      // The account was deleted and made anew, or the signing key changed: its tokens died early.
+      // The token became invalid early, because the ServiceAccount was recreated or the signing key changed.
       tokens.drop()
       return send(request, (each) => transport.request(each))
     },
@@ -92,7 +92,7 @@ function serviceAccountClient(account: string, { root, transport, userAgent, clo
       if (stream.status === 401) tokens.drop()
       return stream
     },
-    // The transport is the other accounts' too.
+    // The underlying transport is shared, so leave it open.
     close: () => Promise.resolve(),
   }
   return restClient(asAccount, { userAgent: `${userAgent}/system:serviceaccount:${namespace}:${account}` })

@@ -15,8 +15,8 @@ const first = Date.UTC(2026, 0, 1)
 const later = first + 60_000
 const of = (conditions: ReturnType<typeof deletionConditions>, type: string) => conditions.find((each) => each.type === type)
 
-describe('conditions of a namespace that is going', () => {
-  it('are all there, with the reasons of a deletion that goes well', () => {
+describe('conditions of a terminating namespace', () => {
+  it('are all False when the deletion succeeds', () => {
     expect(deletionConditions(undefined, report(), first).map(({ type, status, reason }) => [type, status, reason])).toEqual([
       ['NamespaceDeletionDiscoveryFailure', 'False', 'ResourcesDiscovered'],
       ['NamespaceDeletionGroupVersionParsingFailure', 'False', 'ParsedGroupVersions'],
@@ -26,7 +26,7 @@ describe('conditions of a namespace that is going', () => {
     ])
   })
 
-  it('name what is left, what holds it and what failed', () => {
+  it('report remaining resources, finalizers and failures', () => {
     const conditions = deletionConditions(
       undefined,
       report({
@@ -57,7 +57,7 @@ describe('conditions of a namespace that is going', () => {
     })
   })
 
-  it('say nothing of what is left while that is pods (upstream does not count before they have gone)', () => {
+  it('report no remaining content while pods exist, as upstream does', () => {
     const pods = { waitsForPods: true, remaining: new Map([['pods.', 2]]), finalizers: new Map([['example.com/hold', 1]]) }
     expect(deletionConditions(undefined, report(pods), first).every(({ status }) => status === 'False')).toBe(true)
   })
@@ -72,13 +72,13 @@ describe('conditions of a namespace that is going', () => {
   })
 })
 
-describe('the grace of pods in a namespace that is going', () => {
+describe('the pod grace period in a terminating namespace', () => {
   const pod = (seconds: number, phase: 'Running' | 'Succeeded' = 'Running') => ({
     metadata: {},
     spec: { containers: [], terminationGracePeriodSeconds: seconds },
     status: { phase },
   })
-  it('is the longest of those that still run, until it is over', () => {
+  it('is the longest among the running pods, until it expires', () => {
     const pods = [pod(30), pod(60), pod(600, 'Succeeded')]
     expect(remainingGraceSeconds(pods, { nowMs: first + 1000, deletedAtMs: first })).toBe(60)
     expect(remainingGraceSeconds(pods, { nowMs: first + 61_000, deletedAtMs: first })).toBe(0)

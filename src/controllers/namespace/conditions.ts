@@ -2,7 +2,7 @@ import type { NamespaceCondition } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
 import type { ContentReport } from './content.js'
 
-/** The conditions of a namespace that is going, each with what it says while nothing is wrong. */
+/** The conditions of a terminating namespace, with the reason and message that each has when it is False. */
 const fine = {
   NamespaceDeletionDiscoveryFailure: { reason: 'ResourcesDiscovered', message: 'All resources successfully discovered' },
   NamespaceDeletionGroupVersionParsingFailure: { reason: 'ParsedGroupVersions', message: 'All legacy kube types successfully parsed' },
@@ -15,7 +15,7 @@ const fine = {
 } as const
 type ConditionType = keyof typeof fine
 
-/** The namespace's conditions after a pass over its content: the same array when nothing changed. A transition is a change of status. */
+/** Returns the conditions after a deletion pass, or the same array if nothing changed. lastTransitionTime changes only with the status. */
 export function deletionConditions(
   old: readonly NamespaceCondition[] | undefined,
   report: ContentReport,
@@ -41,7 +41,7 @@ const nothingCounted: Pick<ContentReport, 'remaining' | 'finalizers'> = { remain
 
 function faultsOf(report: ContentReport): Partial<Record<ConditionType, { reason: string; message: string }>> {
   const { discoveryFailures, deletionFailures, waitsForPods } = report
-  // Upstream counts what remains only once the pods have gone; before, these conditions say that nothing does.
+  // Like upstream, report no remaining content until all pods are deleted.
   const { remaining, finalizers } = waitsForPods ? nothingCounted : report
   const failed = [...discoveryFailures].map(([groupVersion, why]) => `${groupVersion}: ${why}`).sort()
   return {

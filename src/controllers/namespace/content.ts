@@ -1,4 +1,4 @@
-/** Empties a namespace: one pass over everything in it, and the account of what is left. */
+/** Deletes the content of a namespace in one pass, and reports the objects that remain. */
 import { apiVersionOf, type KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -10,26 +10,26 @@ import { inParallel } from '../common/parallel.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 
 export interface ContentReport {
-  /** Group-versions that could not be asked, and why. */
+  /** The discovery errors by group version. */
   readonly discoveryFailures: ReadonlyMap<string, string>
   readonly deletionFailures: readonly string[]
-  /** Pods are still there, so that nothing else was looked at. */
+  /** Whether pods remain, in which case the other resources were skipped. */
   readonly waitsForPods: boolean
-  /** Objects that are still there: "pods." or "deployments.apps" → how many. */
+  /** The number of remaining objects by resource, such as "pods." or "deployments.apps". */
   readonly remaining: ReadonlyMap<string, number>
-  /** Finalizers on them → on how many. */
+  /** The number of remaining objects that have each finalizer. */
   readonly finalizers: ReadonlyMap<string, number>
-  /** In how many seconds what remains can be expected to be gone; 0: nothing to expect. */
+  /** The estimated time until the remaining objects are deleted, or 0 if there is no estimate. */
   readonly estimateSeconds: number
 }
 
-/** How long a finalizer is given before another look (upstream's figure). */
+/** Upstream's estimate of the time that a finalizer needs. */
 const finalizerSeconds = 15
 const requestsAtOnce = 10
 
 /**
- * Deletes what is in the namespace. Pods go first, alone (KEP-5080): while they end, what they need (network policies, secrets,
- * claims) stays. `deletedAtMs`: since when the namespace is being deleted.
+ * Deletes the content of a namespace. Pods are deleted first (KEP-5080), so that their NetworkPolicies, Secrets and PVCs outlive them.
+ * `deletedAtMs` is the namespace's deletionTimestamp.
  */
 export async function deleteContent(
   client: Client,
@@ -74,7 +74,7 @@ export async function deleteContent(
 
 const isPods = (of: DiscoveredResource) => of.group === '' && of.resource === 'pods'
 
-/** The longest time that a pod in the namespace may still take to end, counted from the deletion; 0 when it is over. */
+/** Returns the longest grace period of the namespace's pods, or 0 if it has passed since the namespace was deleted. */
 async function podGraceSeconds(client: Client, namespace: string, time: { nowMs: number; deletedAtMs: number }): Promise<number> {
   const { items } = await client.resource<Pod>(resources.pods).list({ namespace })
   return remainingGraceSeconds(items, time)
@@ -86,7 +86,7 @@ export function remainingGraceSeconds(pods: readonly Pod[], { nowMs, deletedAtMs
   return (nowMs - deletedAtMs) / 1000 > seconds ? 0 : seconds
 }
 
-/** What is left of a resource after its deletion was asked for. Most resources of a namespace are empty: then one request is all. */
+/** Deletes all objects of a resource and returns the ones that remain. Most resources are empty and cost only one request. */
 async function deleteAll(client: Client, namespace: string, of: DiscoveredResource): Promise<readonly KubeObject[]> {
   const metadata = client.resource(of, { metadataOnly: true })
   const { items } = await metadata.list({ namespace })
@@ -103,7 +103,7 @@ async function deleteAll(client: Client, namespace: string, of: DiscoveredResour
   return (await metadata.list({ namespace })).items
 }
 
-/** Whether any of the objects has a finalizer; adds them to the count. */
+/** Adds the objects' finalizers to `counts`, and returns whether there were any. */
 function countFinalizers(objects: readonly KubeObject[], counts: Map<string, number>): boolean {
   let any = false
   for (const { metadata } of objects)

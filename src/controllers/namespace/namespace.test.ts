@@ -26,19 +26,19 @@ describe('namespace-controller', () => {
     metadata: { name, namespace: 'going', ...(finalizers ? { finalizers } : {}) },
   })
 
-  it('empties the namespace and lets it go', async () => {
+  it('deletes the content and finalizes the namespace', async () => {
     const { clock, namespaces, maps, list, settled } = await start(going)
     for (let i = 0; i < 20; i++) await maps.create(map(`m${i}`))
     await namespaces.delete('', 'going')
     await settled()
     expect((await list(resources.configMaps, 'going')).length).toBe(0)
-    // What an API server that is a moment behind let in meanwhile goes too.
+    // Wait for the second pass, which deletes objects that a lagging API server admitted.
     await clock.advance(2_500)
     await settled()
     await expect(namespaces.get('', 'going')).rejects.toMatchObject({ reason: 'NotFound' })
   })
 
-  it('says what remains and why while a finalizer holds an object', async () => {
+  it('reports remaining content while a finalizer blocks an object', async () => {
     const { clock, namespaces, maps, settled } = await start(going)
     await maps.create(map('held', ['example.com/hold']))
     await namespaces.delete('', 'going')
@@ -54,7 +54,7 @@ describe('namespace-controller', () => {
     await expect(namespaces.get('', 'going')).rejects.toMatchObject({ reason: 'NotFound' })
   })
 
-  it('deletes nothing else while pods are ending (KEP-5080), and goes on with the last one', async () => {
+  it('deletes other resources only after the last pod (KEP-5080)', async () => {
     const { client, clock, namespaces, maps, pods, list, settled } = await start(going)
     await maps.create(map('config'))
     await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'going' } })
@@ -70,7 +70,7 @@ describe('namespace-controller', () => {
     await expect(namespaces.get('', 'going')).rejects.toMatchObject({ reason: 'NotFound' })
   })
 
-  it('takes only its own finalizer away', async () => {
+  it('removes only its own finalizer', async () => {
     const { clock, namespaces, settled } = await start({ ...going, spec: { finalizers: ['example.com/hold'] } })
     await namespaces.delete('', 'going')
     await clock.advance(5_000)

@@ -1,6 +1,6 @@
 /**
- * namespace-controller: empties a namespace that is being deleted, says by conditions what holds it up, and takes its own
- * finalizer ("kubernetes" in spec.finalizers, through /finalize) away once nothing is left.
+ * Deletes the content of a terminating namespace and reports blockers in its conditions. Once the namespace is empty, it removes
+ * "kubernetes" from spec.finalizers through the finalize subresource.
  */
 import { hasReason } from '../../api/status.js'
 import type { Namespace, Pod } from '../../api/types/core-v1.js'
@@ -13,11 +13,11 @@ import { type ContentReport, deleteContent } from './content.js'
 
 const finalizer = 'kubernetes'
 /**
- * An API server may learn a moment late that the namespace is going and let one more object in. So the finalizer stays until
- * a pass that began so long after the first found nothing.
+ * A lagging API server may still admit objects into a terminating namespace. The finalizer therefore stays until a pass that starts this
+ * long after the first one finds nothing.
  */
 const settleMs = 2_000
-/** Between looks at what remains: soon at first, then half of the time that it is expected to take. */
+/** The initial delay between passes. It doubles up to about half of the estimated remaining time. */
 const lookMsMin = 500
 
 interface Progress {
@@ -34,7 +34,7 @@ export function namespaceController(): Controller {
       {
         resource: resources.namespaces,
         toKeys: (object, _, change) => (object.metadata.deletionTimestamp || change === 'delete' ? [object.metadata.name ?? ''] : []),
-        // The conditions that it writes itself are no news.
+        // Ignore the controller's own condition updates.
         changed: (object, old) => isNews(object as Namespace, old as Namespace),
       },
       { resource: resources.pods, toKeys: (object, view, change) => (change === 'delete' ? lastPodOf(object as Pod, view) : []) },
@@ -60,7 +60,7 @@ function isNews(namespace: Namespace, old: Namespace): boolean {
   )
 }
 
-/** The rest of a namespace waits for its pods: the last one to go is worth a look. */
+/** Returns the key of a terminating namespace when its last pod is deleted, because the other resources wait for that. */
 function lastPodOf({ metadata: { namespace = '' } }: Pod, view: View): string[] {
   if (!view.lister<Namespace>(resources.namespaces).get(namespace)?.metadata.deletionTimestamp) return []
   return view.lister<Pod>(resources.pods).list(namespace).length === 0 ? [namespace] : []
@@ -100,7 +100,7 @@ async function writeConditions(namespace: Namespace, report: ContentReport, { cl
   return client.resource<Namespace>(resources.namespaces).updateStatus({ ...namespace, status })
 }
 
-/** Takes this controller's finalizer away; the last finalizer's going ends the namespace. */
+/** Removes this controller's finalizer. The API server deletes the namespace when none remain. */
 async function finalize(namespace: Namespace, { client }: View): Promise<undefined> {
   const finalizers = namespace.spec?.finalizers ?? []
   if (!finalizers.includes(finalizer)) return

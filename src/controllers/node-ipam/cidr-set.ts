@@ -1,7 +1,7 @@
-/** The pod networks of nodes within one cluster network: which are taken, and the next free one. Pure. */
+/** Allocates pod CIDRs for nodes from one cluster CIDR. */
 import { type Cidr, formatIp, parseCidr } from '../../api/ip.js'
 
-/** More networks than this are not kept book of (a dual-stack cluster's IPv6 /48 of /64s has as many). */
+/** The maximum number of subnets, enough to split an IPv6 /48 into /64s. */
 const networksMax = 1 << 16
 
 export class CidrSet {
@@ -10,7 +10,7 @@ export class CidrSet {
   readonly #shift: bigint
   readonly size: number
   readonly #taken = new Set<number>()
-  /** Where the search goes on: a network that was just freed is not the first to be given again. */
+  /** The index at which the next search starts, so that a released subnet is not reused immediately. */
   #next = 0
 
   constructor(text: string, maskSize: number) {
@@ -27,7 +27,7 @@ export class CidrSet {
     this.size = Number(count)
   }
 
-  /** Undefined when all are taken. */
+  /** Returns the next free subnet, or undefined if there is none. */
   allocate(): string | undefined {
     if (this.#taken.size === this.size) return undefined
     let index = this.#next
@@ -38,7 +38,7 @@ export class CidrSet {
     return `${formatIp({ family: this.cidr.family, value })}/${this.#maskSize}`
   }
 
-  /** Takes every network that overlaps this one. False when it lies outside. */
+  /** Marks every subnet that overlaps the CIDR as used. Returns false if it is outside the cluster CIDR. */
   occupy(text: string): boolean {
     const range = this.#indexes(text)
     if (!range) return false

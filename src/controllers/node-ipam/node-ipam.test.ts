@@ -5,8 +5,8 @@ import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { CidrSet } from './cidr-set.js'
 import { nodeIpamController } from './node-ipam.js'
 
-describe('the networks of a cluster network', () => {
-  it('are given in turn, freed ones last', () => {
+describe('the subnets of a cluster CIDR', () => {
+  it('are allocated in order, released ones last', () => {
     const set = new CidrSet('10.244.0.0/22', 24)
     expect([set.size, set.allocate(), set.allocate()]).toEqual([4, '10.244.0.0/24', '10.244.1.0/24'])
     set.release('10.244.0.0/24')
@@ -17,7 +17,7 @@ describe('the networks of a cluster network', () => {
       undefined,
     ])
   })
-  it('that overlap an occupied one are given to nobody', () => {
+  it('are not allocated if they overlap an occupied CIDR', () => {
     const set = new CidrSet('10.244.0.0/22', 24)
     expect([set.occupy('10.244.0.0/23'), set.occupy('10.244.3.128/25'), set.occupy('10.0.0.0/24')]).toEqual([true, true, false])
     expect([set.allocate(), set.allocate()]).toEqual(['10.244.2.0/24', undefined])
@@ -38,7 +38,7 @@ describe('node-ipam-controller', () => {
   const cidrs = async () =>
     (await run.list<Node>(resources.nodes)).map(({ metadata, spec }) => [metadata.name, spec?.podCIDR, spec?.podCIDRs])
 
-  it('gives each node its networks, knows those that are taken, and frees those of nodes that go', async () => {
+  it('allocates pod CIDRs, respects existing ones, and releases those of deleted nodes', async () => {
     run = await runTestControllers({
       controllers: [
         nodeIpamController({ clusterCidrs: ['10.0.0.0/23', 'fd00::/63'], serviceCidrs: [], maskSizeIpv4: 24, maskSizeIpv6: 64 }),

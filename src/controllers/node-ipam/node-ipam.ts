@@ -1,6 +1,6 @@
 /**
- * Gives every node a network for its pods, one of each --cluster-cidr. What nodes have already is theirs; what lies in the
- * Service network is given to nobody. Which networks are taken is known from the nodes alone.
+ * Allocates each node one pod CIDR from each --cluster-cidr, avoiding the Service CIDRs. Nodes keep their existing CIDRs. The Node objects
+ * are the only record of the allocations.
  */
 import { keyOf } from '../../api/object.js'
 import type { Node } from '../../api/types/core-v1.js'
@@ -32,7 +32,7 @@ export function nodeIpamController(options: NodeIpamOptions): Controller {
       },
     ],
     start(view) {
-      // Before the first is given: all that are taken.
+      // Record all existing CIDRs before the first allocation.
       for (const node of view.lister<Node>(resources.nodes).list()) allocator.note(node)
     },
     reconcile: (key, view) => allocator.serve(key, view),
@@ -43,9 +43,9 @@ const cidrsOf = (node: Node): readonly string[] => node.spec?.podCIDRs ?? (node.
 
 class Allocator {
   readonly #sets: readonly CidrSet[]
-  /** What each node has, or is about to have. */
+  /** The allocated CIDRs by node name, including those that are still being written. */
   readonly #held = new Map<string, readonly string[]>()
-  /** Nodes for which nothing was left. */
+  /** The nodes that are waiting for a free CIDR. */
   readonly #waiting = new Set<string>()
 
   constructor({ clusterCidrs, serviceCidrs, maskSizeIpv4, maskSizeIpv6 }: NodeIpamOptions) {
@@ -60,7 +60,7 @@ class Allocator {
     this.#held.set(keyOf(node), cidrs)
   }
 
-  /** The key that may find something now. */
+  /** Releases a node's CIDRs, and returns the key of the next waiting node. */
   release(node: Node): readonly string[] {
     const name = keyOf(node)
     const cidrs = this.#held.get(name) ?? cidrsOf(node)
@@ -75,7 +75,7 @@ class Allocator {
     const node = view.lister<Node>(resources.nodes).get(name)
     if (!node) return
     if (cidrsOf(node).length > 0) return this.note(node)
-    // Given, and the cache does not show it yet.
+    // The CIDRs are already allocated, but the cache is stale.
     if (this.#held.has(name)) return
     const cidrs = this.#allocate()
     if (!cidrs) return this.#wait(node, view)
@@ -92,7 +92,7 @@ class Allocator {
     }
   }
 
-  /** Says so once: a node's every heartbeat is no news. */
+  /** Marks the node as waiting. The event is recorded once, not on every heartbeat. */
   #wait(node: Node, view: View): void {
     const name = keyOf(node)
     if (this.#waiting.has(name)) return

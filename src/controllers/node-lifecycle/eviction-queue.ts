@@ -1,11 +1,11 @@
 /**
- * Nodes of one zone that wait for their NoExecute taint, first come first served, at a rate that follows the zone's health. Pure:
- * the time is passed in. One may go at once (a burst of 1); a rate of 0 holds all back.
+ * A rate-limited FIFO queue of one zone's nodes that are due for a NoExecute taint. The rate depends on the zone's health. The burst is 1,
+ * and a rate of 0 pauses the queue.
  */
 export class EvictionQueue {
-  /** Insertion order is the order of service. */
+  /** The waiting nodes, in queue order. */
   readonly #waiting = new Set<string>()
-  /** Waiting or served and not removed since: each is served once. */
+  /** The nodes that are waiting or already processed. A node cannot be queued again until it is removed. */
   readonly #known = new Set<string>()
   #ratePerSecond: number
   #nextAtMs = Number.NEGATIVE_INFINITY
@@ -18,7 +18,7 @@ export class EvictionQueue {
     return this.#ratePerSecond
   }
 
-  /** False when it is known already. */
+  /** Returns false if the node is already waiting or processed. */
   add(node: string): boolean {
     if (this.#known.has(node)) return false
     this.#known.add(node)
@@ -31,7 +31,7 @@ export class EvictionQueue {
     return this.#known.delete(node)
   }
 
-  /** The next node, if one waits and its turn has come. Give it back with `retry` when nothing came of it. */
+  /** Returns the next node if the rate limit allows. Call `retry` if processing it fails. */
   take(nowMs: number): string | undefined {
     const [node] = this.#waiting
     if (node === undefined || this.#ratePerSecond <= 0 || nowMs < this.#nextAtMs) return undefined
@@ -44,13 +44,13 @@ export class EvictionQueue {
     if (this.#known.has(node)) this.#waiting.add(node)
   }
 
-  /** How long until `take` gives a node; undefined when none will come by waiting. */
+  /** Returns the delay until `take` returns a node, or undefined if the queue is empty or paused. */
   waitMs(nowMs: number): number | undefined {
     if (this.#waiting.size === 0 || this.#ratePerSecond <= 0) return undefined
     return Math.max(0, this.#nextAtMs - nowMs)
   }
 
-  /** A change of rate is no way round the wait that is on. */
+  /** Changes the rate. A queue that is throttled or paused must still wait for one interval. */
   setRate(ratePerSecond: number, nowMs: number): void {
     if (ratePerSecond === this.#ratePerSecond) return
     const isHeld = this.#ratePerSecond <= 0 || nowMs < this.#nextAtMs

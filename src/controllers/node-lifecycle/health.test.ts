@@ -40,7 +40,7 @@ describe('a node that goes silent', () => {
     const second = look(node(ready('True')), 60_000, first.health)
     expect(look(node(...(second.conditions ?? [])), 65_000, second.health).conditions).toBeUndefined()
   })
-  it('is alive by a new heartbeat time in its status, or by its lease alone', () => {
+  it('stays healthy with either a status heartbeat or a Lease renewal', () => {
     const first = look(node(ready('True', 'a')), 0)
     const second = look(node(ready('True', 'b')), 40_000, first.health)
     expect(look(node(ready('True', 'b')), 80_000, second.health).conditions).toBeUndefined()
@@ -48,7 +48,7 @@ describe('a node that goes silent', () => {
     expect(look(node(ready('True', 'b')), 130_000, leased.health, lease('2026-01-01T00:01:20.000000Z')).conditions).toBeUndefined()
     expect(look(node(ready('True', 'b')), 136_000, leased.health, lease('2026-01-01T00:01:20.000000Z')).conditions).toBeDefined()
   })
-  it('that never reported has the startup grace period from its creation on', () => {
+  it('gets the startup grace period from its creation if it never reported', () => {
     expect(look(node(), 59_000).conditions).toBeUndefined()
     const { observed, conditions } = look(node(), 61_000)
     expect(observed.status).toBe('Unknown')
@@ -64,7 +64,7 @@ describe('taints of conditions (KEP-382)', () => {
     ...node(...conditions),
     spec: { taints },
   })
-  it('come and go with them; others stay', () => {
+  it('follow the conditions and preserve other taints', () => {
     const change = noScheduleChange(
       tainted(
         [
@@ -85,7 +85,7 @@ describe('taints of conditions (KEP-382)', () => {
       { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' },
     ])
   })
-  it('swap not-ready and unreachable, noting when', () => {
+  it('swap not-ready and unreachable, and set timeAdded', () => {
     const taints = changedTaints([{ key: 'node.kubernetes.io/not-ready', effect: 'NoExecute' }], noExecuteChange('Unknown'), start)
     expect(taints).toEqual([{ key: 'node.kubernetes.io/unreachable', effect: 'NoExecute', timeAdded: '2026-01-01T00:00:00Z' }])
     expect(changedTaints(taints ?? [], noExecuteChange('Unknown'), start)).toBeUndefined()

@@ -1,16 +1,15 @@
 /**
- * Whether a node is alive. Pure. A node shows life by its Lease or by a status with a new heartbeat time; when neither came for
- * the grace period, its conditions become Unknown. When signs of life were seen is measured on the controller's own clock, so
- * that a node whose clock is wrong is not taken for dead (KEP-589).
+ * Evaluates a node's health. If neither its Lease nor its status heartbeat changes within the grace period, its conditions become Unknown.
+ * Heartbeats are timed on the controller's clock, so clock skew on the node has no effect (KEP-589).
  */
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node, NodeCondition } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
 
 export interface NodeHealth {
-  /** The last sign of life, on the monotonic clock. */
+  /** The time of the last heartbeat, on the monotonic clock. */
   probedMs: number
-  /** The Ready condition and the Lease as they were then. */
+  /** The Ready condition and the Lease's renewTime at that heartbeat. */
   ready: NodeCondition | undefined
   renewTime: string | undefined
 }
@@ -29,7 +28,7 @@ export interface Now {
 
 export interface Verdict {
   readonly health: NodeHealth
-  /** The Ready condition before and after this look; `observed` is Unknown for a node without one. */
+  /** The Ready condition before this evaluation, or Unknown if the node had none. `current` is the condition afterward. */
   readonly observed: NodeCondition
   readonly current: NodeCondition | undefined
   /** The node's conditions, when they must be written. */
@@ -67,7 +66,7 @@ function probe(
     renewTime !== known?.renewTime &&
     (known?.renewTime === undefined || Date.parse(renewTime) > Date.parse(known.renewTime))
   if (!known) {
-    // A node that has never reported is judged by its age, whichever controller manager saw it first.
+    // For a node that has never reported, the grace period starts at its creation, even after a leader change.
     const ageMs = created ? Math.max(0, now.wallMs - Date.parse(created)) : 0
     return { probedMs: now.monotonicMs - (ready || isRenewed ? 0 : ageMs), ready, renewTime }
   }

@@ -1,6 +1,6 @@
 import { archLabel, betaArchLabel, betaOsLabel, osLabel } from '../../api/well-known.js'
 
-/** The beta labels of operating system and architecture, which follow the stable ones. Undefined when they do. */
+/** Returns the beta OS and architecture labels that must change to match the stable ones, or undefined if none do. */
 export function labelChange(labels: Readonly<Record<string, string>>): Record<string, string> | undefined {
   const change: Record<string, string> = {}
   for (const [stable, beta] of [

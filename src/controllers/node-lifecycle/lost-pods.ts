@@ -4,7 +4,7 @@ import type { Pod } from '../../api/types/core-v1.js'
 import { patchPodStatus } from '../common/pod-conditions.js'
 import type { View } from '../controller.js'
 
-/** Takes the Ready condition from a pod whose node is lost: nobody else would, and Services must not send it requests. */
+/** Marks a pod on an unhealthy node as not ready, so that Services stop sending it traffic. The node's kubelet may be unable to. */
 export async function markNotReady(pod: Pod, view: View): Promise<void> {
   const ready = findCondition(pod, 'Ready')
   if (!ready || ready.status === 'False') return

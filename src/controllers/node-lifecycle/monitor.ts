@@ -1,6 +1,6 @@
 /**
- * The look at every node: who is alive, whose turn it is to be tainted, whose pods are lost. Keeps in memory when each node last
- * showed life; a new controller manager starts with a full grace period for everyone.
+ * Periodically checks the health of every node, queues unhealthy nodes for tainting, and marks their pods as not ready. Heartbeat times are
+ * held in memory, so a new leader gives every node a full grace period.
  */
 import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
@@ -32,9 +32,9 @@ export const nodeLifecycleDefaults: NodeLifecycleOptions = {
   largeClusterSize: 50,
 }
 
-/** The key under which `taintNext` is asked for. */
+/** The queue key that triggers the NoExecute tainting pass. */
 export const evictKey = 'evict'
-/** Nodes whose writes are under way at once. */
+/** The maximum number of concurrent writes. */
 const writersMax = 8
 const triesMax = 5
 
@@ -47,11 +47,11 @@ export class Monitor {
   readonly #options: NodeLifecycleOptions
   readonly #known = new Map<string, Node>()
   readonly #health = new Map<string, NodeHealth>()
-  /** The Ready condition that the last look ended with. */
+  /** Each node's Ready condition after the last monitor pass. */
   readonly #ready = new Map<string, NodeCondition | undefined>()
   readonly #queues = new Map<string, EvictionQueue>()
   #states: ReadonlyMap<string, ZoneState> = new Map()
-  /** Nodes whose pods could not all be marked. */
+  /** The nodes for which marking the pods as not ready must be retried. */
   readonly #unmarked = new Set<string>()
   #isLooking = false
 
@@ -83,7 +83,7 @@ export class Monitor {
     await this.#weighZones(nodes, view)
   }
 
-  /** Nodes that came and went since the last look. */
+  /** Handles the nodes that were added or removed since the last pass. */
   async #takeStock(nodes: readonly Node[], view: View): Promise<void> {
     const present = new Set<string>()
     const fresh: Node[] = []
@@ -107,7 +107,7 @@ export class Monitor {
       const { name } = node.metadata
       this.#say(view, node, 'RegisteredNode', `Node ${name} event: Registered Node ${name} in Controller`)
     }
-    // A taint of a time before this controller stands while the node is down: its pods' time runs on.
+    // Keep the existing taints of unhealthy nodes, so that their pods' tolerationSeconds do not restart.
     const well = fresh.filter((node) => (readyOf(node)?.status ?? 'True') === 'True')
     await concurrently(well, writersMax, (node) => this.#guard(view, node, () => this.#reachable(node, view)))
   }
@@ -130,7 +130,7 @@ export class Monitor {
     this.#ready.set(name, verdict.current)
   }
 
-  /** False for a node with which all is well and was: the usual case, which costs no promise. */
+  /** Returns false for a node that is still healthy, so that the common case allocates no promise. */
   #needsWork({ node, verdict }: Seen): boolean {
     if (verdict.conditions || this.#unmarked.has(node.metadata.name ?? '')) return true
     if (verdict.current === undefined) return false
@@ -142,13 +142,13 @@ export class Monitor {
       const { node, verdict } = seen.verdict.conditions ? await this.#writeConditions(seen, view, now) : seen
       this.#remember({ node, verdict })
       if (!verdict.current) return
-      // First what is known only now: that the node was Ready before this look.
+      // Mark the pods first, because only this pass sees the transition from Ready.
       await this.#markPods(node, verdict, view)
       await this.#plan(node, verdict.current.status, view)
     })
   }
 
-  /** Writes Unknown conditions; a node that reported meanwhile is looked at anew. */
+  /** Writes the Unknown conditions. After a conflict, it evaluates the node again, because the node may have reported. */
   async #writeConditions(seen: Seen, view: View, now: Now): Promise<Seen> {
     const nodes = view.client.resource<Node>(resources.nodes)
     let { node } = seen
@@ -168,7 +168,7 @@ export class Monitor {
     return { node, verdict }
   }
 
-  /** What the Ready condition means for the NoExecute taint: swapped at once, taken off at once, put on when the zone's rate allows. */
+  /** Updates the NoExecute taint from the Ready condition. Swapping and removing it are immediate. Adding it is rate-limited per zone. */
   async #plan(node: Node, ready: string, view: View): Promise<void> {
     const { name = '' } = node.metadata
     if (ready === 'True') return this.#reachable(node, view)
@@ -190,9 +190,9 @@ export class Monitor {
     return queue
   }
 
-  /** Puts the NoExecute taint on the nodes whose turn it is. */
+  /** Adds the NoExecute taint to queued nodes, as far as the rate limits allow. */
   async taintNext(view: View): Promise<Outcome | void> {
-    // The look may find that nothing must be emptied; it asks again when it is over.
+    // The running monitor pass may pause evictions. It enqueues this key again when it finishes.
     if (this.#isLooking) return undefined
     const waits: number[] = []
     for (const queue of this.#queues.values()) {
@@ -224,7 +224,7 @@ export class Monitor {
     this.#unmarked.delete(name)
   }
 
-  /** How much of each zone is down, and how fast its nodes may be emptied therefore. */
+  /** Updates the disruption state and eviction rate of each zone. */
   async #weighZones(nodes: readonly Node[], view: View): Promise<void> {
     const conditions = new Map<string, (NodeCondition | undefined)[]>()
     for (const node of nodes) {
@@ -243,7 +243,7 @@ export class Monitor {
       view.logger.info('No node is ready, pausing pod evictions')
       await concurrently(nodes, writersMax, (node) => this.#guard(view, node, () => this.#reachable(node, view)))
     }
-    // Every node gets its grace period anew: while everything was down, no sign of life could be seen.
+    // Restart every node's grace period, because heartbeats may not have been visible during the outage.
     if (step.turn === 'back') for (const health of this.#health.values()) health.probedMs = nowMs
   }
 
@@ -252,13 +252,13 @@ export class Monitor {
     return ready !== undefined && ready.status !== 'True'
   }
 
-  /** A pod that came to a node which is lost already. */
+  /** Marks a pod as not ready if it was bound to a node that is already unhealthy. */
   async markPod(key: string, view: View): Promise<void> {
     const pod = view.lister<Pod>(resources.pods).get(key)
     if (pod && this.isLost(pod) && view.lister<Node>(resources.nodes).get(pod.spec?.nodeName ?? '')) await markNotReady(pod, view)
   }
 
-  /** One node's trouble holds up no other; the next look tries again. */
+  /** Logs errors, so that one node cannot block the others. The next pass retries. */
   async #guard(view: View, node: Node, work: () => Promise<void>): Promise<void> {
     try {
       await work()

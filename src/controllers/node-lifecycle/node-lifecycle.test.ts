@@ -58,7 +58,7 @@ describe('nodes and the pods on them, on an API server', () => {
     await run.settled()
   }
 
-  it('a silent node becomes Unknown and is tainted; its pods are marked and leave as they tolerate it', async () => {
+  it('a silent node becomes Unknown and tainted, and its pods are evicted according to their tolerations', async () => {
     await makeNode('up')
     await makeNode('n')
     await run.client.resource<Lease>(resources.leases).create({ metadata: { name: 'up', namespace: 'kube-node-lease' }, spec: {} })
@@ -126,7 +126,7 @@ describe('nodes and the pods on them, on an API server', () => {
       run.client.resource(resources.nodes).patch('', 'n', { type: 'merge', body: { spec: { taints: list } } })
     const out = { key: 'out', value: 'x', effect: 'NoExecute' } as const
 
-    it('ends pods that do not tolerate it at once, others when their time is over', async () => {
+    it('evicts pods immediately, or after their tolerationSeconds', async () => {
       await makeNode('n')
       await makePod('plain', 'n')
       await makePod('soon', 'n', [{ key: 'out', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 4 }])
@@ -148,7 +148,7 @@ describe('nodes and the pods on them, on an API server', () => {
       expect(await podNames()).toEqual(['plain', 'stays'])
     })
 
-    it('that is taken off calls the eviction off, and says so once', async () => {
+    it('cancels the eviction with one event when it is removed', async () => {
       await makeNode('n')
       await makePod('p', 'n', [{ key: 'out', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 5 }])
       await taint(out)
@@ -159,7 +159,7 @@ describe('nodes and the pods on them, on an API server', () => {
       expect((await events('TaintManagerEviction')).map(({ message }) => message)).toEqual(['Cancelling deletion of Pod default/p'])
     })
 
-    it('meets pods that come later too', async () => {
+    it('also evicts pods that are created later', async () => {
       await makeNode('n')
       await taint(out)
       await makePod('p', 'n').catch(() => undefined)

@@ -1,9 +1,9 @@
 /**
- * Watches over nodes: a node that shows no life for the grace period gets Unknown conditions; conditions become NoSchedule taints
- * at once and NoExecute taints at a rate that depends on how much of its zone is down; pods of a node that was lost are marked
- * not Ready. Emptying the nodes is the work of the taint-eviction-controller.
+ * Monitors node health every --node-monitor-period. A node without a heartbeat for the grace period gets Unknown conditions, and its pods
+ * are marked as not ready. Conditions become NoSchedule taints immediately, and NoExecute taints at a rate that depends on the zone's
+ * health. The taint-eviction-controller evicts the pods.
  *
- * A look at every node every --node-monitor-period; events cost what they touch.
+ * A watch event reconciles only the affected node or pod.
  */
 import { keyOf } from '../../api/object.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
@@ -15,7 +15,7 @@ import { labelChange } from './labels.js'
 import { evictKey, Monitor, nodeLifecycleDefaults, type NodeLifecycleOptions } from './monitor.js'
 import { noScheduleChange, writeTaints } from './taints.js'
 
-/** Keys beside "node/NAME" and "pod/NAMESPACE/NAME". */
+/** The queue key of the monitor pass. Object keys have the form "node/NAME" or "pod/NAMESPACE/NAME". */
 const monitorKey = 'monitor'
 
 export function nodeLifecycleController(options: NodeLifecycleOptions = nodeLifecycleDefaults): Controller {
@@ -26,7 +26,7 @@ export function nodeLifecycleController(options: NodeLifecycleOptions = nodeLife
     workers: 10,
     watches: [
       { resource: resources.nodes, toKeys: (object, _view, change) => (change === 'delete' ? [] : [`node/${keyOf(object)}`]), changed },
-      // Leases are read in the monitor's look.
+      // The monitor pass reads Leases from this cache.
       { resource: resources.leases, toKeys: () => [], changed: () => false },
       {
         resource: resources.pods,

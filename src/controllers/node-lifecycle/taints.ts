@@ -1,4 +1,4 @@
-/** The taints that a node's conditions stand for. Pure, and one function that writes them. */
+/** Computes and writes the taints that correspond to a node's conditions. */
 import type { Node, Taint } from '../../api/types/core-v1.js'
 import { hasReason } from '../../api/status.js'
 import { notReadyTaint, unreachableTaint, unschedulableTaint } from '../../api/well-known.js'
@@ -7,7 +7,7 @@ import { resources } from '../../client/resources.js'
 import { sameTaint } from '../common/taints.js'
 import type { View } from '../controller.js'
 
-/** Condition type → status → key of the NoSchedule taint (KEP-382). */
+/** The NoSchedule taint key for each condition type and status (KEP-382). */
 const conditionTaints: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Ready: { False: notReadyTaint, Unknown: unreachableTaint },
   MemoryPressure: { True: 'node.kubernetes.io/memory-pressure' },
@@ -25,7 +25,7 @@ export interface TaintChange {
   readonly remove: readonly Taint[]
 }
 
-/** The NoSchedule taints of conditions and of cordoning, against those the node has. Others' taints are left alone. */
+/** Returns the NoSchedule taints to add and remove for the node's conditions and spec.unschedulable. Other taints are not affected. */
 export function noScheduleChange(node: Node): TaintChange {
   const wanted: Taint[] = []
   for (const { type, status } of node.status?.conditions ?? []) {
@@ -45,7 +45,7 @@ const noExecuteChanges: Readonly<Record<string, TaintChange>> = {
   Unknown: { add: [unreachable], remove: [notReady] },
 }
 
-/** Not-ready and unreachable exclude each other as NoExecute taints: which one a Ready condition stands for. */
+/** Returns the NoExecute taint change for a Ready status. The not-ready and unreachable taints are mutually exclusive. */
 export function noExecuteChange(readyStatus: string): TaintChange {
   return noExecuteChanges[readyStatus] ?? { add: [], remove: [] }
 }
@@ -55,7 +55,7 @@ export const hasTaint = (node: Node, taint: Taint): boolean => node.spec?.taints
 const without = (taints: readonly Taint[], others: readonly Taint[]): Taint[] =>
   taints.filter((taint) => !others.some((other) => sameTaint(taint, other)))
 
-/** The taints after a change; undefined when nothing changes. */
+/** Returns the taints with the change applied, or undefined if it has no effect. */
 export function changedTaints(taints: readonly Taint[], { add, remove }: TaintChange, nowMs: number): Taint[] | undefined {
   const kept = without(taints, remove)
   const added = without(add, kept)
@@ -65,7 +65,7 @@ export function changedTaints(taints: readonly Taint[], { add, remove }: TaintCh
 
 const triesMax = 5
 
-/** Writes the change on the newest node, so that no taint of anybody else is lost. A node that has gone needs none. */
+/** Patches the node's taints and retries conflicts, so that concurrent changes are not lost. A deleted node is ignored. */
 export async function writeTaints(view: View, node: Node, change: TaintChange): Promise<void> {
   const nodes = view.client.resource<Node>(resources.nodes)
   const { name = '', uid } = node.metadata

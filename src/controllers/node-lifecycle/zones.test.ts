@@ -10,7 +10,7 @@ const nodes = (up: number, down: number): NodeCondition[] => [
 const rates = { rate: 0.1, secondaryRate: 0.01, unhealthyThreshold: 0.55, largeClusterSize: 50 }
 
 describe('the state of a zone', () => {
-  it('is partly disrupted from three nodes down that are 55 % on', () => {
+  it('is PartialDisruption if at least three nodes and 55 percent are down', () => {
     expect(zoneState(nodes(9, 11), 0.55)).toBe('PartialDisruption')
     expect(zoneState(nodes(10, 10), 0.55)).toBe('Normal')
     expect(zoneState(nodes(1, 2), 0.55)).toBe('Normal')
@@ -18,7 +18,7 @@ describe('the state of a zone', () => {
   it('is fully disrupted when nothing is up', () => {
     expect(zoneState(nodes(0, 1), 0.55)).toBe('FullDisruption')
   })
-  it('sets the rate: a partly disrupted zone is emptied slowly when it is large, else not at all', () => {
+  it('slows evictions in a large partially disrupted zone, and stops them in a small one', () => {
     expect([rateFor('Normal', 5, rates), rateFor('FullDisruption', 5, rates)]).toEqual([0.1, 0.1])
     expect([rateFor('PartialDisruption', 50, rates), rateFor('PartialDisruption', 51, rates)]).toEqual([0, 0.01])
   })
@@ -45,11 +45,11 @@ describe('all zones together', () => {
       ],
     ])
   })
-  it('change nothing while that lasts', () => {
+  it('keep their rates while all nodes stay down', () => {
     const { turn, rates: now } = step([['a', 'FullDisruption']], [['a', nodes(0, 2)]])
     expect([turn, [...now]]).toEqual([undefined, []])
   })
-  it('set every rate anew when something comes back', () => {
+  it('reset every rate when a node recovers', () => {
     const { turn, rates: now } = step(
       [
         ['a', 'FullDisruption'],
@@ -90,7 +90,7 @@ describe('all zones together', () => {
 })
 
 describe('the queue of a zone', () => {
-  it('lets one go at once and the others at the rate, each once', () => {
+  it('returns the first node immediately and rate-limits the rest, without duplicates', () => {
     const queue = new EvictionQueue(0.1)
     expect([queue.add('a'), queue.add('b'), queue.add('a')]).toEqual([true, true, false])
     expect([queue.take(0), queue.take(0), queue.waitMs(4_000)]).toEqual(['a', undefined, 6_000])

@@ -1,6 +1,6 @@
 /**
- * How fast nodes of a zone may be emptied. Pure. Where a few nodes are down they are at fault; where many are, the network or the
- * control plane may be, and emptying what still runs would make it worse.
+ * Computes the eviction rate of each zone. If many nodes are down, the network or the control plane may be the cause, and evicting their
+ * pods would make the outage worse.
  */
 import type { Node, NodeCondition } from '../../api/types/core-v1.js'
 
@@ -12,7 +12,7 @@ export interface EvictionRates {
   readonly secondaryRate: number
   /** --unhealthy-zone-threshold: this share of unready nodes makes a zone partly disrupted. */
   readonly unhealthyThreshold: number
-  /** --large-cluster-size-threshold: a partly disrupted zone of no more nodes is left alone. */
+  /** --large-cluster-size-threshold. Evictions stop in a partially disrupted zone with at most this many nodes. */
   readonly largeClusterSize: number
 }
 
@@ -34,7 +34,7 @@ export function zoneState(ready: readonly (NodeCondition | undefined)[], unhealt
   return 'Normal'
 }
 
-/** A zone that is wholly down is emptied at the usual rate: others go on, so it is not the control plane's view that is wrong. */
+/** Returns a zone's eviction rate. A fully disrupted zone uses the normal rate, because healthy zones show that the control plane works. */
 export function rateFor(state: ZoneState, size: number, rates: EvictionRates): number {
   if (state !== 'PartialDisruption') return rates.rate
   return size > rates.largeClusterSize ? rates.secondaryRate : 0
@@ -42,13 +42,13 @@ export function rateFor(state: ZoneState, size: number, rates: EvictionRates): n
 
 export interface DisruptionStep {
   readonly states: Map<string, ZoneState>
-  /** New rates of zones. */
+  /** The eviction rates to update, by zone. */
   readonly rates: Map<string, number>
-  /** Everything went down at once, or came back: see the controller. */
+  /** Set when the cluster enters or leaves the state in which all zones are fully disrupted. */
   readonly turn?: 'everything-down' | 'back'
 }
 
-/** What the new look at the zones changes. While every zone is down nothing is emptied at all. */
+/** Computes the new zone states and rates. Evictions stop while all zones are fully disrupted. */
 export function disruptionStep(
   before: ReadonlyMap<string, ZoneState>,
   conditions: ReadonlyMap<string, readonly (NodeCondition | undefined)[]>,

@@ -1,4 +1,4 @@
-/** How a volume and a claim point at each other. Pure. */
+/** Reads and updates the references between a PV and a PVC. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 
 /** On a claim: its binding was completed once. What is missing later was lost. */
@@ -18,22 +18,22 @@ const betaStorageClass = 'volume.beta.kubernetes.io/storage-class'
 export const hasAnnotation = ({ metadata }: { metadata: { annotations?: Record<string, string> } }, name: string): boolean =>
   metadata.annotations !== undefined && Object.hasOwn(metadata.annotations, name)
 
-/** The class by its old annotation or by the field. '' is no class. */
+/** Returns the StorageClass name from the beta annotation or the spec, or '' if there is none. */
 export function classOf({ metadata, spec }: PersistentVolume | PersistentVolumeClaim): string {
   return metadata.annotations?.[betaStorageClass] ?? spec?.storageClassName ?? ''
 }
 
-/** True when the claim says nothing of a class, not even that it wants none. */
+/** Returns whether the PVC leaves its class unset, as opposed to setting it to ''. */
 export const asksForNoClassAtAll = (claim: PersistentVolumeClaim): boolean =>
   !hasAnnotation(claim, betaStorageClass) && claim.spec?.storageClassName === undefined
 
-/** True when the volume points at this claim; a pointer without a uid is a reservation by name. */
+/** Returns whether the PV's claimRef matches the PVC. A claimRef without a UID pre-binds the PV by name. */
 export function pointsAt(volume: PersistentVolume, { metadata: { namespace, name, uid } }: PersistentVolumeClaim): boolean {
   const ref = volume.spec?.claimRef
   return ref !== undefined && ref.namespace === namespace && ref.name === name && (!ref.uid || ref.uid === uid)
 }
 
-/** The volume pointing at the claim; undefined when it does already, uid and all. */
+/** Returns the PV with a claimRef to the PVC, or undefined if it already has one with the right UID. */
 export function volumeBoundTo(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume | undefined {
   const { namespace, name, uid, resourceVersion } = claim.metadata
   const isOurs = !pointsAt(volume, claim)
@@ -48,7 +48,7 @@ export function volumeBoundTo(volume: PersistentVolume, claim: PersistentVolumeC
   }
 }
 
-/** The claim pointing at the volume, its binding completed; undefined when it is so already. */
+/** Returns the PVC with volumeName and the bind-completed annotation set, or undefined if it needs no change. */
 export function claimBoundTo(claim: PersistentVolumeClaim, volume: PersistentVolume): PersistentVolumeClaim | undefined {
   const isOurs = claim.spec?.volumeName !== volume.metadata.name
   if (!isOurs && hasAnnotation(claim, bindCompleted)) return undefined
@@ -56,7 +56,7 @@ export function claimBoundTo(claim: PersistentVolumeClaim, volume: PersistentVol
   return { ...claim, metadata: annotated(claim.metadata, marks), spec: { ...claim.spec, volumeName: volume.metadata.name } }
 }
 
-/** The volume free again: a pointer of this controller's is taken away, one of the user's stays as a reservation by name. */
+/** Returns the unbound PV. A claimRef that the controller set is removed. One that the user set loses only its UID. */
 export function volumeUnbound(volume: PersistentVolume): PersistentVolume {
   const { claimRef, ...spec } = volume.spec ?? {}
   if (!hasAnnotation(volume, boundByController)) {
@@ -71,7 +71,7 @@ function annotated<M extends { annotations?: Record<string, string> }>(metadata:
   return { ...metadata, annotations: { ...metadata.annotations, ...marks } }
 }
 
-/** The status of a claim bound to this volume. The size of a claim that was bound before is the resizer's business. */
+/** Returns the status of a PVC bound to the PV. Once a PVC is bound, the resizer owns its capacity. */
 export function boundStatus(claim: PersistentVolumeClaim, volume: PersistentVolume): NonNullable<PersistentVolumeClaim['status']> {
   const keepsCapacity = claim.status?.phase === 'Bound' && claim.status.capacity !== undefined
   const storage = volume.spec?.capacity?.storage

@@ -1,4 +1,4 @@
-/** What both halves of the binder see: the cached objects with its own writes over them, and their indexes. */
+/** The indexed PV and PVC caches of the binder, overlaid with its own writes. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import { indexPodsByClaim } from '../common/claims-of-pods.js'
@@ -6,11 +6,11 @@ import type { View } from '../controller.js'
 import { bindCompleted, classOf, hasAnnotation } from './binding.js'
 import { Latest } from '../common/latest.js'
 
-/** What becomes of claims that no volume is there for. */
+/** Options for PVCs that match no existing PV. */
 export interface Provisioning {
   /** --enable-dynamic-provisioning */
   readonly provisions: boolean
-  /** --enable-hostpath-provisioner: the one provisioner of upstream's own that is left. */
+  /** --enable-hostpath-provisioner, which enables the only remaining in-tree provisioner. */
   readonly provisionsHostPaths: boolean
 }
 

@@ -1,4 +1,4 @@
-/** What to do about a claim. Pure: the world goes in as values, one step comes out. */
+/** Decides the next step for a PVC, without I/O. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import { inTreeProvisionerName } from '../host-path-provisioner/objects.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
@@ -14,20 +14,20 @@ export interface Said {
 
 export type ClaimStep =
   | { readonly do: 'bind'; readonly volume: PersistentVolume }
-  /** Stays without a volume. */
+  /** The PVC stays Pending. */
   | { readonly do: 'wait'; readonly say?: Said }
   | { readonly do: 'lose'; readonly say: Said }
   | { readonly do: 'use-class'; readonly name: string }
-  /** Somebody else's controller makes the volume, asked by annotations. */
+  /** Annotates the PVC so that an external provisioner creates the PV. */
   | { readonly do: 'provision'; readonly provisioner: string }
   | { readonly do: 'fail'; readonly message: string }
 
 export interface ClaimWorld extends Provisioning {
-  /** The volume that the claim names, if it is there. */
+  /** The PV in spec.volumeName, if it exists. */
   readonly named: PersistentVolume | undefined
-  /** Volumes that could be chosen: free ones of its class, and those that point at it. */
+  /** The unbound PVs of the PVC's class, and the PVs that are pre-bound to it. */
   readonly candidates: readonly PersistentVolume[]
-  /** The claim's class, if it is there. */
+  /** The PVC's StorageClass, if it exists. */
   readonly storageClass: StorageClass | undefined
   readonly defaultClass: StorageClass | undefined
   /** Names of pods that use the claim and have no node yet. */
@@ -43,11 +43,11 @@ export function claimStep(claim: PersistentVolumeClaim, world: ClaimWorld): Clai
 }
 
 function choosingStep(claim: PersistentVolumeClaim, world: ClaimWorld): ClaimStep {
-  // Once the scheduler has chosen a node, provisioning goes on as if at once.
+  // Once the scheduler has selected a node, the PVC is handled as with Immediate binding.
   const waitsForPod = !hasAnnotation(claim, selectedNode) && world.storageClass?.volumeBindingMode === 'WaitForFirstConsumer'
   const volume = bestVolume(claim, world.candidates, waitsForPod)
   if (volume) return { do: 'bind', volume }
-  // KEP-3333: a claim that came before the default class gets it later.
+  // Assign the default StorageClass retroactively (KEP-3333).
   if (asksForNoClassAtAll(claim) && world.defaultClass) return { do: 'use-class', name: world.defaultClass.metadata.name ?? '' }
   if (waitsForPod) return { do: 'wait', say: waiting(world.unscheduledPods) }
   const className = classOf(claim)
@@ -60,7 +60,7 @@ function waiting(pods: readonly string[]): Said {
   return normal('WaitForPodScheduled', `waiting for pod${pods.length > 1 ? 's' : ''} ${pods.join(',')} to be scheduled`)
 }
 
-/** In-tree provisioners whose work CSI drivers do now (KEP-625). */
+/** Maps in-tree provisioners to the CSI drivers that replaced them (KEP-625). */
 const migrated: Readonly<Record<string, string>> = {
   'kubernetes.io/aws-ebs': 'ebs.csi.aws.com',
   'kubernetes.io/azure-disk': 'disk.csi.azure.com',
@@ -77,7 +77,7 @@ function provisioning(className: string, { storageClass, provisionsHostPaths }: 
   const { provisioner } = storageClass
   const driver = migrated[provisioner]
   if (driver) return { do: 'provision', provisioner: driver }
-  // Names below kubernetes.io/ are the in-tree ones.
+  // The prefix kubernetes.io/ marks an in-tree provisioner.
   const isThere = provisionsHostPaths && provisioner === inTreeProvisionerName
   if (provisioner.startsWith('kubernetes.io/') && !isThere) return failed(`no volume plugin matched name: ${provisioner}`)
   return { do: 'provision', provisioner }

@@ -1,4 +1,4 @@
-/** Carries out what claim-step.ts decides. */
+/** Syncs a PVC by applying the step from claim-step.ts. */
 import { newestDefault } from '../../api/newest.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
@@ -60,7 +60,7 @@ export class ClaimSync {
     }
   }
 
-  /** Each of the four writes may be the one after which another process goes on: the next sync finds what is missing. */
+  /** Binds with up to four writes. If it is interrupted, the next sync completes the remaining ones. */
   async #bind(claim: PersistentVolumeClaim, found: PersistentVolume): Promise<void> {
     const { view, volumes } = this.#caches
     const resource = view.client.resource<PersistentVolume>(resources.persistentVolumes)
@@ -94,7 +94,7 @@ export class ClaimSync {
     claims.wrote(await view.client.resource<PersistentVolumeClaim>(resources.persistentVolumeClaims).update(claim))
   }
 
-  /** True when there was something to write. */
+  /** Returns whether the status changed. */
   async #setStatus(claim: PersistentVolumeClaim, status: NonNullable<PersistentVolumeClaim['status']>): Promise<boolean> {
     if (sameJson(status, claim.status)) return false
     const { view, claims } = this.#caches

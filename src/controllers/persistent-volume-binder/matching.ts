@@ -1,4 +1,4 @@
-/** Which volume fits a claim. Pure. */
+/** Matches PVs to PVCs. */
 import { labelSelectorOf } from '../../api/selectors/label.js'
 import { quantityValue } from '../../api/quantity.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
@@ -16,7 +16,7 @@ function offersModes(volume: PersistentVolume, claim: PersistentVolumeClaim): bo
 
 export const hasSameMode = (volume: PersistentVolume, claim: PersistentVolumeClaim): boolean => modeOf(volume) === modeOf(claim)
 
-/** Why the volume that a claim names does not do; undefined when it does. */
+/** Returns the reason that the PV does not satisfy the PVC, if any. */
 export function misfit(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (capacityOf(volume) < requestOf(claim)) return 'requested PV is too small'
   if (classOf(volume) !== classOf(claim)) return 'storageClassName does not match'
@@ -27,8 +27,8 @@ export function misfit(volume: PersistentVolume, claim: PersistentVolumeClaim): 
 }
 
 /**
- * The best of these volumes: with no more access modes than needed, then one that was reserved for the claim, then the smallest.
- * With `onlyReserved` a free volume is left to the scheduler (WaitForFirstConsumer), which knows where the pod will run.
+ * Returns the best PV. It prefers the fewest access modes, then a pre-bound PV, then the smallest. `onlyReserved` considers only pre-bound
+ * PVs, because the scheduler chooses among the others for WaitForFirstConsumer.
  */
 export function bestVolume(
   claim: PersistentVolumeClaim,

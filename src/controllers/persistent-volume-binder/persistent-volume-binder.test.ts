@@ -50,7 +50,7 @@ describe('volumes and claims, on an API server', () => {
     await isBound('late', 'v1')
   })
 
-  it('never share: as many claims as volumes all get one', async () => {
+  it('bind one to one when created concurrently', async () => {
     await Promise.all(Array.from({ length: 12 }, (_, i) => makeVolume(`v${i}`, '1Gi')))
     await Promise.all(Array.from({ length: 12 }, (_, i) => makeClaim(`c${i}`, '1Gi')))
     await run.eventually(async () => {
@@ -59,7 +59,7 @@ describe('volumes and claims, on an API server', () => {
     })
   })
 
-  it('reserved for each other by name are kept for each other', async () => {
+  it('respect pre-binding by name', async () => {
     await makeVolume('a', '1Gi', { claimRef: { namespace: 'default', name: 'mine' } })
     await makeVolume('b', '9Gi')
     await makeClaim('other', '1Gi')
@@ -69,7 +69,7 @@ describe('volumes and claims, on an API server', () => {
     expect(Object.keys((await claim('mine')).metadata.annotations ?? {})).toEqual(['pv.kubernetes.io/bind-completed'])
   })
 
-  it('part: the volume is retained, or deleted', async () => {
+  it('apply the Retain or Delete policy when the claim is deleted', async () => {
     await makeVolume('kept', '1Gi')
     await makeClaim('first', '1Gi')
     await isBound('first', 'kept')
@@ -82,7 +82,7 @@ describe('volumes and claims, on an API server', () => {
     await run.eventually(async () => expect((await volume('kept')).status?.phase).toBe('Released'))
   })
 
-  it('a volume whose driver is unknown cannot be deleted: it has failed', async () => {
+  it('a volume fails if it cannot be deleted', async () => {
     await makeVolume('v', '1Gi', { persistentVolumeReclaimPolicy: 'Delete', hostPath: { path: '/data' } })
     await makeClaim('c', '1Gi')
     await isBound('c', 'v')
@@ -133,7 +133,7 @@ describe('volumes and claims, on an API server', () => {
     await run.eventually(async () => expect(await volumes()).toEqual([]))
   })
 
-  it("a pod that waits to be let go does not hold the claim that is its own, but anybody's other", async () => {
+  it('a terminated pod with a finalizer blocks the deletion of its claims, except ephemeral ones', async () => {
     const podClient = run.client.resource<Pod>(resources.pods)
     const claimSpec: PersistentVolumeClaim['spec'] = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
     const pod = await podClient.create({
@@ -160,7 +160,7 @@ describe('volumes and claims, on an API server', () => {
     await run.eventually(async () => expect(await names()).toEqual(['other']))
   })
 
-  it('a claim whose volume is taken away is lost', async () => {
+  it('a claim becomes Lost when its volume is deleted', async () => {
     await makeVolume('v', '1Gi')
     await makeClaim('c', '1Gi')
     await isBound('c', 'v')
@@ -170,7 +170,7 @@ describe('volumes and claims, on an API server', () => {
     await run.eventually(async () => expect(await reasons('c')).toContain('ClaimLost'))
   })
 
-  it('an outside provisioner is asked by annotations', async () => {
+  it('a claim is annotated for its external provisioner', async () => {
     await run.client.resource(resources.storageClasses).create({ metadata: { name: 'dyn' }, provisioner: 'example.com/p' } as never)
     await makeClaim('c', '1Gi', { storageClassName: 'dyn' })
     await run.eventually(async () =>

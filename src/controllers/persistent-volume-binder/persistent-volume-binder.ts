@@ -1,7 +1,6 @@
 /**
- * Binds claims to volumes, one to one and in both directions, and decides what becomes of a volume whose claim is gone. The
- * volume is written first: who has it is settled there, by its resource version. One key at a time, so that no two claims are
- * promised one volume.
+ * Binds PVCs to PVs one to one, and reclaims PVs whose PVC was deleted. The PV is written first, so its resourceVersion resolves races. A
+ * single worker ensures that two PVCs never pick the same PV.
  */
 import { keyOf, splitKey } from '../../api/object.js'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
@@ -14,7 +13,7 @@ import { scrubbedBy } from './recycler.js'
 import { VolumeSync } from './volume-sync.js'
 
 export interface BinderOptions {
-  /** --pvclaimbinder-sync-period: how often what waits is looked at again. */
+  /** --pvclaimbinder-sync-period: the resync interval for unbound PVCs and PVs. */
   readonly syncPeriodMs?: number
   /** --enable-dynamic-provisioning */
   readonly provisions?: boolean
@@ -22,7 +21,10 @@ export interface BinderOptions {
   readonly provisionsHostPaths?: boolean
 }
 
-/** Keys: "claim/NAMESPACE/NAME", "volume/NAME", "class/NAME" for the claims of a class that wait, and this one. */
+/**
+ * The queue key of the periodic resync. The other keys are "claim/NAMESPACE/NAME", "volume/NAME", and "class/NAME" for the pending PVCs of
+ * a class.
+ */
 const resyncKey = 'resync'
 const classKey = (name: string): string => `class/${name}`
 
@@ -43,7 +45,7 @@ export function persistentVolumeBinder(options: BinderOptions = {}): Controller 
           return [claimKey(namespace, name), ...volume]
         },
       },
-      // A volume that comes free is for any claim of its class.
+      // A PV that becomes available can match any pending PVC of its class.
       { resource: resources.persistentVolumes, toKeys: (object, view) => keysOfVolume(object as PersistentVolume, view) },
       {
         resource: resources.storageClasses,
@@ -83,7 +85,7 @@ function wakeWaiting(storageClass: string, view: View): void {
   for (const { metadata } of claims.by(indexes.waitingByClass, storageClass)) view.enqueue(claimKey(metadata.namespace, metadata.name))
 }
 
-/** The volume, the claim it points at, claims that name it, and when it is free those that might take it. */
+/** Returns the keys of the PV and its related PVCs. For an available PV, that includes the pending PVCs of its class. */
 function keysOfVolume(volume: PersistentVolume, view: View): readonly string[] {
   const { name = '' } = volume.metadata
   const { claimRef } = volume.spec ?? {}
@@ -96,7 +98,7 @@ function keysOfVolume(volume: PersistentVolume, view: View): readonly string[] {
   ]
 }
 
-/** What waits is looked at again: its events go on, and nothing hangs on an event that was missed. */
+/** Requeues unbound PVCs and PVs, to repeat their events and to recover from missed watch events. */
 function resync(view: View): void {
   const volumes = view.lister<PersistentVolume>(resources.persistentVolumes).list()
   const claims = view.lister<PersistentVolumeClaim>(resources.persistentVolumeClaims).list()

@@ -1,7 +1,4 @@
-/**
- * Scrubs a released volume by a pod that empties it (reclaim policy Recycle, deprecated upstream but still kept). One pod a volume, named
- * after it; it has ended well or not, or it runs on.
- */
+/** Implements the deprecated Recycle reclaim policy. One pod per PV, named after it, deletes the volume's contents. */
 import { hasReason } from '../../api/status.js'
 import type { PersistentVolume, Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
@@ -15,7 +12,7 @@ const scrub = 'test -e /scrub && rm -rf /scrub/..?* /scrub/.[!.]* /scrub/* && te
 /** --pv-recycler-minimum-timeout-hostpath and -nfs. */
 const timeoutSeconds = { hostPath: 60, nfs: 300 }
 
-/** The volume that a pod scrubs, by name. */
+/** Returns the name of the PV that a recycler pod scrubs. */
 export function scrubbedBy({ metadata }: Pod): string | undefined {
   return metadata.namespace === namespace && metadata.name?.startsWith(prefix) ? metadata.name.slice(prefix.length) : undefined
 }

@@ -38,7 +38,7 @@ describe('the volume for a claim', () => {
     expect(best(claim('1Gi'), many, volume('one', '9Gi'))).toBe('one')
     expect(best(claim('1Gi', { accessModes: ['ReadWriteMany'] }), many, volume('one', '9Gi'))).toBe('many')
   })
-  it('has the class, the mode and the labels asked for, is free and stays', () => {
+  it('matches its class, volume mode and selector, and is available and not terminating', () => {
     const ending = volume('x', '1Gi')
     ending.metadata.deletionTimestamp = '2026-01-01T00:00:00Z'
     const released: PersistentVolume = { ...volume('x', '1Gi'), status: { phase: 'Released' } }
@@ -51,7 +51,7 @@ describe('the volume for a claim', () => {
     expect(best(claim('1Gi'), volume('small', '1Gi'), volume('mine', '9Gi', reserved))).toBe('mine')
     expect(best(claim('1Gi'), volume('small', '1Gi'), volume('mine', '1Mi', reserved))).toBe('small')
   })
-  it('that it names must fit', () => {
+  it('must satisfy the claim even if the claim names it', () => {
     expect(misfit(volume('v', '1Gi'), claim('2Gi'))).toBe('requested PV is too small')
     expect(misfit(volume('v', '1Gi', { storageClassName: '' }), claim('1Gi'))).toBe('storageClassName does not match')
     expect(misfit(volume('v', '1Gi', { volumeMode: 'Block' }), claim('1Gi'))).toBe('incompatible volumeMode')
@@ -81,7 +81,7 @@ describe('a claim', () => {
     return [next.do, 'say' in next ? next.say?.reason : undefined]
   }
 
-  it('waits for its first consumer where its class says so; only a reserved volume is bound', () => {
+  it('binds only to a pre-bound volume while it waits for its first consumer', () => {
     const late = storageClass('example.com/p', 'WaitForFirstConsumer')
     expect(said(claim('1Gi'), { storageClass: late, candidates: [volume('v', '1Gi')] })).toEqual(['wait', 'WaitForFirstConsumer'])
     expect(said(claim('1Gi'), { storageClass: late, unscheduledPods: ['p'] })).toEqual(['wait', 'WaitForPodScheduled'])
@@ -127,8 +127,8 @@ describe('a claim', () => {
   })
 })
 
-describe('the pointers', () => {
-  it('say whether this controller made them', () => {
+describe('binding references', () => {
+  it('are annotated if the controller set them', () => {
     const bound = volumeBoundTo(volume('v', '1Gi'), claim('1Gi'))
     expect([bound?.spec?.claimRef?.uid, bound?.metadata.annotations]).toEqual(['u', { [boundByController]: 'yes' }])
     expect(volumeBoundTo(volume('v', '1Gi', reserved), claim('1Gi'))?.metadata.annotations).toBeUndefined()
@@ -141,7 +141,7 @@ describe('the pointers', () => {
       bindCompleted,
     ])
   })
-  it('are taken back when they were, else kept as a reservation', () => {
+  it('are removed on unbind if the controller set them, and otherwise lose only the UID', () => {
     const bound = volumeBoundTo(volume('v', '1Gi'), claim('1Gi'))
     expect(bound && volumeUnbound(bound).spec?.claimRef).toBeUndefined()
     const byUser = volumeBoundTo(volume('v', '1Gi', reserved), claim('1Gi'))
@@ -159,7 +159,7 @@ describe('a volume', () => {
     expect(volumeStep(volume('v', '1Gi', at), claim('1Gi'))).toEqual({ do: 'wake-claim' })
     expect(volumeStep(volume('v', '1Gi', at), undefined)).toEqual({ do: 'release' })
   })
-  it('whose claim was bound elsewhere is unbound, or given back when it was made for it', () => {
+  it('is unbound if its claim is bound elsewhere, or released if it was provisioned for that claim', () => {
     const elsewhere = claim('1Gi', { volumeName: 'w' })
     expect(volumeStep(volume('v', '1Gi', at), elsewhere)).toEqual({ do: 'unbind' })
     const made = volume('v', '1Gi', { ...at, persistentVolumeReclaimPolicy: 'Delete' }, { [provisionedBy]: 'example.com/p' })
@@ -172,7 +172,7 @@ describe('a volume', () => {
     expect(policy('Retain').do).toBe('keep')
     expect(policy('Delete').do).toBe('delete')
     expect(policy('Delete', {}, 'example.com/p').do).toBe('keep')
-    // Whoever made a CSI volume, its driver deletes it.
+    // The CSI driver deletes a CSI volume, even a manually created one.
     expect(policy('Delete', { csi: { driver: 'd', volumeHandle: 'h' } }).do).toBe('keep')
     expect(policy('Delete', { hostPath: { path: '/data' } })).toMatchObject({ do: 'fail', reason: 'VolumeFailedDelete' })
     expect(policy('Delete', nfs)).toMatchObject({ do: 'fail', reason: 'VolumeFailedDelete' })

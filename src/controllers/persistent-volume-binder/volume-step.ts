@@ -1,22 +1,22 @@
-/** What to do about a volume. Pure. */
+/** Decides the next step for a PV, without I/O. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import { migratedTo, provisionedBy, hasAnnotation } from './binding.js'
 import { hasSameMode } from './matching.js'
 
 export type VolumeStep =
   | { readonly do: 'set-phase'; readonly phase: 'Available' | 'Bound' }
-  /** The claim has still to be bound to it. */
+  /** The PVC's side of the binding is not complete yet. */
   | { readonly do: 'wake-claim' }
   | { readonly do: 'mismatch' }
-  /** Nobody has it any more: Released, and then what the reclaim policy says. */
+  /** Marks the PV as Released and applies its reclaim policy. */
   | { readonly do: 'release' }
-  /** The claim it points at was bound elsewhere. */
+  /** The PVC in claimRef is bound to another PV. */
   | { readonly do: 'unbind' }
 
-/** `claim`: the one that the volume points at, as fresh as can be; undefined when there is none of that name and uid. */
+/** Returns the next step. `claim` is the PVC in claimRef, or undefined if none has that name and UID. */
 export function volumeStep(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): VolumeStep {
   const ref = volume.spec?.claimRef
-  // A reservation without a uid is the claim's to redeem.
+  // Without a UID, the PV is at most pre-bound. The PVC's sync completes the binding.
   if (!ref?.uid) return { do: 'set-phase', phase: 'Available' }
   if (!claim) return { do: 'release' }
   const { volumeName } = claim.spec ?? {}
@@ -32,7 +32,7 @@ export type Reclaim =
   | { readonly do: 'recycle' }
   | { readonly do: 'fail'; readonly reason: 'VolumeFailedDelete' | 'VolumeFailedRecycle'; readonly message: string }
 
-/** What becomes of a released volume. A volume of somebody else's driver is that driver's to delete. */
+/** Decides how to reclaim a released PV. External provisioners delete their own volumes. */
 export function reclaim(volume: PersistentVolume): Reclaim {
   const { spec = {}, metadata } = volume
   if (hasAnnotation(volume, migratedTo)) return { do: 'keep' }
@@ -52,8 +52,8 @@ export function reclaim(volume: PersistentVolume): Reclaim {
 }
 
 /**
- * Of the volumes that the control plane itself could delete only hostPath is left, and of it only what lies below /tmp. What is
- * removed is the object: the directory is on a node, and nobody's business here.
+ * Returns the reason that the controller cannot delete the PV, if any. It supports only hostPath volumes under /tmp, and deletes only the
+ * API object, not the directory on the node.
  */
 function undeletable({ spec, metadata }: PersistentVolume): string | undefined {
   const prefix = `error getting deleter volume plugin for volume "${metadata.name}": `

@@ -1,4 +1,4 @@
-/** Carries out what volume-step.ts decides. */
+/** Syncs a PV by applying the step from volume-step.ts. */
 import { hasReason } from '../../api/status.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
@@ -40,8 +40,8 @@ export class VolumeSync {
   }
 
   /**
-   * The claim that the volume points at. Before a volume is released the API server is asked: under load the claim of a volume
-   * that a provisioner has just made may not be in the cache yet.
+   * Returns the PVC in claimRef. It confirms a cache miss with a live read before the PV is released, because the PVC of a newly
+   * provisioned PV may not be cached yet.
    */
   async #claimOf(volume: PersistentVolume): Promise<PersistentVolumeClaim | undefined> {
     const { view, claims } = this.#caches

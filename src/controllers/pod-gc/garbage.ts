@@ -1,11 +1,11 @@
-/** Which pods are garbage. Pure. */
+/** Selects the pods to garbage collect. */
 import type { Node, Pod } from '../../api/types/core-v1.js'
 
 const outOfServiceTaint = 'node.kubernetes.io/out-of-service'
 
 const isEvicted = ({ status }: Pod): boolean => status?.phase === 'Failed' && status.reason === 'Evicted'
 
-/** Evicted pods before others, then the oldest: what is least missed goes first. */
+/** Sorts pods in deletion order: evicted pods first, then the oldest. */
 function byWorth(a: Pod, b: Pod): number {
   if (isEvicted(a) !== isEvicted(b)) return isEvicted(a) ? -1 : 1
   const [first = '', second = ''] = [a.metadata.creationTimestamp, b.metadata.creationTimestamp]
@@ -13,7 +13,7 @@ function byWorth(a: Pod, b: Pod): number {
   return (a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1
 }
 
-/** Pods that have ended beyond so many (--terminated-pod-gc-threshold; 0 keeps all). */
+/** Returns the terminated pods that exceed --terminated-pod-gc-threshold. A threshold of 0 keeps all. */
 export function surplusEnded(pods: readonly Pod[], threshold: number): readonly Pod[] {
   if (threshold <= 0) return []
   const ended = pods.filter(({ status }) => status?.phase === 'Succeeded' || status?.phase === 'Failed')
@@ -21,7 +21,7 @@ export function surplusEnded(pods: readonly Pod[], threshold: number): readonly 
   return ended.sort(byWorth).slice(0, ended.length - threshold)
 }
 
-/** Ending pods of nodes that are down and that the administrator has declared out of service (KEP-2268). */
+/** Returns the terminating pods on nodes that are not Ready and have the out-of-service taint (KEP-2268). */
 export function endingOnDeadNodes(pods: readonly Pod[], nodeOf: (name: string) => Node | undefined): readonly Pod[] {
   return pods.filter(({ metadata, spec }) => {
     const node = metadata.deletionTimestamp && spec?.nodeName ? nodeOf(spec.nodeName) : undefined
@@ -34,7 +34,7 @@ function isOutOfService({ spec, status }: Node): boolean {
   return !isReady && (spec?.taints?.some(({ key }) => key === outOfServiceTaint) ?? false)
 }
 
-/** Ending pods that no kubelet will ever end: they have no node. */
+/** Returns the terminating pods that have no node, which no kubelet will ever delete. */
 export function endingUnscheduled(pods: readonly Pod[]): readonly Pod[] {
   return pods.filter(({ metadata, spec }) => metadata.deletionTimestamp && !spec?.nodeName)
 }

@@ -6,12 +6,12 @@ import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { surplusEnded } from './garbage.js'
 import { podGarbageCollectorController } from './pod-gc.js'
 
-describe('pods that have ended', () => {
+describe('terminated pods', () => {
   const ended = (name: string, second: number, reason?: string): Pod => ({
     metadata: { name, creationTimestamp: `2026-01-01T00:00:0${second}Z` },
     status: { phase: 'Failed', ...(reason ? { reason } : {}) },
   })
-  it('beyond the threshold go, evicted ones first, then the oldest', () => {
+  it('are deleted above the threshold, evicted ones first and then the oldest', () => {
     const pods: Pod[] = [
       ended('new', 9),
       ended('old', 1),
@@ -74,7 +74,7 @@ describe('pod-garbage-collector-controller', () => {
     expect(await names()).toEqual(['p'])
   })
 
-  it('removes ending pods of a node out of service (KEP-2268), and those of no node', async () => {
+  it('deletes terminating pods that are unscheduled or on an out-of-service node (KEP-2268)', async () => {
     await make('ending', { nodeName: 'n', terminationGracePeriodSeconds: 600 })
     await make('nowhere', {}, ['example.com/hold'])
     await run.client.resource(resources.pods).delete('default', 'ending')

@@ -1,6 +1,6 @@
 /**
- * Removes pods that nobody else removes: those whose node is gone, those ending on a node out of service or on none, and the
- * oldest of very many that have ended. A look at all pods every 20 seconds.
+ * Every 20 seconds, deletes pods whose node no longer exists, terminating pods that are unscheduled or on an out-of-service node, and
+ * terminated pods above the threshold.
  */
 import { hasReason } from '../../api/status.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
@@ -13,12 +13,12 @@ import type { Controller, Outcome, View } from '../controller.js'
 import { endingOnDeadNodes, endingUnscheduled, surplusEnded } from './garbage.js'
 
 const periodMs = 20_000
-/** So long a node must be missing from the cache before the API server is asked whether it is gone. */
+/** How long a node must be missing from the cache before the controller checks with the API server. */
 const quarantineMs = 40_000
 const deletersMax = 20
 
 export function podGarbageCollectorController(terminatedPodThreshold = 12_500): Controller {
-  /** Since when pods of a node have been seen without it, on the monotonic clock. */
+  /** The monotonic time at which each node was first found to be missing. */
   const missing = new Map<string, number>()
   return {
     name: 'pod-garbage-collector-controller',
@@ -48,7 +48,7 @@ export function podGarbageCollectorController(terminatedPodThreshold = 12_500): 
   }
 }
 
-/** Nodes that pods name and that were missing for the whole quarantine, as the API server confirms. */
+/** Returns the pods' nodes that were missing for the whole quarantine and that the API server confirms as deleted. */
 async function goneNodes(pods: readonly Pod[], missing: Map<string, number>, view: View): Promise<ReadonlySet<string>> {
   const nodes = view.lister<Node>(resources.nodes)
   const nowMs = view.clock.monotonic()
@@ -89,7 +89,7 @@ async function removeAll(pods: readonly Pod[], view: View, isOrphan = false): Pr
   })
 }
 
-/** Deletes at once. Without a kubelet nobody else would say that the pod has failed. */
+/** Marks the pod as Failed, because no kubelet will, and force-deletes it. */
 async function remove(pod: Pod, view: View, isOrphan: boolean): Promise<void> {
   const { namespace = '', name = '', uid } = pod.metadata
   if (!isPodFinished(pod)) {

@@ -1,6 +1,6 @@
 /**
- * Keeps a volume that is bound from vanishing: the finalizer kubernetes.io/pv-protection is taken off one that is being deleted
- * only when no claim has it.
+ * Protects bound PVs from deletion. It removes the kubernetes.io/pv-protection finalizer from a terminating PV only when the PV is not
+ * bound.
  */
 import { keyOf } from '../../api/object.js'
 import type { PersistentVolume } from '../../api/types/core-v1.js'

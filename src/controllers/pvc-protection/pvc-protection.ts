@@ -1,7 +1,7 @@
 /**
- * Keeps a claim that pods use from vanishing: the finalizer kubernetes.io/pvc-protection is taken off one that is being deleted
- * only when no pod with a node has it as a volume. Whether a pod has ended does not matter: it may still be mounted.
- * It also maintains the Unused condition of bound claims (KEP-5541).
+ * Protects PVCs in use from deletion. It removes the kubernetes.io/pvc-protection finalizer from a terminating PVC only when no scheduled
+ * pod uses it. Finished pods count too, because the volume may still be mounted. It also maintains the Unused condition of bound PVCs
+ * (KEP-5541).
  */
 import { keyOf } from '../../api/object.js'
 import type { PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
@@ -38,8 +38,8 @@ export function persistentVolumeClaimProtectionController(): Controller {
 }
 
 /**
- * A pod without a node counts not: no kubelet starts one whose claim is being deleted. Nor does one that its kubelet is done with for the
- * claim that is its own: it may be waiting, with a finalizer, for that claim to go.
+ * Returns whether the pod blocks the PVC's deletion. An unscheduled pod does not, because no kubelet starts a pod with a terminating PVC. A
+ * pod that has shut down does not block its own ephemeral PVC, because a finalizer on the pod may be waiting for that PVC.
  */
 function isUser(pod: Pod, claim: PersistentVolumeClaim): boolean {
   if (!pod.spec?.nodeName || !usesClaim(pod, claim)) return false
@@ -47,14 +47,14 @@ function isUser(pod: Pod, claim: PersistentVolumeClaim): boolean {
   return !isDone || pod.spec.volumes?.some((volume) => volume.persistentVolumeClaim?.claimName === claim.metadata.name) === true
 }
 
-/** Asks the API server itself before the claim is let go: a pod might have been bound just now. */
+/** Lists pods from the API server, because a newly bound pod may not be in the cache. */
 async function isUsedByUnseenPod(claim: PersistentVolumeClaim, view: View): Promise<boolean> {
   const { namespace = '' } = claim.metadata
   const { items } = await view.client.resource<Pod>(resources.pods).list({ namespace })
   return items.some((pod) => isUser(pod, claim))
 }
 
-/** Sets the Unused condition, whose transition time tells since when no pod has needed the claim. */
+/** Sets the Unused condition. Its lastTransitionTime shows how long the PVC has been unused. */
 async function reportUse(claim: PersistentVolumeClaim, pods: readonly Pod[], { client, clock }: View): Promise<void> {
   if (claim.metadata.deletionTimestamp || claim.status?.phase !== 'Bound') return
   const condition = pods.some((pod) => !isPodFinished(pod) && usesClaim(pod, claim))

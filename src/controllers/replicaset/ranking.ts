@@ -5,9 +5,8 @@ const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost'
 const phaseRank: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 }
 
 /**
- * The pods that a scale-down ends, worst first (KEP-2255 and the ReplicaSet documentation): unassigned, then pending, then
- * not ready, then cheap by annotation, then on crowded nodes, then ready for a shorter time, restarted more often, younger.
- * `related`: active pods of the same owner family, by which nodes count as crowded.
+ * Selects the pods to delete in a scale-down (KEP-2255 and the ReplicaSet documentation). In order, it prefers pods that are unscheduled,
+ * pending, not ready, lower in deletion cost, on a node with more `related` pods, ready for less time, restarted more often, and newer.
  */
 export function podsToDelete(pods: readonly Pod[], count: number, related: readonly Pod[], nowMs: number): Pod[] {
   if (count >= pods.length) return [...pods]
@@ -27,7 +26,7 @@ export function podsToDelete(pods: readonly Pod[], count: number, related: reado
   return ranked.slice(0, count).map(({ pod }) => pod)
 }
 
-/** Lower goes first, compared member by member. */
+/** Returns a sort key that is compared element by element. The lowest is deleted first. */
 function rankOf(pod: Pod, crowd: ReadonlyMap<string, number>, nowMs: number): number[] {
   return [
     pod.spec?.nodeName ? 1 : 0,

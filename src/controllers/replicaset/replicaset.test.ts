@@ -52,7 +52,7 @@ describe('replicaset-controller', () => {
     expect((await get()).status).toMatchObject({ replicas: 260, terminatingReplicas: 250 })
   })
 
-  it('gathers changes to the status of a large set before it reconciles again', async () => {
+  it('batches status changes of a large ReplicaSet', async () => {
     await create({ replicas: 250 })
     await sets().patch('default', 'web', { type: 'merge', body: { status: { replicas: 251 } } }, { subresource: 'status' })
     await running.settled()
@@ -62,7 +62,7 @@ describe('replicaset-controller', () => {
     expect((await get()).status?.replicas).toBe(250)
   })
 
-  it('makes the pods it is asked for, owned by it, and counts them', async () => {
+  it('creates, owns and counts the desired pods', async () => {
     await create()
     const all = await pods()
     expect(all).toHaveLength(3)
@@ -81,7 +81,7 @@ describe('replicaset-controller', () => {
     })
   })
 
-  it('never makes or ends more than it should while its cache is behind', async () => {
+  it('does not create or delete too many pods while its cache is stale', async () => {
     await create({ replicas: 20 })
     expect(await pods()).toHaveLength(20)
     await scale(5)
@@ -92,7 +92,7 @@ describe('replicaset-controller', () => {
     expect(events.length).toBeGreaterThan(0)
   })
 
-  it('ends pods that are not ready before those that are, and the cheap before the dear', async () => {
+  it('deletes unready pods first, then those with a lower deletion cost', async () => {
     await create({ replicas: 4 })
     const [a, b, c, d] = await pods()
     await play(running.client, clock, [a, b, c] as Pod[], 'ready')
@@ -105,7 +105,7 @@ describe('replicaset-controller', () => {
     expect((await active()).map(({ metadata }) => metadata.name).sort()).toEqual([a?.metadata.name, c?.metadata.name].sort())
   })
 
-  it('ends the youngest, and looks at how crowded nodes are only for a Deployment', async () => {
+  it('deletes the most recently ready pod, and ignores node spreading without a Deployment', async () => {
     const on = (name: string, nodeName: string): Pod => ({ ...pod(name), spec: { ...template.spec, nodeName } })
     for (const each of [on('a', 'full'), on('b', 'full'), on('c', 'empty')]) await podsOf().create(each)
     await create()
@@ -147,7 +147,7 @@ describe('replicaset-controller', () => {
     expect((await podsOf().get('default', 'foreign')).metadata.ownerReferences?.[0]?.uid).toBe('other')
   })
 
-  it('makes nothing while it is being deleted', async () => {
+  it('creates no pods while it is being deleted', async () => {
     await sets().create({ ...replicaSet(), metadata: { name: 'web', namespace: 'default', finalizers: ['test/hold'] } })
     await running.settled()
     await sets().delete('default', 'web')
@@ -158,7 +158,7 @@ describe('replicaset-controller', () => {
     expect(await pods()).toHaveLength(2)
   })
 
-  it('reports that it may not make pods, tries again later and clears the condition', async () => {
+  it('reports a failed pod creation, retries and clears the condition', async () => {
     const quota: ResourceQuota = { metadata: { name: 'none', namespace: 'default' }, spec: { hard: { pods: '0' } } }
     const quotas = running.client.resource<ResourceQuota>(resources.resourceQuotas)
     const made = await quotas.create(quota)

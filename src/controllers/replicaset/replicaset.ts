@@ -1,7 +1,6 @@
 /**
- * Keeps as many pods as a ReplicaSet or a ReplicationController asks for: adopts matching orphans, releases what no longer
- * matches, makes what is missing, ends the worst of what is too much, and reports the status. Both kinds are one rule with
- * two spellings of the selector.
+ * Maintains the desired number of pods of a ReplicaSet or ReplicationController. It adopts, releases, creates and deletes pods, and updates
+ * the status. The two kinds share this code and differ mainly in their selector format.
  */
 import type { GroupVersionKind, GroupVersionResource, KubeObject } from '../../api/object.js'
 import { keyOf } from '../../api/object.js'
@@ -23,15 +22,15 @@ import type { Controller, View } from '../controller.js'
 import { podsToDelete } from './ranking.js'
 import { replicaStatus } from './status.js'
 
-/** What one reconcile creates or deletes at most (upstream's BurstReplicas). */
+/** The maximum number of pods that one reconcile creates or deletes (upstream's BurstReplicas). */
 const burstReplicas = 500
 
-/** From how many pods on changes of pods are gathered, and for how long: 100 ms for 5,000. */
+/** Pod events are batched for ReplicaSets of at least this size. The delay is 100 ms at 5,000 replicas. */
 const bigSetReplicas = 250
 const updateWaitMsPerReplica = 0.02
 const updateWaitMsMax = 2_000
 
-/** The spellings in which the two kinds differ. */
+/** The differences between a ReplicaSet and a ReplicationController. */
 interface Flavour {
   readonly name: string
   readonly eventSource: string
@@ -74,7 +73,7 @@ export function replicaController(flavour: Flavour): Controller {
     return selector
   }
 
-  /** The keys a pod wakes: its controller, or every owner that could adopt it. */
+  /** Returns the key of the pod's controller, or the keys of all owners that could adopt it. */
   const keysOfPod = (pod: Pod, view: View, change: 'add' | 'update' | 'delete'): readonly string[] => {
     const controller = controllerOf(pod)
     const { namespace = '', name = '' } = pod.metadata
@@ -127,15 +126,15 @@ export function replicaController(flavour: Flavour): Controller {
 }
 
 /**
- * A reconcile looks at every pod of its set, so a set of thousands must not be reconciled for each step that one of its pods makes
- * (that would be quadratic): what changes a pod's state is gathered for a while, the longer the bigger the set is.
+ * Returns how long to batch pod events. Each reconcile scans all pods, so reconciling a large ReplicaSet on every event would take
+ * quadratic time.
  */
 function updateWaitMs(owner: Owner | undefined): number {
   const replicas = owner?.spec?.replicas ?? 1
   return replicas < bigSetReplicas ? 0 : Math.min(updateWaitMsMax, replicas * updateWaitMsPerReplica)
 }
 
-/** A big set's own status write would otherwise start the next reconcile at once, for as long as its pods keep changing. */
+/** Delays status-only updates of a large ReplicaSet. Otherwise, each status write would immediately trigger the next reconcile. */
 function keysOfOwner(owner: Owner, view: View, change: 'add' | 'update' | 'delete'): readonly string[] {
   const isObserved = change === 'update' && owner.status?.observedGeneration === owner.metadata.generation
   const waitMs = isObserved ? updateWaitMs(owner) : 0
@@ -171,7 +170,7 @@ interface Scaling {
   readonly expectations: Expectations
 }
 
-/** Makes or ends pods towards the wanted number; returns the first error, after everything else was tried. */
+/** Creates or deletes pods to approach the desired count. Returns the first error after all requests have finished. */
 async function scale(scaling: Scaling): Promise<unknown> {
   const difference = scaling.wanted - scaling.active.length
   if (difference > 0) return createPods(scaling, Math.min(difference, burstReplicas))
@@ -198,7 +197,7 @@ async function createPods({ key, owner, flavour, view, expectations }: Scaling, 
   })
   for (let skipped = count - tried; skipped > 0; skipped--) expectations.created(key)
   view.logger.debug('Created pods', { owner: key, wanted: count, created: succeeded })
-  // In a namespace that is being deleted nothing can be made, and nothing is wrong.
+  // Creates are expected to fail in a terminating namespace.
   return isGoingNamespace(error) ? undefined : error
 }
 
@@ -227,7 +226,7 @@ async function deletePods({ key, owner, active, flavour, view, expectations }: S
   return outcomes.find((outcome) => outcome.status === 'rejected')?.reason
 }
 
-/** Active pods of all ReplicaSets of one Deployment: they crowd the same nodes. A set of its own looks at no node (upstream's rule). */
+/** Returns the active pods of all ReplicaSets with the same owner, to rank pods by node. As upstream, a standalone ReplicaSet has none. */
 function relatedPods(owner: Owner, flavour: Flavour, view: View): Pod[] {
   const family = flavour === replicaSetFlavour ? controllerOf(owner) : undefined
   if (!family) return []
@@ -267,14 +266,14 @@ async function writeStatus({ owner, mine, active, wanted, error, flavour, view }
     await owners.updateStatus({ ...owner, status } as Owner)
   } catch (failure) {
     if (!hasReason(failure, 'Conflict')) throw failure
-    // The cache was behind, most often behind this controller's own last write; the counts are of now all the same.
+    // The cache usually just lacks this controller's last write. The counts are still current, so retry with the live object.
     const live = await owners.get(owner.metadata.namespace ?? '', owner.metadata.name ?? '')
     if (live.metadata.uid !== owner.metadata.uid || live.metadata.generation !== owner.metadata.generation) throw failure
     await owners.updateStatus({ ...live, status } as Owner)
   }
 }
 
-/** With minReadySeconds a pod becomes available without any event: look again then. */
+/** Requeues for the time when minReadySeconds passes, because that causes no watch event. */
 function nextLook(owner: Owner, active: readonly Pod[], view: View): { requeueAfterMs: number } | undefined {
   const minReadySeconds = owner.spec?.minReadySeconds ?? 0
   if (minReadySeconds === 0) return undefined

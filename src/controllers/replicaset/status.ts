@@ -13,9 +13,9 @@ export interface StatusInput {
   readonly pods: readonly Pod[]
   /** Pods of the owner that are being deleted and have not finished; undefined when the kind does not report them. */
   readonly terminating?: number
-  /** What went wrong when making or deleting pods, if anything. */
+  /** The error from creating or deleting pods, if any. */
   readonly error?: unknown
-  /** Pods wanted minus pods there: says whether the error was about creating or deleting. */
+  /** Desired minus active pods. The sign shows whether `error` came from a create or a delete. */
   readonly missing: number
   readonly nowMs: number
 }
@@ -49,7 +49,7 @@ function failureCondition(input: StatusInput): ReplicaSetCondition[] {
   const old = input.old?.conditions
   if (input.error === undefined) return withoutCondition(old, 'ReplicaFailure')
   const reason = input.missing > 0 ? 'FailedCreate' : 'FailedDelete'
-  // The first failure's condition stays until all is well, so that its message does not flicker.
+  // Keep the first failure's condition until a sync succeeds, so that the message does not flap.
   if (old?.some((condition) => condition.type === 'ReplicaFailure')) return [...old]
   return withCondition(old, { type: 'ReplicaFailure', status: 'True', reason, message: messageOf(input.error) }, input.nowMs)
 }

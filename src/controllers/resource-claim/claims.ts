@@ -1,15 +1,15 @@
-/** The ResourceClaims of pods (KEP-4381). Pure. */
+/** Builds and inspects the ResourceClaims of pods (KEP-4381). */
 import type { Pod, PodResourceClaim } from '../../api/types/core-v1.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
 import type { ResourceClaim, ResourceClaimConsumerReference, ResourceClaimTemplate } from '../../api/types/resource-v1.js'
 import { controllerReference, isControlledBy } from '../../api/owner.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 
-/** On a generated claim: which of the pod's claims it is. */
+/** On a generated ResourceClaim, names its entry in the pod's spec.resourceClaims. */
 export const podClaimAnnotation = 'resource.kubernetes.io/pod-claim-name'
 const podKind = { group: '', version: 'v1', kind: 'Pod' }
 
-/** What generateName may be, so that a hyphen and five characters fit into a name of 63. */
+/** The longest prefix that leaves room for a hyphen and five random characters in a 63-character name. */
 const baseLengthMax = 57
 
 export function claimFromTemplate(pod: Pod, entry: PodResourceClaim, { spec: template }: ResourceClaimTemplate): ResourceClaim {
@@ -19,7 +19,7 @@ export function claimFromTemplate(pod: Pod, entry: PodResourceClaim, { spec: tem
       namespace: pod.metadata.namespace,
       ...(template.metadata?.labels ? { labels: template.metadata.labels } : {}),
       annotations: { ...template.metadata?.annotations, [podClaimAnnotation]: entry.name },
-      // Upstream's does not hold the pod back while it is deleted in the foreground.
+      // As upstream, the ResourceClaim does not block the pod's foreground deletion.
       ownerReferences: [withoutBlocking(controllerReference(pod, podKind))],
     },
     spec: template.spec,
@@ -30,19 +30,19 @@ function withoutBlocking({ blockOwnerDeletion: _, ...reference }: OwnerReference
   return reference
 }
 
-/** "POD-CLAIM-", both parts shortened in proportion when it would be too long. */
+/** Returns "POD-CLAIM-". If that is too long, both parts are shortened proportionally. */
 export function generateName(pod: string, entry: string): string {
   const length = pod.length + entry.length + 1
   const part = (text: string) => (length <= baseLengthMax ? text : text.slice(0, Math.floor((text.length * baseLengthMax) / length)))
   return `${part(pod)}-${part(entry)}-`
 }
 
-/** A claim that was made for this entry of the pod, whether or not the pod's status says so yet. */
+/** Finds the ResourceClaim generated for the pod's entry, even if the pod's status does not list it yet. */
 export function claimMadeFor(pod: Pod, entry: PodResourceClaim, claims: readonly ResourceClaim[]): ResourceClaim | undefined {
   return claims.find((claim) => isControlledBy(claim, pod) && claim.metadata.annotations?.[podClaimAnnotation] === entry.name)
 }
 
-/** Names of the claims that a pod uses: its own, and those made for it. */
+/** Returns the names of the pod's ResourceClaims, both referenced and generated. */
 export function claimNames(pod: Pod): readonly string[] {
   const generated = new Map((pod.status?.resourceClaimStatuses ?? []).map(({ name, resourceClaimName }) => [name, resourceClaimName]))
   return (pod.spec?.resourceClaims ?? [])
@@ -50,7 +50,7 @@ export function claimNames(pod: Pod): readonly string[] {
     .filter((name) => name !== undefined)
 }
 
-/** A pod that will not run (again): ended, or deleted before it had a node. */
+/** Returns whether the pod has finished, or was deleted before it was scheduled. */
 export const isPodDone = (pod: Pod): boolean => isPodFinished(pod) || (Boolean(pod.metadata.deletionTimestamp) && !pod.spec?.nodeName)
 
 export const consumerOf = (pod: Pod): ResourceClaimConsumerReference => ({
@@ -59,7 +59,7 @@ export const consumerOf = (pod: Pod): ResourceClaimConsumerReference => ({
   uid: pod.metadata.uid ?? '',
 })
 
-/** The reservations that stand: a pod's falls when `podOf` says that it is done or gone; others are none of ours. */
+/** Returns status.reservedFor without the pods for which `isGone` is true. Consumers that are not pods are kept. */
 export function standingReservations(
   claim: ResourceClaim,
   isGone: (consumer: ResourceClaimConsumerReference) => boolean,

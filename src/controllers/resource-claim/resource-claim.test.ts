@@ -69,7 +69,7 @@ describe('resourceclaim-controller (KEP-4381)', () => {
     })
   })
 
-  it('a claim that comes later leaves what was said of the others', async () => {
+  it('keeps the other claim statuses when it recreates a claim', async () => {
     const entry = (name: string, resourceClaimTemplateName: string) => ({ name, resourceClaimTemplateName })
     await makeTemplate()
     await makePod({ resourceClaims: [entry('a', 't'), entry('b', 't')] })
@@ -115,7 +115,7 @@ describe('resourceclaim-controller (KEP-4381)', () => {
     await run.eventually(async () => expect(await claims()).toEqual([]))
   })
 
-  it('takes back what a gone pod had: reservation, allocation and finalizer', async () => {
+  it('removes the reservation, allocation and finalizer for a deleted pod', async () => {
     const resource = run.client.resource<ResourceClaim>(resources.resourceClaims)
     const claim = await resource.create({
       metadata: { name: 'shared', namespace: 'default', finalizers: ['resource.kubernetes.io/delete-protection'] },
@@ -129,7 +129,7 @@ describe('resourceclaim-controller (KEP-4381)', () => {
     })
   })
 
-  it('leaves the finalizer to the scheduler, which writes the allocation after it', async () => {
+  it('keeps the finalizer that the scheduler adds before it writes the allocation', async () => {
     const resource = run.client.resource<ResourceClaim>(resources.resourceClaims)
     const finalizers = ['resource.kubernetes.io/delete-protection']
     const { metadata } = await resource.create({ metadata: { name: 'chosen', namespace: 'default', finalizers }, spec })

@@ -1,6 +1,6 @@
 /**
- * Makes ResourceClaims from the templates that pods name, reserves claims for pods that came to their node without the scheduler,
- * and frees claims whose pods are done.
+ * Creates ResourceClaims from the templates in pod specs, reserves claims for pods that bypassed the scheduler, and releases the claims of
+ * finished pods.
  */
 import { keyOf, type KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -23,7 +23,10 @@ const podKey = (pod: KubeObject): string => `pod/${keyOf(pod)}`
 const claimKeys = (pod: Pod): readonly string[] => claimNames(pod).map((name) => `claim/${pod.metadata.namespace}/${name}`)
 
 export function resourceClaimController(): Controller {
-  /** Claims made a moment ago, by pod and entry, until the cache shows them: their names are generated, a second one would not be refused. */
+  /**
+   * Newly created ResourceClaims, by pod UID and entry, until they reach the cache. Their names are generated, so the API server would
+   * accept a duplicate.
+   */
   const made = new Map<string, ResourceClaim>()
   return {
     name: 'resourceclaim-controller',
@@ -92,7 +95,7 @@ async function syncPod(key: string, view: View, made: Made): Promise<void> {
   if (pod.spec?.nodeName) for (const name of claimNames(pod)) await reserve(pod, name, view)
 }
 
-/** The name of the claim that was made; undefined when the pod's status names one that is there. */
+/** Finds or creates the entry's ResourceClaim and returns its name. Returns undefined if the pod's status already lists an existing one. */
 async function ensureClaim(pod: Pod, entry: PodResourceClaim, view: View, made: Made): Promise<string | undefined> {
   const { namespace = '', uid = '' } = pod.metadata
   const claims = view.lister<ResourceClaim>(resources.resourceClaims)
@@ -113,7 +116,7 @@ async function ensureClaim(pod: Pod, entry: PodResourceClaim, view: View, made: 
   return claim.metadata.name
 }
 
-/** Drops what the cache shows by now: those written first come first, so this looks at no more than it drops. */
+/** Drops the entries that have reached the cache. They are in write order, so the scan stops at the first newer one. */
 function forgetSeen(made: Made, reached: number): void {
   for (const [key, { metadata }] of made) {
     if (Number(metadata.resourceVersion) > reached) return
@@ -121,7 +124,7 @@ function forgetSeen(made: Made, reached: number): void {
   }
 }
 
-/** With those said before: what is applied replaces them. */
+/** Writes the new statuses together with the existing ones, because server-side apply would remove omitted entries. */
 async function writeStatuses(pod: Pod, added: readonly PodResourceClaimStatus[], view: View): Promise<void> {
   const { namespace, name, uid } = pod.metadata
   const said = (pod.status?.resourceClaimStatuses ?? []).filter((old) => !added.some((each) => each.name === old.name))
@@ -130,7 +133,7 @@ async function writeStatuses(pod: Pod, added: readonly PodResourceClaimStatus[],
   await unlessGone(applyStatus(view.client, resources.pods, applied, 'ResourceClaimController'))
 }
 
-/** A pod that was put on its node by hand has nobody else who would reserve its (allocated) claims for it. */
+/** Reserves an allocated ResourceClaim for a pod that bypassed the scheduler. */
 async function reserve(pod: Pod, name: string, view: View): Promise<void> {
   const claim = view.lister<ResourceClaim>(resources.resourceClaims).get(`${pod.metadata.namespace}/${name}`)
   const reservedFor = claim?.status?.reservedFor ?? []
@@ -148,7 +151,7 @@ async function syncClaim(key: string, view: View): Promise<void> {
   const isFree = reservedFor.length === 0
   const hasFallen = reservedFor.length < (found.status?.reservedFor?.length ?? 0)
   const isScheduled = found.metadata.finalizers?.includes(allocationFinalizer) ?? false
-  // The scheduler leaves its finalizer before it writes the allocation: a claim that was never used is not taken back from it.
+  // The scheduler adds its finalizer before it writes the allocation, so do not deallocate a claim that was never reserved.
   const givesBack = isFree && isScheduled && (hasFallen || found.metadata.deletionTimestamp !== undefined)
   let claim = found
   if (hasFallen || (givesBack && found.status?.allocation)) {
@@ -166,7 +169,7 @@ async function syncClaim(key: string, view: View): Promise<void> {
   }
 }
 
-/** Uids of the pods among a claim's consumers that are done or gone; what the cache does not know is asked for. */
+/** Returns the UIDs of the consumer pods that are finished or deleted. A cache miss is confirmed with a live read. */
 async function goneConsumers(claim: ResourceClaim, view: View): Promise<ReadonlySet<string>> {
   const gone = new Set<string>()
   for (const consumer of claim.status?.reservedFor ?? []) {
@@ -190,7 +193,9 @@ async function podOf(claim: ResourceClaim, { name, uid }: ResourceClaimConsumerR
   }
 }
 
-/** A claim made for a pod that is done or replaced goes at once, not only with the pod. */
+/**
+ * Returns whether the owning pod has finished or been replaced. Its ResourceClaim is then deleted without waiting for garbage collection.
+ */
 function isOfDonePod(claim: ResourceClaim, view: View): boolean {
   const owner = controllerOf(claim)
   if (owner?.kind !== 'Pod') return false

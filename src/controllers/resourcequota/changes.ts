@@ -1,14 +1,14 @@
-/** Which changes of objects give something back to a quota, or take of it past admission. */
+/** Detects the object updates that change quota usage. */
 import type { KubeObject } from '../../api/object.js'
 import type { PersistentVolumeClaim, Pod, Service } from '../../api/types/core-v1.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
 
-/** A pod ended, or was resized. */
+/** Returns whether the pod has finished or was resized. */
 export function podChanged(now: KubeObject, old: KubeObject): boolean {
   const [after, before] = [now as Pod, old as Pod]
   if (isPodFinished(after) !== isPodFinished(before)) return true
-  // The same object is shared by unchanged states of a cache; comparing what a new one asks for is cheap next to parsing it.
+  // Comparing the resource requirements is much cheaper than parsing their quantities.
   const asked = ({ spec }: Pod) => [spec?.resources, ...(spec?.containers ?? []).map((container) => container.resources)]
   return !sameJson(asked(after), asked(before))
 }

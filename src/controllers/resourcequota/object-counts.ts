@@ -1,10 +1,10 @@
-/** The objects of resources of which a quota wants only the number: watched by their metadata, from when a quota first asks. */
+/** Lists objects for object count quotas. A metadata watch starts when a quota first needs the resource. */
 import type { KubeObject } from '../../api/object.js'
 import { discover, type DiscoveredResource, supports } from '../../client/served-resources.js'
 import type { ObjectMonitor, ObjectMonitors } from '../common/object-monitors.js'
 import type { View } from '../controller.js'
 
-/** What is served is asked anew so often at most: custom resources come and go. */
+/** How long discovery results are cached. They change as CRDs are added and removed. */
 const discoveryMs = 30_000
 
 type OnChange = (namespace: string, change: 'add' | 'delete') => void
@@ -23,7 +23,7 @@ export class ObjectCounts {
     this.#onChange = onChange
   }
 
-  /** undefined when no such resource is served. */
+  /** Returns the objects in the namespace, or undefined if the resource is not served. */
   async objects(of: { readonly group: string; readonly resource: string }, namespace: string): Promise<readonly KubeObject[] | undefined> {
     const name = nameOf(of)
     const resource = (await this.#discovered()).get(name)

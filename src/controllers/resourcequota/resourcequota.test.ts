@@ -38,7 +38,7 @@ describe('resourcequota-controller', () => {
     spec: { containers: [{ name: 'c', image: 'i', resources: { requests: { cpu: '250m' } } }], nodeName: 'n' },
   }
 
-  it('counts what is there, and anew when the limits change', async () => {
+  it('counts existing objects, and recounts when the limits change', async () => {
     const { limit, secrets, quotas, status } = await start()
     await secrets.create(secret('a'))
     await limit({ secrets: '5' })
@@ -47,7 +47,7 @@ describe('resourcequota-controller', () => {
     expect(await status()).toEqual({ hard: { 'count/secrets': '7' }, used: { 'count/secrets': '1' } })
   })
 
-  it('gives back what was deleted or has ended', async () => {
+  it('releases the usage of deleted objects and finished pods', async () => {
     const { limit, pods, secrets, status } = await start()
     await limit({ pods: '4', 'count/pods': '9', 'requests.cpu': '1', secrets: '5' })
     expect((await status())?.used).toEqual({ pods: '0', 'count/pods': '0', 'requests.cpu': '0', secrets: '0' })
@@ -61,7 +61,7 @@ describe('resourcequota-controller', () => {
     expect((await status())?.used).toEqual({ pods: '0', 'count/pods': '0', 'requests.cpu': '0', secrets: '0' })
   })
 
-  it('mends a wrong figure with the full resync', async () => {
+  it('corrects wrong usage in the full resync', async () => {
     const { limit, clock, quotas, status } = await start()
     await limit({ secrets: '5' })
     await status()

@@ -1,6 +1,6 @@
 /**
- * resourcequota-controller: status.hard says what spec.hard does, status.used what the namespace's objects use of it. Admission
- * charges new objects at once; this controller gives back what ended or was deleted, and puts right whatever went astray.
+ * Copies spec.hard to status.hard and computes status.used for each ResourceQuota. Admission charges for new objects. This controller
+ * releases the usage of deleted or finished ones and corrects any drift.
  */
 import { type GroupVersionResource, keyOf, type KubeObject } from '../../api/object.js'
 import { quantityMilliValue } from '../../api/quantity.js'
@@ -22,12 +22,12 @@ export interface ResourceQuotaOptions {
   readonly monitors: ObjectMonitors
 }
 
-/** Changes that come together are counted together: adding up a namespace costs its size, so a large one waits longer. */
+/** Changes are batched. A recount scans the namespace, so the delay grows with the number of objects. */
 const gatherMs = 50
 const gatherMsPerObject = 0.2
-/** Objects that were added have been charged already; the second look mends what a lagging cache made of it. */
+/** Admission has already charged for a new object. This later recount corrects a count made from a stale cache. */
 const addedMs = 2_000
-/** What is kept whole, so that usage can be read off the objects. */
+/** The resources that are cached as full objects, so that usage can be computed from their specs. */
 const whole: ReadonlyMap<string, GroupVersionResource> = new Map(
   [
     resources.pods,
@@ -50,7 +50,7 @@ export function resourceQuotaController({ syncPeriodMs, monitors }: ResourceQuot
       view.enqueue(key, change === 'add' ? addedMs : gatherMs + Math.ceil(gatherMsPerObject * (sizes.get(key) ?? 0)))
     }
   }
-  /** Wakes with a delay, so nothing is put on the queue at once. */
+  /** Returns a watch that enqueues the namespace's quotas after a delay. */
   const counted = (resource: GroupVersionResource, changed: (now: KubeObject, old: KubeObject) => boolean): Watch => ({
     resource,
     changed,
@@ -76,7 +76,7 @@ export function resourceQuotaController({ syncPeriodMs, monitors }: ResourceQuot
       counted(resources.persistentVolumeClaims, claimChanged),
       counted(resources.replicationControllers, never),
       counted(resources.resourceClaims, never),
-      // They say which extended resources claims use up; upstream too looks again at the next resync only.
+      // DeviceClasses map ResourceClaims to extended resources. As upstream, a change takes effect at the next resync.
       { resource: resources.deviceClasses, toKeys: () => [] },
     ],
     start(view) {
@@ -128,7 +128,10 @@ function isLower(used: Readonly<Record<string, string>> = {}, before: Readonly<R
   return Object.entries(used).some(([name, amount]) => quantityMilliValue(amount) < quantityMilliValue(before[name] ?? amount))
 }
 
-/** Everything anew from time to time, as upstream does: pods whose grace is over count no more, and nothing says so. */
+/**
+ * Periodically recounts every quota, as upstream does. A terminating pod stops counting after its grace period, which causes no watch
+ * event.
+ */
 function resync(view: View, periodMs: number): void {
   const cancel = view.clock.timer(periodMs, () => {
     for (const quota of view.lister<ResourceQuota>(resources.resourceQuotas).list()) view.enqueue(keyOf(quota))

@@ -1,14 +1,13 @@
 /**
- * When a quota's count may be lowered. Admission charges a quota first and creates the object then, so a count made in between
- * misses what has been paid for, and writing it down would let one object too many in. A version that has stood for a moment has
- * no such object on its way any more.
+ * Decides when a quota's usage may be lowered. Admission charges the quota before the object is created, so a recount in between is too low
+ * and would admit one object too many. Once the resourceVersion has been stable for a moment, no such create is in flight.
  */
 const settleMs = 500
 
 export class SettledVersions {
   readonly #seen = new Map<string, { readonly version: string; readonly sinceMs: number }>()
 
-  /** How long to wait before less may be written than the quota says; 0: not at all. */
+  /** Returns how long to wait before writing a lower usage. */
   waitMs(key: string, version: string, nowMs: number): number {
     const seen = this.#seen.get(key)
     if (seen?.version === version) return Math.max(0, seen.sinceMs + settleMs - nowMs)
@@ -16,7 +15,7 @@ export class SettledVersions {
     return settleMs
   }
 
-  /** This version is the controller's own: it charges for nothing. */
+  /** Records the controller's own write, which needs no wait because it is not a charge. */
   wrote(key: string, version: string): void {
     this.#seen.set(key, { version, sinceMs: Number.NEGATIVE_INFINITY })
   }

@@ -16,7 +16,7 @@ const pod = (cpu: string, phase: 'Running' | 'Succeeded' = 'Running', more: Part
 })
 const pods = (...objects: Pod[]) => [{ group: '', resource: 'pods', objects }]
 
-describe('what a quota counts', () => {
+describe('the resources that a quota counts', () => {
   it.each([
     ['pods', 'pods', ''],
     ['count/pods', 'pods', ''],
@@ -35,7 +35,7 @@ describe('what a quota counts', () => {
     expect(countedBy(name)).toEqual({ group, resource })
   })
 
-  it('knows nothing of other names, and asks for each resource once', () => {
+  it('ignores unknown names, and lists each resource once', () => {
     for (const name of ['limits.nvidia.com/gpu', 'nonsense', 'services.others', 'x.storageclass.storage.k8s.io/more'])
       expect(countedBy(name)).toBeUndefined()
     expect(resourcesOf(['pods', 'requests.cpu', 'secrets', 'nonsense'])).toHaveLength(2)
@@ -43,14 +43,14 @@ describe('what a quota counts', () => {
 })
 
 describe("a quota's status", () => {
-  it('has a figure for each limit, nothing used included', () => {
+  it('reports usage for each limit, including zero', () => {
     expect(quotaStatus(quota({ pods: '4', 'requests.cpu': '2' }), pods(), 0)).toEqual({
       hard: { pods: '4', 'requests.cpu': '2' },
       used: { pods: '0', 'requests.cpu': '0' },
     })
   })
 
-  it('adds up what runs; what has ended counts as an object alone', () => {
+  it('sums running pods, and includes finished pods only in the object count', () => {
     const status = quotaStatus(
       quota({ pods: '4', 'count/pods': '9', 'requests.cpu': '2' }),
       pods(pod('250m'), pod('250m'), pod('1', 'Succeeded')),
@@ -59,12 +59,12 @@ describe("a quota's status", () => {
     expect(status?.used).toEqual({ pods: '2', 'count/pods': '3', 'requests.cpu': '500m' })
   })
 
-  it('is about the pods of its scopes', () => {
+  it('counts only pods in its scopes', () => {
     const scoped = quota({ pods: '4' }, { spec: { hard: { pods: '4' }, scopes: ['Terminating'] } })
     expect(quotaStatus(scoped, pods(pod('1'), pod('1', 'Running', { activeDeadlineSeconds: 5 })), 0)?.used).toEqual({ pods: '1' })
   })
 
-  it('says nothing of what nothing served uses, and drops what is no longer limited', () => {
+  it('omits usage for resources that are not served or no longer limited', () => {
     const old = { hard: { pods: '4', secrets: '1' }, used: { pods: '0', secrets: '1' } }
     expect(quotaStatus(quota({ pods: '4', 'count/things.example.com': '1' }, { status: old }), pods(), 0)).toEqual({
       hard: { pods: '4', 'count/things.example.com': '1' },
@@ -72,7 +72,7 @@ describe("a quota's status", () => {
     })
   })
 
-  it('is left alone when it is right, however it is written', () => {
+  it('is not updated if the quantities differ only in format', () => {
     const status = { hard: { 'requests.cpu': '1000m' }, used: { 'requests.cpu': '0.5' } }
     expect(quotaStatus(quota({ 'requests.cpu': '1' }, { status }), pods(pod('500m')), 0)).toBeUndefined()
   })
@@ -103,7 +103,7 @@ describe('devices that stand for extended resources (KEP-5004)', () => {
     expect(used(claim('made', true))).toEqual({ [gpu]: '2', [implied]: '2' })
   })
 
-  it('count beside the pod in claims of others, whatever these say of themselves', () => {
+  it('are counted in addition to the pod for other claims, regardless of their annotations', () => {
     expect(used(claim('own', false))).toEqual({ [gpu]: '4', [implied]: '2' })
     expect(used(claim('made', true), claim('pretends', true))).toEqual({ [gpu]: '4', [implied]: '4' })
   })

@@ -11,10 +11,7 @@ export interface Counted {
   readonly objects: readonly KubeObject[]
 }
 
-/**
- * The status that a quota ought to have: its limits, and how much of each is used by these objects. What nothing served can
- * use has no figure. Undefined when the quota says so already.
- */
+/** Returns the quota's new status, or undefined if it is up to date. Resources that are not served get no usage entry. */
 export function quotaStatus(
   quota: ResourceQuota,
   counted: readonly Counted[],
@@ -36,14 +33,14 @@ export function quotaStatus(
   return { hard, used }
 }
 
-/** Equal in value: "1" and "1000m" are. */
+/** Compares quantities by value, so "1" equals "1000m". */
 function sameAmounts(a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean {
   const names = Object.keys(a)
   if (names.length !== Object.keys(b).length) return false
   return names.every((name) => b[name] !== undefined && compareAmounts(amountOf(a[name]), amountOf(b[name])) === 0)
 }
 
-/** What has to be counted for a quota. */
+/** Returns the resources whose objects count toward the quota. */
 export function countedResources({ spec }: ResourceQuota) {
   return resourcesOf(Object.keys(spec?.hard ?? {}))
 }

@@ -9,7 +9,7 @@ describe('root-ca-certificate-publisher-controller', () => {
   let running: TestControllers | undefined
   afterEach(() => running?.stop())
 
-  it('publishes the certificates in each namespace, and puts right what is changed or deleted', async () => {
+  it('publishes the CA in each namespace, and restores a changed or deleted ConfigMap', async () => {
     const clock = new VirtualClock()
     running = await runTestControllers({ controllers: [rootCaPublisher('PEM')], clock })
     const { client, settled, get } = running

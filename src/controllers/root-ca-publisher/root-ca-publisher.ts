@@ -1,4 +1,4 @@
-/** root-ca-certificate-publisher-controller: every namespace has the cluster's root certificates in the ConfigMap kube-root-ca.crt (KEP-1205). */
+/** Publishes the cluster's root CA in the ConfigMap kube-root-ca.crt of every namespace (KEP-1205). */
 import { hasReason } from '../../api/status.js'
 import type { ConfigMap, Namespace } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
@@ -7,7 +7,7 @@ import type { Controller } from '../controller.js'
 
 const mapName = 'kube-root-ca.crt'
 const annotation = 'kubernetes.io/description'
-/** Upstream's words: `kubectl describe` shows them. */
+/** This text matches upstream, because `kubectl describe` shows it. */
 const description =
   'Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.'
 

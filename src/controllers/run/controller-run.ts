@@ -1,4 +1,4 @@
-/** One controller at work: its view, its queue, its workers. */
+/** Runs one controller with its view, work queue and workers. */
 import type { GroupVersionResource, KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { ComponentDeps } from '../../base/component.js'
@@ -11,13 +11,13 @@ import type { InformerFactory } from '../../client/informers/informers.js'
 import { type QueueObserver, WorkQueue } from '../../client/work-queue/work-queue.js'
 import { type Controller, TerminalError, type View, type Watch } from '../controller.js'
 
-/** After so long in reconciles without a pause the event loop gets a turn. */
+/** The controller yields to the event loop after this much synchronous work. */
 const turnMsMax = 20
 
 export interface ControllerRunOptions extends ComponentDeps {
   readonly client: Client
   readonly informers: InformerFactory
-  /** How many keys at once. */
+  /** The number of keys to reconcile concurrently. */
   readonly workers: number
   observe?(queue: { working(): Iterable<number> }): QueueObserver | undefined
   readonly signal: AbortSignal
@@ -28,7 +28,7 @@ export class ControllerRun {
   readonly #options: ControllerRunOptions
   readonly #queue: WorkQueue
   readonly #view: View
-  /** By the very value that names the resource: listers are asked for with each event. */
+  /** Keyed by the identity of the resource object for speed, because listers are looked up on every event. */
   readonly #informers = new WeakMap<GroupVersionResource, Informer<KubeObject>>()
   readonly #removers: (() => void)[] = []
   /** Resolves once the caches are filled and the workers run; rejects when stopped before or when `start` throws. */
@@ -80,7 +80,7 @@ export class ControllerRun {
     }
   }
 
-  /** Of what the controller watches of the resource; of all of it, when it watches it not or whole. */
+  /** Returns the resource's informer, limited to the controller's watch selection if it has one. */
   #informer<T extends KubeObject>(of: GroupVersionResource): Informer<T> {
     let informer = this.#informers.get(of)
     if (!informer) {
@@ -130,7 +130,7 @@ export class ControllerRun {
     if (this.#working === 0) this.#finish()
   }
 
-  /** Work begins when the running code has ended, so that the events of one batch meet in one reconcile. */
+  /** Starts work in a microtask, so that a batch of events causes one reconcile. */
   #wake(): void {
     if (this.#pumping || !this.#open) return
     this.#pumping = true
@@ -182,7 +182,7 @@ export class ControllerRun {
       this.#queue.forget(key)
       return
     }
-    // A conflict says only that the cache was behind: the event that brings it up to date is on its way.
+    // A conflict only means that the cache was stale.
     if (hasReason(error, 'Conflict')) logger.debug('Reconcile had a conflict, will retry', { key })
     else logger.warn('Reconcile failed, will retry', { key, failures: this.#queue.failures(key) + 1, error: messageOf(error) })
     this.#queue.retry(key)

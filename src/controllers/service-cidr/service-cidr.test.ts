@@ -11,13 +11,13 @@ const address = (name: string): IPAddress => ({
   spec: { parentRef: { resource: 'services', name: 's', namespace: 'default' } },
 })
 
-describe('a Service network can be done without', () => {
+describe('a ServiceCIDR can be deleted', () => {
   const small = cidr('small', '10.0.1.0/24')
-  it('when nobody uses an address of it', () => {
+  it('when none of its addresses is in use', () => {
     expect(isDispensable(small, [small], [address('10.0.2.1')])).toBe(true)
     expect(isDispensable(small, [small], [address('10.0.1.1')])).toBe(false)
   })
-  it('when other networks hold it, or all addresses in use', () => {
+  it('when other ServiceCIDRs cover it or all of its used addresses', () => {
     expect(isDispensable(small, [small, cidr('large', '10.0.0.0/16')], [address('10.0.1.1')])).toBe(true)
     expect(isDispensable(small, [small, cidr('half', '10.0.1.0/25')], [address('10.0.1.1')])).toBe(true)
     expect(isDispensable(small, [small, cidr('half', '10.0.1.0/25')], [address('10.0.1.129')])).toBe(false)
@@ -28,7 +28,7 @@ describe('service-cidr-controller (KEP-1880)', () => {
   let run: TestControllers | undefined
   afterEach(() => run?.stop())
 
-  it('guards a network, and lets it go after the grace period', async () => {
+  it('adds the finalizer, and removes it after the grace period', async () => {
     const clock = new VirtualClock()
     const { client, get, list, settled, eventually } = (run = await runTestControllers({ controllers: [serviceCidrController()], clock }))
     await client.resource<ServiceCIDR>(resources.serviceCidrs).create(cidr('mine', '10.200.0.0/24'))

@@ -1,6 +1,6 @@
 /**
- * Guards ServiceCIDRs (KEP-1880): each gets a finalizer and the Ready condition; one that is being deleted goes when no Service
- * address would be left in no network, and not before every API server has had time to stop using it.
+ * Adds a finalizer and the Ready condition to each ServiceCIDR (KEP-1880). It removes the finalizer from a terminating one when no Service
+ * IP would be orphaned and the API servers have had time to stop allocating from it.
  */
 import { contains, parseCidr, parseIp } from '../../api/ip.js'
 import { keyOf } from '../../api/object.js'
@@ -15,7 +15,7 @@ import type { Controller, Outcome, View } from '../controller.js'
 const finalizer = 'networking.k8s.io/service-cidr-finalizer'
 const managedByLabel = 'ipaddress.kubernetes.io/managed-by'
 const allocator = 'ipallocator.k8s.io'
-/** API servers see the deletion within this time and give no more addresses from the network. */
+/** API servers observe the deletion and stop allocating from the CIDR within this time. */
 const graceMs = 10_000
 
 export function serviceCidrController(): Controller {
@@ -25,7 +25,7 @@ export function serviceCidrController(): Controller {
     watches: [
       {
         resource: resources.serviceCidrs,
-        // One more or less may set another free.
+        // A change to one ServiceCIDR can unblock the deletion of another.
         toKeys: (object, view) => [keyOf(object), ...ending(view)],
       },
       { resource: resources.ipAddresses, toKeys: (_object, view, change) => (change === 'delete' ? ending(view) : []) },
@@ -61,7 +61,7 @@ function ending(view: View): readonly string[] {
   return all.filter(({ metadata }) => metadata.deletionTimestamp).map(keyOf)
 }
 
-/** True when other networks hold all of it, or every address in use in it. */
+/** Returns whether other ServiceCIDRs cover this one entirely, or cover all of its allocated addresses. */
 export function isDispensable(cidr: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
   const own = cidrsOf(cidr)
   const others = all.filter(({ metadata }) => metadata.name !== cidr.metadata.name).flatMap(cidrsOf)

@@ -15,7 +15,7 @@ const secret: Secret = {
 const options = { rootCa: 'PEM', sign: (claims: object) => JSON.stringify(claims) }
 
 describe('a token Secret', () => {
-  it('gets what it lacks, and the claims of a token that lasts', () => {
+  it('is populated with the CA, the namespace and a non-expiring token', () => {
     const complete = filled(secret, account, options)
     expect(complete?.metadata.annotations?.['kubernetes.io/service-account.uid']).toBe('u')
     expect(complete?.data).toMatchObject({ 'ca.crt': toBase64('PEM'), namespace: toBase64('default') })
@@ -42,7 +42,7 @@ describe('serviceaccount-token-controller', () => {
   let running: TestControllers | undefined
   afterEach(() => running?.stop())
 
-  it('fills Secrets, mends them, and deletes those of an account that is gone', async () => {
+  it('populates and repairs Secrets, and deletes them with their ServiceAccount', async () => {
     running = await runTestControllers({ controllers: [serviceAccountTokenController(options)], clock: new VirtualClock() })
     const { client, settled, get } = running
     const accounts = client.resource<ServiceAccount>(resources.serviceAccounts)
@@ -60,7 +60,7 @@ describe('serviceaccount-token-controller', () => {
     await expect(secrets.get('default', 't')).rejects.toMatchObject({ reason: 'NotFound' })
   })
 
-  it('deletes a Secret of an account that never was, and takes deleted Secrets off the account', async () => {
+  it('deletes a Secret without a ServiceAccount, and removes references to deleted Secrets', async () => {
     running = await runTestControllers({ controllers: [serviceAccountTokenController(options)], clock: new VirtualClock() })
     const { client, settled, get } = running
     const secrets = client.resource<Secret>(resources.secrets)

@@ -1,6 +1,5 @@
 /**
- * serviceaccount-token-controller: Secrets of type kubernetes.io/service-account-token get their token, certificates and namespace,
- * and go when their account does.
+ * Populates kubernetes.io/service-account-token Secrets with a token, the CA and the namespace, and deletes them with their ServiceAccount.
  */
 import { keyOf, type KubeObject, splitKey } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -10,13 +9,13 @@ import type { Controller, View } from '../controller.js'
 import { accountKeyOf, filled, isFor, tokenSecretType } from './token-secret.js'
 
 export interface TokenOptions {
-  /** Certificates of the API server; left out of the Secrets when undefined. */
+  /** The CA bundle for the API server. If it is undefined, Secrets get no ca.crt. */
   readonly rootCa?: string
   sign(claims: Readonly<Record<string, unknown>>): string
 }
 
 const byAccount = 'account'
-/** Keys of the queue: a Secret to look at, or one that is gone and may still be named by its account. */
+/** Queue key prefixes for an existing Secret, and for a deleted one that its ServiceAccount may still reference. */
 const present = 'secret/'
 const gone = 'gone/'
 
@@ -66,7 +65,7 @@ async function deleteSecret({ metadata: { namespace = '', name = '', uid } }: Se
   await client.resource(resources.secrets).delete(namespace, name, { preconditions: { uid } })
 }
 
-/** Read live, since what is decided by its absence is a deletion. */
+/** Reads the ServiceAccount from the API server, because its absence causes the Secret to be deleted. */
 async function liveAccount(key: string, { client }: View): Promise<ServiceAccount | undefined> {
   const { namespace, name } = splitKey(key)
   try {
@@ -77,7 +76,7 @@ async function liveAccount(key: string, { client }: View): Promise<ServiceAccoun
   }
 }
 
-/** `where`: namespace/account/secret. */
+/** Removes a deleted Secret from its ServiceAccount. `where` is "NAMESPACE/SERVICEACCOUNT/SECRET". */
 async function forgetSecret(where: string, view: View): Promise<void> {
   const [namespace = '', accountName = '', secretName = ''] = where.split('/')
   const account = view.lister<ServiceAccount>(resources.serviceAccounts).get(`${namespace}/${accountName}`)

@@ -1,4 +1,4 @@
-/** Secrets that hold a service account's token (type kubernetes.io/service-account-token). Pure. */
+/** Builds the content of kubernetes.io/service-account-token Secrets. */
 import type { Secret, ServiceAccount } from '../../api/types/core-v1.js'
 import { toBase64 } from '../common/base64.js'
 
@@ -6,19 +6,19 @@ export const tokenSecretType = 'kubernetes.io/service-account-token'
 const nameAnnotation = 'kubernetes.io/service-account.name'
 const uidAnnotation = 'kubernetes.io/service-account.uid'
 
-/** The account that a token Secret is for, as "namespace/name". */
+/** Returns the "namespace/name" of the Secret's ServiceAccount. */
 export function accountKeyOf({ metadata }: Secret): string | undefined {
   const name = metadata.annotations?.[nameAnnotation]
   return name ? `${metadata.namespace ?? ''}/${name}` : undefined
 }
 
-/** Whether the Secret is for this very account, not for one that had its name before. */
+/** Returns false if the Secret belongs to an earlier ServiceAccount with the same name. */
 export function isFor({ metadata }: Secret, account: ServiceAccount): boolean {
   const uid = metadata.annotations?.[uidAnnotation]
   return uid === undefined || uid === '' || uid === account.metadata.uid
 }
 
-/** The Secret with everything that it lacks; undefined when that is nothing. `sign` is called only for a missing token. */
+/** Returns the Secret with its missing fields populated, or undefined if it is complete. `sign` is called only for a missing token. */
 export function filled(
   secret: Secret,
   account: ServiceAccount,
@@ -44,7 +44,7 @@ export function filled(
   }
 }
 
-/** What such a token says: it is good until the Secret or the account is gone. */
+/** Returns the JWT claims. The token is valid until the Secret or the ServiceAccount is deleted. */
 function claimsOf({ metadata: { namespace = '', name = '' } }: Secret, account: ServiceAccount): Record<string, string> {
   const claim = (part: string) => `kubernetes.io/serviceaccount/${part}`
   return {

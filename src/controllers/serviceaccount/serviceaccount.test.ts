@@ -9,7 +9,7 @@ describe('serviceaccount-controller', () => {
   afterEach(() => running?.stop())
   const start = async () => (running = await runTestControllers({ controllers: [serviceAccountController()], clock: new VirtualClock() }))
 
-  it('gives each namespace its default account, old and new', async () => {
+  it('creates the default ServiceAccount in existing and new namespaces', async () => {
     const { client, settled, get } = await start()
     await client.resource(resources.namespaces).create({ metadata: { name: 'new' } })
     await settled()
@@ -17,7 +17,7 @@ describe('serviceaccount-controller', () => {
       expect((await get(resources.serviceAccounts, namespace, 'default')).metadata.name).toBe('default')
   })
 
-  it('makes a deleted one anew, but not in a namespace that is going', async () => {
+  it('recreates a deleted ServiceAccount unless the namespace is terminating', async () => {
     const { client, settled, get } = await start()
     await client.resource(resources.namespaces).create({ metadata: { name: 'new' } })
     await settled()

@@ -1,4 +1,4 @@
-/** serviceaccount-controller: every namespace that is not going has a ServiceAccount named "default". */
+/** Creates the ServiceAccount "default" in every active namespace. */
 import { hasReason } from '../../api/status.js'
 import type { Namespace, ServiceAccount } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'

@@ -1,6 +1,6 @@
 /**
- * Who owns the claims of a StatefulSet's pods, by persistentVolumeClaimRetentionPolicy (KEP-1847): the set when they go with it,
- * the pod when they go with a pod that is scaled away, nobody when they stay. Pure.
+ * Computes PVC owner references from persistentVolumeClaimRetentionPolicy (KEP-1847). With whenScaled Delete, a scaled-down pod owns its
+ * PVCs. Otherwise, with whenDeleted Delete, the StatefulSet owns them. Retained PVCs have no owner.
  */
 import type { GroupVersionKind, KubeObject } from '../../api/object.js'
 import { apiVersionOf } from '../../api/object.js'
@@ -12,7 +12,7 @@ import { isInRange, ordinalOf, statefulSetKind } from './identity.js'
 
 const podKind: GroupVersionKind = { group: '', version: 'v1', kind: 'Pod' }
 
-/** The owner references that the claim should have, or undefined when it has them (or another controller has it). */
+/** Returns the PVC's new owner references, or undefined if they need no change. A PVC with another controller gets no new owner. */
 export function claimOwners(set: StatefulSet, pod: Pod, claim: PersistentVolumeClaim): OwnerReference[] | undefined {
   const refs = claim.metadata.ownerReferences ?? []
   const ours = refs.filter((ref) => isTo(ref, set, statefulSetKind) || isTo(ref, pod, podKind))
@@ -32,7 +32,7 @@ function wantedOwner(set: StatefulSet, pod: Pod): OwnerReference[] {
   return whenDeleted === 'Delete' ? [controllerReference(set, statefulSetKind)] : []
 }
 
-/** A claim that goes with an earlier pod of the same name must be gone before the next pod may use its name. */
+/** Returns whether an earlier pod with the same name owns the PVC. That PVC must be deleted before the new pod is created. */
 export function isStaleClaim(set: StatefulSet, podName: string, podUid: string | undefined, claim: PersistentVolumeClaim): boolean {
   if (set.spec?.persistentVolumeClaimRetentionPolicy?.whenScaled !== 'Delete') return false
   return (claim.metadata.ownerReferences ?? []).some((ref) => ref.kind === 'Pod' && ref.name === podName && ref.uid !== podUid)

@@ -1,4 +1,4 @@
-/** What makes a pod of a StatefulSet that one pod: its ordinal, name, host name, claims and revision. Pure. */
+/** Defines the identity of a StatefulSet pod: its ordinal, name, hostname, PVCs and revision. */
 import { cloneJson } from '../../api/clone-json.js'
 import type { StatefulSet } from '../../api/types/apps-v1.js'
 import type { PersistentVolumeClaim, Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
@@ -13,7 +13,7 @@ const podIndexLabel = 'apps.kubernetes.io/pod-index'
 export const startOrdinal = (set: StatefulSet): number => set.spec?.ordinals?.start ?? 0
 export const replicasOf = (set: StatefulSet): number => set.spec?.replicas ?? 1
 
-/** The ordinal in a pod's name, when the rest of it is the set's. */
+/** Returns the ordinal in the pod's name, or undefined if the name does not match the StatefulSet. */
 export function ordinalOf(set: StatefulSet, pod: Pod): number | undefined {
   const match = /^(.*)-(\d+)$/.exec(pod.metadata.name ?? '')
   return match && match[1] === set.metadata.name ? Number(match[2]) : undefined
@@ -42,7 +42,7 @@ export function makePod(set: StatefulSet, ordinal: number, { template, revision 
     ...pod,
     metadata: {
       ...pod.metadata,
-      // Of no use beside a name, but upstream's pods have it.
+      // generateName has no effect when name is set, but upstream sets it too.
       generateName: `${set.metadata.name}-`,
       labels: { ...pod.metadata.labels, ...identityLabels(name, ordinal), [revisionLabel]: revision },
     },
@@ -73,7 +73,7 @@ function claimVolumes(set: StatefulSet, ordinal: number) {
   }))
 }
 
-/** The claims that the pod of an ordinal mounts, one a template, with the set's own labels. */
+/** Builds one PVC per volumeClaimTemplate for an ordinal, with the StatefulSet's selector labels. */
 export function claimsOf(set: StatefulSet, ordinal: number): PersistentVolumeClaim[] {
   return (set.spec?.volumeClaimTemplates ?? []).map((template) => {
     const { labels, annotations } = template.metadata

@@ -40,7 +40,7 @@ const unready = { readyForSeconds: -1 }
 
 const notShown = new Set<unknown>(['kept', 'waitedFor', 'condemned'])
 
-/** The plan with pods as ordinals, members without content left out. */
+/** Returns the plan with ordinals in place of pods, and without empty lists. */
 function plan(spec: Partial<StatefulSetSpec>, pods: Pod[]): Record<string, number[]> {
   const made: Plan = planOf(setOf(spec), pods, 'new', nowMs)
   const entries = Object.entries(made).map(([name, list]) => [
@@ -65,16 +65,16 @@ describe('OrderedReady', () => {
     expect(plan({ replicas: 2 }, [pod(0), pod(1, { phase: 'Succeeded' })])).toEqual({ ended: [1] })
     expect(plan({ replicas: 2 }, [pod(0, { phase: 'Failed', ending: true }), pod(1)])).toEqual({})
   })
-  it('ends the highest pod out of range, one after the other', () => {
+  it('deletes out-of-range pods one at a time, highest first', () => {
     expect(plan({ replicas: 1 }, [pod(0), pod(1), pod(2)])).toEqual({ scaleDown: [2] })
     expect(plan({ replicas: 1 }, [pod(0), pod(1), pod(2, { ending: true })])).toEqual({})
     expect(plan({ replicas: 1 }, [pod(0, unready), pod(1), pod(2)])).toEqual({})
   })
-  it('does not end a pod above one that is not well, unless it is that one', () => {
+  it('deletes an unhealthy pod in a scale-down only if it is the lowest unhealthy one', () => {
     expect(plan({ replicas: 1 }, [pod(0), pod(1, unready), pod(2, unready)])).toEqual({})
     expect(plan({ replicas: 1 }, [pod(0), pod(1), pod(2, unready)])).toEqual({ scaleDown: [2] })
   })
-  it('keeps to a start ordinal, at both ends', () => {
+  it('respects the start ordinal', () => {
     expect(plan({ replicas: 2, ordinals: { start: 5 } }, [])).toEqual({ missing: [5] })
     expect(plan({ replicas: 2, ordinals: { start: 6 } }, [pod(5), pod(6)])).toEqual({ missing: [7] })
     expect(plan({ replicas: 2, ordinals: { start: 6 } }, [pod(5), pod(6), pod(7)])).toEqual({ scaleDown: [5] })
@@ -82,7 +82,7 @@ describe('OrderedReady', () => {
 })
 
 describe('Parallel', () => {
-  it('makes and ends all at once', () => {
+  it('creates and deletes pods concurrently', () => {
     expect(plan({ replicas: 3, ...parallel }, [pod(1, unready)])).toEqual({ missing: [0, 2] })
     expect(plan({ replicas: 1, ...parallel }, [pod(0, unready), pod(1), pod(2, unready)])).toEqual({ scaleDown: [2, 1] })
     expect(plan({ replicas: 2, ...parallel }, [pod(0, { phase: 'Failed' }), pod(3)])).toEqual({ ended: [0], missing: [1], scaleDown: [3] })
@@ -104,11 +104,11 @@ describe('RollingUpdate', () => {
   it('scales before it updates', () => {
     expect(plan({ replicas: 1 }, [pod(0, old), pod(1, old)])).toEqual({ scaleDown: [1] })
   })
-  it('in Parallel, a broken old pod is no hindrance', () => {
+  it('with Parallel, replaces an unready old pod', () => {
     expect(plan({ replicas: 2, ...parallel }, [pod(0, old), pod(1, { ...old, ...unready })])).toEqual({ outdated: [1] })
     expect(plan({ replicas: 2, ...parallel }, [pod(0, old), pod(1, unready)])).toEqual({})
   })
-  it('maxUnavailable lets several go at once, counting those that are down', () => {
+  it('updates up to maxUnavailable pods, counting unavailable ones', () => {
     const pods = [pod(0, old), pod(1, old), pod(2, old), pod(3, old)]
     expect(plan({ replicas: 4, ...rolling({ maxUnavailable: 2 }) }, pods)).toEqual({ outdated: [3, 2] })
     expect(plan({ replicas: 4, ...rolling({ maxUnavailable: '50%' }) }, pods)).toEqual({ outdated: [3, 2] })
@@ -120,10 +120,10 @@ describe('RollingUpdate', () => {
     const pods = [pod(0, { ...old, ...unready }), pod(1, { ...old, ...unready }), pod(2, old), pod(3, old)]
     expect(plan({ replicas: 4, ...parallel, ...rolling({ maxUnavailable: 2 }) }, pods)).toEqual({ outdated: [1, 0] })
   })
-  it('OnDelete updates nothing by itself', () => {
+  it('OnDelete updates no pods automatically', () => {
     expect(plan({ replicas: 1, updateStrategy: { type: 'OnDelete' } }, [pod(0, old)])).toEqual({})
   })
-  it('below the partition a pod comes back as it was', () => {
+  it('recreates a pod below the partition from the current revision', () => {
     expect([0, 1, 2].map((ordinal) => usesCurrentRevision(setOf(rolling({ partition: 2 })), ordinal))).toEqual([true, true, false])
     expect(usesCurrentRevision(setOf({ ...rolling({ partition: 2 }), ordinals: { start: 5 } }), 6)).toBe(true)
     expect(usesCurrentRevision(setOf({ updateStrategy: { type: 'OnDelete' } }), 0)).toBe(false)
@@ -185,7 +185,7 @@ describe('identity', () => {
     expect(claimsOf(set, 4)[0]?.metadata).toEqual({ name: 'data-s-4', namespace: 'n', labels: { app: 's', k: 'v' } })
   })
 
-  it('claims belong to nobody, the set, or the pod that is scaled away (KEP-1847)', () => {
+  it('sets PVC owners according to the retention policy (KEP-1847)', () => {
     const owners = (whenDeleted: string, whenScaled: string, ordinal: number, there: object[] = []) => {
       const policy = { replicas: 1, persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled } }
       const claim = { metadata: { ownerReferences: there as never } }
@@ -203,7 +203,7 @@ describe('identity', () => {
     expect(owners('Delete', 'Retain', 0, [{ apiVersion: 'x/v1', kind: 'X', name: 'x', uid: 'x', controller: true }])).toBeUndefined()
   })
 
-  it('a claim of an earlier pod of the name is stale', () => {
+  it('treats a PVC owned by an earlier pod with the same name as stale', () => {
     const claim = { metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: 's-0', uid: 'before' }] } }
     const scaled = setOf({ persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } })
     expect(isStaleClaim(scaled, 's-0', undefined, claim)).toBe(true)

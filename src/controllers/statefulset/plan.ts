@@ -1,6 +1,6 @@
 /**
- * What a StatefulSet does next. OrderedReady goes one pod at a time, upwards when making and downwards when ending, and waits for
- * each to be available; Parallel does all at once. Scaling comes before updating. Pure.
+ * Plans a StatefulSet's next steps. OrderedReady creates pods one at a time in ascending order, waits for each to be available, and deletes
+ * them in descending order. Parallel handles all pods concurrently. Scaling comes before updating.
  */
 import type { StatefulSet } from '../../api/types/apps-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -9,25 +9,25 @@ import { isPodAvailable, isPodFinished, isPodReady } from '../../api/pods/pod-st
 import { isInRange, ordinalOf, replicasOf, revisionOfPod, startOrdinal } from './identity.js'
 
 export interface Plan {
-  /** Ended pods in range: deleted, so that they are made anew. */
+  /** Finished pods in the ordinal range, to be deleted and recreated. */
   readonly ended: readonly Pod[]
   /** Ordinals without a pod. */
   readonly missing: readonly number[]
-  /** Pods in range whose labels and claims are to be kept right. */
+  /** Pods in the ordinal range whose labels and PVCs must be reconciled. */
   readonly kept: readonly Pod[]
-  /** The one that the others wait for: while it is pending, its claims are seen to. */
+  /** The unavailable pod that blocks the others. While it is Pending, its missing PVCs are created. */
   readonly waitedFor: readonly Pod[]
   /** Pods out of range, highest ordinal first; empty while pods in range still need work. */
   readonly condemned: readonly Pod[]
-  /** Those of them to end now. */
+  /** The condemned pods to delete now. */
   readonly scaleDown: readonly Pod[]
-  /** Pods of an old revision to end now. */
+  /** The pods with an old revision to delete now. */
   readonly outdated: readonly Pod[]
 }
 
 const nothing: Plan = { ended: [], missing: [], kept: [], waitedFor: [], condemned: [], scaleDown: [], outdated: [] }
 
-/** A place in range: its ordinal and the pod there, if any. */
+/** An ordinal in the desired range, and its pod if one exists. */
 interface Place {
   readonly ordinal: number
   readonly pod: Pod | undefined
@@ -63,7 +63,7 @@ function arrange(set: StatefulSet, pods: readonly Pod[]): { places: Place[]; con
 
 interface InRange {
   readonly plan: Partial<Plan>
-  /** Nothing else is done before this has come about. */
+  /** Whether this step blocks scale-down and updates. */
   readonly waits: boolean
 }
 
@@ -90,7 +90,10 @@ function parallel(places: readonly Place[]): InRange {
   }
 }
 
-/** In order, only the highest goes, when those below it are well; the lowest that is not well may go too, or nothing ever would. */
+/**
+ * Returns the highest condemned pod if it is available. An unavailable pod is returned only if it is the lowest unavailable one, which
+ * prevents a deadlock.
+ */
 function nextToEnd(condemned: readonly Pod[], health: Health): Pod[] {
   const [highest] = condemned
   if (!highest || highest.metadata.deletionTimestamp) return []
@@ -107,7 +110,7 @@ function toUpdate(set: StatefulSet, places: readonly Place[], updateRevision: st
   const left = most - places.filter(({ pod }) => !health.isAvailable(pod)).length
   const old = fromTop.flatMap(({ pod }) => (pod && !pod.metadata.deletionTimestamp && revisionOfPod(pod) !== updateRevision ? [pod] : []))
   if (podManagementPolicy !== 'Parallel') return old.slice(0, Math.max(0, left))
-  // What is down already costs nothing more, and may be down because of its old revision (KEP-961).
+  // Replacing an unavailable pod does not reduce availability, and its old revision may be the cause (KEP-961).
   const down = old.filter((pod) => !health.isAvailable(pod))
   return [...down, ...old.filter((pod) => health.isAvailable(pod)).slice(0, Math.max(0, left))]
 }
@@ -135,8 +138,7 @@ export function isRunningAndReady(pod: Pod): boolean {
 }
 
 /**
- * True when the pod of an ordinal is to be made from the current revision, not from the new one: below the partition of a
- * rolling update (StatefulSet API, rollingUpdate.partition).
+ * Returns whether the ordinal is below rollingUpdate.partition, so that its pod uses the current revision instead of the update revision.
  */
 export function usesCurrentRevision(set: StatefulSet, ordinal: number): boolean {
   const strategy = set.spec?.updateStrategy

@@ -1,4 +1,4 @@
-/** The writes of a StatefulSet: its pods and their claims, with the events that tell of them. */
+/** Writes a StatefulSet's pods and PVCs, and records events for them. */
 import { hasReason } from '../../api/status.js'
 import type { StatefulSet } from '../../api/types/apps-v1.js'
 import type { PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
@@ -21,11 +21,11 @@ export class PodWriter {
     this.#namespace = set.metadata.namespace ?? ''
   }
 
-  /** Claims first, so that the pod can be scheduled by where they are. */
+  /** Creates the PVCs and then the pod, because the scheduler needs the PVCs to place it. */
   async create(ordinal: number, origin: PodOrigin): Promise<void> {
     const name = podName(this.#set, ordinal)
     if (this.#claims(ordinal).some(({ there }) => there && isStaleClaim(this.#set, name, undefined, there))) {
-      // Its deletion does not wake this set: look again.
+      // Throw to retry, because the PVC's deletion does not enqueue the StatefulSet.
       throw new Error(`the PVCs of the previous pod ${name} have not been deleted yet`)
     }
     let pod: Pod
@@ -33,9 +33,9 @@ export class PodWriter {
       await this.#makeClaims(ordinal)
       pod = await this.#pods().create(makePod(this.#set, ordinal, origin))
     } catch (error) {
-      // Our own, which the cache has not shown yet, is no failure: its event will come.
+      // The pod was created earlier and the cache is stale. Its watch event will follow.
       if (hasReason(error, 'AlreadyExists') && isControlledBy(await this.#pods().get(this.#namespace, name), this.#set)) return
-      // Somebody else's pod in the way is met again and again: of that nothing is said.
+      // Record no event if another owner's pod has the name, because it would repeat on every retry.
       if (!isGoingNamespace(error) && !hasReason(error, 'AlreadyExists')) this.#sayPod('create', name, error)
       throw error
     }
@@ -55,7 +55,7 @@ export class PodWriter {
     this.#sayPod('delete', name)
   }
 
-  /** Claims that a pending pod may be waiting for are made anew. */
+  /** Creates the missing PVCs of a Pending pod. */
   async supply(pod: Pod): Promise<void> {
     const ordinal = ordinalOf(this.#set, pod)
     if (ordinal === undefined || pod.status?.phase !== 'Pending' || pod.metadata.deletionTimestamp) return
@@ -63,7 +63,7 @@ export class PodWriter {
     await this.keepClaims(pod)
   }
 
-  /** Puts right what makes the pod that one pod: its labels, its claims and their owners. */
+  /** Reconciles the pod's identity labels, its PVCs and their owner references. */
   async keep(pod: Pod): Promise<void> {
     const ordinal = ordinalOf(this.#set, pod)
     if (ordinal === undefined) return
@@ -82,7 +82,7 @@ export class PodWriter {
     this.#sayPod('update', name)
   }
 
-  /** Gives the pod's claims the owners that the retention policy asks for; tells whether any had others. */
+  /** Updates the owner references of the pod's PVCs to match the retention policy. Returns whether any changed. */
   async keepClaims(pod: Pod): Promise<boolean> {
     const ordinal = ordinalOf(this.#set, pod)
     if (ordinal === undefined) return false

@@ -50,7 +50,7 @@ describe('statefulset-controller', () => {
       },
     }
   }
-  /** Lets every pod become ready until nothing new comes. */
+  /** Makes pods ready until no new ones are created. */
   async function ready({ play, pods }: Awaited<ReturnType<typeof start>>) {
     for (let rounds = 0; rounds < 20; rounds++) {
       const waiting = (await pods()).filter((pod) => pod.status?.phase !== 'Running')
@@ -80,7 +80,7 @@ describe('statefulset-controller', () => {
     await ready(set)
     expect(await set.versions()).toBe('aab')
     expect(await set.status()).toMatchObject({ currentReplicas: 2, updatedReplicas: 1 })
-    // Below the partition a pod comes back as it was.
+    // A pod below the partition is recreated from its old revision.
     await set.play('gone', 's-0')
     await ready(set)
     expect(await set.versions()).toBe('aab')
@@ -91,7 +91,7 @@ describe('statefulset-controller', () => {
     const [first, second] = (await set.revisions()).sort((a, b) => a.revision - b.revision)
     expect([first?.revision, second?.revision]).toEqual([1, 2])
     expect((await set.pods())[0]?.metadata.labels?.[revisionHash]).toBe(second?.metadata.name)
-    // A rollback moves the old revision to the front.
+    // A rollback makes the old revision the latest.
     await set.patch({ template: { metadata: { labels: { v: 'a' } } } })
     await ready(set)
     expect(await set.versions()).toBe('aaa')
@@ -110,7 +110,7 @@ describe('statefulset-controller', () => {
     expect((await set.revisions()).map((each) => each.revision).sort()).toEqual([3, 4])
   })
 
-  it('OnDelete leaves the update to whoever deletes the pods', async () => {
+  it('OnDelete updates only the pods that the user deletes', async () => {
     const set = await start({ replicas: 2, updateStrategy: { type: 'OnDelete' } })
     await ready(set)
     await set.patch({ template: { metadata: { labels: { v: 'b' } } } })
@@ -159,7 +159,7 @@ describe('statefulset-controller', () => {
     expect((await podClient.get('default', 's-0')).metadata.labels).toMatchObject({ 'apps.kubernetes.io/pod-index': '0' })
   })
 
-  it('waits without a word for a name that a foreign pod has', async () => {
+  it('records no failure event if an unowned pod has the name', async () => {
     const set = await start({ replicas: 1 })
     await set.client
       .resource<Pod>(resources.pods)
@@ -169,7 +169,7 @@ describe('statefulset-controller', () => {
     expect((await set.list<Event>(resources.events, 'default')).map(({ reason }) => reason)).toEqual(['SuccessfulCreate'])
   })
 
-  it('makes a claim a pod, and hands it over as the retention policy says', async () => {
+  it('creates a PVC for each pod, with owners that follow the retention policy', async () => {
     const claim = {
       metadata: { name: 'data' },
       spec: { accessModes: ['ReadWriteOnce'], storageClassName: '', resources: { requests: { storage: '1Gi' } } },

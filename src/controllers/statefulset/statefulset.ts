@@ -1,6 +1,6 @@
 /**
- * Gives a StatefulSet its pods, each with a name, an ordinal and claims that stay its own, and moves them to a new template in
- * order. What to do next is decided in plan.ts; here it is read, written and reported.
+ * Manages a StatefulSet's pods, each with a stable name, ordinal and PVCs, and rolls out template changes in order. plan.ts makes the
+ * decisions, and this file carries them out.
  */
 import { keyOf } from '../../api/object.js'
 import { labelSelectorOf, type Selector } from '../../api/selectors/label.js'
@@ -31,7 +31,7 @@ import { planOf, usesCurrentRevision } from './plan.js'
 import { PodWriter } from './pod-writer.js'
 import { type Revisions, statefulSetStatus } from './status.js'
 
-/** Where a StatefulSet's revision keeps its hash. */
+/** The label that holds the hash on a StatefulSet's ControllerRevision. */
 const hashLabel = 'controller.kubernetes.io/hash'
 
 export function statefulSetController(): Controller {
@@ -131,7 +131,7 @@ class Sync {
     })
   }
 
-  /** The revision of the present template (made, or moved to the front, when needed) and the one that an update comes from. */
+  /** Returns the current and update revisions. It creates or renumbers the update revision if necessary. */
   async #revisions(all: readonly ControllerRevision[]) {
     const set = this.#set
     const template = set.spec?.template ?? {}
@@ -166,7 +166,7 @@ class Sync {
     await each(plan.outdated, (pod) => writer.delete(pod))
   }
 
-  /** With minReadySeconds a pod becomes available without any event: look again then. */
+  /** Requeues for the time when minReadySeconds passes, because that causes no watch event. */
   #nextLook(pods: readonly Pod[]): Outcome | undefined {
     const minReadySeconds = this.#set.spec?.minReadySeconds ?? 0
     if (minReadySeconds === 0) return undefined
@@ -176,7 +176,7 @@ class Sync {
   }
 }
 
-/** All of them, a few at first, until one fails. */
+/** Processes the items in slow-start batches, and throws the first error. */
 async function each<T>(items: readonly T[], act: (item: T) => Promise<void>): Promise<void> {
   const { error } = await slowStartBatch(items.length, (index) => act(items[index] as T))
   if (error !== undefined) throw error

@@ -1,4 +1,4 @@
-/** The status of a StatefulSet from its pods. Pure. */
+/** Computes the status of a StatefulSet from its pods. */
 import type { StatefulSet, StatefulSetStatus } from '../../api/types/apps-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { isPodAvailable } from '../../api/pods/pod-state.js'
@@ -25,7 +25,7 @@ export function statefulSetStatus(set: StatefulSet, pods: readonly Pod[], revisi
     if (revisionOfPod(pod) === revisions.current) count.current++
     if (revisionOfPod(pod) === revisions.update) count.updated++
   }
-  // Every wanted pod is there, ready and of the new revision: the update is over, and the new revision is the current one.
+  // Once all desired pods are updated and ready, the update revision becomes the current revision.
   const complete = [count.updated, count.ready, count.all].every((each) => each === replicasOf(set))
   const current = complete ? count.updated : count.current
   return {

@@ -8,7 +8,9 @@ export function noExecuteTaints(node: Node): readonly Taint[] {
   return taints?.some(({ effect }) => effect === 'NoExecute') ? taints.filter(({ effect }) => effect === 'NoExecute') : none
 }
 
-/** How long a pod may stay under these taints: 0 for not at all, undefined for as long as it likes. The shortest toleration counts. */
+/**
+ * Returns how long a pod may stay on a node with these taints, based on its shortest toleration. Returns undefined if there is no limit.
+ */
 export function evictionDelayMs(taints: readonly Taint[], tolerations: readonly Toleration[]): number | undefined {
   if (taints.length === 0) return undefined
   const used = toleratedBy(taints, tolerations)

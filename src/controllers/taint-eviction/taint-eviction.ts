@@ -1,6 +1,6 @@
 /**
- * Deletes the pods of a node that do not tolerate its NoExecute taints, at once or when their tolerationSeconds are over. A pod
- * wakes when it, its tolerations or the taints of its node change; what is to be done follows from what is there then.
+ * Evicts pods that do not tolerate their node's NoExecute taints, or whose tolerationSeconds have passed. A pod is reconciled when its node
+ * assignment, its tolerations or its node's taints change.
  */
 import { keyOf, splitKey } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -14,9 +14,9 @@ import { evictionDelayMs, noExecuteTaints } from './delay.js'
 
 interface Scheduled {
   readonly uid: string | undefined
-  /** On the monotonic clock. */
+  /** The eviction time, on the monotonic clock. */
   readonly dueMs: number
-  /** Its deletion was asked for: nothing is left to cancel. */
+  /** Whether the deletion was already requested, so that it cannot be canceled. */
   readonly done?: boolean
 }
 
@@ -28,7 +28,7 @@ export function taintEvictionController(): Controller {
     watches: [
       {
         resource: resources.nodes,
-        // A node that goes takes its pods with it (pod-garbage-collector-controller).
+        // The pod garbage collector handles the pods of deleted nodes.
         toKeys(object, view, change) {
           const matters = change === 'update' || (change === 'add' && noExecuteTaints(object as Node).length > 0)
           return matters ? podsOnNode(view, keyOf(object)).map(keyOf) : []
@@ -87,11 +87,11 @@ class Decision {
     if (plan?.done) return undefined
     const nowMs = view.clock.monotonic()
     if (delayMs === 0) {
-      // What was to happen later happens now.
+      // An immediate eviction replaces the scheduled one.
       if (plan && plan.dueMs > nowMs) this.#cancel()
       return this.#evict(pod)
     }
-    // A plan stands as it was made, whatever seconds the tolerations name by now.
+    // A scheduled eviction keeps its time, even if tolerationSeconds has changed.
     const dueMs = plan?.dueMs ?? nowMs + delayMs
     if (!plan) scheduled.set(key, { uid: pod.metadata.uid, dueMs })
     return dueMs <= nowMs ? this.#evict(pod) : { requeueAfterMs: dueMs - nowMs }

@@ -1,4 +1,4 @@
-/** Pods' statuses set by hand, as a kubelet would. */
+/** Sets pod statuses in tests, as a kubelet would. */
 import type { Pod } from '../../api/types/core-v1.js'
 import { type Clock, timestamp } from '../../base/clock.js'
 import type { Client } from '../../client/client.js'
@@ -8,7 +8,7 @@ export type Play = 'ready' | 'unready' | 'succeeded' | 'failed' | 'gone'
 
 const phases = { ready: 'Running', unready: 'Running', succeeded: 'Succeeded', failed: 'Failed' } as const
 
-/** Sets the status of each of the pods; `gone` ends them without grace. */
+/** Sets the status of each pod. `gone` force-deletes the pods instead. */
 export async function play(client: Client, clock: Clock, pods: readonly Pod[], what: Play, exitCode = 1): Promise<void> {
   const of = client.resource<Pod>(resources.pods)
   for (const { metadata, spec } of pods) {
@@ -33,7 +33,7 @@ export async function play(client: Client, clock: Clock, pods: readonly Pod[], w
   }
 }
 
-/** For `prepare`: without its service account no pod is admitted to the namespace. */
+/** Creates the default ServiceAccount, without which admission rejects pods. Pass it as `prepare`. */
 export async function defaultServiceAccount(client: Client): Promise<void> {
   await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
 }

@@ -1,6 +1,6 @@
 /**
- * Controllers at work on an API server in memory, for their tests. With a virtual clock nothing that takes time happens until
- * the test advances it; what takes none (watch events, reconciles, writes) runs by itself.
+ * Runs controllers against an in-memory API server for tests. With a virtual clock, timers fire only when the test advances it. Watch
+ * events, reconciles and writes proceed automatically.
  */
 import type { KubeObject, GroupVersionResource } from '../../api/object.js'
 import type { Clock } from '../../base/clock.js'
@@ -15,7 +15,7 @@ import { runControllers } from '../runner.js'
 
 export interface TestControllers {
   readonly api: TestApiServer
-  /** As a member of system:masters. */
+  /** A client in the group system:masters. */
   readonly client: Client
   readonly clock: Clock
   /** Tries `check` after each turn of the event loop until it passes; fails with its last error. No time passes on a virtual clock. */
@@ -24,7 +24,7 @@ export interface TestControllers {
   settled(): Promise<void>
   get<T extends KubeObject>(of: GroupVersionResource, namespace: string, name: string): Promise<T>
   list<T extends KubeObject>(of: GroupVersionResource, namespace?: string, labelSelector?: string): Promise<T[]>
-  /** Ends the controllers and the server. */
+  /** Stops the controllers and the server. */
   stop(): Promise<void>
 }
 
@@ -34,12 +34,12 @@ export interface TestControllersOptions {
   readonly logger?: Logger
   /** Fills the server before the controllers start. */
   prepare?(client: Client): Promise<void>
-  /** What lies between the controllers and the server. */
+  /** Wraps the transport between the controllers and the server. */
   readonly through?: (server: Transport) => Transport
 }
 
 const turnsMax = 5_000
-/** Turns without a write after which nothing more is expected to come by itself. */
+/** The number of event loop turns without a write after which the controllers count as settled. */
 const quietTurns = 40
 
 const turn = () => new Promise<void>((resolve) => setImmediate(resolve))

@@ -9,7 +9,7 @@ describe('token-cleaner-controller', () => {
   let running: TestControllers | undefined
   afterEach(() => running?.stop())
 
-  it('deletes bootstrap tokens when they expire, those without an end never', async () => {
+  it('deletes expired bootstrap tokens and keeps those without an expiration', async () => {
     const clock = new VirtualClock()
     running = await runTestControllers({ controllers: [tokenCleanerController()], clock })
     const { client, settled, list } = running

@@ -1,4 +1,4 @@
-/** token-cleaner-controller: bootstrap tokens are deleted when they expire. */
+/** Deletes bootstrap tokens when they expire. */
 import { keyOf } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { Secret } from '../../api/types/core-v1.js'

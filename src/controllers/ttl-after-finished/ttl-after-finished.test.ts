@@ -10,7 +10,7 @@ describe('ttl-after-finished-controller', () => {
   let running: TestControllers | undefined
   afterEach(() => running?.stop())
 
-  it('deletes a finished Job when its time is up, with its pods before it', async () => {
+  it('deletes a finished Job in the foreground when its TTL expires', async () => {
     const clock = new VirtualClock()
     running = await runTestControllers({ controllers: [ttlAfterFinishedController()], clock })
     const { client, settled } = running
@@ -40,7 +40,7 @@ describe('ttl-after-finished-controller', () => {
     expect((await jobs.get('default', 'soon')).metadata.deletionTimestamp).toBeUndefined()
     await clock.advance(1_000)
     await settled()
-    // Foreground: the garbage collector takes it from here.
+    // The garbage collector would complete the foreground deletion.
     const soon = await jobs.get('default', 'soon')
     expect(soon.metadata.deletionTimestamp).toBeDefined()
     expect(soon.metadata.finalizers).toEqual(['foregroundDeletion'])

@@ -6,7 +6,7 @@ import { resources } from '../../client/resources.js'
 import { finishedCondition } from '../common/jobs.js'
 import type { Controller } from '../controller.js'
 
-/** When the Job's time is up (ms since 1970); undefined for one that is not to be cleaned up. */
+/** Returns when the Job's TTL expires, in Unix milliseconds, or undefined if no TTL applies. */
 export function expiresAtMs(job: Job): number | undefined {
   const seconds = job.spec?.ttlSecondsAfterFinished
   const finishedAt = finishedCondition(job)?.lastTransitionTime
@@ -31,7 +31,7 @@ export function ttlAfterFinishedController(): Controller {
       const leftMs = dueMs - view.clock.now()
       if (leftMs > 0) return { requeueAfterMs: leftMs }
       try {
-        // The TTL may have been raised meanwhile: only what is read live is deleted.
+        // Check the live object, because the TTL may have been increased.
         const fresh = await view.client.resource<Job>(resources.jobs).get(namespace, name)
         const freshMs = expiresAtMs(fresh)
         if (freshMs === undefined) return

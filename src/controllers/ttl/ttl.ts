@@ -1,6 +1,6 @@
 /**
- * Tells kubelets by an annotation how long they may keep ConfigMaps and Secrets: the longer the more nodes there are, so that a
- * large cluster's kubelets do not swamp the API server. A node's annotation follows with its next update.
+ * Annotates nodes with the TTL for the kubelet's ConfigMap and Secret caches. The TTL grows with the cluster to limit the load on the API
+ * server. A node gets a new value on its next update.
  */
 import { keyOf } from '../../api/object.js'
 import type { Node } from '../../api/types/core-v1.js'
@@ -10,7 +10,7 @@ import type { Controller } from '../controller.js'
 
 const annotation = 'node.alpha.kubernetes.io/ttl'
 
-/** Ranges of cluster sizes overlap, so that one node more or less does not rewrite all. */
+/** The ranges overlap, so that a cluster size near a boundary does not cause repeated updates of all nodes. */
 const steps = [
   { fromNodes: 0, toNodes: 100, seconds: 0 },
   { fromNodes: 90, toNodes: 500, seconds: 15 },
@@ -19,7 +19,7 @@ const steps = [
   { fromNodes: 1800, toNodes: Number.POSITIVE_INFINITY, seconds: 300 },
 ] as const
 
-/** The step for a cluster of this size that was at `step` before. */
+/** Returns the index in `steps` for a cluster size, starting from the previous index. */
 export function nextStep(step: number, nodes: number): number {
   let next = step
   while (nodes > (steps[next]?.toNodes ?? 0)) next++

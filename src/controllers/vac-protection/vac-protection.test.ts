@@ -9,7 +9,7 @@ import { volumeAttributesClassProtectionController } from './vac-protection.js'
 let running: TestControllers
 afterEach(() => running.stop())
 
-it('lets a VolumeAttributesClass go once no claim has it any more', async () => {
+it('removes the finalizer of a VolumeAttributesClass once no PVC uses it', async () => {
   running = await runTestControllers({ controllers: [volumeAttributesClassProtectionController()], clock: new VirtualClock() })
   const { client, settled, list } = running
   const classes = client.resource<VolumeAttributesClass>(resources.volumeAttributesClasses)

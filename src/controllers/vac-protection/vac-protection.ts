@@ -1,6 +1,6 @@
 /**
- * Keeps a VolumeAttributesClass from vanishing while a volume has it, or a claim has it, wants it or is being changed to it
- * (KEP-3751): the finalizer kubernetes.io/vac-protection is taken off one that is being deleted only when none does.
+ * Protects VolumeAttributesClasses in use from deletion (KEP-3751). It removes the kubernetes.io/vac-protection finalizer from a
+ * terminating class only when no PV uses it and no PVC has it as its requested, current or target class.
  */
 import { keyOf } from '../../api/object.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
@@ -18,7 +18,7 @@ export function volumeAttributesClassProtectionController(): Controller {
     workers: 1,
     watches: [
       { resource: resources.volumeAttributesClasses, toKeys: (object, _view, change) => (change === 'delete' ? [] : [keyOf(object)]) },
-      // Only one that goes, or is given another class, can set a class free.
+      // Only an update or a deletion can make a class unused.
       { resource: resources.persistentVolumes, toKeys: (object, _view, change) => (change === 'add' ? [] : classesOfVolume(object)) },
       { resource: resources.persistentVolumeClaims, toKeys: (object, _view, change) => (change === 'add' ? [] : classesOfClaim(object)) },
     ],

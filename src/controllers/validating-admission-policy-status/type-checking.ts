@@ -1,6 +1,6 @@
 /**
- * The expressions of a ValidatingAdmissionPolicy against the kinds that it names (KEP-3488 "Informational type checking"). While a
- * request is judged nothing is known of its object, so what cannot be right for a kind is only told in the policy's status.
+ * Type-checks the expressions of a ValidatingAdmissionPolicy against the kinds that it matches (KEP-3488, "Informational type checking").
+ * Objects are dynamically typed during admission, so type errors appear only as warnings in the policy's status.
  */
 import { issuesText } from '../../api/cel/issue.js'
 import { kubernetesEnvironment } from '../../api/cel/kubernetes/environment.js'
@@ -17,7 +17,7 @@ export interface KnownKinds {
   typeOf(kind: GroupVersionKind): SchemaType | undefined
 }
 
-/** Of a policy about more kinds only so many are looked at. */
+/** The maximum number of kinds to check for one policy. */
 const kindsMax = 10
 
 export function typeWarnings({ spec = {} }: ValidatingAdmissionPolicy, known: KnownKinds): ExpressionWarning[] {
@@ -60,7 +60,7 @@ function warningOf(fieldRef: string, expression: string, checked: readonly Check
   return texts.length > 0 ? [{ fieldRef, warning: texts.join('\n') }] : []
 }
 
-/** The kinds that rules name outright, in the order of their names. */
+/** Returns the kinds that the rules list without wildcards, sorted by name. */
 function kindsOf(rules: readonly NamedRuleWithOperations[], known: KnownKinds): GroupVersionKind[] {
   const found = new Map<string, GroupVersionKind>()
   const isPlain = (text: string) => !text.includes('*')

@@ -20,7 +20,7 @@ describe('validatingadmissionpolicy-status-controller (KEP-3488)', () => {
   let run: TestControllers | undefined
   afterEach(() => run?.stop())
 
-  it('tells which expressions cannot be right for the kinds that a policy names', async () => {
+  it('reports expressions that fail type checking for the matched kinds', async () => {
     const clock = new VirtualClock()
     const { client, get, eventually } = (run = await runTestControllers({
       controllers: [validatingAdmissionPolicyStatusController()],

@@ -1,4 +1,4 @@
-/** Writes the type checking of each ValidatingAdmissionPolicy into its status, once a generation. */
+/** Writes the type checking results of each ValidatingAdmissionPolicy to its status, once per generation. */
 import { builtinType } from '../../api/cel/kubernetes/builtin-type.js'
 import { schemaType } from '../../api/cel/kubernetes/schema-type.js'
 import { keyOf } from '../../api/object.js'
@@ -34,7 +34,7 @@ export function validatingAdmissionPolicyStatusController(): Controller {
   }
 }
 
-/** Of the custom resources that a policy names: few, so they are asked for rather than all kept. */
+/** Fetches the CRDs that a policy matches. There are few, so they are read on demand instead of cached. */
 async function definitionsOf({ spec }: ValidatingAdmissionPolicy, view: View): Promise<readonly CustomResourceDefinition[]> {
   const names = new Set<string>()
   for (const { apiGroups = [], apiVersions = [], resources: named = [] } of spec?.matchConstraints?.resourceRules ?? [])
@@ -48,7 +48,7 @@ async function definitionsOf({ spec }: ValidatingAdmissionPolicy, view: View): P
       view.client
         .resource<CustomResourceDefinition>(resources.customResourceDefinitions)
         .get('', name)
-        // What cannot be seen cannot be checked against.
+        // Skip a CRD that cannot be read.
         .catch((error: unknown) => {
           if (error instanceof StatusError) return undefined
           throw error

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest'
 import type { PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import { asksForMore } from './volume-expand.js'
 
-describe('a claim that asks for more', () => {
+describe('a PVC needs expansion', () => {
   const claim = (request: string, has: string, phase: 'Bound' | 'Pending' = 'Bound'): PersistentVolumeClaim => ({
     metadata: { name: 'c' },
     spec: { resources: { requests: { storage: request } } },
     status: { phase, capacity: { storage: has } },
   })
-  it('is bound and has less', () => {
+  it('if it is bound and requests more than its capacity', () => {
     expect([asksForMore(claim('2Gi', '1Gi')), asksForMore(claim('1Gi', '1024Mi')), asksForMore(claim('2Gi', '1Gi', 'Pending'))]).toEqual([
       true,
       false,

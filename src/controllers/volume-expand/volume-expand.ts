@@ -1,7 +1,4 @@
-/**
- * Says of a claim that asks for more than it has that somebody else must enlarge it: no volume is enlarged by the control plane
- * itself any more, CSI drivers' resizers do it.
- */
+/** Records an ExternalExpanding event for a PVC that requests more than its capacity. The CSI driver's resizer does the expansion. */
 import { keyOf } from '../../api/object.js'
 import { quantityValue } from '../../api/quantity.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
