@@ -1,4 +1,4 @@
-/** Feeds what the watches show into the cache and the queue, and tells the queue what may have become schedulable. */
+/** Applies watch events to the cache and the queue, and notifies the queue of changes that may make pods schedulable. */
 import { sameJson } from '../api/same-json.js'
 import type { GroupVersionResource, KubeObject } from '../api/object.js'
 import { keyOf } from '../api/object.js'
@@ -13,18 +13,18 @@ import type { NodeUpdate, WatchedKind } from './framework/events.js'
 import type { Nominator } from './queue/nominator.js'
 import type { SchedulingQueue } from './queue/queue.js'
 
-/** Finished pods take nothing and need nothing: they are not even watched (as upstream). */
+/** As upstream, finished pods are not watched, because they use no resources. */
 export const livePods = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' } as const
 
 export interface Sink {
   readonly cache: Cache
   readonly queue: SchedulingQueue
   readonly nominator: Nominator
-  /** Whether one of this scheduler's profiles is asked for. */
+  /** Returns whether the pod's schedulerName matches one of this scheduler's profiles. */
   isOurs(pod: PodInfo): boolean
 }
 
-/** Objects whose changes may let a pod through the plugins for volumes and devices. */
+/** The resources whose changes matter to the volume and device plugins. */
 const watched: Readonly<Record<WatchedKind, GroupVersionResource>> = {
   PersistentVolume: resources.persistentVolumes,
   PersistentVolumeClaim: resources.persistentVolumeClaims,
@@ -67,21 +67,21 @@ function listenToPods(informer: Informer<Pod>, sink: Sink): void {
 
 function waiting(pod: Pod, old: Pod | undefined, { cache, queue, nominator, isOurs }: Sink): void {
   const info = new PodInfo(pod)
-  // Bound by us a moment ago: the watch is behind.
+  // An assumed pod still looks unscheduled until the watch catches up.
   if (!isOurs(info) || cache.isAssumed(info.key)) return
   if (info.isTerminating) {
     queue.delete(info.key)
     nominator.remove(info.key)
     return
   }
-  // Only what was promised anew: an event about something else must not bring back a promise that was withdrawn meanwhile.
+  // Apply only a changed nomination. An unrelated update must not restore one that the scheduler has since cleared.
   const isNew = info.nominatedNodeName !== (old?.status?.nominatedNodeName ?? '')
   if (isNew && info.nominatedNodeName && !nominator.nodeOf(info.key)) nominator.nominate(info, info.nominatedNodeName)
   queue.update(info)
   if (old?.status?.nominatedNodeName && info.nominatedNodeName !== old.status.nominatedNodeName) promiseEnded(new PodInfo(old), queue)
 }
 
-/** A promise that is withdrawn makes room like a pod that goes, for those who had to mind it. */
+/** Treats a cleared nomination as a pod deletion, because it frees resources for pods of equal or lower priority. */
 function promiseEnded(info: PodInfo, queue: SchedulingQueue): void {
   queue.event({ kind: 'AssignedPodDelete', pod: info }, ({ priority }) => priority <= info.priority)
 }
@@ -134,7 +134,7 @@ function changesOf(node: Node, old: Node): NodeUpdate[] {
   return changes
 }
 
-/** Upstream wakes no pod for the labels of a namespace: they count the next time it is tried. */
+/** As upstream, a change of namespace labels requeues no pods. It takes effect at their next attempt. */
 function listenToNamespaces(informer: Informer<Namespace>, { cache }: Sink): void {
   const changed = () => cache.index.namespaceChanged()
   informer.addHandler({

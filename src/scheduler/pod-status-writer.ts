@@ -1,6 +1,6 @@
 /**
- * Writes why a pod is not scheduled into its status. The newest verdict of a pod wins; while one write is under way, later ones of
- * that pod are folded into the next. What the status says already is not written again.
+ * Writes scheduling failures to pod statuses. While a write for a pod is in flight, later updates are coalesced and the newest wins.
+ * Updates that change nothing are skipped.
  */
 import type { Pod, PodCondition } from '../api/types/core-v1.js'
 import { keyOf } from '../api/object.js'
@@ -25,7 +25,7 @@ interface Verdict {
   readonly nominatedNode: string | undefined
 }
 
-/** Status writes under way at once. */
+/** The maximum number of concurrent status writes. */
 const writesMax = 16
 
 export class PodStatusWriter {
@@ -37,23 +37,23 @@ export class PodStatusWriter {
     this.#options = options
   }
 
-  /** `nominatedNode`: a name promises it, '' withdraws the promise, undefined leaves it as it is. */
+  /** Queues a PodScheduled=False update. A `nominatedNode` of '' clears the nomination, and undefined leaves it unchanged. */
   write(pod: Pod, reason: string, message: string, nominatedNode: string | undefined): void {
     if (isSaid({ pod, reason, message, nominatedNode })) return
     const key = keyOf(pod)
-    // A promise must not be lost by a verdict without one that overtakes it.
+    // Keep a queued nomination if the newer update does not specify one.
     const before = this.#waiting.get(key)
     this.#waiting.set(key, { pod, reason, message, nominatedNode: nominatedNode ?? before?.nominatedNode })
     this.#next()
   }
 
-  /** Takes the promise of a node back and says nothing else. */
+  /** Clears the pod's nominatedNodeName and keeps its condition. */
   withdrawPromise(pod: Pod): void {
     const condition = conditionOf(pod)
     this.write(pod, condition?.reason ?? 'Unschedulable', condition?.message ?? '', '')
   }
 
-  /** Says where a pod goes that is about to be bound; resolves when that is written, or could not be. */
+  /** Sets nominatedNodeName on a pod that is about to be bound. Resolves even if the write fails. */
   async promise(pod: Pod, nominatedNode: string): Promise<void> {
     if (pod.status?.nominatedNodeName !== nominatedNode) await this.#send(pod, { nominatedNodeName: nominatedNode })
   }
@@ -96,7 +96,7 @@ export class PodStatusWriter {
       const body = { metadata: { uid }, status }
       await client.resource<Pod>(resources.pods).patch(namespace, name, { type: 'strategic', body }, { subresource: 'status' })
     } catch (error) {
-      // Gone, or another pod under its name: nobody is left to tell.
+      // The pod was deleted, or replaced by one with the same name.
       if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict') || signal.aborted) return
       logger.warn('Failed to update the status of a pod', { pod: keyOf(pod), error: messageOf(error) })
     }

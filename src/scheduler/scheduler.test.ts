@@ -15,7 +15,7 @@ describe('scheduler', () => {
     await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
   }
 
-  it('binds a pod to the node with room, by the binding subresource, and says so', async () => {
+  it('binds a pod to the node that fits, and records an event', async () => {
     scheduler = await testScheduler({}, account)
     await createNode(scheduler.client, node('small', { allocatable: { cpu: '1' } }))
     await createNode(scheduler.client, node('large'))
@@ -27,7 +27,7 @@ describe('scheduler', () => {
     expect(scheduler.events).toContain('Scheduled p: Successfully assigned default/p to large')
   })
 
-  it('says why no node takes a pod, and tries again when a node that does comes', async () => {
+  it('reports why a pod is unschedulable, and retries when a suitable node is added', async () => {
     scheduler = await testScheduler({}, account)
     await createNode(scheduler.client, node('a', { allocatable: { cpu: '1' } }))
     await createNode(scheduler.client, node('b', { spec: { taints: [{ key: 'only', value: 'db', effect: 'NoSchedule' }] } }))
@@ -56,7 +56,7 @@ describe('scheduler', () => {
     await until('gated', ({ spec }) => expect(spec?.nodeName).toBe('a'))
   })
 
-  it('takes no promise back for the room of pods that are leaving already', async () => {
+  it('keeps existing nominations if all victims are already terminating', async () => {
     scheduler = await testScheduler({}, account)
     const { client } = scheduler
     for (const [name, value] of [
@@ -77,7 +77,7 @@ describe('scheduler', () => {
     expect((await get('first')).status?.nominatedNodeName).toBe('a')
   })
 
-  it('promises a pod its node while the volume for it is being made', async () => {
+  it('nominates a node while the volume is being provisioned', async () => {
     scheduler = await testScheduler({}, account)
     const { client } = scheduler
     await client
@@ -97,7 +97,7 @@ describe('scheduler', () => {
     await until('p', ({ spec, status }) => expect([spec?.nodeName, status?.nominatedNodeName]).toEqual(['a', undefined]))
   })
 
-  it('gives the room of a node away once, however many pods ask at once', async () => {
+  it('does not overcommit a node when many pods arrive together', async () => {
     scheduler = await testScheduler({}, account)
     await createNode(scheduler.client, node('a', { allocatable: { pods: '3' } }))
     await Promise.all(Array.from({ length: 8 }, (_, i) => createPod(scheduler.client, pod(`p${i}`))))

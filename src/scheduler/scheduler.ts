@@ -1,7 +1,6 @@
 /**
- * The scheduler's shell: takes pods from the queue, runs a cycle for each, and binds what fits, up to `bindingsMax` bindings
- * under way at once while the next cycles go on. Everything between a pop and the start of a binding is synchronous, so no
- * event can fall between a verdict and the queue that the pod then waits in.
+ * The scheduler's main loop. It pops pods from the queue, runs a scheduling cycle for each, and binds them asynchronously. Everything from
+ * the pop to the start of the binding is synchronous, so a rejected pod cannot miss an event before it returns to the queue.
  */
 import type { Binding, Namespace, Pod } from '../api/types/core-v1.js'
 import { hasReason } from '../api/status.js'
@@ -35,15 +34,18 @@ import type { SchedulerConfig } from './config/config.js'
 import type { PluginDeps } from './config/plugin-deps.js'
 import { profilesOf } from './config/profiles.js'
 
-/** Bindings under way at once. */
+/** The maximum number of concurrent bindings. */
 const bindingsMax = 64
-/** A run of cycles gives way to input and output after so long. */
+/** The loop yields to I/O after this much time. */
 const sliceMs = 8
 const flushEveryMs = 30_000
 
 export interface SchedulerOptions extends ComponentDeps {
   readonly client: Client
-  /** Shared with others of the process; made (and stopped) by the scheduler when left out. Only its own detect a restore. */
+  /**
+   * An informer factory to share with other components. By default, the scheduler creates and stops its own. It detects a restore only with
+   * its own.
+   */
   readonly informers?: InformerFactory
   readonly events: ActionRecorder
   readonly config: SchedulerConfig
@@ -74,7 +76,7 @@ export function runScheduler(options: SchedulerOptions): RunningScheduler {
   return restartOnRestore(options, (signal, onRestore) => {
     scheduler = new Scheduler({ ...options, signal }, counted, onRestore)
     const synced = scheduler.start()
-    // Stopped before the caches were filled: `stopped` says it.
+    // Avoid an unhandled rejection if the scheduler stops before its caches sync.
     synced.catch(() => undefined)
     return { synced, stopped: scheduler.stopped }
   })
@@ -123,7 +125,7 @@ class Scheduler {
     this.#cycle = new Cycle(this.#snapshot, this.#nominator, random)
     this.#statuses = new PodStatusWriter({ client, clock, logger, signal })
     if (options.informers) return
-    // A lost binding changes no object if the watch never showed it.
+    // Detect a restore that lost a binding before the watch reported it. No cached object changes in that case.
     pods.addHandler({
       onRelist: ({ requestedAtMs }) => this.#cache.boundBy(requestedAtMs).some((info) => this.#isUnbound(info)) && onRestore(),
     })
@@ -198,7 +200,7 @@ class Scheduler {
     return () => cancel()
   }
 
-  /** Many events of one turn are one run. */
+  /** Starts the loop in a microtask, so that a batch of events causes one run. */
   #wake(): void {
     if (!this.#running || this.#isPumpDue) return
     this.#isPumpDue = true
@@ -256,7 +258,9 @@ class Scheduler {
     this.#observe(profile, 'unschedulable', startedMs)
   }
 
-  /** What to add to the message, and the node promised from now on ('' for none, undefined: as before). */
+  /**
+   * Runs PostFilter and preemption. Returns text for the failure message and the nominated node: '' to clear it, or undefined to keep it.
+   */
   #preempt(queued: QueuedPod, profile: Profile, failure: Failure): { message: string; nominatedNode: string | undefined } {
     const { clock, random } = this.#options
     const { info } = queued
@@ -279,7 +283,7 @@ class Scheduler {
     const { slot, victims } = found.candidate
     const node = this.#cache.nodes.names[slot] as string
     const staying = victims.filter(({ isTerminating }) => !isTerminating)
-    // All are on their way out: who waits for that room too keeps his promise, and sees when it is there whether some is left.
+    // If all victims are already terminating, other pods keep their nominations. The freed resources may be enough for them too.
     if (staying.length > 0) this.#withdrawLowerPromises(info, node)
     this.#nominator.nominate(info, node)
     if (staying.length === 0) return { message: '', nominatedNode: node }
@@ -289,7 +293,7 @@ class Scheduler {
     return { message: '', nominatedNode: node }
   }
 
-  /** Who was promised room on the node and matters less loses it to `info`, and looks again once the watch shows that. */
+  /** Clears the node's nominations for pods of lower priority. They are requeued when the watch reports the change. */
   #withdrawLowerPromises(info: PodInfo, node: string): void {
     for (const other of [...this.#nominator.on(node)]) {
       if (other.priority >= info.priority) continue
@@ -304,7 +308,7 @@ class Scheduler {
     this.#observe(profile, 'unschedulable', startedMs)
   }
 
-  /** `nominatedNode`: '' withdraws a promise, undefined leaves it. */
+  /** Reports a failed attempt. A `nominatedNode` of '' clears the nomination, and undefined leaves it unchanged. */
   #reject(info: PodInfo, reason: 'Unschedulable' | 'SchedulerError', message: string, nominatedNode: string | undefined): void {
     if (nominatedNode === '') this.#nominator.remove(info.key)
     this.#options.events.event(withKind(info.pod), 'Warning', 'FailedScheduling', message, { action: 'Scheduling' })
@@ -318,10 +322,10 @@ class Scheduler {
     try {
       const prepared = profile.preBind(info, node, signal)
       if (prepared) {
-        // Waiting for a volume is no work: others may bind meanwhile.
+        // PreBind can wait a long time for volumes, so it does not count toward the limit on bindings.
         this.#bindings--
         this.#wake()
-        // Others, such as autoscalers, are told already where the pod goes (KEP-5278).
+        // Publish the chosen node early for components such as autoscalers (KEP-5278).
         const told = this.#statuses.promise(info.pod, node)
         try {
           await prepared
@@ -371,7 +375,7 @@ class Scheduler {
     this.#failed(queued, profile, messageOf(error), startedMs)
   }
 
-  /** Nobody's verdict: tried again after a while. */
+  /** Reports a scheduling error and retries the pod after a backoff. */
   #failed(queued: QueuedPod, profile: Profile, message: string, startedMs: number): void {
     this.#observe(profile, 'error', startedMs)
     this.#reject(queued.info, 'SchedulerError', message, '')

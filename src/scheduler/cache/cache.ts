@@ -1,7 +1,6 @@
 /**
- * The cluster as the scheduler sees it: nodes, the pods on them, and the pods it has just placed there itself ("assumed") whose
- * binding the API server has not shown yet. An assumed pod counts like one that runs, so the next cycle does not give its room
- * away; it becomes real when the watch shows it, and goes when the binding fails or is never shown.
+ * The scheduler's cache of nodes and their pods. It includes assumed pods, whose binding the watch has not confirmed yet, so that later
+ * cycles account for their resources. An assumed pod is removed if its binding fails or is never confirmed.
  */
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { NodeTable } from './node-table.js'
@@ -12,11 +11,11 @@ import type { NamespaceLabels } from './pod-term.js'
 interface Held {
   readonly info: PodInfo
   readonly slot: number
-  /** Set while assumed: when it is given up, Infinity while its binding is under way. */
+  /** The expiration time of an assumed pod, or Infinity while its binding is in flight. Undefined for a confirmed pod. */
   readonly assumedUntilMs: number | undefined
 }
 
-/** How long a bound pod may stay unseen: a watch that is behind for so long has lost it. */
+/** How long an assumed pod waits for the watch to confirm its binding. */
 const assumedMsMax = 15 * 60_000
 
 export class Cache {
@@ -45,7 +44,7 @@ export class Cache {
     this.nodes.removeNode(name)
   }
 
-  /** A pod that the API server shows on a node: new, changed, or the confirmation of an assumed one. */
+  /** Adds or updates an assigned pod from the watch. This also confirms an assumed pod. */
   setPod(pod: Pod): void {
     const info = new PodInfo(pod)
     const held = this.#pods.get(info.key)
@@ -58,19 +57,19 @@ export class Cache {
     if (held) this.#drop(held)
   }
 
-  /** The pod counts as placed on `node` from now on. */
+  /** Counts the pod as running on `node` before it is bound. */
   assume(info: PodInfo, node: string): void {
     this.#hold(info, node, Infinity)
   }
 
-  /** The API server took the binding: the watch will show it. */
+  /** Records that the binding succeeded, which starts the assumed pod's expiration. */
   bound(key: string, nowMs: number): void {
     const held = this.#pods.get(key)
     if (held?.assumedUntilMs === undefined) return
     this.#pods.set(key, { ...held, assumedUntilMs: nowMs + assumedMsMax })
   }
 
-  /** The binding failed. A pod that the watch has shown meanwhile stays. */
+  /** Removes an assumed pod after a failed binding. A pod that the watch has confirmed stays. */
   forget(key: string): void {
     const held = this.#pods.get(key)
     if (held?.assumedUntilMs !== undefined) this.#drop(held)
@@ -90,7 +89,7 @@ export class Cache {
     return assumed.filter(({ assumedUntilMs = Infinity }) => assumedUntilMs <= atMs + assumedMsMax).map(({ info }) => info)
   }
 
-  /** Gives up what was bound long ago and never shown. */
+  /** Removes and returns the assumed pods that have expired. */
   expire(nowMs: number): readonly PodInfo[] {
     const gone: PodInfo[] = []
     for (const key of this.#assumed) {

@@ -4,7 +4,7 @@ import { ImageIndex } from './images.js'
 
 const withImage = (sizeBytes: number): Node => ({ metadata: {}, status: { images: [{ names: ['app:1', 'app@sha256:0'], sizeBytes }] } })
 
-it('an image has the size that the first node with it says, for as long as any node has it', () => {
+it('keeps the image size that the first node reported while any node has the image', () => {
   const index = new ImageIndex()
   index.set(0, withImage(10))
   index.set(1, withImage(90))

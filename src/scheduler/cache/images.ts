@@ -5,17 +5,17 @@ interface Known {
   nodes: number
 }
 
-/** Which images the nodes have. One name is one image: its size is what the first of the nodes that have it says (upstream's rule). */
+/** Indexes the images on each node. As upstream, an image's size comes from the first node that reports it. */
 export class ImageIndex {
   readonly #bySlot: (ReadonlySet<string> | undefined)[] = []
   readonly #known = new Map<string, Known>()
 
-  /** On how many nodes. */
+  /** Returns the number of nodes that have the image. */
   nodesWith(image: string): number {
     return this.#known.get(image)?.nodes ?? 0
   }
 
-  /** In bytes; 0 when the node does not have it. */
+  /** Returns the image's size in bytes, or 0 if the node does not have it. */
   sizeOn(slot: number, image: string): number {
     return this.#bySlot[slot]?.has(image) ? (this.#known.get(image)?.sizeBytes ?? 0) : 0
   }

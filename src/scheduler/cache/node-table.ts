@@ -1,7 +1,7 @@
 /**
- * The nodes in columns: a node is a slot, what it has and what is taken of it are numbers in typed arrays, so that a plugin
- * looks at thousands of nodes in one loop. Scheduling cycles are synchronous, hence the table itself is their snapshot: nothing
- * changes it while one runs, and none has to be copied.
+ * Stores nodes in columns, so that a plugin can process thousands of them in one loop. Each node has a slot, which is its index in typed
+ * arrays of allocatable and requested resources. Scheduling cycles are synchronous, so the table serves as their snapshot without being
+ * copied.
  */
 import type { Node, Taint } from '../../api/types/core-v1.js'
 import { amountOf } from './requests.js'
@@ -9,7 +9,7 @@ import { ImageIndex } from './images.js'
 import type { PodInfo } from './pod-info.js'
 import { Topology } from './topology.js'
 
-/** One resource over all slots. */
+/** The allocatable and requested amounts of one resource, by slot. */
 export class ResourceColumn {
   allocatable: Float64Array
   requested: Float64Array
@@ -41,34 +41,34 @@ export class NodeTable {
   #orderIsStale = false
 
   readonly names: string[] = []
-  /** undefined: pods name this node, but there is none (yet, or any more). */
+  /** An entry is undefined if pods are assigned to a node that does not exist. */
   readonly nodes: (Node | undefined)[] = []
   readonly pods: PodInfo[][] = []
   readonly images = new ImageIndex()
   readonly cpu = new ResourceColumn(this.#capacity)
   readonly memory = new ResourceColumn(this.#capacity)
   readonly ephemeralStorage = new ResourceColumn(this.#capacity)
-  /** How many pods a node takes. */
+  /** The maximum number of pods on each node. */
   podsAllocatable = new Float64Array(this.#capacity)
   nonZeroMilliCpu = new Float64Array(this.#capacity)
   nonZeroMemory = new Float64Array(this.#capacity)
-  /** Pods with host ports on the node. */
+  /** The number of pods with host ports on each node. */
   portUsers = new Int32Array(this.#capacity)
-  /** 1: cordoned. */
+  /** 1 for each cordoned node. */
   cordoned = new Uint8Array(this.#capacity)
   /** Index into `taintLists`. */
   taintSet = new Int32Array(this.#capacity)
   readonly taintLists: (readonly Taint[])[] = []
-  /** Nodes with a PreferNoSchedule taint. */
+  /** The number of nodes with a PreferNoSchedule taint. */
   softTainted = 0
-  /** Counts the changes of a node's name, labels, taints and cordon: what was computed from those holds while it stands still. */
+  /** Incremented when a slot's node, labels, taints or cordon change. This invalidates results cached from those fields. */
   version = new Uint32Array(this.#capacity)
 
   get capacity(): number {
     return this.#capacity
   }
 
-  /** Slots with a node, zones taking turns, in the order in which nodes are tried. */
+  /** The slots of all nodes in evaluation order, which interleaves the zones. */
   get order(): Int32Array {
     if (this.#orderIsStale) {
       this.#order = this.#interleaved()
@@ -81,7 +81,7 @@ export class NodeTable {
     return this.#slots.get(name)
   }
 
-  /** The slot of this name, made when there is none. */
+  /** Returns the slot for a node name, and allocates one if necessary. */
   slotFor(name: string): number {
     const found = this.#slots.get(name)
     if (found !== undefined) return found
@@ -123,7 +123,7 @@ export class NodeTable {
     this.#freeIfEmpty(slot)
   }
 
-  /** Adds a pod to what is taken of a node, and nothing else: see Cache for the indexes. */
+  /** Adds a pod and its requests to a node. Cache updates the pod indexes separately. */
   place(slot: number, info: PodInfo): void {
     ;(this.pods[slot] as PodInfo[]).push(info)
     this.#count(slot, info, 1)
@@ -134,13 +134,13 @@ export class NodeTable {
     const at = pods.findIndex(({ key }) => key === info.key)
     if (at < 0) return false
     this.#count(slot, pods[at] as PodInfo, -1)
-    // The last takes its place, as in upstream's cache: preemption goes by this order among equals.
+    // Move the last pod into the gap, as upstream's cache does. Preemption breaks ties by this order.
     const last = pods.pop() as PodInfo
     if (at < pods.length) pods[at] = last
     return true
   }
 
-  /** Forgets a name that neither a node nor a pod has any more. */
+  /** Frees a slot that has neither a node nor pods. */
   freeIfEmpty(slot: number): void {
     if (!this.nodes[slot]) this.#freeIfEmpty(slot)
   }
@@ -154,7 +154,7 @@ export class NodeTable {
     return topology
   }
 
-  /** undefined: no node offers the resource and no pod takes it. */
+  /** Returns a resource's column, or undefined if no node or pod has used the resource. */
   column(resource: string): ResourceColumn | undefined {
     if (resource === 'cpu') return this.cpu
     if (resource === 'memory') return this.memory
@@ -194,7 +194,7 @@ export class NodeTable {
     return column
   }
 
-  /** Few lists of taints are shared by all nodes: a pod's tolerations are held against each list once. */
+  /** Deduplicates taint lists. Nodes share few distinct lists, so a pod's tolerations are checked once per list. */
   #setTaints(slot: number, taints: readonly Taint[]): void {
     const key = taints.map(({ key: name, value = '', effect }) => `${name}\0${value}\0${effect}`).join('\n')
     let set = this.#taintSets.get(key)
@@ -241,7 +241,7 @@ export class NodeTable {
     this.version = grown(this.version, new Uint32Array(capacity))
   }
 
-  /** One node of each zone in turn, so that looking at a part of a large cluster looks at every zone. */
+  /** Orders nodes round-robin by zone, so that a partial search of a large cluster covers every zone. */
   #interleaved(): Int32Array {
     const zones = new Map<string, number[]>()
     let count = 0

@@ -1,27 +1,27 @@
 /**
- * Who is where, by selector: how many pods of each node a selector means, and how many pods of each node hold an affinity
- * term. Kept current pod by pod, so that spreading and affinity read counts instead of looking at every pod of the cluster.
+ * Counts the pods on each node that match a selector or declare an affinity term. The counts are updated incrementally, so topology spread
+ * and affinity do not scan all pods.
  */
 import type { Selector } from '../../api/selectors/label.js'
 import { nothing } from '../../api/selectors/label.js'
 import type { PodInfo } from './pod-info.js'
 import { type NamespaceLabels, type PodTerm, termMatches } from './pod-term.js'
 
-/** Counters kept at a time; the one not asked for the longest goes. */
+/** The maximum number of counters. The least recently used one is evicted. */
 const countersMax = 512
 
-/** By slot; a slot beyond the end counts none. */
+/** Pod counts by slot. Slots past the end of the array have a count of 0. */
 export interface Counts {
   counts: Int32Array
 }
 
 interface Counter extends Counts {
   matches(info: PodInfo): boolean
-  /** True when labels of namespaces decide. */
+  /** Whether the match depends on namespace labels. */
   readonly byNamespaceLabels: boolean
 }
 
-/** A term held by pods: which, and how many of them on each node. */
+/** An affinity term, and the number of pods on each node that declare it. */
 export interface HeldTerm extends Counts {
   readonly term: PodTerm
   readonly kind: HeldKind
@@ -43,18 +43,18 @@ export class PodIndex {
   readonly #labelsOf: NamespaceLabels
   readonly #all: () => readonly (readonly PodInfo[])[]
 
-  /** `all`: the pods of every slot. */
+  /** `all` returns the pods of every slot. */
   constructor(labelsOf: NamespaceLabels, all: () => readonly (readonly PodInfo[])[]) {
     this.#labelsOf = labelsOf
     this.#all = all
   }
 
-  /** Pods that a term means, those being deleted too. */
+  /** Counts the pods that match a term, including terminating pods. */
   matchingTerm(term: PodTerm): Counts {
     return this.#counter(`t\0${term.text}`, term.namespaceSelector !== nothing, (info) => termMatches(term, info, this.#labelsOf))
   }
 
-  /** Pods that match all of the terms at once. */
+  /** Counts the pods that match all of the terms. */
   matchingTerms(terms: readonly PodTerm[]): Counts {
     const [only] = terms
     if (only && terms.length === 1) return this.matchingTerm(only)
@@ -64,7 +64,7 @@ export class PodIndex {
     )
   }
 
-  /** Pods of a namespace that a selector means and that are not being deleted. */
+  /** Counts the pods in a namespace that match a selector, excluding terminating pods. */
   matchingSelector(namespace: string, selector: Selector): Counts {
     return this.#counter(
       `s\0${namespace}\0${selector.text}`,
@@ -73,7 +73,7 @@ export class PodIndex {
     )
   }
 
-  /** The distinct terms of a kind that pods hold. */
+  /** Returns the distinct terms of one kind that assigned pods declare. */
   held(kind: HeldKind): Iterable<HeldTerm> {
     return this.#held[kind].values()
   }
@@ -90,7 +90,7 @@ export class PodIndex {
     this.#change(slot, info, -1)
   }
 
-  /** Labels of a namespace changed: what was counted by them is counted anew. */
+  /** Invalidates the counters that depend on namespace labels. */
   namespaceChanged(): void {
     for (const [key, { byNamespaceLabels }] of this.#counters) if (byNamespaceLabels) this.#counters.delete(key)
   }

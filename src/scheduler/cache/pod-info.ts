@@ -1,4 +1,4 @@
-/** A pod with what the scheduler reads of it again and again, computed once. Immutable: a changed pod is another PodInfo. */
+/** An immutable wrapper that caches values derived from a pod. An updated pod gets a new PodInfo. */
 import { keyOf } from '../../api/object.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { type PodRequests, podRequests } from './requests.js'
@@ -51,7 +51,7 @@ export class PodInfo {
     return this.pod.metadata.deletionTimestamp !== undefined
   }
 
-  /** The node it runs on or was bound to; '' for none. */
+  /** The pod's assigned node, or '' if it has none. */
   get nodeName(): string {
     return this.pod.spec?.nodeName ?? ''
   }
@@ -65,7 +65,7 @@ export class PodInfo {
   }
 }
 
-/** Of the containers and of the sidecars: those run as long as the pod. */
+/** Returns the host ports of the containers and sidecars, which run for the pod's lifetime. */
 function hostPortsOf({ spec }: Pod): readonly HostPort[] {
   let found: HostPort[] | undefined
   const sidecars = spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === 'Always') ?? []

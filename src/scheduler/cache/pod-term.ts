@@ -1,4 +1,4 @@
-/** Terms of pod affinity and anti-affinity, compiled: which pods a term means, and where. */
+/** Compiles and matches pod affinity and anti-affinity terms. */
 import { labelSelectorOf, nothing, type Requirement, type Selector, selectorOf } from '../../api/selectors/label.js'
 import type { Affinity, PodAffinityTerm, WeightedPodAffinityTerm } from '../../api/types/core-v1.js'
 
@@ -8,11 +8,11 @@ export interface PodTerm {
   readonly topologyKey: string
   readonly selector: Selector
   readonly namespaces: ReadonlySet<string>
-  /** Selects further namespaces by their labels. */
+  /** Selects additional namespaces by their labels. */
   readonly namespaceSelector: Selector
   /** 0 for a required term. */
   readonly weight: number
-  /** One text for equal terms: a key for caches. */
+  /** A cache key that is the same for equal terms. */
   readonly text: string
 }
 
@@ -55,7 +55,7 @@ function compile(term: PodAffinityTerm, owner: Owner, weight: number): PodTerm {
   return { topologyKey, selector, namespaces: new Set(namespaces), namespaceSelector: among, weight, text }
 }
 
-/** Keys whose values the pod itself has, to be the same or to differ (KEP-3633). The API server has usually merged them already. */
+/** Merges matchLabelKeys and mismatchLabelKeys into the selector (KEP-3633). The API server has usually done so already. */
 function withLabelKeys(selector: Selector, { matchLabelKeys, mismatchLabelKeys }: PodAffinityTerm, labels: Owner['labels']): Selector {
   if (selector === nothing || (!matchLabelKeys?.length && !mismatchLabelKeys?.length)) return selector
   return selectorOf([
@@ -65,7 +65,7 @@ function withLabelKeys(selector: Selector, { matchLabelKeys, mismatchLabelKeys }
   ])
 }
 
-/** A key that the pod does not have says nothing. */
+/** Builds a requirement from the pod's value for each key. Keys that the pod lacks are ignored. */
 export function keysAsRequirements(
   keys: readonly string[] | undefined,
   operator: 'in' | 'notin',
@@ -79,7 +79,7 @@ export function keysAsRequirements(
   return found
 }
 
-/** True when the term means this pod. `labelsOf` gives the labels of its namespace. */
+/** Returns whether the term matches the pod. `labelsOf` returns the labels of a namespace. */
 export function termMatches(term: PodTerm, pod: Owner, labelsOf: NamespaceLabels): boolean {
   if (!term.namespaces.has(pod.namespace)) {
     if (term.namespaceSelector === nothing || !term.namespaceSelector.matches(labelsOf(pod.namespace) ?? {})) return false

@@ -1,15 +1,15 @@
 /**
- * What a pod takes of a node, as plain numbers: cpu in thousandths, everything else in whole units. Same rules as
- * api/resource-usage (KEP-753 sidecars, KEP-2837 resources of the pod, overhead) plus what a running pod was given while a
- * resize is under way (KEP-1287); numbers instead of exact amounts because a scheduling cycle adds and compares millions.
+ * Computes a pod's requests, with CPU in millicores and other resources in whole units. It follows api/resource-usage for sidecars
+ * (KEP-753), pod-level resources (KEP-2837) and overhead, and adds resizes in progress (KEP-1287). It uses plain numbers instead of exact
+ * quantities for speed.
  */
 import { quantityMilliValue, quantityValue } from '../../api/quantity.js'
 import type { Container, ContainerStatus, Pod } from '../../api/types/core-v1.js'
 
-/** Resource name → amount. */
+/** Amounts by resource name. */
 export type Amounts = Map<string, number>
 
-/** What a container without a request counts as when nodes are ranked (upstream's util/pod_resources: 100m and 200 MB). */
+/** The default requests that scoring uses for a container without any, from upstream's util/pod_resources. */
 export const assumedMilliCpu = 100
 export const assumedMemory = 200 * 1024 * 1024
 const assumed: readonly (readonly [string, number])[] = [
@@ -23,10 +23,10 @@ export interface PodRequests {
   readonly ephemeralStorage: number
   /** Extended resources, hugepages and attachable volumes; undefined when there are none. */
   readonly scalars: ReadonlyMap<string, number> | undefined
-  /** With the assumed amounts in place of missing requests. */
+  /** The requests with the scoring defaults in place of missing ones. */
   readonly nonZeroMilliCpu: number
   readonly nonZeroMemory: number
-  /** The same of the containers alone: resources of the pod as a whole do not count for the pod that is being placed. */
+  /** The non-zero requests without pod-level resources, which scoring ignores for the incoming pod. */
   readonly ownMilliCpu: number
   readonly ownMemory: number
 }
@@ -34,7 +34,7 @@ export interface PodRequests {
 const texts = new Map<string, number>()
 const textsMax = 4_096
 
-/** The number of a quantity's text. Remembers texts: a cluster's pods repeat a few. */
+/** Parses a quantity. Results are cached, because pods use few distinct values. */
 export function amountOf(resource: string, text: string): number {
   const key = resource === 'cpu' ? `c${text}` : text
   const known = texts.get(key)
@@ -84,7 +84,9 @@ function sum(pod: Pod, fill: boolean): Amounts {
   return running
 }
 
-/** The larger of what runs and of the worst moment of starting; sidecars started before count towards that moment. */
+/**
+ * Adds sidecars to `running`, and raises it to the peak during initialization. Each init container runs alongside the sidecars before it.
+ */
 function withInitContainers(pod: Pod, running: Amounts, fill: boolean): void {
   const sidecars: Amounts = new Map()
   const starting: Amounts = new Map()
@@ -111,7 +113,7 @@ function containerRequests(pod: Pod, container: Container, statuses: readonly Co
     const status = statuses.find(({ name }) => name === container.name)
     const given = status?.resources?.requests
     const allocated = status?.allocatedResources
-    // A resize that the node cannot do leaves the pod with what it has.
+    // After an infeasible resize, only the resources in the status count.
     if ((given || allocated) && isInfeasible(pod)) amounts.clear()
     if (given) raiseText(amounts, given)
     if (allocated) raiseText(amounts, allocated)

@@ -1,12 +1,12 @@
 import type { Node } from '../../api/types/core-v1.js'
 
-/** A node label as a partition of the nodes: every slot's domain is a small number. */
+/** Partitions nodes into topology domains by one label. Each domain has a small integer ID. */
 export class Topology {
   /** The domain of each slot; -1 where the node lacks the label. */
   domains: Int32Array
   readonly #ids = new Map<string, number>()
   readonly #values: string[] = []
-  /** Nodes of each domain: one that has lost its last node is forgotten, and its number given to the next. */
+  /** The number of nodes in each domain. The ID of an empty domain is reused. */
   readonly #nodeCounts: number[] = []
   readonly #free: number[] = []
 
@@ -17,7 +17,7 @@ export class Topology {
     this.domains = new Int32Array(capacity).fill(-1)
   }
 
-  /** Above every domain's number: arrays by domain have this length. */
+  /** The length of an array that is indexed by domain ID. */
   get size(): number {
     return this.#values.length
   }

@@ -68,7 +68,7 @@ export class ConfigError extends QuorateError {
 
 const apiVersion = 'kubescheduler.config.k8s.io/v1'
 
-/** Of a parsed file. Throws ConfigError. */
+/** Validates a parsed configuration file and applies defaults. Throws a ConfigError if it is invalid. */
 export function schedulerConfigOf(document: unknown): SchedulerConfig {
   if (!isRecord(document)) throw new ConfigError('the configuration is not an object')
   if (document['apiVersion'] !== apiVersion || document['kind'] !== 'KubeSchedulerConfiguration')

@@ -7,7 +7,7 @@ import type { Client } from '../../client/client.js'
 import type { ActionRecorder } from '../../client/event-recorder.js'
 import type { Informer } from '../../client/informer.js'
 
-/** What plugins see beside the snapshot. */
+/** The dependencies that plugins have in addition to the snapshot. */
 export interface PluginDeps {
   readonly client: Client
   readonly clock: Clock

@@ -1,4 +1,4 @@
-/** Profiles as configured: upstream's default plugins, less those disabled, plus those enabled, point by point. */
+/** Builds profiles by applying each extension point's enabled and disabled lists to upstream's default plugins. */
 import { resources } from '../../client/resources.js'
 import type { Plugin } from '../framework/plugin.js'
 import { Profile } from '../framework/profile.js'
@@ -26,19 +26,22 @@ import { taintToleration } from '../plugins/taint-toleration/taint-toleration.js
 import { ConfigError, defaultSchedulerName, type ExtensionPoint, type ProfileConfig, type SchedulerConfig } from './config.js'
 
 type Args = Readonly<Record<string, unknown>>
-/** What all plugins of all profiles share. */
+/** The dependencies shared by all plugins of all profiles. */
 interface SharedDeps extends PluginDeps {
   readonly devices: Devices
 }
 
 type Make = (args: Args, deps: SharedDeps) => Plugin
 
-/** A plugin that is a rule of the shell (order of the queue, binding, preemption): it has a name, and can be disabled. */
+/**
+ * Creates a placeholder, so that the configuration can name a plugin that the scheduler core implements: queue sorting, binding or
+ * preemption.
+ */
 const named =
   (name: string): Make =>
   () => ({ name })
 
-/** In upstream's order, with upstream's weights. */
+/** The default plugins, with upstream's order and weights. */
 const defaults: readonly { readonly name: string; readonly weight: number; readonly make: Make }[] = [
   { name: 'SchedulingGates', weight: 0, make: schedulingGates },
   { name: 'PrioritySort', weight: 0, make: named('PrioritySort') },
@@ -117,7 +120,7 @@ interface Enabled {
   readonly weight: number
 }
 
-/** What a point itself says goes before what holds for all points (KEP-2891). */
+/** Returns the enabled plugins. An extension point's own settings override multiPoint (KEP-2891). */
 function enabledAt({ plugins }: ProfileConfig, points: readonly ExtensionPoint[]): Enabled[] {
   const everywhere = merged(defaults, plugins?.multiPoint)
   return points.reduce((list, point) => merged(list, plugins?.[point]), everywhere)

@@ -10,7 +10,7 @@ import { failed } from './status.js'
 const zone = (name: string, of: string) => node(name, { labels: { 'topology.kubernetes.io/zone': of } })
 
 describe('a scheduling cycle', () => {
-  it('counts why no node takes a pod, in upstream’s words', () => {
+  it('counts the reasons that no node fits, with upstream’s messages', () => {
     const cluster = new TestCluster([
       node('a', { allocatable: { cpu: '1' } }),
       node('b', { allocatable: { cpu: '1', memory: '1Gi' } }),
@@ -23,19 +23,19 @@ describe('a scheduling cycle', () => {
     expect(new TestCluster([]).choose(pod('p'))).toBe('no nodes available to schedule pods')
   })
 
-  it('looks at a share of a large cluster that falls with its size (50 % of a hundred, 5 % at least, never below a hundred nodes)', () => {
+  it('evaluates a smaller share of larger clusters, but at least 5 percent and 100 nodes', () => {
     expect([50, 100, 1_000, 5_000, 10_000].map((count) => nodesToFind(count, 0))).toEqual([50, 100, 420, 500, 500])
     expect(nodesToFind(1_000, 20)).toBe(200)
     expect(nodesToFind(1_000, 100)).toBe(1_000)
   })
 
-  it('starts where the last cycle ended, and takes zones in turn', () => {
+  it('interleaves the nodes of different zones', () => {
     const cluster = new TestCluster(Array.from({ length: 6 }, (_, i) => zone(`n${i}`, i < 3 ? 'x' : 'y')))
     const { nodes } = cluster.cache
     expect([...nodes.order].map((slot) => nodes.names[slot])).toEqual(['n0', 'n3', 'n1', 'n4', 'n2', 'n5'])
   })
 
-  it('fails as a whole when a filter cannot tell about one node', () => {
+  it('fails when a filter returns an error for one node', () => {
     const { cache, cycle } = new TestCluster([node('a'), node('b')])
     const unsure = cache.nodes.slotOf('b')
     const broken: Plugin = {
@@ -47,7 +47,7 @@ describe('a scheduling cycle', () => {
     expect(cycle.run(new PodInfo(pod('p')), profile)).toEqual({ kind: 'error', message: 'running "Broken" filter plugin: no answer' })
   })
 
-  it('keeps the room of a nominated pod from pods that matter no more, not from more important ones', () => {
+  it('reserves the resources of a nominated pod except against pods of higher priority', () => {
     const cluster = new TestCluster([node('a', { allocatable: { cpu: '2' } })])
     cluster.nominator.nominate(new PodInfo(pod('promised', { priority: 10, requests: { cpu: '2' } })), 'a')
     expect(cluster.choose(pod('same', { priority: 10, requests: { cpu: '1' } }))).toContain('Insufficient cpu')
@@ -65,7 +65,7 @@ describe('a scheduling cycle', () => {
 })
 
 describe('resources', () => {
-  it('count containers, the worst moment of starting, sidecars and overhead (KEP-753)', () => {
+  it('include containers, the peak during initialization, sidecars and overhead (KEP-753)', () => {
     const init = (cpu: string, restartPolicy?: 'Always') => ({
       name: `i${cpu}${restartPolicy}`,
       resources: { requests: { cpu } },
@@ -74,17 +74,17 @@ describe('resources', () => {
     const info = new PodInfo(
       pod('p', { requests: { cpu: '1' }, initContainers: [init('500m', 'Always'), init('2')], overhead: { cpu: '100m' } }),
     )
-    // Main and sidecar take 1500m, starting the second init container beside the sidecar 2500m; and the overhead.
+    // The peak is 2500m, while the init container runs alongside the sidecar. The overhead adds 100m.
     expect(info.requests.milliCpu).toBe(2_600)
   })
 
-  it('of the pod itself take the place of its containers’ (KEP-2837)', () => {
+  it('at the pod level replace those of the containers (KEP-2837)', () => {
     const info = new PodInfo(pod('p', { requests: { cpu: '1', memory: '1Gi' }, resources: { requests: { cpu: '3' } } }))
     expect(info.requests.milliCpu).toBe(3_000)
     expect(info.requests.memory).toBe(2 ** 30)
   })
 
-  it('of pods without requests count 100m and 200 MiB when nodes are ranked', () => {
+  it('default to 100m and 200 MiB for scoring', () => {
     const info = new PodInfo(pod('p'))
     expect([info.requests.milliCpu, info.requests.nonZeroMilliCpu, info.requests.nonZeroMemory]).toEqual([0, 100, 200 * 2 ** 20])
     const cluster = new TestCluster([node('a'), node('b')])
@@ -92,7 +92,7 @@ describe('resources', () => {
     expect(cluster.choices(pod('p'))).toEqual(['b'])
   })
 
-  it('are freed for others when a pod goes, and not before', () => {
+  it('are freed only when a pod is removed', () => {
     const cluster = new TestCluster([node('a', { allocatable: { cpu: '1', 'vendor.test/gpu': '1' } })])
     const taker = pod('taker', { requests: { 'vendor.test/gpu': '1' } })
     cluster.runs('a', taker)

@@ -1,6 +1,6 @@
 /**
- * One scheduling cycle, without effects: which node is best for a pod now. Looks at as many nodes as it needs: in a large
- * cluster a part of them, starting where the last cycle ended, so that every node gets its turn.
+ * Finds the best node for a pod, without side effects. In a large cluster, it evaluates only some of the nodes. Each cycle starts where the
+ * last one stopped, so that all nodes are considered over time.
  */
 import type { PodInfo } from '../cache/pod-info.js'
 import type { Random } from '../../base/random.js'
@@ -18,15 +18,15 @@ export type CycleResult =
 export interface Failure {
   readonly nodeCount: number
   readonly preFilter?: NodeStatus
-  /** By slot. Good until the next cycle. */
+  /** The rejection of each node, by slot. Valid only until the next cycle. */
   readonly statuses: readonly (NodeStatus | undefined)[]
   readonly filters: readonly Filter[]
   readonly rejectedBy: ReadonlySet<string>
 }
 
-/** Below so many nodes all of them are looked at. */
+/** In a smaller cluster than this, all nodes are evaluated. */
 const nodesMin = 100
-/** Nodes are looked at so many at a time at least: a filter's fixed cost is shared. */
+/** The minimum number of nodes in a batch, which amortizes each filter's fixed cost. */
 const partMin = 32
 
 export class Cycle {
@@ -34,7 +34,7 @@ export class Cycle {
   readonly #nominator: Nominator
   readonly #random: Random
   #start = 0
-  /** Made once and used by every cycle. */
+  /** These buffers are reused by every cycle. */
   #found = new NodeSet(0)
   #part = new NodeSet(0)
   #total = new Float64Array(0)
@@ -95,7 +95,7 @@ export class Cycle {
     return set.count > 0
   }
 
-  /** Fills `set` with feasible nodes; gives back how many were looked at. */
+  /** Fills `set` with feasible nodes, and returns the number of nodes evaluated. */
   #find(of: { pod: PodInfo; profile: Profile; filters: readonly Filter[]; only: readonly OnlyNodes[]; set: NodeSet }): number {
     const { pod, profile, filters, only, set } = of
     const { order } = this.#snapshot.nodes
@@ -118,8 +118,8 @@ export class Cycle {
   }
 
   /**
-   * Applies the filters. A node that is promised to others of at least the pod's priority must do with and without them: they
-   * may come, or may not.
+   * Runs the filters. A node must pass both with and without its nominated pods of equal or higher priority, because they may never be
+   * bound there.
    */
   filter(pod: PodInfo, filters: readonly Filter[], set: NodeSet): void {
     for (const filter of filters) {
@@ -142,7 +142,7 @@ export class Cycle {
     })
   }
 
-  /** What if: undone by `removePod`. */
+  /** Simulates adding a pod to a node. Undo it with `removePod`. */
   addPod(pod: PodInfo, slot: number, filters: readonly Filter[]): void {
     this.#snapshot.nodes.place(slot, pod)
     for (const filter of filters) filter.addPod?.(pod, slot)
@@ -153,7 +153,7 @@ export class Cycle {
     for (const filter of filters) filter.removePod?.(pod, slot)
   }
 
-  /** The highest score; among equals any, by chance. */
+  /** Returns the node with the highest score, and breaks ties at random. */
   #best(pod: PodInfo, profile: Profile, slots: Int32Array): number {
     if (slots.length === 1) return slots[0] as number
     if (this.#total.length < slots.length) {
@@ -176,7 +176,10 @@ export class Cycle {
   }
 }
 
-/** Upstream's rule: all of a hundred; else a percentage that falls from 50 as the cluster grows, never below 5. */
+/**
+ * Returns how many feasible nodes to find. As upstream, the default share falls from 50% to 5% as the cluster grows, with a minimum of 100
+ * nodes.
+ */
 export function nodesToFind(nodeCount: number, percentage: number): number {
   if (nodeCount < nodesMin || percentage >= 100) return nodeCount
   const share = percentage > 0 ? percentage : Math.max(5, 50 - Math.floor(nodeCount / 125))

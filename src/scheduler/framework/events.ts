@@ -1,13 +1,13 @@
-/** What happens in a cluster, as far as it can make an unschedulable pod schedulable (KEP-4247). Kinds are upstream's labels. */
+/** Defines the cluster events that can make an unschedulable pod schedulable (KEP-4247). The kinds match upstream's event labels. */
 import type { KubeObject } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Node } from '../../api/types/core-v1.js'
 import type { PodInfo } from '../cache/pod-info.js'
 
-/** What changed of a node; each change is an event of its own. A cordon that is lifted counts as a taint that goes. */
+/** Each changed aspect of a node is a separate event. Uncordoning counts as a taint change. */
 export type NodeUpdate = `NodeUpdateNode${'Allocatable' | 'Label' | 'Taint' | 'DeclaredFeature'}`
 
-/** Objects that plugins look up beside nodes and pods. */
+/** The kinds that plugins read in addition to nodes and pods. */
 export type WatchedKind =
   | 'PersistentVolume'
   | 'PersistentVolumeClaim'
@@ -27,7 +27,7 @@ export type EventKind =
   | 'NodeAdd'
   | NodeUpdate
   | 'NodeDelete'
-  /** A pod on a node: new there, changed, gone. */
+  /** Events for pods that are assigned to a node. */
   | 'AssignedPodAdd'
   | 'AssignedPodUpdate'
   | 'AssignedPodDelete'
@@ -42,25 +42,25 @@ export type ClusterEvent =
   | { readonly kind: 'AssignedPodUpdate' | 'PodUpdate'; readonly pod: PodInfo; readonly old: PodInfo }
   | { readonly kind: ObjectEventKind; readonly object: KubeObject; readonly before?: KubeObject }
 
-/** True when this event may let `pod` through the plugin that rejected it. */
+/** A queueing hint. It returns true if the event may let `pod` pass the plugin that rejected it. */
 export type Hint = (pod: PodInfo, event: ClusterEvent) => boolean
 
-/** A pod got other labels; that its status changed concerns no plugin. */
+/** Returns whether the event changed a pod's labels. */
 export function isRelabelled(event: ClusterEvent): boolean {
   return (event.kind === 'AssignedPodUpdate' || event.kind === 'PodUpdate') && !sameJson(event.pod.labels, event.old.labels)
 }
 
-/** Tolerations can only be added: their number tells. */
+/** Returns whether the pod gained tolerations. They can only be added, so comparing the count is enough. */
 export function isMoreTolerant(event: ClusterEvent): boolean {
   return event.kind === 'PodUpdate' && event.pod.pod.spec?.tolerations?.length !== event.old.pod.spec?.tolerations?.length
 }
 
-/** A hint about a node that is new (`old` is undefined) or changed. */
+/** Builds a queueing hint for node events. `old` is set only for an update. */
 export function aboutNode(hint: (pod: PodInfo, node: Node, old: Node | undefined) => boolean): Hint {
   return (pod, event) => 'node' in event && hint(pod, event.node, 'old' in event ? event.old : undefined)
 }
 
-/** A hint about an object of the kind that its events are registered for. */
+/** Builds a queueing hint for events of a WatchedKind. `T` must be the kind that the hint is registered for. */
 export function aboutObject<T extends KubeObject>(hint: (pod: PodInfo, object: T, before: T | undefined) => boolean): Hint {
   return (pod, event) => 'object' in event && hint(pod, event.object as T, event.before as T | undefined)
 }

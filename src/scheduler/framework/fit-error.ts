@@ -1,11 +1,11 @@
-/** What the user reads when no node takes a pod: upstream's counted sentence. */
+/** Builds upstream's "0/N nodes are available" message for an unschedulable pod. */
 import type { NodeStatus } from './status.js'
 
 export interface Diagnosis {
   readonly nodeCount: number
-  /** Of the nodes looked at and rejected. */
+  /** The statuses of the rejected nodes. */
   readonly statuses: Iterable<NodeStatus>
-  /** A plugin rejected the pod as a whole. */
+  /** Set if a PreFilter plugin rejected the pod for all nodes. */
   readonly preFilter?: NodeStatus
 }
 

@@ -3,16 +3,16 @@ import type { NodeTable } from '../cache/node-table.js'
 import { NodeMemo, Recent } from './node-memo.js'
 import { requiredNodes } from './node-selector.js'
 
-/** Classes of pods whose verdicts are remembered. */
+/** The maximum number of pod classes with cached results. */
 const classesMax = 256
 
 export type NodeTest = (slot: number) => boolean
 
-/** Pods by what they require of a node's labels and name: pods of one class share the verdict on a node. */
+/** Groups pods into classes by nodeSelector and required node affinity. Pods in a class share the cached result for each node. */
 export class NodeClasses {
   readonly #classes = new Recent<{ readonly matches: (node: Node) => boolean; readonly memo: NodeMemo }>(classesMax)
 
-  /** undefined: such a pod goes on every node. */
+  /** Returns the node test for a pod, or undefined if every node matches. */
   of(spec: PodSpec | undefined, nodes: NodeTable): NodeTest | undefined {
     const affinity = requiredOf(spec)
     const labels = spec?.nodeSelector

@@ -1,12 +1,9 @@
-/**
- * What was found out about a node for one class of pods (those that ask the same), remembered as long as the node's labels and
- * taints stand still. Exact: what depends on anything else must not be kept here.
- */
+/** Caches one boolean result for each node until its labels or taints change. Do not use it for results that depend on other state. */
 import { grown, type NodeTable } from '../cache/node-table.js'
 
 export class NodeMemo {
   #values: Uint8Array
-  /** The node's version plus one that a value was computed at; 0: never. */
+  /** The node version at which each value was computed, plus one. 0 means that there is no value. */
   #seen: Uint32Array
 
   constructor(capacity: number) {
@@ -30,7 +27,7 @@ export class NodeMemo {
   }
 }
 
-/** A bounded map; the entry not asked for the longest goes first. */
+/** A bounded map that evicts the least recently used entry. */
 export class Recent<V> {
   readonly #entries = new Map<string, V>()
   readonly #max: number

@@ -1,9 +1,9 @@
-/** Which nodes a pod asks for by `nodeSelector`, required affinity and name; undefined where it asks for none in particular. */
+/** Matches nodes against a pod's nodeSelector and required node affinity. */
 import { selectorOfLabels } from '../../api/selectors/label.js'
 import { type NodeMatcher, nodeSelectorMatcher } from '../../api/selectors/node.js'
 import type { NodeSelector } from '../../api/types/core-v1.js'
 
-/** `nodeSelector` and required node affinity of a pod. undefined: every node will do. */
+/** Returns a matcher for a nodeSelector and required node affinity, or undefined if neither is set. */
 export function requiredNodes(
   labels: Readonly<Record<string, string>> | undefined,
   affinity: NodeSelector | undefined,
@@ -15,7 +15,7 @@ export function requiredNodes(
   return (node) => byLabels.matches(node.metadata.labels) && byTerms(node)
 }
 
-/** The names that the terms allow by `metadata.name`; undefined when some term allows names without naming them. */
+/** Returns the node names that the terms select with `metadata.name`, or undefined if any term does not restrict the name. */
 export function namedNodes(selector: NodeSelector | undefined): ReadonlySet<string> | undefined {
   if (!selector?.nodeSelectorTerms?.length) return undefined
   const all = new Set<string>()

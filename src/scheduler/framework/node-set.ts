@@ -1,13 +1,13 @@
 import type { NodeStatus } from './status.js'
 
-/** The nodes that still may take a pod, and why the others may not. A filter looks at those left and rejects from them. */
+/** The nodes that are still feasible for a pod, and the rejections of the others. Each filter removes nodes from the set. */
 export class NodeSet {
-  /** Slots; the first `count` are left. */
+  /** The first `count` entries are the slots of the feasible nodes. */
   readonly list: Int32Array
   count = 0
-  /** By slot, shared by the sets of one cycle. */
+  /** The rejections by slot, shared by all sets of one cycle. */
   readonly statuses: (NodeStatus | undefined)[]
-  /** A filter could not tell. */
+  /** The first error that a filter returned. */
   error: NodeStatus | undefined
 
   constructor(capacity: number, statuses: (NodeStatus | undefined)[] = []) {
@@ -15,7 +15,7 @@ export class NodeSet {
     this.statuses = statuses
   }
 
-  /** Starts again with one node. */
+  /** Resets the set to one node. */
   only(slot: number): this {
     this.list[0] = slot
     this.count = 1
@@ -27,7 +27,7 @@ export class NodeSet {
     this.list[this.count++] = slot
   }
 
-  /** Keeps the nodes of which `test` knows nothing bad. */
+  /** Keeps the nodes for which `test` returns no status. */
   keep(test: (slot: number) => NodeStatus | undefined): void {
     const { list, statuses, count } = this
     let kept = 0

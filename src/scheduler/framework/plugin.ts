@@ -25,11 +25,13 @@ export interface Snapshot {
 
 /** The state of one cycle, made by `preFilter`. */
 export interface Filter {
-  /** Only these slots come into question. */
+  /** Restricts the search to these slots. */
   readonly only?: ReadonlySet<number>
-  /** Rejects nodes of the set. Absent: there was only `only` to say. */
+  /** Removes infeasible nodes from the set. It can be omitted if `only` is the sole restriction. */
   filter?(nodes: NodeSet): void
-  /** What if this pod were on the node too (or were not)? The cache has been told; undone by the opposite call. */
+  /**
+   * Updates the filter's state for a simulated pod on the node. The node table already includes the change. `removePod` does the reverse.
+   */
   addPod?(pod: PodInfo, slot: number): void
   removePod?(pod: PodInfo, slot: number): void
 }
@@ -38,40 +40,40 @@ export const skip = 'skip'
 
 /** Why a pod found no node. */
 export interface Rejection {
-  /** A plugin rejected it as a whole. */
+  /** Set if a PreFilter plugin rejected the pod for all nodes. */
   readonly preFilter?: NodeStatus
   readonly statuses: readonly (NodeStatus | undefined)[]
 }
 
 export interface PostFilterNote {
-  /** For the message of the pod. */
+  /** The text to append to the pod's failure message. */
   readonly message: string
-  /** An error: nothing else is tried. */
+  /** Whether to skip the remaining PostFilter plugins and preemption because of an error. */
   readonly isLast: boolean
 }
 
 export interface Plugin {
   readonly name: string
-  /** What may make a pod schedulable that this plugin has rejected, and whether it does. */
+  /** The queueing hints, by event, for pods that this plugin rejected. */
   readonly events?: ReadonlyMap<EventKind, Hint>
-  /** Why a pod may not even be queued. */
+  /** Returns a status to keep the pod out of the active queue. */
   preEnqueue?(pod: PodInfo): NodeStatus | undefined
-  /** A status rejects the pod on every node. */
+  /** Returns the filter for this cycle, `skip`, or a status that rejects the pod on every node. */
   preFilter?(pod: PodInfo, snapshot: Snapshot): Filter | NodeStatus | typeof skip
-  /** No node takes the pod: does what may help it another time. */
+  /** Runs when no node fits, to make the pod schedulable in a later cycle. */
   postFilter?(pod: PodInfo, rejection: Rejection): PostFilterNote
-  /** Writes a score from 0 to 100 for each of `nodes` (slots) into `into`. False: the plugin has no preference. */
+  /** Writes a score from 0 to 100 into `into` for each slot in `nodes`. Returns false if the plugin has no preference. */
   score?(pod: PodInfo, nodes: Int32Array, snapshot: Snapshot, into: Float64Array): boolean
-  /** Takes note of the choice. A status undoes the cycle. */
+  /** Reserves resources on the chosen node. Returning a status rejects the pod and undoes all reservations. */
   reserve?(pod: PodInfo, slot: number, snapshot: Snapshot): NodeStatus | undefined
   unreserve?(pod: PodInfo, node: string): void
-  /** Prepares the binding: writes, waits. Throws when the pod cannot be bound. undefined: nothing to do. */
+  /** Does the work that must precede the binding, and rejects if the pod cannot be bound. Returns undefined if there is no work. */
   preBind?(pod: PodInfo, node: string, signal: AbortSignal): Promise<void> | undefined
 }
 
 export const scoreMax = 100
 
-/** Raw scores to 0..100 by the largest (upstream's DefaultNormalizeScore); reversed: the largest gets 0. */
+/** Scales scores so that the largest is 100, like upstream's DefaultNormalizeScore. With `reverse`, the largest becomes 0. */
 export function normalize(scores: Float64Array, count: number, reverse = false): void {
   let max = 0
   for (let i = 0; i < count; i++) if ((scores[i] as number) > max) max = scores[i] as number
@@ -85,7 +87,7 @@ export function normalize(scores: Float64Array, count: number, reverse = false):
   }
 }
 
-/** The usual hints of a plugin, by event. */
+/** Builds a plugin's map of queueing hints. */
 export function hints(of: Partial<Record<EventKind, Hint>>): ReadonlyMap<EventKind, Hint> {
   return new Map(Object.entries(of) as [EventKind, Hint][])
 }

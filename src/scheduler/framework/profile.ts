@@ -1,4 +1,4 @@
-/** A scheduler by name: which plugins look at a pod, in which order, and how much their scores weigh. */
+/** A scheduling profile: the plugins, their order and their score weights for one schedulerName. */
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { PodInfo } from '../cache/pod-info.js'
 import type { EventKind, Hint } from './events.js'
@@ -17,9 +17,9 @@ export interface ProfileOptions {
   readonly score: readonly WeightedPlugin[]
   readonly reserve: readonly Plugin[]
   readonly preBind: readonly Plugin[]
-  /** Asked before preemption. */
+  /** These plugins run before preemption. */
   readonly postFilter: readonly Plugin[]
-  /** undefined: this profile preempts nobody. */
+  /** Undefined if preemption is disabled. */
   readonly preemption: PreemptionOptions | undefined
   readonly percentageOfNodesToScore?: number
 }
@@ -29,7 +29,7 @@ export interface PreemptionOptions {
   readonly minCandidateNodesAbsolute: number
 }
 
-/** The filters of one cycle, or what rejected the pod before. */
+/** The filters for one cycle, or the PreFilter status that rejected the pod. */
 export type Prepared = { readonly filters: readonly Filter[]; readonly only: readonly OnlyNodes[] } | { readonly rejected: NodeStatus }
 
 export interface OnlyNodes {
@@ -82,7 +82,7 @@ export class Profile {
     }
   }
 
-  /** All or none. */
+  /** Runs the Reserve plugins, and undoes all reservations if one fails. */
   reserve(pod: PodInfo, slot: number, snapshot: Snapshot): NodeStatus | undefined {
     const node = snapshot.nodes.names[slot] as string
     for (const [i, plugin] of this.options.reserve.entries()) {
@@ -98,7 +98,7 @@ export class Profile {
     for (const plugin of [...this.options.reserve].reverse()) plugin.unreserve?.(pod, node)
   }
 
-  /** undefined: nothing to wait for, the usual case. */
+  /** Runs the PreBind plugins. Returns undefined in the common case that none has work to do. */
   preBind(pod: PodInfo, node: string, signal: AbortSignal): Promise<void> | undefined {
     const waits = this.options.preBind.flatMap((plugin) => {
       const wait = plugin.preBind?.(pod, node, signal)
@@ -112,7 +112,7 @@ function preBindError(plugin: string, error: unknown): QuorateError {
   return new QuorateError('PreBindFailed', `running PreBind plugin "${plugin}": ${messageOf(error)}`, { cause: error })
 }
 
-/** Whoever waits for a new node is woken by changed taints too, as upstream does: a new node often has taints until it is ready. */
+/** As upstream, a plugin that waits for new nodes also gets taint changes, because a new node is often tainted until it is ready. */
 function withTaints(events: ReadonlyMap<EventKind, Hint>): ReadonlyMap<EventKind, Hint> {
   if (!events.has('NodeAdd') || events.has('NodeUpdateNodeTaint')) return events
   return new Map([...events, ['NodeUpdateNodeTaint', always]])

@@ -1,7 +1,7 @@
-/** Why a node does not take a pod, in upstream's words: the message of an unschedulable pod is counted from these. */
+/** The reason that a node was rejected. The pod's failure message counts these reasons, whose text matches upstream. */
 export interface NodeStatus {
   readonly plugin: string
-  /** `unresolvable`: taking pods away from the node would not help. `error`: nothing is known, and the whole cycle fails. */
+  /** `unresolvable` means that preemption would not help. `error` fails the whole cycle. */
   readonly code: 'unschedulable' | 'unresolvable' | 'error'
   readonly reasons: readonly string[]
 }

@@ -5,12 +5,12 @@ export interface Wait {
   /** Aborting it ends the wait. */
   readonly signal: AbortSignal
   readonly timeoutMs: number
-  /** Called whenever what is waited for may have changed. */
+  /** The wait adds its check to this set. The owner calls the checks whenever the condition may have changed. */
   readonly listeners: Set<() => void>
   timedOut(): Error
 }
 
-/** Resolves once `isDone` says so; rejects with what it throws. */
+/** Resolves when `isDone` returns true. Rejects if it throws, on timeout, or on abort. */
 export function until(isDone: () => boolean, { clock, signal, timeoutMs, listeners, timedOut }: Wait): Promise<void> {
   return new Promise((resolve, reject) => {
     let cancel: Cancel = () => undefined

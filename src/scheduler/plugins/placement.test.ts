@@ -28,7 +28,7 @@ describe('tolerations', () => {
     [{ key: 'k', operator: 'Lt', value: '4' }, false],
   ])('%j against k=5:NoSchedule: %s', (toleration, expected) => expect(isTolerated([toleration], taint)).toBe(expected))
 
-  it('missing for soft taints cost score only, and taints that are gone cost nothing', () => {
+  it('affect only the score for PreferNoSchedule taints, until the taint is removed', () => {
     const soft = node('a', { spec: { taints: [{ key: 'k', effect: 'PreferNoSchedule' }] } })
     const cluster = new TestCluster([soft, node('b')])
     expect(cluster.choices(pod('p'))).toEqual(['b'])
@@ -39,7 +39,7 @@ describe('tolerations', () => {
 })
 
 describe('declared features', () => {
-  it('pods whose containers may all restart go where the kubelet can do that (KEP-5328)', () => {
+  it('restrict a pod that uses RestartAllContainers to nodes that support it (KEP-5328)', () => {
     const rules = [{ action: 'RestartAllContainers', exitCodes: { operator: 'In', values: [1] } }]
     const wants = pod('p', { containers: [{ name: 'c', image: 'i', restartPolicyRules: rules }] })
     const cluster = new TestCluster([node('a'), node('b')])
@@ -70,7 +70,7 @@ describe('node affinity', () => {
     expect(cluster.choose(pod('p', required([]) as never))).toContain("didn't match Pod's node affinity")
   })
 
-  it('that the profile adds holds for every pod', () => {
+  it('from addedAffinity applies to every pod', () => {
     const terms = [{ matchExpressions: [{ key: zoneKey, operator: 'In', values: ['x'] }] }]
     const addedAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms } }
     const cluster = new TestCluster([zoned('a', 'y')], { profile: { pluginConfig: [{ name: 'NodeAffinity', args: { addedAffinity } }] } })
@@ -97,7 +97,7 @@ describe('host ports', () => {
 describe('pod affinity', () => {
   const nodes = [zoned('a', 'x'), zoned('b', 'x'), zoned('c', 'y'), node('d')]
 
-  it('lets the first of a group go anywhere where the domain exists, and the next only to it', () => {
+  it('places the first pod of a group in any domain, and later pods in the same one', () => {
     const cluster = new TestCluster(nodes)
     const member = (name: string) => pod(name, near(term(zoneKey)), web)
     expect(cluster.choices(member('m'))).toEqual(['a', 'b', 'c'])
@@ -108,7 +108,7 @@ describe('pod affinity', () => {
     )
   })
 
-  it('wants one pod that all terms mean', () => {
+  it('requires one pod that matches all terms', () => {
     const cluster = new TestCluster(nodes)
     cluster.runs('a', pod('one', {}, { labels: { app: 'web' } }))
     cluster.runs('c', pod('both', {}, { labels: { app: 'web', tier: 'front' } }))
@@ -117,7 +117,7 @@ describe('pod affinity', () => {
     expect(cluster.choices(wants)).toEqual(['c'])
   })
 
-  it('against pods holds for both sides, and follows pods that come and go', () => {
+  it('applies anti-affinity symmetrically as pods are added and removed', () => {
     const cluster = new TestCluster(nodes)
     cluster.runs('a', pod('shy', far(term(zoneKey)), { labels: { app: 'shy' } }))
     expect(cluster.choices(pod('w', {}, web))).toEqual(['c', 'd'])
@@ -127,7 +127,7 @@ describe('pod affinity', () => {
     expect(cluster.choices(pod('w2', far(term(zoneKey)), web))).toContain('a')
   })
 
-  it('looks into other namespaces by name or by their labels, else into its own', () => {
+  it('matches namespaces by name or label, and defaults to the namespace of the pod', () => {
     const namespaces = [{ metadata: { name: 'other', labels: { team: 'a' } } }]
     const cluster = new TestCluster([zoned('a', 'x'), zoned('b', 'y')], { namespaces })
     cluster.runs('b', pod('w', {}, { ...web, namespace: 'other' }))
@@ -137,7 +137,7 @@ describe('pod affinity', () => {
     expect(cluster.choose(pod('p', near(term(zoneKey, { namespaceSelector: {} }))))).toBe('b')
   })
 
-  it('that is only preferred weighs, in both directions', () => {
+  it('scores preferred affinity and anti-affinity', () => {
     const cluster = new TestCluster([zoned('a', 'x'), zoned('b', 'y')])
     cluster.runs('a', pod('w', {}, web))
     const wish = (kind: 'podAffinity' | 'podAntiAffinity') => ({
@@ -170,7 +170,7 @@ describe('topology spread', () => {
     expect(cluster.choose(pod('p', { ...spread(), nodeSelector: { [hostKey]: 'none' } }, web))).toContain('(missing required label)')
   })
 
-  it('takes the least as 0 while there are fewer domains than minDomains', () => {
+  it('uses a global minimum of 0 with fewer domains than minDomains', () => {
     const cluster = new TestCluster(nodes)
     cluster.runs('a', pod('w1', {}, web))
     cluster.runs('b', pod('w2', {}, web))
@@ -197,7 +197,7 @@ describe('topology spread', () => {
     )
   })
 
-  it('that may be broken only prefers', () => {
+  it('only affects the score with ScheduleAnyway', () => {
     const cluster = new TestCluster(nodes.slice(0, 2))
     for (const name of ['w1', 'w2']) cluster.runs('a', pod(name, {}, web))
     expect(cluster.choices(pod('p', spread({ whenUnsatisfiable: 'ScheduleAnyway' }), web))).toEqual(['b'])

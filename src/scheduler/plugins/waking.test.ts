@@ -66,7 +66,7 @@ type Case = readonly [
   wakes: boolean,
 ]
 
-/** Upstream's hints: a pod that is woken for less than these is tried for nothing, for more it waits too long. */
+/** These cases follow upstream's hints. Requeueing more often wastes attempts, and requeueing less often delays pods. */
 const cases: readonly Case[] = [
   ['the pod that was avoided goes', 'InterPodAffinity', far({ topologyKey: host, ...of({ app: 'web' }) }), went(app('web')), true],
   ['another goes', 'InterPodAffinity', far({ topologyKey: host, ...of({ app: 'web' }) }), went(app('db')), false],

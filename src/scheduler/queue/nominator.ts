@@ -1,6 +1,6 @@
 import type { PodInfo } from '../cache/pod-info.js'
 
-/** Pods that are promised a node, which is theirs once their victims have gone: others may not take that room (KEP-5278). */
+/** Tracks the pods nominated to each node, so that other pods do not take the resources that preemption frees for them (KEP-5278). */
 export class Nominator {
   readonly #nodeOf = new Map<string, string>()
   readonly #byNode = new Map<string, Map<string, PodInfo>>()

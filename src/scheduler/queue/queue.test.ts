@@ -26,7 +26,7 @@ describe('the scheduling queue', () => {
     if (popped) queue.unschedulable(popped, new Set([plugin]))
   }
 
-  it('gives by priority, then by age', () => {
+  it('orders pods by priority, then by age', () => {
     add('old')
     nowMs++
     add('young')
@@ -34,7 +34,7 @@ describe('the scheduling queue', () => {
     expect([pop(), pop(), pop(), pop()]).toEqual(['high', 'old', 'young', undefined])
   })
 
-  it('wakes a rejected pod by what its plugin waits for, and by nothing else', () => {
+  it('requeues a rejected pod only for the events of the plugin that rejected it', () => {
     add('p')
     reject('Fit')
     queue.event({ kind: 'NodeAdd', node: node('a') })
@@ -43,7 +43,7 @@ describe('the scheduling queue', () => {
     expect(pop()).toBe('p')
   })
 
-  it('tries a pod in backoff early when nothing else is to do, and after others that are ready (KEP-5142)', () => {
+  it('pops a pod from backoff early when the active queue is empty (KEP-5142)', () => {
     add('tried')
     reject('Fit')
     queue.event(deletion)
@@ -52,7 +52,7 @@ describe('the scheduling queue', () => {
     expect([pop(), pop()]).toEqual(['new', 'tried'])
   })
 
-  it('does not hammer: after an error a pod waits 1 s, 2 s, up to 10 s', () => {
+  it('backs off exponentially after errors, from 1 s to 10 s', () => {
     add('p')
     const waits: number[] = []
     for (let i = 0; i < 6; i++) {
@@ -84,7 +84,7 @@ describe('the scheduling queue', () => {
     expect([queue.count('gated'), pop()]).toEqual([0, 'p'])
   })
 
-  it('holds a preempting pod back until its victims have been sent away, and forgets no event', () => {
+  it('defers events for a preempting pod until its victims are evicted', () => {
     add('p')
     const popped = queue.pop()
     queue.setPreempting('default/p', true)

@@ -1,9 +1,10 @@
 /**
- * Pods that wait for a node. Active: to be tried now, by priority, then by age. Backoff: tried not long ago. Unschedulable:
- * waiting for an event that one of the plugins that rejected it cares for (KEP-4247), or five minutes. Gated: may not be tried.
+ * Holds pending pods in four states. Active pods are tried by priority, then by age. Backoff pods wait after a recent attempt.
+ * Unschedulable pods wait for a queueing hint from a plugin that rejected them (KEP-4247), or for five minutes. Gated pods are blocked by a
+ * PreEnqueue plugin.
  *
- * When nothing is active, the pod nearest to the end of its backoff is tried before its time (KEP-5142), unless errors of
- * the API server put it there: those must not be hammered.
+ * If no pod is active, the pod whose backoff expires next is tried early (KEP-5142). Backoff after an error is never cut short, to protect
+ * the API server.
  */
 import { Heap } from '../../base/heap.js'
 import type { PodInfo } from '../cache/pod-info.js'
@@ -13,12 +14,12 @@ import { QueuedPod } from './queued-pod.js'
 
 export interface QueueOptions {
   now(): number
-  /** Hints by plugin and event, of the profile that a pod asks for. */
+  /** Returns the queueing hints of the pod's profile, by plugin and event. */
   hintsOf(pod: PodInfo): ReadonlyMap<string, ReadonlyMap<EventKind, Hint>>
   preEnqueue(pod: PodInfo): NodeStatus | undefined
-  /** Something may be ready to pop. */
+  /** Called when a pod may be ready to pop. */
   wake(): void
-  /** For metrics: a pod came to a place because of an event. */
+  /** Called for metrics when an event moves a pod to a queue. */
   incoming?(place: string, event: string): void
   readonly backoffMsMin?: number
   readonly backoffMsMax?: number
@@ -37,7 +38,7 @@ const windowMs = 1_000
 export class SchedulingQueue {
   readonly #options: QueueOptions
   readonly #pods = new Map<string, QueuedPod>()
-  /** The unschedulable and the gated, by the plugins that keep them. */
+  /** The unschedulable and gated pods, by the plugins that rejected them. */
   readonly #kept = new Map<string, Set<QueuedPod>>()
   readonly #active = new Heap<Entry>((a, b) => byPriority(a, b))
   readonly #backoff = new Heap<Entry>((a, b) => a.pod.backoffUntilMs - b.pod.backoffUntilMs || byPriority(a, b))
@@ -49,7 +50,7 @@ export class SchedulingQueue {
     this.#options = options
   }
 
-  /** How many wait where (upstream's scheduler_pending_pods). */
+  /** Returns the number of pods in a queue, for the metric scheduler_pending_pods. */
   count(place: 'active' | 'backoff' | 'unschedulable' | 'gated'): number {
     return this.#counts[place]
   }
@@ -64,14 +65,14 @@ export class SchedulingQueue {
     this.#enqueue(pod, 'PodAdd')
   }
 
-  /** The waiting pod was changed. What it was rejected for may be so no longer. */
+  /** Updates a pending pod, and requeues it if the change may make it schedulable. */
   update(info: PodInfo): void {
     const pod = this.#pods.get(info.key)
     if (!pod) return this.add(info)
     const old = pod.info
     pod.info = info
     if (pod.place === 'gated') return this.#enqueue(pod, 'PodUpdate')
-    // What is in a heap keeps its place there: its key has changed only if the priority has, which is immutable.
+    // A pod in a heap needs no reordering, because its priority is immutable.
     if (pod.place !== 'unschedulable') return
     const event: ClusterEvent = { kind: 'PodUpdate', pod: info, old }
     if (this.#isWokenBy(pod, event)) this.#wakeUp(pod, event.kind)
@@ -96,12 +97,12 @@ export class SchedulingQueue {
     return pod
   }
 
-  /** When something will be ready if nothing happens before; undefined: nothing waits for time. */
+  /** Returns when the next error backoff expires, or undefined if there is none. */
   nextDueMs(): number | undefined {
     return this.#peek(this.#errors)?.pod.backoffUntilMs
   }
 
-  /** No node took it. */
+  /** Marks an in-flight pod as unschedulable. */
   unschedulable(pod: QueuedPod, rejectedBy: ReadonlySet<string>): void {
     if (pod.place !== 'in flight') return
     pod.unschedulableCount++
@@ -112,7 +113,7 @@ export class SchedulingQueue {
     this.#options.incoming?.('unschedulable', 'ScheduleAttemptFailure')
   }
 
-  /** An error, not a verdict: tried again after a backoff, whatever happens. */
+  /** Retries an in-flight pod after a backoff because of an error, without waiting for an event. */
   failed(pod: QueuedPod): void {
     if (pod.place !== 'in flight') return
     pod.rejectedBy = new Set()
@@ -122,7 +123,7 @@ export class SchedulingQueue {
     this.#options.wake()
   }
 
-  /** Wakes the pods for which this event may change the verdict; of all, or of those that `concerns`. */
+  /** Requeues the pods that the event may make schedulable. `concerns` limits the pods to check. */
   event(event: ClusterEvent, concerns: (pod: PodInfo) => boolean = () => true): void {
     const woken = new Set<QueuedPod>()
     for (const [plugin, pods] of this.#kept) {
@@ -135,7 +136,7 @@ export class SchedulingQueue {
     for (const pod of woken) this.#wakeUp(pod, event.kind)
   }
 
-  /** Its victims are on their way out (or not any more): see QueuedPod.isPreempting. */
+  /** Marks the start or end of evicting a pod's victims. See QueuedPod.isPreempting. */
   setPreempting(key: string, preempting: boolean, wakeNow = false): void {
     const pod = this.#pods.get(key)
     if (!pod) return
@@ -144,7 +145,7 @@ export class SchedulingQueue {
     else if ((pod.wokenWhilePreempting || wakeNow) && pod.place === 'unschedulable') this.#wakeUp(pod, 'AssignedPodDelete')
   }
 
-  /** Nobody knows what the pods that wait for so long wait for: they are tried again. */
+  /** Requeues pods that have been unschedulable for too long, in case a queueing hint missed an event. */
   flushOld(): void {
     const before = this.#options.now() - (this.#options.unschedulableMsMax ?? 5 * 60_000)
     const old = new Set<QueuedPod>()
@@ -190,7 +191,7 @@ export class SchedulingQueue {
     this.#options.incoming?.('backoff', event)
   }
 
-  /** 1 s, doubling with every attempt, at most 10 s. */
+  /** Returns when the backoff expires. By default, it starts at 1 s and doubles with each attempt up to 10 s. */
   #backoffEnd({ errorsInRow, unschedulableCount, timestampMs }: QueuedPod): number {
     const count = errorsInRow > 0 ? errorsInRow : unschedulableCount
     if (count === 0) return timestampMs
@@ -219,7 +220,7 @@ export class SchedulingQueue {
     return entry?.pod
   }
 
-  /** Heaps are not searched when a pod leaves: its entry is dropped when it comes up. */
+  /** Returns the first valid entry. Entries of pods that have left the heap are dropped lazily here. */
   #peek(heap: Heap<Entry>): Entry | undefined {
     for (let entry = heap.peek(); entry; entry = heap.peek()) {
       if (entry.stamp === entry.pod.stamp && entry.pod.place !== 'gone') return entry
@@ -256,7 +257,7 @@ export class SchedulingQueue {
   }
 }
 
-/** A pod that no plugin rejected (there were no nodes at all) waits for any event: the key ''. */
+/** If there were no nodes, no plugin rejected the pod. It then uses the key '', which matches any event. */
 function keysOf(rejectedBy: ReadonlySet<string>): readonly string[] {
   return rejectedBy.size === 0 ? [''] : [...rejectedBy]
 }

@@ -4,21 +4,21 @@ export type Place = 'active' | 'backoff' | 'unschedulable' | 'gated' | 'in fligh
 
 /** A pod on its way through the queue, with the history that decides when it is tried again. */
 export class QueuedPod {
-  /** When it was queued last (ms since 1970): the order among equals. */
+  /** When the pod was last queued, in Unix milliseconds. It orders pods of equal priority. */
   timestampMs: number
   readonly firstSeenMs: number
   firstAttemptMs: number | undefined
   attempts = 0
-  /** Attempts that found no node, and errors without anything between: both lengthen the backoff. */
+  /** The backoff grows with the number of unschedulable attempts, or with the number of consecutive errors. */
   unschedulableCount = 0
   errorsInRow = 0
   place: Place = 'gone'
-  /** Which entry of a heap is the valid one. */
+  /** Identifies the pod's current heap entry. Entries with another stamp are stale. */
   stamp = 0
   backoffUntilMs = 0
-  /** Plugins that rejected it last time: only what they wait for wakes it. */
+  /** The plugins that rejected the last attempt. Only their queueing hints requeue the pod. */
   rejectedBy: ReadonlySet<string> = none
-  /** Its victims are being deleted: woken only after that, by what happened meanwhile. */
+  /** Whether the pod's victims are being deleted. Requeueing is deferred until that finishes. */
   isPreempting = false
   wokenWhilePreempting = false
 

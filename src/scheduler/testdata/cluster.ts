@@ -1,4 +1,4 @@
-/** Nodes, running pods and the default profile without an API server: what the rules of placement are tested on. */
+/** A scheduler cache and profile without an API server, for testing plugins. */
 import type { Namespace, Node, Pod } from '../../api/types/core-v1.js'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
@@ -41,7 +41,7 @@ export class TestCluster {
     return this.cycle.run(new PodInfo(of), this.profile)
   }
 
-  /** The node chosen, or the message. */
+  /** Returns the chosen node, or the failure message. */
   choose(of: Pod): string {
     const result = this.result(of)
     if (result.kind === 'fits') return this.cache.nodes.names[result.slot] as string
@@ -50,7 +50,7 @@ export class TestCluster {
     return fitMessage({ nodeCount, statuses: statuses.filter((status) => status !== undefined), ...(preFilter ? { preFilter } : {}) })
   }
 
-  /** Every node that could be chosen: those with the best score. */
+  /** Returns the nodes chosen in repeated cycles, which are those that tie for the best score. */
   choices(of: Pod, tries = 20): string[] {
     return [...new Set(Array.from({ length: tries }, () => this.choose(of)))].sort()
   }

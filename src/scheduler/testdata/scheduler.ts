@@ -1,4 +1,4 @@
-/** A scheduler on an API server of this process, and short spellings of what it looks at. */
+/** Runs a scheduler against an in-process API server, and provides builders for test nodes and pods. */
 import type { Node, Pod, PodSpec } from '../../api/types/core-v1.js'
 import { silentLogger } from '../../base/logger.js'
 import { Metrics } from '../../base/metrics.js'
@@ -65,7 +65,7 @@ export function pod(name: string, spec: Partial<PodSpec> & { requests?: Record<s
   }
 }
 
-/** Made through the API: nodes get their taints after the admission that taints every new one. */
+/** Creates a node and then resets its taints, because admission taints every new node. */
 export async function createNode(client: Client, of: Node): Promise<void> {
   const nodes = client.resource<Node>(resources.nodes)
   await nodes.create(of)

@@ -4,7 +4,7 @@ import type { PodInfo } from '../../cache/pod-info.js'
 
 const selectors = new WeakMap<PodDisruptionBudget, Selector>()
 
-/** Which of the pods, taken away one after the other, would break a disruption budget. */
+/** Splits the pods by whether evicting them in this order would violate a PodDisruptionBudget. */
 export function splitByBudgets(
   pods: readonly PodInfo[],
   budgets: readonly PodDisruptionBudget[],
@@ -29,6 +29,6 @@ function protects(budget: PodDisruptionBudget, pod: PodInfo): boolean {
   let selector = selectors.get(budget)
   if (!selector) selectors.set(budget, (selector = labelSelectorOf(budget.spec?.selector)))
   if (selector.empty || !selector.matches(pod.labels)) return false
-  // Its disruption has been counted already.
+  // The budget already accounts for a pod in disruptedPods.
   return budget.status?.disruptedPods?.[pod.name] === undefined
 }

@@ -1,4 +1,4 @@
-/** Which pods would have to go on a node, and which node's loss is the least (upstream's order of criteria). Pure. */
+/** Selects the preemption victims on each node, and picks the best node by upstream's criteria. */
 import type { PodDisruptionBudget } from '../../../api/types/policy-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import type { Cycle, Failure } from '../../framework/cycle.js'
@@ -9,9 +9,9 @@ import { splitByBudgets } from './budgets.js'
 
 export interface Candidate {
   readonly slot: number
-  /** The most important first. */
+  /** The pods to evict, most important first. */
   readonly victims: readonly PodInfo[]
-  /** Victims whose loss breaks a disruption budget. */
+  /** The number of victims whose eviction violates a PodDisruptionBudget. */
   readonly violations: number
 }
 
@@ -26,7 +26,10 @@ export interface DryRun {
 
 const noVictims = unresolvable('DefaultPreemption', 'No preemption victims found for incoming pod')
 
-/** The fewest pods to take away from the node so that `pod` fits; or why that does not help. Leaves the cache as it was. */
+/**
+ * Returns a minimal set of victims that lets `pod` fit on the node, or the reason that preemption does not help. It restores the cache
+ * afterward.
+ */
 export function dryRun({ cycle, snapshot, pod, failure: { filters }, budgets }: DryRun, slot: number): Candidate | NodeStatus {
   const { nodes } = snapshot
   const present = nodes.pods[slot] as PodInfo[]
@@ -52,7 +55,7 @@ export function dryRun({ cycle, snapshot, pod, failure: { filters }, budgets }: 
   const fitsAtAll = fits()
   if (fitsAtAll) {
     const { breaking, allowed } = splitByBudgets(byImportance(lower), budgets)
-    // Whoever can stay stays: first those that budgets protect, the most important first.
+    // Reprieve as many pods as possible, in order of importance and starting with those that a PDB protects.
     const mustGo = (victim: PodInfo) => {
       giveBack(victim)
       if (fits()) return false
@@ -64,13 +67,15 @@ export function dryRun({ cycle, snapshot, pod, failure: { filters }, budgets }: 
   }
   const victims = byImportance([...gone])
   for (const victim of victims) giveBack(victim)
-  // Among equals the order decides who goes: looking must not change it.
+  // Restore the pod order, because it breaks ties between victims.
   present.splice(0, present.length, ...order)
   if (!fitsAtAll) return set.statuses[slot] as NodeStatus
   return { slot, victims, violations }
 }
 
-/** The most important first: by priority, then by age. Of pods that have not started the one that came last, as upstream's sort leaves them. */
+/**
+ * Sorts pods by descending priority, then by start time. Among pods that have not started, the last one comes first, as in upstream's sort.
+ */
 function byImportance(pods: readonly PodInfo[]): PodInfo[] {
   const sorted: PodInfo[] = []
   for (const each of pods) {
@@ -92,7 +97,7 @@ function startedMs({ pod }: PodInfo, nowMs: number): number {
   return pod.status?.startTime ? Date.parse(pod.status.startTime) : nowMs
 }
 
-/** The first criterion that tells two apart decides; the first of equals wins. */
+/** Returns the candidate with the lowest rank. On a tie, the first one wins. */
 export function leastLoss(candidates: readonly Candidate[], nowMs: number): Candidate | undefined {
   let best: Candidate | undefined
   let bestRank: readonly number[] = []
@@ -105,13 +110,16 @@ export function leastLoss(candidates: readonly Candidate[], nowMs: number): Cand
   return best
 }
 
-/** Broken budgets, highest priority, sum of priorities, number of victims; then the latest start of the most important victims. */
+/**
+ * Ranks a candidate by PDB violations, highest victim priority, sum of priorities, number of victims, and latest start of the
+ * highest-priority victims. Lower is better.
+ */
 function rankOf({ victims, violations }: Candidate, nowMs: number): readonly number[] {
   const highest = victims[0]?.priority ?? Number.NEGATIVE_INFINITY
   let sum = 0
   let earliest = Number.POSITIVE_INFINITY
   for (const victim of victims) {
-    // Priorities may be negative: moved above zero, so that more victims never make a smaller sum.
+    // Offset negative priorities, so that an additional victim never lowers the sum.
     sum += victim.priority + 2 ** 31
     if (victim.priority === highest) earliest = Math.min(earliest, startedMs(victim, nowMs))
   }

@@ -1,4 +1,4 @@
-/** Whether a pod that fits nowhere may push others off a node, which node, and whom. Pure; see preemptor.ts for the deed. */
+/** Decides whether an unschedulable pod may preempt others, and chooses the node and victims. preemptor.ts evicts them. */
 import type { PodInfo } from '../../cache/pod-info.js'
 import { fitMessage } from '../../framework/fit-error.js'
 import type { PreemptionOptions } from '../../framework/profile.js'
@@ -8,9 +8,9 @@ import { type Candidate, type DryRun, dryRun, leastLoss } from './candidates.js'
 
 export type Preemption =
   | { readonly kind: 'preempt'; readonly candidate: Candidate }
-  /** Not this time: the nomination stays as it is. */
+  /** The pod may not preempt now. It keeps its nomination. */
   | { readonly kind: 'not eligible'; readonly message: string }
-  /** It would not help: a nomination is withdrawn. */
+  /** Preemption would not help. The pod's nomination is cleared. */
   | { readonly kind: 'useless'; readonly message: string }
 
 const notHelpful = unresolvable('DefaultPreemption', 'Preemption is not helpful for scheduling')
@@ -27,7 +27,7 @@ export function findPreemption(run: DryRun, options: PreemptionOptions, random: 
   return { kind: 'useless', message: `preemption: ${fitMessage({ nodeCount: all.length, statuses: all })}` }
 }
 
-/** Upstream looks at a share of the nodes from a random one on, and at least until one is found that breaks no budget. */
+/** Like upstream, searches from a random offset until it has enough candidates, including one that violates no PDB. */
 function dryRuns(run: DryRun, slots: readonly number[], options: PreemptionOptions, random: Random) {
   const share = Math.floor((slots.length * options.minCandidateNodesPercentage) / 100)
   const enough = Math.min(slots.length, Math.max(share, options.minCandidateNodesAbsolute))
@@ -51,7 +51,7 @@ function ineligibility({ pod, failure, snapshot }: DryRun, nominatedNode: string
   if (pod.pod.spec?.preemptionPolicy === 'Never') return 'not eligible due to preemptionPolicy=Never.'
   const slot = nominatedNode === '' ? undefined : snapshot.nodes.slotOf(nominatedNode)
   if (slot === undefined) return undefined
-  // The node has become hopeless meanwhile: the pod need not wait for its victims there.
+  // The nominated node can no longer fit the pod, so there is no reason to wait for its victims.
   if (failure.statuses[slot]?.code === 'unresolvable') return undefined
   const leaving = snapshot.nodes.pods[slot]?.some((other) => other.priority < pod.priority && isLeavingForAnother(other))
   return leaving ? 'not eligible due to a terminating pod on the nominated node.' : undefined

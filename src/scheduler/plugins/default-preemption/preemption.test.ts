@@ -10,7 +10,7 @@ import { findPreemption } from './find.js'
 const half = { requests: { cpu: '2' } }
 const preemptor = pod('preemptor', { priority: 100, ...half })
 
-/** "node: victims", or the message. */
+/** Returns "node: victims", or the failure message. */
 function preempt(cluster: TestCluster, of: Pod, budgets: readonly PodDisruptionBudget[] = [], nominated = ''): string {
   const result = cluster.result(of)
   if (result.kind !== 'none') return result.kind
@@ -28,7 +28,7 @@ const started = (name: string, priority: number, startTime: string, more: Partia
 })
 
 describe('preemption', () => {
-  it('takes as few as needed, the least important first, and leaves the cluster as it was', () => {
+  it('selects the fewest and least important victims without changing the cache', () => {
     const cluster = new TestCluster([node('a')])
     cluster.runs('a', pod('low', { priority: 1, ...half }))
     cluster.runs('a', pod('lower', { priority: 0, ...half }))
@@ -37,20 +37,20 @@ describe('preemption', () => {
     expect(preempt(cluster, preemptor)).toBe('a: lower')
   })
 
-  it('takes of equals that never said when they started the one that came first', () => {
+  it('selects the first of equal pods that have no start time', () => {
     const cluster = new TestCluster([node('a')])
     for (const name of ['first', 'second']) cluster.runs('a', pod(name, { priority: 1, ...half }))
     expect([preempt(cluster, preemptor), preempt(cluster, preemptor)]).toEqual(['a: first', 'a: first'])
   })
 
-  it('prefers the node whose most important victim matters least, then the smaller sum, then fewer victims', () => {
+  it('prefers the node whose highest-priority victim has the lowest priority', () => {
     const cluster = new TestCluster([node('a'), node('b'), node('c')])
     cluster.runs('a', pod('a1', { priority: 5, requests: { cpu: '4' } }))
     cluster.runs('b', pod('b1', { priority: 3, requests: { cpu: '3' } }))
     cluster.runs('b', pod('b2', { priority: 3, requests: { cpu: '1' } }))
     cluster.runs('c', pod('c1', { priority: 3, requests: { cpu: '2' } }))
     cluster.runs('c', pod('c2', { priority: 2, requests: { cpu: '2' } }))
-    // Of b only the large one must go, of c both would be more: the victims are b1 (3) or c2 (2).
+    // The victim on b is b1 (priority 3), and the victim on c is c2 (priority 2).
     expect(preempt(cluster, preemptor)).toBe('c: c2')
   })
 
@@ -75,7 +75,7 @@ describe('preemption', () => {
     expect(preempt(cluster, preemptor, [budget])).toBe('a: db')
   })
 
-  it('is not for pods that may not, and not while victims are leaving the nominated node', () => {
+  it('is skipped with preemptionPolicy Never, or while victims terminate on the nominated node', () => {
     const cluster = new TestCluster([node('a')])
     cluster.runs('a', pod('low', { priority: 1, requests: { cpu: '4' } }))
     const meek = pod('meek', { priority: 100, preemptionPolicy: 'Never', ...half })
@@ -95,7 +95,7 @@ describe('preemption', () => {
     )
   })
 
-  it('sees anti-affinity end with the pod that holds it', () => {
+  it('evicts a pod whose anti-affinity blocks the preemptor', () => {
     const cluster = new TestCluster([node('a')])
     const shy = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'web' } } }
     const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [shy] } }

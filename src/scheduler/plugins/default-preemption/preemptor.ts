@@ -1,4 +1,4 @@
-/** Takes the victims of a preemption away: marks each with the reason, deletes it, says so. */
+/** Evicts preemption victims. It sets the DisruptionTarget condition, deletes the pod and records an event. */
 import type { Pod, PodCondition } from '../../../api/types/core-v1.js'
 import { hasReason } from '../../../api/status.js'
 import { type Clock, timestamp } from '../../../base/clock.js'
@@ -17,7 +17,7 @@ export interface PreemptorDeps {
   readonly events: ActionRecorder
 }
 
-/** Gives back whether all of them are gone or going. Never throws. */
+/** Returns whether all victims are deleted or terminating. Never throws. */
 export async function evict(victims: readonly PodInfo[], preemptor: PodInfo, node: string, deps: PreemptorDeps): Promise<boolean> {
   const outcomes = await Promise.all(victims.map((victim) => evictOne(victim, preemptor, node, deps)))
   return outcomes.every(Boolean)
@@ -46,7 +46,7 @@ async function evictOne(
     }
     await pods.delete(namespace, name, { preconditions: { uid } })
   } catch (error) {
-    // Gone already, or another pod under its name.
+    // The pod was already deleted, or replaced by one with the same name.
     if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) return true
     logger.warn('Failed to preempt a pod', { pod: victim.key, preemptor: preemptor.key, error: messageOf(error) })
     return false

@@ -29,7 +29,7 @@ const chosen = (of: ResourceClaim, on: DeviceWorld) =>
 
 describe('devices for a claim', () => {
   const two = [slice('a', [gpu('g0', 'small'), gpu('g1', 'big')])]
-  it('are free ones that the node reaches, as many as are asked for', () => {
+  it('are free, accessible from the node, and as many as requested', () => {
     expect(chosen(wants(2), world(two))).toEqual(['r=g0', 'r=g1'])
     expect(chosen(wants(1), world(two, ['gpu.test/a/g0']))).toEqual(['r=g1'])
     expect(chosen(wants(2), world(two, ['gpu.test/a/g0']))).toBeUndefined()
@@ -45,12 +45,12 @@ describe('devices for a claim', () => {
       /claim n\/c: selector #0: .*no such key/,
     )
   })
-  it('come from whole pools and have no taint', () => {
+  it('come from complete pools and have no taint', () => {
     const halfPool = { pool: { name: 'a', generation: 1, resourceSliceCount: 2 } }
     expect(chosen(wants(1), world([slice('a', [gpu('g0', 'small')], halfPool)]))).toBeUndefined()
     expect(chosen(wants(1), world([slice('a', [gpu('g0', 'x', { taints: [{ key: 'k', effect: 'NoSchedule' }] })])]))).toBeUndefined()
   })
-  it('may be of the second choice, and all alike', () => {
+  it('follow firstAvailable and matchAttribute', () => {
     const [small, big] = ['small', 'big'].map((model) => [{ cel: { expression: `device.attributes['gpu.test'].model == '${model}'` } }])
     const firstAvailable = [
       { name: 'two-big', deviceClassName: 'gpu', count: 2, ...(big ? { selectors: big } : {}) },
@@ -64,7 +64,7 @@ describe('devices for a claim', () => {
     expect(chosen(claim(alike), world(two))).toBeUndefined()
     expect(chosen(claim(alike), world([slice('a', [gpu('g0', 'x'), gpu('g1', 'y'), gpu('g2', 'x')])]))).toEqual(['r=g0', 'r=g2'])
   })
-  it('that are cut out of one share its counters', () => {
+  it('consume the shared counters of a partitioned device', () => {
     const counters = (value: string) => ({ memory: { value } })
     const part = (name: string) => gpu(name, 'x', { consumesCounters: [{ counterSet: 'card', counters: counters('40Gi') }] })
     const shared = slice('a', [], {
@@ -75,7 +75,7 @@ describe('devices for a claim', () => {
     expect(chosen(wants(2), world([shared, parts]))).toEqual(['r=p0', 'r=p1'])
     expect(chosen(wants(3), world([shared, parts]))).toBeUndefined()
   })
-  it('may be shared by several, each taking its part (KEP-5075)', () => {
+  it('can be shared by consumable capacity (KEP-5075)', () => {
     const requestPolicy = { default: '1Gi', validRange: { min: '1Gi', step: '2Gi' } }
     const shared = gpu('g0', 'x', { allowMultipleAllocations: true, capacity: { memory: { value: '8Gi', requestPolicy } } })
     const part = (memory?: string): ResourceClaim =>
@@ -89,7 +89,7 @@ describe('devices for a claim', () => {
     expect(chosen(part('8Gi'), world([whole]))).toEqual(['r=g0'])
     expect(chosen(part('9Gi'), world([whole]))).toBeUndefined()
   })
-  it('that must be prepared are the last choice, and hold the claim to the node (KEP-5007)', () => {
+  it('with binding conditions are the last choice, and can bind the claim to the node (KEP-5007)', () => {
     const slow = gpu('g0', 'x', { bindingConditions: ['ready'], bindingFailureConditions: ['broken'], bindsToNode: true })
     const pool = (name: string) => ({ nodeName: undefined, allNodes: true, pool: { name, generation: 1, resourceSliceCount: 1 } })
     const slices = [slice('a', [slow], pool('1')), slice('b', [gpu('g1', 'x')], pool('2'))] as ResourceSlice[]
@@ -98,14 +98,14 @@ describe('devices for a claim', () => {
     expect(allocation?.devices?.results?.[0]).toMatchObject({ bindingConditions: ['ready'], bindingFailureConditions: ['broken'] })
     expect(allocation?.nodeSelector?.nodeSelectorTerms[0]?.matchFields?.[0]?.values).toEqual(['a'])
   })
-  it('are all of them, as soon as it is known which', () => {
+  it('are allocated in All mode only if every pool is complete', () => {
     const all = (constraints: DeviceClaim['constraints'] = []) =>
       claim({ requests: [{ name: 'r', exactly: { deviceClassName: 'gpu', allocationMode: 'All' } }], constraints })
     expect(chosen(all(), world(two))).toEqual(['r=g0', 'r=g1'])
     expect(chosen(all(), world(two, ['gpu.test/a/g0']))).toBeUndefined()
     const half = [slice('a', [gpu('g0', 'x')], { pool: { name: 'a', generation: 1, resourceSliceCount: 2 } })]
     expect(() => chosen(all(), world(half))).toThrow('asks for all devices, but resource pool gpu.test/a is currently being updated')
-    // What devices share is of every node, wherever they are: they may come to be on this one.
+    // A pool with shared counters affects every node, because its missing slices could be for any of them.
     const shared = slice('b', [], {
       ...half[0]?.spec,
       nodeName: 'b',
@@ -114,15 +114,15 @@ describe('devices for a claim', () => {
     expect(() => chosen(all(), world([...two, shared]))).toThrow('asks for all devices')
     expect(() => chosen(all([{ matchAttribute: 'gpu.test/model' }]), world(two))).toThrow('a claim constraint would not be satisfied')
   })
-  it('are asked for their attributes no sooner than need be', () => {
+  it('are matched against selectors lazily', () => {
     const mixed = [slice('a', [gpu('g0', 'big'), { name: 'g1' }])]
     const big = "device.attributes['gpu.test'].model == 'big'"
     expect(chosen(wants(1, big), world(mixed))).toEqual(['r=g0'])
     expect(() => chosen(wants(2, big), world(mixed))).toThrow('no such key')
-    // Even where there are too few in any case.
+    // The error is reported even if there are too few devices anyway.
     expect(() => chosen(wants(3, big), world(mixed))).toThrow('no such key')
   })
-  it('come from no pool that contradicts itself', () => {
+  it('do not come from an invalid pool', () => {
     expect(chosen(wants(1), world([slice('a', [gpu('g0', 'x'), gpu('g0', 'y')])]))).toBeUndefined()
     const uncounted = gpu('g0', 'x', { consumesCounters: [{ counterSet: 'none', counters: { memory: { value: '1' } } }] })
     expect(chosen(wants(1), world([slice('a', [uncounted])]))).toBeUndefined()

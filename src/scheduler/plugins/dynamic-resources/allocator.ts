@@ -1,6 +1,6 @@
 /**
- * Finds devices on one node for all claims of a pod at once: tries one device after the other and goes back where it cannot go on,
- * so that a solution is found when there is one. Pure but for the names of shares.
+ * Allocates devices on one node for all of a pod's ResourceClaims, with an exhaustive backtracking search. Its only side effect is
+ * generating share IDs.
  */
 import { quantityValue } from '../../../api/quantity.js'
 import { toleratesDeviceTaint } from '../../../api/selectors/device.js'
@@ -23,29 +23,29 @@ import { isSelected } from './selectors.js'
 
 export interface DeviceWorld {
   readonly slices: readonly ResourceSlice[]
-  /** Ids of devices that claims have already, each for itself. */
+  /** The IDs of the devices that are allocated exclusively. */
   readonly allocated: ReadonlySet<string>
-  /** What claims have of the devices that they share, by device. */
+  /** The capacity that each existing share consumes, by device ID. */
   readonly shares: ReadonlyMap<string, readonly Capacities[]>
   newShareId(): string
   classOf(name: string): DeviceClass | undefined
 }
 
-/** Devices that one claim may have (the API's limit). */
+/** The API's limit on devices per ResourceClaim. */
 const devicesMax = 32
-/** Devices looked at for one node before it is given up: a claim can be written so that every combination would be tried. */
+/** Limits the search on one node, because a ResourceClaim can force it to try every combination. */
 const stepsMax = 100_000
 
 interface Wanted extends ExactDeviceRequest {
   readonly name: string
 }
 
-/** What a request asks for: one thing, or alternatives, the preferred first. */
+/** Returns a request's alternatives in order of preference. An `exactly` request has one. */
 export function wantedBy({ name, exactly, firstAvailable = [] }: DeviceRequest): Wanted[] {
   return exactly ? [{ ...exactly, name }] : firstAvailable.map((each) => ({ ...each, name: `${name}/${each.name}` }))
 }
 
-/** undefined: not on this node. Throws an Error when a claim or class is at fault, whatever the node. */
+/** Returns the allocations, or undefined if the node cannot satisfy the claims. Throws if a ResourceClaim or DeviceClass is invalid. */
 export function allocate(claims: readonly ResourceClaim[], node: Node, world: DeviceWorld): AllocationResult[] | undefined {
   return new Allocation(claims, poolsFor(world.slices, node), world, node.metadata.name ?? '').run()
 }
@@ -57,9 +57,9 @@ class Allocation {
   readonly #chosen: ChosenDevice[][]
   readonly #node: string
   readonly #devices: readonly PooledDevice[]
-  /** By request that asks for all: what it means. */
+  /** The matching devices for each request with allocationMode All. */
   readonly #all = new Map<string, readonly PooledDevice[]>()
-  /** By request and device: what the expressions say. */
+  /** The cached CEL selector results, by request and device. */
   readonly #selected = new Map<string, boolean>()
   #steps = 0
 
@@ -78,7 +78,7 @@ class Allocation {
     return this.#claims.map((claim, i) => allocationOf(claim, this.#chosen[i] as ChosenDevice[], this.#node))
   }
 
-  /** Finds out first what "all devices" means: nothing is allocated while that is unknown. */
+  /** Resolves the requests with allocationMode All before the search, and checks the claim's device limit. */
   #checkSize(claimIndex: number): void {
     let least = 0
     for (const request of this.#claims[claimIndex]?.spec.devices?.requests ?? [])
@@ -107,7 +107,7 @@ class Allocation {
     if (!claim) return true
     const request = claim.spec.devices?.requests?.[requestIndex]
     if (!request) return this.#request(claimIndex + 1, 0)
-    // Alternatives in the order of their owner's preference.
+    // Try the alternatives in order of preference.
     return wantedBy(request).some((wanted) => this.#serve(claimIndex, wanted, () => this.#request(claimIndex, requestIndex + 1)))
   }
 
@@ -124,7 +124,10 @@ class Allocation {
     return found
   }
 
-  /** What the request says of the device itself. Asked of no more devices than need be: an expression may fail on one. */
+  /**
+   * Returns whether the device matches the request's selectors and capacity. It is evaluated lazily, because an expression can fail on a
+   * device that is not needed.
+   */
   #fits(claimIndex: number, candidate: PooledDevice, wanted: Wanted): boolean {
     const key = `${claimIndex}/${wanted.name}/${candidate.id}`
     let selected = this.#selected.get(key)
@@ -137,12 +140,12 @@ class Allocation {
     return selected && capacityFor(candidate.device, wanted.capacity?.requests, this.#sharesOf(candidate.id)) !== undefined
   }
 
-  /** Takes `count` more of the devices, from the place `from` on: their order does not matter. */
+  /** Allocates `count` more devices, starting at the index `from` to avoid trying permutations. */
   #take(serving: Serving, count: number, from: number): boolean {
     const { claimIndex, wanted, devices, all, next } = serving
     if (count === 0) return next()
     const chosen = this.#chosen[claimIndex] as ChosenDevice[]
-    // Also where too few are left: an expression that fails on one of them is to be told.
+    // Continue even if too few devices remain, so that a failing expression is still reported.
     for (let i = from; i < devices.length; i++) {
       if (++this.#steps > stepsMax) throw new Error('too many combinations of devices to try')
       const device = devices[i] as PooledDevice
@@ -154,22 +157,22 @@ class Allocation {
         if (this.#take(serving, count - 1, i + 1)) return true
         chosen.pop()
       }
-      // All means this one too.
+      // With allocationMode All, no device can be skipped.
       if (all) return false
     }
     return false
   }
 
-  /** undefined: the claim cannot have it. Else its share, when others may have one too. */
+  /** Returns undefined if the device cannot be allocated to the claim. For a shareable device, the result includes the claim's share. */
   #share(claimIndex: number, candidate: PooledDevice, wanted: Wanted): Pick<ChosenDevice, 'share'> | undefined {
     const { id, device } = candidate
     const own = this.#chosen[claimIndex] as ChosenDevice[]
     const has = (chosen: readonly ChosenDevice[]) => chosen.some((each) => each.id === id && !each.share)
-    // An administrator looks at devices that others use, at each once.
+    // Admin access can use devices that are allocated to others, but each only once per claim.
     if (wanted.adminAccess ? has(own) : this.#world.allocated.has(id) || this.#chosen.some(has)) return undefined
     if (!this.#fits(claimIndex, candidate, wanted) || !isTolerated(device, wanted)) return undefined
     const shares = device.allowMultipleAllocations ? this.#sharesOf(id) : undefined
-    // Its counters are taken once, with the first share.
+    // Only the first share of a device consumes its counters.
     if (!shares?.length && !this.#hasCounters(candidate)) return undefined
     const { constraints = [] } = this.#claims[claimIndex]?.spec.devices ?? {}
     if (!constraints.every((constraint) => keepsConstraint(constraint, wanted.name, candidate, own))) {
@@ -187,7 +190,7 @@ class Allocation {
     return [...(this.#world.shares.get(id) ?? []), ...chosen]
   }
 
-  /** Devices cut out of one share what it has (KEP-4815). */
+  /** Returns whether the pool's shared counters have enough left for a partitioned device (KEP-4815). */
   #hasCounters({ device, pool }: PooledDevice): boolean {
     const sets = new Map(pool.slices.flatMap(({ spec }) => (spec.sharedCounters ?? []).map((set) => [set.name, set.counters] as const)))
     return (device.consumesCounters ?? []).every(({ counterSet, counters }) =>
@@ -225,7 +228,7 @@ interface Serving {
   readonly next: () => boolean
 }
 
-/** All devices of a constraint's requests have one value of its attribute, or each another. */
+/** Returns whether adding the device satisfies a matchAttribute or distinctAttribute constraint. */
 function keepsConstraint(
   { requests, matchAttribute, distinctAttribute }: DeviceConstraint,
   request: string,
@@ -241,11 +244,11 @@ function keepsConstraint(
     .filter((each) => concerns(each.request))
     .map((each) => [each.request.split('/')[0], attributeOf(each, attribute)] as const)
   if (matchAttribute) return others.every(([, other]) => other === value)
-  // Upstream remembers one value of each request: the last.
+  // Like upstream, compare only with the last value of each request.
   return [...new Map(others).values()].every((other) => other !== value)
 }
 
-/** As text, so that two can be compared. A name without a domain is of the driver's. */
+/** Returns an attribute as JSON for comparison. A name without a domain belongs to the driver's domain. */
 function attributeOf({ device, slice }: PooledDevice, name: string): string | undefined {
   const { attributes = {} } = device
   const [domain, id = ''] = name.split('/')

@@ -16,13 +16,13 @@ const claim = (...types: string[]): ResourceClaim => ({
   },
 })
 
-describe('devices that must be prepared', () => {
-  it('are when their driver says so', () => {
+describe('devices with binding conditions', () => {
+  it('are ready when their driver sets the conditions', () => {
     expect(isPrepared(claim())).toBe(false)
     expect(isPrepared(claim('ready'))).toBe(true)
     expect(() => isPrepared(claim('ready', 'broken'))).toThrow('device binding failed')
   })
-  it('are given up once the driver gave up, or took too long', () => {
+  it('are abandoned after a failure condition or a timeout', () => {
     const startMs = Date.parse('2026-01-01T00:00:00Z')
     expect(isLost(claim(), startMs + 5, 10)).toBe(false)
     expect(isLost(claim(), startMs + 15, 10)).toBe(true)

@@ -1,13 +1,13 @@
-/** Devices that must be prepared before a pod is bound to their node: their drivers say when, in the claim's status (KEP-5007). */
+/** Evaluates device binding conditions, which a driver must set in the ResourceClaim's status before the pod is bound (KEP-5007). */
 import type { DeviceRequestAllocationResult, ResourceClaim } from '../../../api/types/resource-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 
-/** Some of its devices have to be prepared, or had to be. */
+/** Returns whether any allocated device has binding conditions. */
 export function hasConditions({ status }: ResourceClaim): boolean {
   return status?.allocation?.devices?.results?.some(({ bindingConditions }) => bindingConditions?.length) ?? false
 }
 
-/** Throws when a driver says that a device cannot be prepared. */
+/** Returns whether all binding conditions are True. Throws if a failure condition is True. */
 export function isPrepared({ metadata, status }: ResourceClaim): boolean {
   const results = status?.allocation?.devices?.results ?? []
   return results.every((result) => {
@@ -31,7 +31,7 @@ function isSame(
   return a.driver === b.driver && a.pool === b.pool && a.device === b.device && a.shareID === b.shareID
 }
 
-/** It failed, or takes too long: other devices are to be found. */
+/** Returns whether device binding failed or timed out, so that the claim needs a new allocation. */
 export function isLost(claim: ResourceClaim, nowMs: number, timeoutMs: number): boolean {
   try {
     const since = claim.status?.allocation?.allocationTimestamp

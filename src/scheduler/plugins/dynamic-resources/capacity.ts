@@ -1,13 +1,13 @@
-/** What several claims take of one device that they share (KEP-5075). Pure. */
+/** Computes the capacity that ResourceClaims consume on a shared device (KEP-5075). */
 import { addAmounts, type Amount, amountOf, compareAmounts, formatAmount } from '../../../api/resource-usage/amount.js'
 import type { CapacityRequestPolicy, Device, DeviceCapacity } from '../../../api/types/resource-v1.js'
 
-/** By name of the capacity. */
+/** Quantities by capacity name. */
 export type Capacities = Readonly<Record<string, string>>
 
 /**
- * What a request takes of each capacity of a device of which `used` is taken already. undefined: the device does not have it, does not
- * have enough left, or does not give it in such portions.
+ * Returns how much of each capacity a request consumes. Returns undefined if the device lacks a capacity, has too little left after `used`,
+ * or does not allow the amount.
  */
 export function capacityFor(
   { capacity = {} }: Device,
@@ -26,7 +26,7 @@ export function capacityFor(
   return taken
 }
 
-/** Rounded up to what the device gives; all of it, or the policy's default, when the request says nothing. */
+/** Rounds a request up to an amount that the policy allows. A missing request gets the policy's default, or else the full capacity. */
 function portionFor(requested: string | undefined, { requestPolicy, value }: DeviceCapacity): Amount {
   if (requested === undefined) return amountOf(requestPolicy?.default ?? value)
   const wanted = amountOf(requested)

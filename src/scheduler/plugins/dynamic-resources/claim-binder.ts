@@ -1,4 +1,4 @@
-/** Writes what was chosen for the claims of pods, and waits until the devices are prepared. */
+/** Writes the allocations and reservations of a pod's ResourceClaims, and waits for their binding conditions. */
 import { keyOf } from '../../../api/object.js'
 import type { AllocationResult, ResourceClaim } from '../../../api/types/resource-v1.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
@@ -12,9 +12,9 @@ import type { ExtendedClaim } from './extended-claim.js'
 
 export interface ReservedClaim {
   readonly claim: ResourceClaim
-  /** undefined: it has devices already, and is only to be reserved. */
+  /** Undefined if the claim is already allocated and only needs a reservation. */
   readonly allocation: AllocationResult | undefined
-  /** It is to be made first. */
+  /** Set for an extended resource claim, which must be created first. */
   readonly extended?: ExtendedClaim
 }
 
@@ -25,7 +25,7 @@ interface WrittenClaim {
 
 interface Reserved {
   readonly claims: readonly ReservedClaim[]
-  /** Those that the API server has taken so far, as it has them. */
+  /** The claims written so far, as the API server returned them. */
   readonly written: WrittenClaim[]
 }
 
@@ -52,12 +52,12 @@ export class ClaimBinder {
     for (const { claim, allocation } of claims) if (allocation) this.#devices.assume(claim, allocation)
   }
 
-  /** Takes back what has been written too: the next attempt may find another node, or none. */
+  /** Undoes the reservations, including written ones, because the next attempt may choose another node or fail. */
   unreserve(pod: PodInfo): void {
     const { claims, written } = this.#byPod.get(pod) ?? { claims: [], written: [] }
     this.#byPod.delete(pod)
     const uids = new Set(written.map(({ claim }) => claim.metadata.uid))
-    // What is written has its devices until the watch shows otherwise.
+    // A written claim keeps its assumed allocation until the watch catches up.
     for (const { claim } of claims) if (!uids.has(claim.metadata.uid)) this.#devices.forget(claim)
     const { client, logger } = this.#deps
     for (const { claim, isExtended } of written) {
@@ -75,7 +75,7 @@ export class ClaimBinder {
 
   async #bind(pod: PodInfo, { claims, written }: Reserved, node: string, signal: AbortSignal): Promise<void> {
     for (const each of claims) await this.#write(pod, each, written)
-    // The lister may not show yet what was written a moment ago.
+    // The cache may not include these writes yet.
     const current = ({ claim }: WrittenClaim) => {
       const shown = this.#devices.claims.lister.get(keyOf(claim))
       return shown?.status?.allocation ? shown : claim
@@ -100,13 +100,13 @@ export class ClaimBinder {
       return
     }
     const created = await this.#create(claim, allocation, extended)
-    // From here on there is something to take back, whatever becomes of the rest.
+    // Record the claim now, so that `unreserve` deletes it if a later step fails.
     const place = written.push({ claim: created, isExtended: true }) - 1
     written[place] = { claim: await writeClaim(created, allocation, pod, this.#deps), isExtended: true }
     await tellPod(pod, extended, created, client)
   }
 
-  /** Its devices stay taken under the uid that the API server gave it. */
+  /** Creates the extended resource claim, and moves its assumed allocation to the UID that the API server assigned. */
   async #create(claim: ResourceClaim, allocation: AllocationResult | undefined, extended: ExtendedClaim): Promise<ResourceClaim> {
     const created = await createClaim(extended, this.#deps.client).catch((error: unknown) => {
       throw new QuorateError('ClaimNotCreated', `create claim for extended resources ${claim.metadata.namespace}/: ${messageOf(error)}`)

@@ -1,4 +1,4 @@
-/** What is written into claims: allocations and reservations before their pod is bound, and how they are taken back. */
+/** Writes and undoes the allocations and reservations of ResourceClaims. */
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { AllocationResult, ResourceClaim } from '../../../api/types/resource-v1.js'
 import { hasReason } from '../../../api/status.js'
@@ -12,7 +12,7 @@ import type { ExtendedClaim } from './extended-claim.js'
 
 const triesMax = 5
 
-/** `allocation` is undefined for a claim that has devices already, and is only to be reserved. Gives back the claim as it is then. */
+/** Reserves the claim for the pod and returns the updated claim. `allocation` is undefined if the claim is already allocated. */
 export async function writeClaim(
   claim: ResourceClaim,
   allocation: AllocationResult | undefined,
@@ -51,7 +51,7 @@ export async function deallocate(claim: ResourceClaim, client: Client): Promise<
   await client.resource<ResourceClaim>(resources.resourceClaims).updateStatus({ ...claim, status })
 }
 
-/** The devices stay with the claim: only the pod does not use them after all. */
+/** Removes the pod from status.reservedFor. The claim keeps its allocation. */
 export async function withdrawReservation({ metadata }: ResourceClaim, pod: PodInfo, client: Client): Promise<void> {
   const body = { metadata: { uid: metadata.uid }, status: { reservedFor: [{ $patch: 'delete', uid: pod.uid }] } }
   await client
@@ -59,20 +59,20 @@ export async function withdrawReservation({ metadata }: ResourceClaim, pod: PodI
     .patch(metadata.namespace ?? '', metadata.name ?? '', { type: 'strategic', body }, { subresource: 'status' })
 }
 
-/** The name and uid that a claim has in memory are not its own. */
+/** Creates an extended resource claim, without its placeholder name and UID. */
 export async function createClaim({ claim }: ExtendedClaim, client: Client): Promise<ResourceClaim> {
   const { name: _, uid: _uid, ...metadata } = claim.metadata
   return client.resource<ResourceClaim>(resources.resourceClaims).create({ ...claim, metadata })
 }
 
-/** Tells the kubelet which request of the claim serves which container. */
+/** Writes the mapping from containers to device requests to the pod's status, for the kubelet. */
 export async function tellPod(pod: PodInfo, { mappings }: ExtendedClaim, claim: ResourceClaim, client: Client): Promise<void> {
   const extendedResourceClaimStatus = { requestMappings: mappings, resourceClaimName: claim.metadata.name }
   const body = { metadata: { uid: pod.uid }, status: { extendedResourceClaimStatus } }
   await client.resource<Pod>(resources.pods).patch(pod.namespace, pod.name, { type: 'strategic', body }, { subresource: 'status' })
 }
 
-/** With its devices, which nobody uses yet. One that is gone is as good. */
+/** Removes the finalizer from an unused claim and deletes it. A missing claim is ignored. */
 export async function deleteClaim({ metadata }: ResourceClaim, client: Client): Promise<void> {
   const claims = client.resource<ResourceClaim>(resources.resourceClaims)
   const { namespace = '', name = '', uid } = metadata

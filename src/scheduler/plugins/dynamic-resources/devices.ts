@@ -1,6 +1,5 @@
 /**
- * The devices of a cluster and who has them. One for all profiles and plugins of a scheduler: what one has chosen is taken for the others
- * too, before the watch shows it.
+ * Tracks the cluster's devices and allocations. All profiles and plugins share one instance, so they see each other's pending allocations.
  */
 import { newest } from '../../../api/newest.js'
 import { resourcesOfClass } from '../../../api/pods/extended-resources.js'
@@ -15,7 +14,7 @@ import { ownerOfExtendedClaim } from './extended-claim.js'
 import { deviceId, poolsFor } from './pools.js'
 import { isSelected } from './selectors.js'
 
-/** The class whose devices stand for an extended resource (KEP-5004), of several the newest; undefined: none does. */
+/** Returns the newest DeviceClass that provides an extended resource, if any (KEP-5004). */
 export type ClassOfResource = (resource: string) => DeviceClass | undefined
 
 export interface DeviceCount {
@@ -39,7 +38,7 @@ export class Devices {
   readonly #slices: Informer<ResourceSlice>
   readonly #taintRules: Informer<DeviceTaintRule>
   readonly #random: Random
-  /** By claim: chosen, and not yet shown by the watch. */
+  /** The allocations that the watch has not confirmed yet, by claim UID. */
   readonly #pending = new Map<string, AllocationResult>()
 
   constructor({ claims, classes, slices, taintRules }: DeviceInformers, random: Random) {
@@ -79,7 +78,7 @@ export class Devices {
     return this.claims.lister.by(ownerIndex, podUid)[0]
   }
 
-  /** What there is to give at this moment. */
+  /** Returns a snapshot of the devices and their allocations. */
   world(): DeviceWorld {
     const allocations = [...this.claims.lister.list().map(({ status }) => status?.allocation), ...this.#pending.values()]
     const results = allocations.flatMap((allocation) => allocation?.devices?.results ?? []).filter(({ adminAccess }) => !adminAccess)
@@ -99,7 +98,7 @@ export class Devices {
     }
   }
 
-  /** Counts the devices that stand for an extended resource, node by node. undefined: none do. */
+  /** Returns a function that counts a node's devices for an extended resource, or undefined if no DeviceClass provides it. */
   counter(resource: string): ((node: Node) => DeviceCount) | undefined {
     const deviceClass = this.classOf(resource)
     if (!deviceClass) return undefined

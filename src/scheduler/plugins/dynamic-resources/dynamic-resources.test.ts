@@ -68,7 +68,7 @@ describe('extended resources that are devices (KEP-5004)', () => {
     }
   }
 
-  it('makes a claim for the pod, and says in its status what of it is for which container', async () => {
+  it('creates a ResourceClaim and records the container mappings in the pod status', async () => {
     const { run, scheduled, claims } = await start(1)
     await run('p', { 'deviceclass.resource.kubernetes.io/gpu': '1' })
     const { metadata, status } = await scheduled('p', 'b')
@@ -90,14 +90,14 @@ describe('extended resources that are devices (KEP-5004)', () => {
     })
   })
 
-  it('makes none where the node counts the resource itself', async () => {
+  it('creates no claim if the node has the resource in its allocatable', async () => {
     const { run, scheduled, claims } = await start(0, { [gpu]: '1' })
     await run('p', { [gpu]: '1' })
     await scheduled('p', 'a')
     expect(await claims()).toEqual([])
   })
 
-  it('removes a claim that the scheduler before has left, and begins anew', async () => {
+  it('replaces a claim that a previous scheduler left behind', async () => {
     const { scheduled, claims } = await start(1, {}, async (client) => {
       await createPod(client, asking('p', { [gpu]: '1' }))
       const { metadata } = await client.resource<Pod>(resources.pods).get('default', 'p')

@@ -1,7 +1,6 @@
 /**
- * Lets a pod with ResourceClaims only where devices for them are (KEP-4381): those that the claims have already, or free ones of the
- * drivers' ResourceSlices, which are written into the claims before the pod is bound. Extended resources that a node does not count itself
- * may be such devices too: a pod gets a claim for them (KEP-5004).
+ * Restricts a pod to the nodes where its ResourceClaims are allocated or can be allocated from ResourceSlices (KEP-4381). It writes the
+ * allocations before the pod is bound. It also creates a claim for extended resources that DRA devices provide (KEP-5004).
  */
 import { nodeSelectorMatcher, type NodeMatcher } from '../../../api/selectors/node.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
@@ -28,16 +27,16 @@ const notHere = unresolvable(name, 'resourceclaim not available on the node')
 const noDevices = unresolvable(name, 'cannot allocate all claims')
 const noResource = unresolvable(name, 'cannot fit resource')
 const staleClaim = unresolvable(name, 'cannot schedule extended resource claim')
-/** Pods that may share a claim (the API's limit). */
+/** The API's limit on consumers per ResourceClaim. */
 const consumersMax = 256
-/** Alternatives of one request (the API's limit): the first of so many scores most. */
+/** The API's limit on firstAvailable alternatives. It is also the score of the first alternative. */
 const alternativesMax = 8
 
 export interface DynamicResourcesArgs {
   readonly bindingTimeout?: string
 }
 
-/** What a node would give to a pod: allocations of its open claims, at last of the one for its extended resources. */
+/** A node's allocations for the pod's unallocated claims. The one for the extended resource claim comes last. */
 interface Offer {
   readonly allocations: readonly AllocationResult[]
   readonly extended: ExtendedClaim | undefined
@@ -48,7 +47,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
   const timeoutMs = parseDurationMs(bindingTimeout) ?? 0
   const binder = new ClaimBinder(devices, deps, timeoutMs)
   const claims = devices.claims.lister
-  /** By node, for the pod of this cycle. */
+  /** The allocations found in the current cycle, by slot. */
   const found = new Map<number, Offer>()
   const wantsDevices = ({ requests }: PodInfo) => requests.scalars !== undefined && [...requests.scalars.keys()].some(devices.classOf)
 
@@ -62,7 +61,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
     return unknown && `request ${unknown.name}: device class ${unknown.deviceClassName} does not exist`
   }
 
-  /** Devices were given back, or the pod's own claim was made or has another status. */
+  /** Requeue the pod if any claim was deallocated, or if one of its claims was created or changed status. */
   const claimChanged = aboutObject<ResourceClaim>((pod, { metadata, status }, before) => {
     const own = claimsOf(pod, claims)
     if (isStatus(own)) return false
@@ -104,7 +103,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
         const fault = faultOf(claim, pod)
         if (fault) return unresolvable(name, fault)
       }
-      // Left by an attempt that failed, perhaps of a scheduler that is gone: what it has may be wrong by now.
+      // An existing claim is left over from a failed attempt, possibly by another scheduler, and its allocation may be stale.
       if (isExtended && devices.extendedClaimOf(pod.uid)) return { filter: (set) => set.keep(() => staleClaim) }
       const extendedOn = isExtended ? extendedClaims(pod, devices.classOf, random.uuid()) : undefined
       const places = own.flatMap(({ status }): NodeMatcher[] => {
@@ -138,12 +137,12 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       return true
     },
     postFilter(pod, { preFilter, statuses }) {
-      // Rejected before it got here: upstream's plugin finds no notes of its own and ends with these words.
+      // Another plugin rejected the pod in PreFilter. Upstream's plugin then has no cycle state and fails with this message.
       if (preFilter && preFilter.plugin !== name) return { message: 'not found', isLast: true }
       const own = claimsOf(pod, claims)
       const isExtended = wantsDevices(pod)
       if (preFilter || isStatus(own) || (own.length === 0 && !isExtended)) return { message: 'no new claims to deallocate', isLast: false }
-      // Devices on a node that does not take the pod are given back, so that others can be found.
+      // Deallocate a claim that ties the pod to an unsuitable node, so that it can be allocated elsewhere.
       const unused = statuses.includes(notHere) ? own.find((claim) => isFree(claim, pod)) : undefined
       const left = isExtended ? devices.extendedClaimOf(pod.uid) : undefined
       const freed = unused ?? left
@@ -178,7 +177,7 @@ function tryAllocate(claims: readonly ResourceClaim[], node: Node, world: Device
   }
 }
 
-/** The earlier an alternative stands in its request, the more it is worth. */
+/** Scores the allocations. Earlier firstAvailable alternatives score higher. */
 function preferenceOf(claims: readonly ResourceClaim[], allocations: readonly AllocationResult[]): number {
   let sum = 0
   for (const [i, { spec }] of claims.entries()) {
@@ -189,19 +188,19 @@ function preferenceOf(claims: readonly ResourceClaim[], allocations: readonly Al
   return sum
 }
 
-/** It has devices that no other pod uses. */
+/** Returns whether the claim is allocated and not reserved for any other pod. */
 function isFree({ status }: ResourceClaim, { uid }: PodInfo): boolean {
   return status?.allocation !== undefined && (status.reservedFor ?? []).every((each) => each.uid === uid)
 }
 
-/** The claims of a pod: its own by name, and those made for it from templates, whose names its status says. */
+/** Returns the pod's ResourceClaims, both referenced and generated, or a status if one is not usable. */
 function claimsOf(pod: PodInfo, lister: Lister<ResourceClaim>): readonly ResourceClaim[] | NodeStatus {
   const found: ResourceClaim[] = []
   for (const { name: entry, resourceClaimName } of pod.pod.spec?.resourceClaims ?? []) {
     const made = generatedClaim(pod.pod, entry)
     if (!resourceClaimName && !made) return unresolvable(name, `pod "${pod.key}": ResourceClaim not created yet`)
     const claimName = resourceClaimName ?? made?.resourceClaimName
-    // Made for nothing: an admission or controller decided that there need be no claim.
+    // A status entry without a name means that no claim is needed.
     if (!claimName) continue
     const claim = lister.get(`${pod.namespace}/${claimName}`)
     if (!claim) return unresolvable(name, `resourceclaim.resource.k8s.io "${claimName}" not found`)

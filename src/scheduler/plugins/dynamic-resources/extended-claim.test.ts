@@ -26,7 +26,7 @@ function claimOn(allocatable: Record<string, string>, spec: NonNullable<Pod['spe
 }
 
 describe('the claim for extended resources (KEP-5004)', () => {
-  it('has a request for each container and resource, called by their places', () => {
+  it('has a request for each container and resource, named after their indexes', () => {
     const containers = [
       container('a', { cpu: '1', [gpu]: '2', 'example.com/fpga': '1' }),
       container('b', {}),
@@ -38,7 +38,7 @@ describe('the claim for extended resources (KEP-5004)', () => {
     })
   })
 
-  it('lets containers that initialize the pod use the devices of later ones, and share what they need beyond', () => {
+  it('lets init containers reuse the devices of later containers and share any extra ones', () => {
     const initContainers = [
       container('first', { [gpu]: '3' }),
       container('sidecar', { [gpu]: '1' }, { restartPolicy: 'Always' }),
@@ -58,7 +58,7 @@ describe('the claim for extended resources (KEP-5004)', () => {
     })
   })
 
-  it('is only for what the node does not count itself', () => {
+  it('covers only resources that are not in the allocatable of the node', () => {
     const containers = [container('a', { [gpu]: '1', 'example.com/fpga': '1' })]
     expect(claimOn({ [gpu]: '1', 'example.com/fpga': '0' }, { containers })).toMatchObject({ requests: ['container-0-request-0: 1 fpga'] })
     expect(claimOn({ [gpu]: '1', 'example.com/fpga': '1' }, { containers })).toBeUndefined()

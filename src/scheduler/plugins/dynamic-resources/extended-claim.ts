@@ -1,7 +1,4 @@
-/**
- * The ResourceClaim that the scheduler makes for a pod whose extended resources are devices (KEP-5004): what it asks for, and which of its
- * requests serves which container. Pure.
- */
+/** Builds the ResourceClaim for a pod's DRA-backed extended resources, and maps its requests to containers (KEP-5004). */
 import { quantityValue } from '../../../api/quantity.js'
 import type { Container, ContainerExtendedResourceRequest, Node, Pod } from '../../../api/types/core-v1.js'
 import type { DeviceRequest, ResourceClaim } from '../../../api/types/resource-v1.js'
@@ -16,13 +13,13 @@ export interface ExtendedClaim {
   readonly mappings: readonly ContainerExtendedResourceRequest[]
 }
 
-/** Until the API server gives it a name it has one that no other claim can have. */
+/** A placeholder that cannot collide with a real name. The API server generates the actual one. */
 const nameInMemory = '<extended-resources>'
 
 /**
- * The claim that a pod needs on a node: for what the node does not count itself. undefined: none there, 'lacking': nobody gives one of the
- * resources there. Gives back undefined for a pod whose resources are no devices anywhere. `uid` is the claim's until the API server
- * gives it another.
+ * Returns a function that builds the claim for the extended resources missing from a node's allocatable, or undefined if the pod requests
+ * no DRA-backed resources. The function returns undefined if the node needs no claim, and 'lacking' if a resource is unavailable there.
+ * `uid` is the claim's placeholder UID.
  */
 export function extendedClaims(
   { pod, requests }: PodInfo,
@@ -65,7 +62,7 @@ function claimFor(pod: Pod, resources: readonly string[], classOf: ClassOfResour
   return { claim, mappings: parts.flatMap((part) => part.mappings) }
 }
 
-/** Uids of the pods that a claim was made for in this way: none or one. */
+/** Returns the UID of the pod that owns an extended resource claim, or an empty list for other claims. */
 export function ownerOfExtendedClaim({ metadata }: ResourceClaim): string[] {
   if (metadata.annotations?.[extendedClaimAnnotation] !== 'true') return []
   return (metadata.ownerReferences ?? []).filter(({ controller }) => controller).map(({ uid }) => uid)
@@ -76,19 +73,19 @@ interface Part {
   readonly mappings: readonly ContainerExtendedResourceRequest[]
 }
 
-/** What one container asks for of a resource. */
+/** One container's request for a resource. */
 interface Share {
-  /** Among the pod's containers, those that initialize it before the others. */
+  /** The container's index, counting init containers first. */
   readonly place: number
   readonly container: Container
   readonly count: number
-  /** What a request of its own is called. */
+  /** The name of the device request, if the container gets its own. */
   readonly request: string
 }
 
 /**
- * Containers that run side by side have devices of their own. One that only initializes the pod uses those of the containers that start
- * after it, and more only where these are too few: as such containers run one after the other, the one that lacks most has enough for all.
+ * Builds the device requests for one resource. Containers and sidecars get their own devices. An init container reuses the devices of
+ * containers that start after it. Init containers run sequentially, so they share one extra request for the largest shortfall.
  */
 function partFor(resource: string, deviceClassName: string, { spec }: Pod): Part {
   const initial = spec?.initContainers ?? []
@@ -116,7 +113,7 @@ function partFor(resource: string, deviceClassName: string, { spec }: Pod): Part
   }
 }
 
-/** Whose devices a container can use before they do, and how many it lacks then. */
+/** Returns the later containers whose devices an init container can reuse, and how many more devices it needs. */
 function borrow({ place, count }: Share, staying: readonly Share[]): { readonly from: readonly Share[]; readonly count: number } {
   const from: Share[] = []
   let lacking = count

@@ -1,4 +1,4 @@
-/** The devices that drivers offer (ResourceSlices), as one node sees them. */
+/** Groups ResourceSlices into the device pools that are available to a node. */
 import { nodeSelectorMatcher } from '../../../api/selectors/node.js'
 import type { Node, NodeSelector } from '../../../api/types/core-v1.js'
 import type { Device, ResourceSlice } from '../../../api/types/resource-v1.js'
@@ -13,10 +13,10 @@ export interface PooledDevice {
 
 export interface Pool {
   readonly key: string
-  /** A driver writes a pool in several slices: until all of them are there, and agree, nothing is given out of it. */
+  /** Set if the pool's slices are incomplete or inconsistent. No devices are allocated from such a pool. */
   readonly trouble: 'being updated' | 'invalid' | undefined
   readonly slices: readonly ResourceSlice[]
-  /** Those that the node can reach. */
+  /** The devices that the node can access. */
   readonly devices: readonly PooledDevice[]
 }
 
@@ -33,7 +33,10 @@ function reaches({ nodeName, allNodes, nodeSelector }: Place, node: Node): boole
   return allNodes === true || (nodeSelector !== undefined && nodeSelectorMatcher(nodeSelector)(node))
 }
 
-/** Those of which a slice is for the node; what devices share is for all nodes. While such a pool is being written, it may turn out to have more. */
+/**
+ * Returns the pools that have a slice or device for the node. A pool with shared counters is included for every node, because it may still
+ * gain devices there.
+ */
 export function poolsFor(slices: readonly ResourceSlice[], node: Node): Pool[] {
   const pools = newestSlices(slices).flatMap(([key, own]): Pool[] => {
     const devices: PooledDevice[] = []
@@ -57,7 +60,7 @@ export function poolsFor(slices: readonly ResourceSlice[], node: Node): Pool[] {
   return [...pools.filter((pool) => !isSlow(pool)), ...pools.filter(isSlow)]
 }
 
-/** No name twice, and counters that exist. */
+/** Returns whether device and counter set names are unique, and all referenced counters exist. */
 function agree(slices: readonly ResourceSlice[]): boolean {
   const devices = slices.flatMap(({ spec }) => spec.devices ?? [])
   const sets = slices.flatMap(({ spec }) => spec.sharedCounters ?? [])
@@ -68,7 +71,7 @@ function agree(slices: readonly ResourceSlice[]): boolean {
   return areUnique(devices) && areUnique(sets) && devices.every(exist)
 }
 
-/** By pool, in the order of names; slices of an older generation say nothing any more. */
+/** Groups the slices of each pool's newest generation, sorted by name. */
 function newestSlices(slices: readonly ResourceSlice[]): [string, ResourceSlice[]][] {
   const pools = new Map<string, ResourceSlice[]>()
   for (const slice of slices) {

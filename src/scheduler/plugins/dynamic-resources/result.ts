@@ -1,4 +1,4 @@
-/** What is written into a claim once its devices are chosen. */
+/** Builds a ResourceClaim's allocation result from the chosen devices. */
 import type { NodeSelector, NodeSelectorRequirement } from '../../../api/types/core-v1.js'
 import type {
   AllocationResult,
@@ -17,7 +17,7 @@ export interface ChosenDevice extends PooledDevice {
   readonly deviceClass: DeviceClass
   readonly adminAccess?: boolean
   readonly tolerations?: readonly DeviceToleration[]
-  /** Of a device that several claims may have. */
+  /** Set for a device that allows multiple allocations. */
   readonly share?: { readonly id: string; readonly consumed: Capacities }
 }
 
@@ -49,7 +49,7 @@ function resultOf({ request, device, slice, adminAccess, tolerations, share }: C
   }
 }
 
-/** Each class once, with all requests that it serves. */
+/** Returns the configuration of each DeviceClass once, with all requests that use the class. */
 function classConfig(chosen: readonly ChosenDevice[]): DeviceAllocationConfiguration[] {
   const byClass = new Map<DeviceClass, Set<string>>()
   for (const { deviceClass, request } of chosen) byClass.set(deviceClass, (byClass.get(deviceClass) ?? new Set()).add(request))
@@ -58,7 +58,7 @@ function classConfig(chosen: readonly ChosenDevice[]): DeviceAllocationConfigura
   )
 }
 
-/** What is meant for a request whose alternative was not taken is left out. */
+/** Returns the claim's configuration, without the entries for alternatives that were not chosen. */
 function claimConfig({ spec }: ResourceClaim, chosen: readonly ChosenDevice[]): DeviceAllocationConfiguration[] {
   const taken = new Set(chosen.flatMap(({ request }) => [request, request.split('/')[0] as string]))
   return (spec.devices?.config ?? [])
@@ -66,7 +66,7 @@ function claimConfig({ spec }: ResourceClaim, chosen: readonly ChosenDevice[]): 
     .map((config) => ({ ...config, source: 'FromClaim' as const }))
 }
 
-/** Where the devices can be used: on one node, on some, or (undefined) anywhere. */
+/** Returns the selector for the nodes that can use the devices, or undefined if all nodes can. */
 function nodeSelectorOf(chosen: readonly ChosenDevice[], node: string): NodeSelector | undefined {
   const matchFields: NodeSelectorRequirement[] = []
   const matchExpressions: NodeSelectorRequirement[] = []

@@ -13,7 +13,7 @@ function programOf(expression: string): CompiledExpression {
   return compiled
 }
 
-/** Whether all selectors take the device. Throws an Error that names `owner` ("class gpu") when one cannot be evaluated. */
+/** Returns whether the device matches all selectors. If one cannot be evaluated, the error names `owner`, such as "class gpu". */
 export function isSelected({ device, slice }: PooledDevice, selectors: readonly DeviceSelector[] | undefined, owner: string): boolean {
   return (selectors ?? []).every(({ cel }, i) => {
     const compiled = programOf(cel?.expression ?? '')

@@ -1,6 +1,6 @@
 /**
- * Prefers nodes that have the images of the pod's containers and volumes, the more the larger; an image that few nodes have counts
- * less (or all go there).
+ * Prefers nodes that already have the pod's container and volume images, weighted by size. An image on few nodes counts less, so that pods
+ * do not pile up on those nodes.
  */
 import type { PodInfo } from '../../cache/pod-info.js'
 import { type Plugin, scoreMax } from '../../framework/plugin.js'
@@ -38,7 +38,7 @@ function volumeImages({ pod }: PodInfo): string[] {
   return (pod.spec?.volumes ?? []).flatMap(({ image }) => (image?.reference ? [normalized(image.reference)] : []))
 }
 
-/** With the tag that the container runtime would assume. */
+/** Appends ":latest" to an image without a tag, as the container runtime does. */
 function normalized(image: string): string {
   return image.lastIndexOf(':') <= image.lastIndexOf('/') ? `${image}:latest` : image
 }

@@ -1,6 +1,6 @@
 /**
- * What may let a pod through that affinity kept out. As upstream's hints these look at one pod or node at a time, and know no labels
- * of namespaces: some chances are missed, and taken when the pod is tried again after five minutes.
+ * Queueing hints for InterPodAffinity. Like upstream's, they check one pod or node at a time and ignore namespace labels. A pod that they
+ * miss is retried after five minutes.
  */
 import type { Node } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
@@ -8,15 +8,15 @@ import { type PodTerm, termMatches } from '../../cache/pod-term.js'
 import { aboutNode, isRelabelled } from '../../framework/events.js'
 import { hints, type Hint } from '../../framework/plugin.js'
 
-/** The terms mean this pod, all of them. None mean no pod. */
+/** Returns whether the pod matches all terms. An empty list matches no pod. */
 function mean(terms: readonly PodTerm[], pod: PodInfo): boolean {
   return terms.length > 0 && terms.every((term) => termMatches(term, pod, () => undefined))
 }
 
-/** A peer came. */
+/** Requeues the pod when a new pod matches its affinity. */
 const joined: Hint = ({ terms }, event) => event.kind === 'AssignedPodAdd' && mean(terms.affinity, event.pod)
 
-/** One that the pod avoids, or that avoided the pod, has gone. */
+/** Requeues the pod when a deleted pod conflicted with it through either pod's anti-affinity. */
 const left: Hint = (pod, event) =>
   event.kind === 'AssignedPodDelete' && (mean(pod.terms.antiAffinity, event.pod) || mean(event.pod.terms.antiAffinity, pod))
 

@@ -1,6 +1,6 @@
 /**
- * Puts pods near pods and keeps them away from pods, by topology domain: what the pod wants of those that run, and what those
- * that run do not want near them (required anti-affinity and every preference are symmetric).
+ * Implements pod affinity and anti-affinity by topology domain. It applies the incoming pod's terms, and also the required anti-affinity
+ * and all preferred terms of existing pods.
  */
 import type { Counts } from '../../cache/pod-index.js'
 import type { PodInfo } from '../../cache/pod-info.js'
@@ -27,20 +27,20 @@ export function interPodAffinity(args: InterPodAffinityArgs): Plugin {
   return {
     name,
     events: affinityHints,
-    // Never skipped: a pod that is only promised to a node may repel this one too, without being among those that run.
+    // The filter is never skipped, because a nominated pod can have anti-affinity without being in the index.
     preFilter: (pod, snapshot) => new AffinityFilter(pod, snapshot),
     score: (pod, slots, snapshot, into) =>
       scoreByPeers({ pod, slots, snapshot, into, hardWeight: hardPodAffinityWeight, ignoreExisting: ignorePreferredTermsOfExistingPods }),
   }
 }
 
-/** How many pods of a kind a domain has. */
+/** The number of matching pods in each domain. */
 interface Domains {
   readonly topology: Topology
   readonly counts: Int32Array
 }
 
-/** Domains where pods run that do not want this one near. */
+/** Counts the existing pods whose required anti-affinity matches this pod, by topology key and domain. */
 function repellingDomains(pod: PodInfo, { index, nodes, namespaceLabels }: Snapshot): Map<string, Domains> {
   const found = new Map<string, Domains>()
   for (const held of index.held('antiAffinity')) {
@@ -80,7 +80,7 @@ class AffinityFilter implements Filter {
   readonly #affinity: readonly TermDomains[]
   readonly #antiAffinity: readonly TermDomains[]
   readonly #nodes: Snapshot['nodes']
-  /** The pod would be a peer of itself: the first of a group that wants to be together may go anywhere. */
+  /** Whether the pod matches its own affinity terms. If so, the first pod of the group may use any domain. */
   readonly #isOwnPeer: boolean
 
   constructor(pod: PodInfo, snapshot: Snapshot) {
@@ -90,7 +90,7 @@ class AffinityFilter implements Filter {
     this.#labelsOf = namespaceLabels
     this.#repelling = repellingDomains(pod, snapshot)
     const { affinity, antiAffinity } = pod.terms
-    // A peer must be meant by all the terms at once.
+    // A pod counts only if it matches all affinity terms.
     const peers = affinity.length > 0 ? index.matchingTerms(affinity) : undefined
     this.#affinity = affinity.map((term) => this.#count(term, peers as Counts))
     this.#antiAffinity = antiAffinity.map((term) => this.#count(term, index.matchingTerm(term)))

@@ -8,12 +8,12 @@ interface Scoring {
   readonly slots: Int32Array
   readonly snapshot: Snapshot
   readonly into: Float64Array
-  /** What a required affinity of a running pod counts for one that it means. */
+  /** The weight of an existing pod's required affinity term that matches the incoming pod. */
   readonly hardWeight: number
   readonly ignoreExisting: boolean
 }
 
-/** The sum of weights of all preferences, own and of the pods that run, by domain; stretched to 0..100. */
+/** Sums the weights of the incoming and existing pods' matching terms by domain, and normalizes the scores to the range 0 to 100. */
 export function scoreByPeers({ pod, slots, snapshot, into, hardWeight, ignoreExisting }: Scoring): boolean {
   const { preferredAffinity, preferredAntiAffinity } = pod.terms
   const { index, namespaceLabels } = snapshot

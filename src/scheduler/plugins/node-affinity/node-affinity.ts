@@ -1,4 +1,4 @@
-/** Node selector, required and preferred node affinity of the pod, and what the profile adds for every pod (`addedAffinity`). */
+/** Applies the pod's nodeSelector and node affinity, and the profile's `addedAffinity`. */
 import { type NodeMatcher, termMatcher } from '../../../api/selectors/node.js'
 import type { Node, NodeAffinity } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
@@ -14,7 +14,7 @@ const podMismatch = unresolvable(name, "node(s) didn't match Pod's node affinity
 const addedMismatch = unresolvable(name, "node(s) didn't match scheduler-enforced node affinity")
 const conflict = unresolvable(name, 'pod affinity terms conflict')
 
-/** Lists of preferences that are kept compiled. */
+/** The maximum number of compiled preference lists to cache. */
 const classesMax = 256
 
 export interface NodeAffinityArgs {

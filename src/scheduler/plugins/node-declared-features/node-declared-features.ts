@@ -7,7 +7,7 @@ import { unresolvable } from '../../framework/status.js'
 const name = 'NodeDeclaredFeatures'
 const lacking = unresolvable(name, "node(s) didn't match Pod's required features")
 
-/** Keeps pods that need what not every kubelet of the version skew can do off nodes that do not declare it (KEP-5328). */
+/** Rejects nodes that do not declare the features that the pod needs, which older kubelets may lack (KEP-5328). */
 export function nodeDeclaredFeatures(): Plugin {
   const has = (node: Node | undefined, needed: readonly string[]) =>
     needed.every((feature) => node?.status?.declaredFeatures?.includes(feature))

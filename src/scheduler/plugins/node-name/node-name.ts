@@ -4,7 +4,7 @@ import { unresolvable } from '../../framework/status.js'
 const name = 'NodeName'
 const other = unresolvable(name, "node(s) didn't match the requested node name")
 
-/** Lets a pod that names its node onto no other. (Such pods rarely come here: they have a node already.) */
+/** Restricts a pod to its spec.nodeName. Such pods rarely reach the scheduler, because they are already assigned. */
 export function nodeName(): Plugin {
   return {
     name,

@@ -7,7 +7,7 @@ import { nodeResourcesFit } from './fit.js'
 
 const noDevices = { classOf: () => undefined, counter: () => undefined }
 
-it('scores what the pod does to the balance of a node, not how balanced the node is', () => {
+it('scores the change in balance that the pod causes', () => {
   const cluster = new TestCluster([node('lopsided'), node('empty')])
   cluster.runs('lopsided', pod('busy', { requests: { cpu: '2' } }))
   const slots = Int32Array.from(['lopsided', 'empty'], (name) => cluster.cache.nodes.slotOf(name) as number)
@@ -16,7 +16,7 @@ it('scores what the pod does to the balance of a node, not how balanced the node
   expect([...scores]).toEqual([87, 62])
 })
 
-it('ranks nodes for a pod by what its containers ask for, whatever the pod as a whole does', () => {
+it('scores by container requests and ignores pod-level requests', () => {
   const cluster = new TestCluster([node('a')])
   const scores = new Float64Array(1)
   const whole = pod('p', { requests: { cpu: '1', memory: '2Gi' }, resources: { requests: { cpu: '3', memory: '6Gi' } } })
@@ -29,7 +29,7 @@ it('ranks nodes for a pod by what its containers ask for, whatever the pod as a 
   expect(scores[0]).toBe(75)
 })
 
-it('counts devices where a node does not count the extended resource itself (KEP-5004)', () => {
+it('counts DRA devices for an extended resource that is not in allocatable (KEP-5004)', () => {
   const gpu = 'example.com/gpu'
   const cluster = new TestCluster([node('counts', { allocatable: { [gpu]: '4' } }), node('has devices')])
   const devices = { ...noDevices, counter: () => () => ({ total: 4, taken: 2 }) }

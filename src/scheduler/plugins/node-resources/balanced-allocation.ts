@@ -1,4 +1,4 @@
-/** Prefers nodes whose resources the pod would bring closer to like shares: one that is out of memory wastes its cpus. */
+/** Prefers nodes where the pod makes resource utilization more even. A node that is out of memory wastes its CPU. */
 import { hints, type Plugin, scoreMax } from '../../framework/plugin.js'
 import type { Devices } from '../dynamic-resources/devices.js'
 import { defaultResources, plainInput, type ResourceWeight } from './scoring.js'
@@ -13,10 +13,10 @@ export function balancedAllocation({ resources = defaultResources }: BalancedAll
     events: hints({}),
     score(pod, slots, { nodes }, into) {
       const inputs = resources.flatMap(({ name, weight = 1 }) => plainInput(name, weight, { pod, nodes, slots, devices }))
-      // A pod that asks for nothing would be drawn to one node again and again (kubernetes#129138).
+      // Skip pods without requests, which would all prefer the same node (kubernetes#129138).
       if (inputs.every(({ own }) => own === 0)) return false
       const fractions = new Float64Array(inputs.length)
-      /** 50 to 100: how alike the shares are that are taken of the node's resources. */
+      /** Returns how even the node's resource utilization is, from 50 to 100. */
       const balance = (slot: number, withPod: boolean) => {
         let count = 0
         for (const { allocatable, requested, own } of inputs) {
@@ -27,7 +27,7 @@ export function balancedAllocation({ resources = defaultResources }: BalancedAll
       }
       for (let i = 0; i < slots.length; i++) {
         const slot = slots[i] as number
-        // What the pod changes counts, not how the node is: 75 for nothing, 100 for the best.
+        // Score the change in balance: 75 for no change, and 100 for the largest improvement.
         into[i] = half + Math.floor((half + balance(slot, true) - balance(slot, false)) / 2)
       }
       return true

@@ -23,9 +23,9 @@ export interface NodeResourcesFitArgs {
 interface Demand {
   readonly resource: string
   readonly amount: number
-  /** undefined: no node has it. */
+  /** Undefined if no node has the resource. */
   readonly column: ResourceColumn | undefined
-  /** A node that does not count it may have devices for it (KEP-5004): they are for DynamicResources to find. */
+  /** Whether DRA devices can provide the resource (KEP-5004). DynamicResources then checks the nodes that have no allocatable amount. */
   readonly mayBeDevices: boolean
 }
 
@@ -55,7 +55,7 @@ export function nodeResourcesFit(args: NodeResourcesFitArgs, devices: Pick<Devic
       NodeUpdateNodeAllocatable: grown(classOf),
       DeviceClassAdd: givesWanted,
       DeviceClassUpdate: givesWanted,
-      // A pod that goes leaves a place, and often what the waiting one lacks.
+      // Any deletion frees a pod slot, and often the missing resource too.
       AssignedPodDelete: always,
       AssignedPodUpdate: (pod, event) => event.kind === 'AssignedPodUpdate' && frees(event.pod, event.old, wantedBy(pod)),
       PodUpdate: (_, event) => event.kind === 'PodUpdate' && frees(event.pod, event.old, wantedBy(event.old)),
@@ -100,14 +100,14 @@ function filterFit(
       const requested = column ? (column.requested[slot] as number) : 0
       if (amount <= allocatable - requested || (mayBeDevices && allocatable === 0)) continue
       ;(lacking ??= []).push(`Insufficient ${resource}`)
-      // Even empty the node would be too small: nobody need be preempted for it.
+      // The pod would not fit even on the empty node, so preemption cannot help.
       if (amount > allocatable) hopeless = true
     }
     return lacking && statusOf(lacking, hopeless)
   })
 }
 
-/** An empty node of this size would do, and it has more than before: whether it has room is for the filter to say. */
+/** Requeues the pod if a new or enlarged node could fit it when empty. The filter checks the actual free resources. */
 const grown = (classOf: ClassOfResource) =>
   aboutNode((pod, node, old) => {
     const has = ({ status }: Node, resource: string) => amountOf(resource, status?.allocatable?.[resource] ?? '0')
@@ -119,7 +119,7 @@ const grown = (classOf: ClassOfResource) =>
     )
   })
 
-/** A class gives a resource that is wanted, and did not before. */
+/** Requeues the pod if a DeviceClass starts to provide a resource that the pod requests. */
 const givesWanted = aboutObject<DeviceClass>(({ requests }, now, before) => {
   const known = before ? resourcesOfClass(before) : []
   return resourcesOfClass(now).some((resource) => requests.scalars?.has(resource) && !known.includes(resource))
@@ -131,7 +131,7 @@ function wantedBy({ requests }: PodInfo): (readonly [resource: string, amount: n
   return all.filter(([, amount]) => amount > 0)
 }
 
-/** The changed pod takes less than before of something that is wanted. */
+/** Returns whether the update lowered the pod's request for any resource in `wanted`. */
 function frees(pod: PodInfo, old: PodInfo, wanted: ReturnType<typeof wantedBy>): boolean {
   const taken = new Map(wantedBy(pod))
   const before = new Map(wantedBy(old))

@@ -1,4 +1,4 @@
-/** Scores by how full a node would be: least, most, or a curve over the share that is taken. Whole numbers, as upstream's. */
+/** Implements the LeastAllocated, MostAllocated and RequestedToCapacityRatio scoring strategies, with upstream's integer arithmetic. */
 import type { Node } from '../../../api/types/core-v1.js'
 import type { NodeTable } from '../../cache/node-table.js'
 import type { PodInfo } from '../../cache/pod-info.js'
@@ -11,7 +11,7 @@ export interface ResourceWeight {
 }
 
 export interface ShapePoint {
-  /** Percent. */
+  /** The utilization in percent. */
   readonly utilization: number
   /** From 0 to 10. */
   readonly score: number
@@ -30,7 +30,7 @@ export const defaultResources: readonly ResourceWeight[] = [
 
 export interface StrategyScorer {
   readonly resources: readonly ResourceWeight[]
-  /** 0..100 for one resource; undefined leaves it out of the average. */
+  /** Returns one resource's score from 0 to 100, or undefined to exclude it from the average. */
   of(requested: number, allocatable: number): number | undefined
   average(sum: number, weights: number): number
 }
@@ -62,7 +62,9 @@ export function strategyScorer(strategy: ScoringStrategy = {}): StrategyScorer {
   }
 }
 
-/** Straight lines between the points, level outside of them. The shape's scores go to 10. */
+/**
+ * Returns a function that interpolates linearly between the points and is constant outside them. It multiplies the shape's scores by 10.
+ */
 export function curveOf(shape: readonly ShapePoint[]): (percent: number) => number {
   const points = shape.map(({ utilization, score }) => ({ at: utilization, score: score * 10 }))
   return (percent) => {
@@ -119,7 +121,7 @@ export function scoreNodes(scoring: Scoring, scorer: StrategyScorer): void {
   }
 }
 
-/** What is really requested. An extended resource that the pod does not want says nothing about it. */
+/** Returns the scoring input from actual requests, without defaults. It skips an extended resource that the pod does not request. */
 export function plainInput(name: string, weight: number, { pod: { requests }, nodes, slots, devices }: Omit<Scoring, 'into'>): Input[] {
   const own = ownRequest(name, requests)
   const isNative = name === 'cpu' || name === 'memory' || name === 'ephemeral-storage'
@@ -127,7 +129,7 @@ export function plainInput(name: string, weight: number, { pod: { requests }, no
   const column = nodes.column(name)
   const counter = isNative ? undefined : devices.counter(name)
   if (!counter) return column ? [{ weight, allocatable: column.allocatable, requested: column.requested, own }] : []
-  // Where the node counts none of it, its devices are counted (KEP-5004).
+  // Count DRA devices on nodes that have no allocatable amount (KEP-5004).
   const allocatable = column ? column.allocatable.slice() : new Float64Array(nodes.capacity)
   const requested = column ? column.requested.slice() : new Float64Array(nodes.capacity)
   for (const slot of slots) {

@@ -21,7 +21,7 @@ export function nodeVolumeLimits(storage: StorageListers): Plugin {
   storage.attachments.addIndex(byNode, ({ spec }) => [spec.nodeName])
   const attachments = (pod: PodInfo): Attachment[] =>
     claimNames(pod).flatMap((claim) => attachmentOf(`${pod.namespace}/${claim}`, storage) ?? [])
-  /** Of pods that have gone, until the volume is detached. */
+  /** Returns the node's VolumeAttachments, which include those of deleted pods until they are detached. */
   const leftOn = (node: string) => storage.attachments.lister.by(byNode, node).flatMap((each) => attachedBy(each, storage) ?? [])
   return {
     name,
@@ -74,7 +74,7 @@ const moreAllowed = aboutObject<CSINode>((_, now, before) => {
   return now.spec.drivers.some(({ name: driver }) => isNew(driver) || countOf(now, driver) > countOf(before, driver))
 })
 
-/** Of a claim without a volume: the driver that will make it. */
+/** Returns the driver and handle of a PVC's volume. An unbound PVC counts against the provisioner of its class. */
 function attachmentOf(key: string, { claims, volumes, classes }: StorageListers): Attachment | undefined {
   const claim = claims.lister.get(key)
   if (!claim) return undefined

@@ -1,4 +1,4 @@
-/** Spread constraints of a pod, compiled; and those that hold for pods that have none (KEP-1258). */
+/** Compiles a pod's topology spread constraints, or the default ones if it has none (KEP-1258). */
 import { labelSelectorOf, nothing, type Selector, selectorOf } from '../../../api/selectors/label.js'
 import type { StatefulSet, ReplicaSet } from '../../../api/types/apps-v1.js'
 import type { ReplicationController, Service, TopologySpreadConstraint } from '../../../api/types/core-v1.js'
@@ -11,7 +11,7 @@ export interface Constraint {
   readonly maxSkew: number
   readonly minDomains: number
   readonly selector: Selector
-  /** Whom to count among the running: an empty selector means every pod, yet upstream counts none for it. */
+  /** The selector for counting existing pods. As upstream, an empty selector counts none, although it matches all. */
   readonly counted: Selector
   readonly honorsAffinity: boolean
   readonly honorsTaints: boolean
@@ -22,7 +22,7 @@ export interface PodTopologySpreadArgs {
   readonly defaultConstraints?: readonly TopologySpreadConstraint[]
 }
 
-/** What spreading looks up about the owners of a pod. */
+/** The listers used to derive the selector of the default constraints. */
 export interface OwnerListers {
   readonly services: Lister<Service>
   readonly replicationControllers: Lister<ReplicationController>
@@ -40,7 +40,7 @@ const systemDefaults: readonly TopologySpreadConstraint[] = [
 export class Constraints {
   readonly #defaults: readonly TopologySpreadConstraint[]
   readonly #listers: OwnerListers
-  /** The defaults are upstream's own: a node without a zone is still spread by host. */
+  /** Whether the built-in defaults apply. With them, a node without a zone label is still scored by hostname. */
   readonly areSystemDefaults: boolean
 
   constructor({ defaultingType = 'System', defaultConstraints = [] }: PodTopologySpreadArgs, listers: OwnerListers) {
@@ -80,7 +80,7 @@ function selectorFor({ labelSelector, matchLabelKeys }: TopologySpreadConstraint
   return selectorOf([...(selector === nothing ? [] : selector.requirements), ...byKeys])
 }
 
-/** The labels by which services and the managing owner find the pod. */
+/** Combines the selectors of the pod's Services and its controller. */
 function ownersSelector(pod: PodInfo, listers: OwnerListers): Selector {
   const labels: Record<string, string> = {}
   for (const { spec } of listers.services.list(pod.namespace)) {

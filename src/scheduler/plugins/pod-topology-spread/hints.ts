@@ -1,4 +1,4 @@
-/** What may let a pod through that spreading kept out. */
+/** Queueing hints for PodTopologySpread. */
 import { sameJson } from '../../../api/same-json.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
@@ -20,7 +20,7 @@ export function spreadHints(constraints: Constraints): ReadonlyMap<EventKind, Hi
     event.pod.namespace === pod.namespace &&
     hard(pod).some(({ selector }) => selector.matches(event.pod.labels) !== selector.matches(event.old.labels))
 
-  // A domain that goes may have been the one with the fewest pods.
+  // Node deletions matter too, because they can remove the domain with the fewest pods.
   const domains = aboutNode((pod, node, old) => {
     const keys = hard(pod).map(({ topologyKey }) => topologyKey)
     const takesPart = ({ metadata: { labels } }: Node) => keys.every((key) => labels?.[key] !== undefined)

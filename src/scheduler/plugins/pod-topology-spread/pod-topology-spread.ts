@@ -1,4 +1,4 @@
-/** Spreads pods of a kind evenly over the domains of a topology: strictly, or as well as it goes. */
+/** Spreads matching pods evenly across topology domains. It filters for DoNotSchedule and scores for ScheduleAnyway. */
 import type { Taint } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import type { Topology } from '../../cache/topology.js'
@@ -36,7 +36,7 @@ export function podTopologySpread(args: PodTopologySpreadArgs, listers: OwnerLis
   }
 }
 
-/** Which nodes count for a constraint (KEP-3094): those the pod's affinity allows, and on demand those whose taints it tolerates. */
+/** Decides which nodes count for a constraint, based on nodeAffinityPolicy and nodeTaintsPolicy (KEP-3094). */
 export class Inclusion {
   readonly #pod: PodInfo
   readonly #snapshot: Snapshot
@@ -68,11 +68,11 @@ export class Inclusion {
 interface Counted {
   readonly constraint: Constraint
   readonly topology: Topology
-  /** Pods by domain. */
+  /** The number of matching pods in each domain. */
   readonly counts: Int32Array
-  /** Nodes by domain: one without any is no domain for the constraint. */
+  /** The number of eligible nodes in each domain. A domain without any is ignored. */
   readonly nodes: Int32Array
-  /** The pod is one of those it is spread among. */
+  /** 1 if the incoming pod matches the constraint's selector. */
   readonly self: 0 | 1
 }
 
@@ -120,7 +120,7 @@ class SpreadFilter implements Filter {
   }
 }
 
-/** Only nodes that belong to a domain of every constraint take part. */
+/** Returns the nodes that have the topology keys of all constraints. */
 function withAllKeys(order: Int32Array, topologies: readonly Topology[]): Int32Array {
   let slots = order
   for (const { domains } of topologies) {
@@ -152,7 +152,7 @@ function countDomains(
   return { constraint, topology, counts, nodes, self: constraint.selector.matches(pod.labels) ? 1 : 0 }
 }
 
-/** 0 while there are fewer domains than there should be. */
+/** Returns the lowest pod count of any domain, or 0 if there are fewer than minDomains. */
 function leastCount(counts: Int32Array, nodes: Int32Array, minDomains: number): number {
   let least = Number.POSITIVE_INFINITY
   let domains = 0

@@ -10,7 +10,7 @@ interface Scoring {
   readonly snapshot: Snapshot
   readonly into: Float64Array
   readonly constraints: readonly Constraint[]
-  /** A node that lacks one of the topology keys gets nothing. */
+  /** Whether a node that lacks any topology key scores 0. */
   readonly needsAll: boolean
   readonly inclusion: Inclusion
 }
@@ -18,7 +18,10 @@ interface Scoring {
 const hostname = 'kubernetes.io/hostname'
 const ignored = -1
 
-/** The fewer pods of its kind there are in a node's domains, the better; a topology with few domains does not count for less. */
+/**
+ * Prefers nodes whose domains have fewer matching pods. Counts are weighted by the number of domains, so that topologies of different sizes
+ * are comparable.
+ */
 export function scoreBySpread({ pod, slots, snapshot, into, constraints, needsAll, inclusion }: Scoring): boolean {
   const { nodes, index } = snapshot
   const topologies = constraints.map(({ topologyKey }) => nodes.topology(topologyKey))
@@ -57,14 +60,14 @@ interface Counting extends Pick<Scoring, 'slots' | 'into' | 'snapshot' | 'inclus
   lacks(slot: number): boolean
 }
 
-/** Pods in the domains that the candidates belong to, and how many such domains there are. */
+/** Counts the matching pods in each domain that has a candidate node, and the number of those domains. */
 function countDomains({ slots, into, topology, constraint, bySlot, lacks, snapshot, inclusion }: Counting): {
   counts: Int32Array
   size: number
 } {
   const counts = new Int32Array(topology.size).fill(-1)
   let size = 0
-  // Candidates without the label (possible with the system's defaults) are one more domain.
+  // With the system defaults, candidates can lack the label. Together they count as one domain.
   let hasNone = false
   for (let i = 0; i < slots.length; i++) {
     if (into[i] === ignored) continue
@@ -84,7 +87,7 @@ function countDomains({ slots, into, topology, constraint, bySlot, lacks, snapsh
   return { counts, size: hasNone ? size + 1 : size }
 }
 
-/** The least gets the most: 100 · (max + min − score) / max. */
+/** Inverts and normalizes the scores as 100 * (max + min - score) / max. */
 function turnAround(scores: Float64Array, count: number): void {
   let min = Number.POSITIVE_INFINITY
   let max = 0

@@ -1,4 +1,4 @@
-/** Keeps pods off nodes with taints that they do not tolerate, and away from those with many soft ones. */
+/** Rejects nodes with untolerated taints, and prefers nodes with fewer untolerated PreferNoSchedule taints. */
 import type { Node, Taint } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { aboutNode, isMoreTolerant } from '../../framework/events.js'
@@ -16,7 +16,7 @@ export function taintToleration(): Plugin {
     name,
     events: hints({ NodeAdd: opened, NodeUpdateNodeTaint: opened, PodUpdate: (_, event) => isMoreTolerant(event) }),
     preFilter: (pod, { nodes }) => {
-      // By list of taints: undefined is "not looked at yet", null "tolerated".
+      // Caches the result for each taint list. An entry is undefined until it is checked, and null if the list is tolerated.
       const found: (NodeStatus | null | undefined)[] = []
       const look = (set: number): NodeStatus | null => (found[set] = untolerated(pod, nodes.taintLists[set] ?? []) ? notTolerated : null)
       return {

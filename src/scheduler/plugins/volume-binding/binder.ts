@@ -1,4 +1,4 @@
-/** Writes which volume or node was chosen for claims, and waits until they are bound. What is not yet written is assumed. */
+/** Writes the chosen PV or node for each PVC, and waits until the PVCs are bound. Until then, it holds the choices in memory. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
@@ -22,9 +22,9 @@ export class VolumeBinder {
   readonly #deps: PluginDeps
   readonly #timeoutMs: number
   readonly #byPod = new Map<string, Assumed>()
-  /** Volume → key of the claim that it was chosen for. */
+  /** Maps each assumed PV's name to the key of its PVC. */
   readonly #taken = new Map<string, string>()
-  /** Claim → node for which it is to be provisioned. */
+  /** Maps each PVC key to the node selected for provisioning. */
   readonly #selected = new Map<string, string>()
   readonly #waiting = new Set<() => void>()
 
@@ -38,7 +38,7 @@ export class VolumeBinder {
     storage.claims.addHandler({ onUpdate: changed, onDelete: changed })
   }
 
-  /** The claim as it will be once what is assumed has been written. */
+  /** Returns the PVC with its assumed selected-node annotation. */
   claim(key: string): PersistentVolumeClaim | undefined {
     const claim = this.#storage.claims.lister.get(key)
     const node = this.#selected.get(key)
@@ -46,7 +46,7 @@ export class VolumeBinder {
     return { ...claim, metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, [selectedNode]: node } } }
   }
 
-  /** Chosen for another claim. */
+  /** Returns whether the PV is assumed for a different PVC. */
   isTaken(volume: string, claim: string): boolean {
     const by = this.#taken.get(volume)
     return by !== undefined && by !== claim
@@ -83,7 +83,7 @@ export class VolumeBinder {
     const current = volume.spec?.claimRef
     if (current?.uid === uid && current?.name === name) return
     const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid, resourceVersion }
-    // The resource version makes it fail when the volume was given to another claim meanwhile.
+    // The resourceVersion makes the patch fail if the PV has since been bound to another PVC.
     const metadata = { resourceVersion: volume.metadata.resourceVersion, annotations: { [boundByController]: 'yes' } }
     await this.#deps.client
       .resource<PersistentVolume>(resources.persistentVolumes)
@@ -108,13 +108,13 @@ export class VolumeBinder {
     })
   }
 
-  /** Throws when it will not be bound for this pod any more. */
+  /** Returns whether the PVC is bound. Throws if it was deleted or assigned to another node. */
   #isBound(key: string, node: string): boolean {
     const claim = this.#storage.claims.lister.get(key)
     if (!claim) throw new QuorateError('VolumesNotBound', `binding volumes: PVC ${key} was deleted`)
     if (isFullyBound(claim)) return true
     const selected = claim.metadata.annotations?.[selectedNode]
-    // A provisioner that cannot make a volume on the node takes the selection back: another node must be found.
+    // The PVC is now being provisioned for another node, so the pod must be scheduled again.
     if (selected !== undefined && selected !== node)
       throw new QuorateError('VolumesNotBound', `binding volumes: PVC ${key} was assigned to another node`)
     return false

@@ -1,4 +1,4 @@
-/** The claims of a pod, as the volume plugins see them. */
+/** PVC helpers shared by the volume plugins. */
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
 import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass, VolumeAttachment } from '../../../api/types/storage-v1.js'
 import type { Informer, Lister } from '../../../client/informer.js'
@@ -23,7 +23,7 @@ const betaClass = 'volume.beta.kubernetes.io/storage-class'
 
 const namesByPod = new WeakMap<Pod, readonly string[]>()
 
-/** Names of the claims that the pod's volumes use; a generic ephemeral volume has one named after pod and volume. */
+/** Returns the names of the pod's PVCs, including those of generic ephemeral volumes. */
 export function claimNames({ pod, name }: PodInfo): readonly string[] {
   let names = namesByPod.get(pod)
   if (!names) {
@@ -36,7 +36,7 @@ export function claimNames({ pod, name }: PodInfo): readonly string[] {
   return names
 }
 
-/** The pod names this claim: one that comes or changes may be what it waits for. */
+/** Requeues a pod when one of its PVCs is created or updated. */
 export const aboutOwnClaim = aboutObject<PersistentVolumeClaim>(
   (pod, { metadata }) => metadata.namespace === pod.namespace && claimNames(pod).includes(metadata.name ?? ''),
 )
@@ -53,7 +53,7 @@ export function className(of: PersistentVolumeClaim | PersistentVolume): string 
   return of.metadata.annotations?.[betaClass] ?? of.spec?.storageClassName ?? ''
 }
 
-/** The claim waits for a pod that wants it. */
+/** Returns whether the PVC's StorageClass uses WaitForFirstConsumer. */
 export function isDelayed(claim: PersistentVolumeClaim, classes: Lister<StorageClass>): boolean {
   return classes.get(className(claim))?.volumeBindingMode === 'WaitForFirstConsumer'
 }

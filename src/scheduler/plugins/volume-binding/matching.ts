@@ -1,4 +1,4 @@
-/** Which volume a claim could have on a node (the binder's rule for claims that wait for their first consumer). */
+/** Finds a PV on a node for a WaitForFirstConsumer PVC. */
 import { quantityValue } from '../../../api/quantity.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import { type NodeMatcher, nodeSelectorMatcher } from '../../../api/selectors/node.js'
@@ -23,11 +23,11 @@ export interface Search {
   readonly node: Node
   /** Volumes of the claim's class. */
   readonly volumes: readonly PersistentVolume[]
-  /** Names of volumes given away already: to claims of this pod, or by cycles that are not yet written. */
+  /** Returns whether the PV is already chosen for another PVC, by this cycle or by an earlier one whose write is pending. */
   isTaken(name: string): boolean
 }
 
-/** The smallest that fits, unless one is reserved for the claim. */
+/** Returns the PV that is pre-bound to the PVC, or else the smallest one that fits. */
 export function findVolume({ claim, node, volumes, isTaken }: Search): PersistentVolume | undefined {
   const wanted = quantityValue(claim.spec?.resources?.requests?.['storage'])
   const selector = claim.spec?.selector && labelSelectorOf(claim.spec.selector)
@@ -57,7 +57,7 @@ function offersModes({ spec }: PersistentVolume, claim: PersistentVolumeClaim): 
   return (claim.spec?.accessModes ?? []).every((mode) => offered.includes(mode))
 }
 
-/** Whether the class makes volumes at all, and for this node. */
+/** Returns whether the StorageClass can provision a volume for the node. */
 export function provisionsOn(storageClass: StorageClass | undefined, { metadata }: Node): boolean {
   if (!storageClass?.provisioner || storageClass.provisioner === noProvisioner) return false
   const topologies = storageClass.allowedTopologies ?? []

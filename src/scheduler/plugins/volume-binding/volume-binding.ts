@@ -1,7 +1,6 @@
 /**
- * Lets a pod only where its volumes are or can be: bound volumes reach the node, and claims that wait for their first consumer
- * find a volume there or one can be made. Then, before the pod is bound, writes the choice (the volume's claimRef, or the claim's
- * selected node) and waits until the volume controller has bound every claim.
+ * Restricts a pod to nodes that can access its bound PVs, and that have or can provision PVs for its WaitForFirstConsumer PVCs. PreBind
+ * writes each PV's claimRef or each PVC's selected node, and waits until the PV controller has bound all PVCs.
  */
 import { quantityValue } from '../../../api/quantity.js'
 import { sameJson } from '../../../api/same-json.js'
@@ -36,11 +35,11 @@ export interface VolumeBindingArgs {
 
 interface Claims {
   readonly bound: readonly PersistentVolumeClaim[]
-  /** Smallest first. */
+  /** The unbound WaitForFirstConsumer PVCs, smallest first. */
   readonly waiting: readonly PersistentVolumeClaim[]
 }
 
-/** What a node means for the waiting claims. */
+/** The PVs to bind and the PVCs to provision on one node. */
 interface Choice {
   readonly volumes: readonly { readonly claim: PersistentVolumeClaim; readonly volume: PersistentVolume }[]
   readonly provision: readonly PersistentVolumeClaim[]
@@ -72,7 +71,7 @@ export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBinding
     const chosen = new Set<string>()
     for (const claim of waiting) {
       const selected = claim.metadata.annotations?.[selectedNode]
-      // A provisioner is at work for another node.
+      // The PVC is already being provisioned for another node.
       if (selected !== undefined && selected !== node.metadata.name) return nothingToBind
       const isTaken = (volume: string) => chosen.has(volume) || binder.isTaken(volume, claimKey(claim))
       const volume =
@@ -147,7 +146,7 @@ export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBinding
   }
 }
 
-/** Of the first volume that is missing or cannot be reached from the node. */
+/** Returns the status for the first PV that is missing or not accessible from the node. */
 function boundFault(volumes: readonly (PersistentVolume | undefined)[], node: Node): NodeStatus | undefined {
   const wrong = volumes.findIndex((volume) => !volume || !reaches(volume, node))
   if (wrong < 0) return undefined
@@ -172,7 +171,7 @@ function faultOf({ metadata, spec, status }: PersistentVolumeClaim): string | un
   return metadata.deletionTimestamp ? `persistentvolumeclaim "${metadata.name}" is being deleted` : undefined
 }
 
-/** Of a generic ephemeral volume (KEP-1698), for which a controller makes the claim. */
+/** Returns whether the PVC belongs to a generic ephemeral volume of the pod (KEP-1698). */
 function isEphemeral({ pod, name: podName }: PodInfo, claim: string): boolean {
   return pod.spec?.volumes?.some((volume) => volume.ephemeral && `${podName}-${volume.name}` === claim) ?? false
 }
@@ -182,7 +181,7 @@ function missing(pod: PodInfo, claim: string): string {
   return `persistentvolumeclaim "${claim}" not found`
 }
 
-/** The claim of an ephemeral volume must be the pod's own, not one that happens to have its name. */
+/** Returns an error message if the pod does not own the PVC of its ephemeral volume. */
 function ownerFault({ metadata }: PersistentVolumeClaim, pod: PodInfo, claim: string): string | undefined {
   const { uid, key } = pod
   if (!isEphemeral(pod, claim) || metadata.ownerReferences?.some((owner) => owner.controller && owner.uid === uid)) return undefined

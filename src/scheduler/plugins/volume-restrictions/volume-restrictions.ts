@@ -1,4 +1,4 @@
-/** Keeps pods apart that may not share a volume: in-tree disks with one writer, and claims for one pod (ReadWriteOncePod). */
+/** Prevents conflicting use of single-writer in-tree disks and ReadWriteOncePod PVCs. */
 import type { Volume } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { always, type Filter, hints, type Plugin, skip, type Snapshot } from '../../framework/plugin.js'
@@ -14,7 +14,7 @@ const claimInUse = unschedulable(
 
 interface Disk {
   readonly id: string
-  /** Readers may share it. */
+  /** Whether the disk is mounted read-only. Read-only mounts do not conflict with each other. */
   readonly isRead: boolean
 }
 
@@ -30,7 +30,7 @@ export function volumeRestrictions(storage: StorageListers): Plugin {
       const missing = pod.pod.spec?.volumes?.find(
         ({ persistentVolumeClaim: of }) => of && !storage.claims.lister.get(`${pod.namespace}/${of.claimName}`),
       )
-      // How a claim may be shared is known once it is there.
+      // The access modes are unknown until the PVC exists.
       if (missing) return unresolvable(name, `persistentvolumeclaim "${missing.persistentVolumeClaim?.claimName}" not found`)
       const disks = disksOf(pod)
       const exclusive = new Set(claimNames(pod).filter((claim) => isExclusive(`${pod.namespace}/${claim}`, storage)))

@@ -1,4 +1,4 @@
-/** Keeps pods in the zones and regions that the labels of their volumes name (volumes from before node affinity). */
+/** Restricts a pod to the zones and regions in the labels of its PVs. These labels predate PV node affinity. */
 import { sameJson } from '../../../api/same-json.js'
 import type { Node, PersistentVolume } from '../../../api/types/core-v1.js'
 import type { StorageClass } from '../../../api/types/storage-v1.js'
@@ -10,7 +10,7 @@ import { aboutOwnClaim, claimNames, type StorageListers } from '../volume-bindin
 const name = 'VolumeZone'
 const elsewhere = unresolvable(name, 'node(s) had no available volume zone')
 
-/** Label → its successor. */
+/** Maps each topology label to its stable name. */
 const keys: Readonly<Record<string, string>> = {
   'failure-domain.beta.kubernetes.io/zone': 'topology.kubernetes.io/zone',
   'failure-domain.beta.kubernetes.io/region': 'topology.kubernetes.io/region',
@@ -58,7 +58,7 @@ function placesOf({ metadata: { labels } }: PersistentVolume): Place[] {
   })
 }
 
-/** A node that says nothing of zones is taken as a cluster without them. */
+/** Returns whether the node matches the PVs' labels. A node without topology labels always matches, as in a single-zone cluster. */
 function isThere({ metadata: { labels = {} } }: Node, places: readonly Place[]): boolean {
   if (!Object.keys(keys).some((key) => labels[key] !== undefined)) return true
   return places.every(({ key, values }) => {
