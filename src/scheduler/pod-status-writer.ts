@@ -2,6 +2,7 @@
  * Writes scheduling failures to pod statuses. While a write for a pod is in flight, later updates are coalesced and the newest wins.
  * Updates that change nothing are skipped.
  */
+import { findCondition } from '../api/conditions.js'
 import type { Pod, PodCondition } from '../api/types/core-v1.js'
 import { keyOf } from '../api/object.js'
 import { hasReason } from '../api/status.js'
@@ -49,7 +50,7 @@ export class PodStatusWriter {
 
   /** Clears the pod's nominatedNodeName and keeps its condition. */
   withdrawPromise(pod: Pod): void {
-    const condition = conditionOf(pod)
+    const condition = findCondition(pod, 'PodScheduled')
     this.write(pod, condition?.reason ?? 'Unschedulable', condition?.message ?? '', '')
   }
 
@@ -73,7 +74,7 @@ export class PodStatusWriter {
 
   async #patch({ pod, reason, message, nominatedNode }: Verdict): Promise<void> {
     const { clock } = this.#options
-    const old = conditionOf(pod)
+    const old = findCondition(pod, 'PodScheduled')
     const condition: PodCondition = {
       type: 'PodScheduled',
       status: 'False',
@@ -104,11 +105,7 @@ export class PodStatusWriter {
 }
 
 function isSaid({ pod, reason, message, nominatedNode }: Verdict): boolean {
-  const condition = conditionOf(pod)
+  const condition = findCondition(pod, 'PodScheduled')
   if (nominatedNode !== undefined && (pod.status?.nominatedNodeName ?? '') !== nominatedNode) return false
   return condition?.status === 'False' && condition.reason === reason && condition.message === message
-}
-
-function conditionOf({ status }: Pod): PodCondition | undefined {
-  return status?.conditions?.find(({ type }) => type === 'PodScheduled')
 }

@@ -3,9 +3,10 @@
  * driver's attacher and records the result in the node's status. A volume that a Ready node reports as in use stays attached. A single-node
  * volume is attached to one node at a time.
  */
+import { isReady } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import type { CSIDriver, VolumeAttachment } from '../../api/types/storage-v1.js'
 import { resources } from '../../client/resources.js'
@@ -92,7 +93,7 @@ async function reconcile(nodeName: string, view: View, unneeded: Map<string, num
   }
   for (const { metadata } of drop) {
     if (metadata.deletionTimestamp) continue
-    await ignoringGone(view.client.resource(resources.volumeAttachments).delete('', metadata.name ?? ''))
+    await ignoreNotFound(view.client.resource(resources.volumeAttachments).delete('', metadata.name ?? ''))
     unneeded.delete(metadata.name ?? '')
   }
   if (waits) return { requeueAfterMs: recheckMs }
@@ -172,10 +173,9 @@ function isInUse({ spec }: VolumeAttachment, node: Node | undefined, view: View,
   if (!node) return false
   const name = nameOf(spec?.source.persistentVolumeName ?? '', view)
   if (!node.status?.volumesInUse?.includes(name)) return false
-  const ready = node.status.conditions?.find(({ type }) => type === 'Ready')?.status
   // With the out-of-service taint, an administrator confirms that nothing runs on the node (KEP-2268).
   if (node.spec?.taints?.some(({ key }) => key === 'node.kubernetes.io/out-of-service')) return false
-  return ready === 'True' || view.clock.now() - sinceMs < unmountMsMax
+  return isReady(node) || view.clock.now() - sinceMs < unmountMsMax
 }
 
 function nameOf(volumeName: string, view: View): string {
@@ -190,7 +190,7 @@ async function tellNode(node: Node, keep: readonly VolumeAttachment[], view: Vie
     .sort((a, b) => (a.name < b.name ? -1 : 1))
   if (sameJson(node.status?.volumesAttached ?? [], volumesAttached)) return
   const body = { status: { volumesAttached } }
-  await ignoringGone(
+  await ignoreNotFound(
     view.client.resource<Node>(resources.nodes).patch('', node.metadata.name ?? '', { type: 'merge', body }, { subresource: 'status' }),
   )
 }
@@ -204,13 +204,5 @@ function sayAttached(node: Node, keep: readonly VolumeAttachment[], wanted: Read
     const message = `AttachVolume.Attach succeeded for volume "${volumeName}" `
     for (const pod of wanted.get(metadata.name ?? '')?.pods ?? [])
       view.events.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Normal', 'SuccessfulAttachVolume', message)
-  }
-}
-
-async function ignoringGone(write: Promise<unknown>): Promise<void> {
-  try {
-    await write
-  } catch (error) {
-    if (!hasReason(error, 'NotFound')) throw error
   }
 }

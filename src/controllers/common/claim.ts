@@ -1,5 +1,5 @@
 import type { GroupVersionKind, GroupVersionResource, KubeObject } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
 import { controllerOf, controllerReference } from '../../api/owner.js'
 
@@ -46,12 +46,7 @@ async function adopt<T extends KubeObject>(client: Client, claim: Claim<T>, obje
   const { namespace = '', name = '', uid } = object.metadata
   const finalizers = claim.finalizers ? { finalizers: claim.finalizers } : {}
   const body = { metadata: { uid, ownerReferences: [controllerReference(claim.owner, claim.ownerKind)], ...finalizers } }
-  try {
-    return await client.resource<T>(claim.resource).patch(namespace, name, { type: 'strategic', body })
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
+  return ignoreNotFound(client.resource<T>(claim.resource).patch(namespace, name, { type: 'strategic', body }))
 }
 
 async function release<T extends KubeObject>(client: Client, claim: Claim<T>, object: T): Promise<void> {
@@ -70,12 +65,7 @@ async function release<T extends KubeObject>(client: Client, claim: Claim<T>, ob
 export function liveOwner(client: Client, resource: GroupVersionResource, owner: KubeObject): () => Promise<boolean> {
   return async () => {
     const { namespace = '', name = '', uid } = owner.metadata
-    try {
-      const fresh = await client.resource(resource).get(namespace, name)
-      return fresh.metadata.uid === uid && !fresh.metadata.deletionTimestamp
-    } catch (error) {
-      if (hasReason(error, 'NotFound')) return false
-      throw error
-    }
+    const fresh = await ignoreNotFound(client.resource(resource).get(namespace, name))
+    return fresh !== undefined && fresh.metadata.uid === uid && !fresh.metadata.deletionTimestamp
   }
 }

@@ -1,6 +1,6 @@
 import type { GroupVersionResource, KubeObject } from '../../api/object.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
-import { unlessGone } from './refusals.js'
 
 /**
  * Returns the object's new finalizers, or undefined if they need no change. The protection finalizer is added to a live object and removed
@@ -16,5 +16,5 @@ export function finalizerStep(object: KubeObject, finalizer: string, isUsed: () 
 /** Fails with a Conflict error if the object has changed since it was read. */
 export async function writeFinalizers(client: Client, of: GroupVersionResource, object: KubeObject, finalizers: string[]): Promise<void> {
   // The RBAC roles of the protection controllers allow update but not patch.
-  await unlessGone(client.resource(of).update({ ...object, metadata: { ...object.metadata, finalizers } }))
+  await ignoreNotFound(client.resource(of).update({ ...object, metadata: { ...object.metadata, finalizers } }))
 }

@@ -1,4 +1,4 @@
-import { StatusError } from '../../api/status.js'
+import { hasReason, StatusError } from '../../api/status.js'
 import type { Namespace } from '../../api/types/core-v1.js'
 
 export function isNamespaceActive(namespace: Namespace | undefined): boolean {
@@ -10,4 +10,9 @@ export function isNamespaceGoing(error: unknown): boolean {
   if (!(error instanceof StatusError)) return false
   if (error.reason === 'NotFound' && error.status.details?.kind === 'namespaces') return true
   return error.status.details?.causes?.some(({ reason }) => reason === 'NamespaceTerminating') ?? false
+}
+
+/** Returns whether a request failed because the namespace is terminating. Callers can ignore that error. */
+export function isGoingNamespace(error: unknown): boolean {
+  return hasReason(error, 'Forbidden') && (error.status.details?.causes?.some((cause) => cause.reason === 'NamespaceTerminating') ?? false)
 }

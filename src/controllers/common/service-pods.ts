@@ -1,16 +1,15 @@
 /** Maps pods to Services and endpoints for the controllers that publish endpoints. An index finds a pod's Services without a scan. */
+import { isReady } from '../../api/conditions.js'
 import type { KubeObject } from '../../api/object.js'
 import { keyOf } from '../../api/object.js'
 import type { Pod, Service, ServicePort } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import type { View } from '../controller.js'
-import { isPodFinished, isPodReady } from '../../api/pods/pod-state.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
 
 /** Marks the Endpoints and EndpointSlices of a headless Service, so that proxies can skip them. */
 export const headlessLabel = 'service.kubernetes.io/headless'
-/** When the change happened that the object shows: the start of the network programming latency (SLI). */
-export const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time'
 
 const selectorIndex = 'selectorPair'
 
@@ -58,7 +57,7 @@ export function indexServices(view: View): void {
 export function changesEndpoints(object: KubeObject, previous: KubeObject): boolean {
   const [pod, old] = [object as Pod, previous as Pod]
   return (
-    isPodReady(pod) !== isPodReady(old) ||
+    isReady(pod) !== isReady(old) ||
     Boolean(pod.metadata.deletionTimestamp) !== Boolean(old.metadata.deletionTimestamp) ||
     (Boolean(pod.metadata.deletionTimestamp) && isPodFinished(pod) !== isPodFinished(old)) ||
     pod.spec?.nodeName !== old.spec?.nodeName ||

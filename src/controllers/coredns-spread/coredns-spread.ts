@@ -3,11 +3,12 @@
  * anti-affinity acts only when a pod is scheduled. The controller deletes one pod and leaves the choice of node to the scheduler.
  * Upstream has no such controller.
  */
+import { isReady } from '../../api/conditions.js'
 import { requiredNodeMatcher, untoleratedTaint } from '../../api/selectors/node.js'
 import { hasReason } from '../../api/status.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
-import { isPodActive, isPodReady } from '../../api/pods/pod-state.js'
+import { isPodActive } from '../../api/pods/pod-state.js'
 import type { Controller, Outcome, View } from '../controller.js'
 
 const namespace = 'kube-system'
@@ -59,12 +60,12 @@ function replicaToMove(replicas: readonly Pod[], nodes: { list(): readonly Node[
   const [first, ...others] = replicas.toSorted((a, b) => (a.metadata.name ?? '').localeCompare(b.metadata.name ?? ''))
   const spec = first?.spec
   // Without anti-affinity, the replacement has no reason to go elsewhere.
-  if (!spec?.affinity?.podAntiAffinity || others.length === 0 || !replicas.every(isPodReady)) return undefined
+  if (!spec?.affinity?.podAntiAffinity || others.length === 0 || !replicas.every(isReady)) return undefined
   if (others.some((other) => other.spec?.nodeName !== spec.nodeName)) return undefined
   const matches = requiredNodeMatcher(spec)
   const canRun = (node: Node): boolean =>
     node.metadata.name !== spec.nodeName &&
-    node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true &&
+    isReady(node) &&
     !node.spec?.unschedulable &&
     !untoleratedTaint(node.spec?.taints, spec.tolerations, ['NoSchedule', 'NoExecute']) &&
     matches(node)

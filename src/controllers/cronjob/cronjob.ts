@@ -6,13 +6,13 @@ import { CronError, namesZone, parseSchedule } from '../../api/cron/parse.js'
 import type { Schedule } from '../../api/cron/schedule.js'
 import { zoneNamed } from '../../api/cron/zone.js'
 import { keyOf } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { CronJob, CronJobStatus, Job } from '../../api/types/batch-v1.js'
 import type { ObjectReference } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
-import { isGoingNamespace } from '../common/refusals.js'
+import { isGoingNamespace } from '../common/namespaces.js'
 import { finishedCondition, isJobFinished, isJobSucceeded } from '../common/jobs.js'
 import { controllerOf, isControlledBy, ownerIndex, ownerIndexValues } from '../../api/owner.js'
 import { sameJson } from '../../api/same-json.js'
@@ -249,12 +249,7 @@ class Run {
   }
 
   async #read({ name = '' }: ObjectReference): Promise<Job | undefined> {
-    try {
-      return await this.#jobs().get(this.#namespace, name)
-    } catch (error) {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    }
+    return ignoreNotFound(this.#jobs().get(this.#namespace, name))
   }
 
   #drop(uid: string | undefined): void {

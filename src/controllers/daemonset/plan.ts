@@ -1,8 +1,9 @@
 /** Plans a DaemonSet's pod creations, deletions and rolling update steps. */
+import { isReady } from '../../api/conditions.js'
 import type { DaemonSet, DaemonSetStatus } from '../../api/types/apps-v1.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { scaledValue } from '../common/int-or-percent.js'
-import { isPodAvailable, isPodReady } from '../../api/pods/pod-state.js'
+import { isPodAvailable } from '../../api/pods/pod-state.js'
 import { isUpdated, oldestFirst } from './daemon-pods.js'
 import type { Placement } from './nodes.js'
 
@@ -71,7 +72,7 @@ function beyondSurge({ set, hash, nowMs }: Scene, running: readonly Pod[]): Pod[
   const fresh = sorted.find((pod) => isUpdated(set, pod, hash))
   const old = sorted.find((pod) => !isUpdated(set, pod, hash))
   const beyond = sorted.filter((pod) => pod !== fresh && pod !== old)
-  if (fresh && old && (!isPodReady(old) || isPodAvailable(fresh, minReadySeconds(set), nowMs))) beyond.push(old)
+  if (fresh && old && (!isReady(old) || isPodAvailable(fresh, minReadySeconds(set), nowMs))) beyond.push(old)
   return beyond
 }
 
@@ -168,7 +169,7 @@ export function daemonSetStatus(scene: Scene, settled: boolean): DaemonSetStatus
     const [pod] = there ? oldestFirst(there) : []
     if (!pod) continue
     count.current++
-    if (isPodReady(pod)) count.ready++
+    if (isReady(pod)) count.ready++
     if (available(scene, pod)) count.available++
     if (isUpdated(set, pod, hash)) count.updated++
   }

@@ -2,9 +2,10 @@
  * Rolls out a Deployment through ReplicaSets. It creates the new ReplicaSet, shifts replicas to it according to the strategy, scales
  * proportionally, deletes old revisions and reports progress. Pure functions in this folder make the decisions.
  */
+import { findCondition } from '../../api/conditions.js'
 import { keyOf, splitKey } from '../../api/object.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Deployment, DeploymentCondition, ReplicaSet } from '../../api/types/apps-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
@@ -13,7 +14,7 @@ import { claimObjects, liveOwner } from '../common/claim.js'
 import { controllerOf, isControlledBy, orphansOf, ownerIndex, ownerIndexValues } from '../../api/owner.js'
 import { sameJson } from '../../api/same-json.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
-import { isGoingNamespace } from '../common/refusals.js'
+import { isGoingNamespace } from '../common/namespaces.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { isRolling } from './bounds.js'
 import { byAge, findNewReplicaSet, replicasOf, revisionOf, sameTemplate, totalReplicas } from './replica-sets.js'
@@ -98,7 +99,7 @@ class Rollout {
   /** Records a pause or resume in the Progressing condition, which stops or restarts the progress deadline. */
   async #markPaused(): Promise<void> {
     const deployment = this.#deployment
-    const progressing = deployment.status?.conditions?.find((each) => each.type === 'Progressing')
+    const progressing = findCondition(deployment, 'Progressing')
     if (!hasDeadline(deployment) || progressing?.reason === 'ProgressDeadlineExceeded') return
     const isPaused = progressing?.reason === 'DeploymentPaused'
     if (isPaused === Boolean(deployment.spec?.paused)) return
@@ -299,11 +300,9 @@ class Rollout {
   async #forget(old: readonly ReplicaSet[]): Promise<void> {
     await Promise.all(
       setsToForget(this.#deployment, old, revisionOf).map(async (set) => {
-        try {
-          await this.#sets().delete(set.metadata.namespace ?? '', set.metadata.name ?? '', { preconditions: { uid: set.metadata.uid } })
-        } catch (error) {
-          if (!hasReason(error, 'NotFound')) throw error
-        }
+        await ignoreNotFound(
+          this.#sets().delete(set.metadata.namespace ?? '', set.metadata.name ?? '', { preconditions: { uid: set.metadata.uid } }),
+        )
       }),
     )
   }

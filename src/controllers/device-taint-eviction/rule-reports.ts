@@ -1,12 +1,12 @@
 /** Maintains the EvictionInProgress condition of DeviceTaintRules. For the effect None, it predicts the result of NoExecute. */
 import { selectsDevice } from '../../api/selectors/device.js'
 import { sameJson } from '../../api/same-json.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Condition } from '../../api/types/meta-v1.js'
 import type { DeviceTaintRule, ResourceSlice } from '../../api/types/resource-v1.js'
 import { resources } from '../../client/resources.js'
 import { withConditionInPlace } from '../../api/conditions.js'
-import { unlessGone } from '../common/refusals.js'
 import type { View } from '../controller.js'
 
 type PodsEvictedBy = (rule: DeviceTaintRule) => readonly Pod[]
@@ -35,7 +35,7 @@ export class RuleReports {
         each.type === type ? { ...each, observedGeneration: rule.metadata.generation } : each,
       )
       if (sameJson(conditions, old)) continue
-      await unlessGone(view.client.resource(resources.deviceTaintRules).updateStatus({ ...rule, status: { conditions } }))
+      await ignoreNotFound(view.client.resource(resources.deviceTaintRules).updateStatus({ ...rule, status: { conditions } }))
     }
   }
 

@@ -1,10 +1,10 @@
 /** Computes the desired healthy pods, current healthy pods and allowed disruptions of a PodDisruptionBudget (KEP-85). */
+import { isReady } from '../../api/conditions.js'
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from '../../api/types/policy-v1.js'
 import type { Condition } from '../../api/types/meta-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { scaledValue } from '../common/int-or-percent.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
 
 /** If a pod is not terminating this long after its eviction, the eviction is assumed to have failed. */
 const deletionTimeoutMs = 2 * 60_000
@@ -64,7 +64,7 @@ export function disruptedOf({ status }: PodDisruptionBudget, pods: readonly Pod[
 
 /** Counts the ready pods that are neither terminating nor being evicted. */
 export function healthyOf(pods: readonly Pod[], disrupted: Disrupted): number {
-  return pods.filter((pod) => isPodReady(pod) && !pod.metadata.deletionTimestamp && disrupted.pods[pod.metadata.name ?? ''] === undefined)
+  return pods.filter((pod) => isReady(pod) && !pod.metadata.deletionTimestamp && disrupted.pods[pod.metadata.name ?? ''] === undefined)
     .length
 }
 

@@ -2,10 +2,10 @@
  * Computes the allowed disruptions of each PodDisruptionBudget, which the Eviction API enforces. It also resets the DisruptionTarget
  * condition of pods that were never deleted.
  */
-import { findCondition } from '../../api/conditions.js'
+import { findCondition, isConditionTrue } from '../../api/conditions.js'
 import { type GroupVersionResource, keyOf } from '../../api/object.js'
 import { labelSelectorOf, type Selector } from '../../api/selectors/label.js'
-import { hasReason } from '../../api/status.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { LabelSelector } from '../../api/types/meta-v1.js'
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from '../../api/types/policy-v1.js'
@@ -138,7 +138,7 @@ function unmanagedMessage(selector: LabelSelector | undefined): string {
 }
 
 function isDisruptionTarget(pod: Pod): boolean {
-  return findCondition(pod, 'DisruptionTarget')?.status === 'True' && !pod.metadata.deletionTimestamp && !isPodFinished(pod)
+  return isConditionTrue(pod, 'DisruptionTarget') && !pod.metadata.deletionTimestamp && !isPodFinished(pod)
 }
 
 async function takeBackTarget(key: string, view: View): Promise<Outcome | void> {
@@ -156,9 +156,5 @@ async function takeBackTarget(key: string, view: View): Promise<Outcome | void> 
     message: null,
   }
   const body = { metadata: { uid, resourceVersion }, status: { conditions: [condition] } }
-  try {
-    await view.client.resource(resources.pods).patch(namespace, name, { type: 'strategic', body }, { subresource: 'status' })
-  } catch (error) {
-    if (!hasReason(error, 'NotFound')) throw error
-  }
+  await ignoreNotFound(view.client.resource(resources.pods).patch(namespace, name, { type: 'strategic', body }, { subresource: 'status' }))
 }

@@ -3,13 +3,14 @@
  * Service. The Endpoints of a Service without a selector are not modified.
  */
 import { keyOf, splitKey } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Endpoints, Pod, Service } from '../../api/types/core-v1.js'
+import { triggerTimeAnnotation } from '../../api/well-known.js'
 import { assert, messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
-import { batched, changesEndpoints, hasClusterIp, headlessLabel, triggerTimeAnnotation } from '../common/service-pods.js'
+import { isGoingNamespace } from '../common/namespaces.js'
+import { batched, changesEndpoints, hasClusterIp, headlessLabel } from '../common/service-pods.js'
 import { sameJson } from '../../api/same-json.js'
-import { isGoingNamespace, unlessGone } from '../common/refusals.js'
 import { Latest } from '../common/latest.js'
 import { Pace } from '../common/pace.js'
 import { ServiceMembers } from '../common/service-members.js'
@@ -76,7 +77,7 @@ async function reconcile(key: string, view: View, { members, times, latest, pace
   if (!service) {
     for (const memory of [members, times, latest, pace]) memory.forget(key)
     const { namespace, name } = splitKey(key)
-    if (present) await unlessGone(view.client.resource(resources.endpoints).delete(namespace, name))
+    if (present) await ignoreNotFound(view.client.resource(resources.endpoints).delete(namespace, name))
     return undefined
   }
   if (service.spec?.type === 'ExternalName' || !service.spec?.selector) return undefined

@@ -2,9 +2,9 @@
  * Builds the subsets of an Endpoints object. Ports with the same addresses share a subset, which lists each address once. The result is
  * sorted, so that equal inputs produce equal objects.
  */
+import { isReady } from '../../api/conditions.js'
 import type { EndpointAddress, EndpointPort, EndpointSubset, Pod, Service } from '../../api/types/core-v1.js'
 import { familyOf, hostnameIn, isEndpoint, isHeadless, podIps, targetPort } from '../common/service-pods.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
 import { orderPorts } from '../common/port-order.js'
 
 /** An object with more addresses is truncated and annotated as over capacity (KEP-1904). */
@@ -24,7 +24,7 @@ export function subsetsOf(service: Service, pods: readonly Pod[]): EndpointSubse
     if (!isEndpoint(pod, unready)) continue
     const address = addressOf(service, pod)
     if (!address) continue
-    const ready = unready || isPodReady(pod)
+    const ready = unready || isReady(pod)
     const ports = service.spec?.ports ?? []
     if (ports.length === 0 && isHeadless(service)) entries.push({ address, ready, port: undefined })
     for (const port of ports) {

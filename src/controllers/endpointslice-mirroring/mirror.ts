@@ -3,10 +3,11 @@ import type { EndpointAddress, EndpointPort as OldPort, Endpoints } from '../../
 import type { Endpoint, EndpointPort, EndpointSlice } from '../../api/types/discovery-v1.js'
 import { controllerReference } from '../../api/owner.js'
 import { sameJson } from '../../api/same-json.js'
+import { serviceNameLabel, triggerTimeAnnotation } from '../../api/well-known.js'
 import { orderSlicePorts } from '../common/port-order.js'
-import { familyOf, triggerTimeAnnotation, type Family } from '../common/service-pods.js'
+import { familyOf, type Family } from '../common/service-pods.js'
 import { identityOf, portMapKey } from '../endpointslice/endpoints.js'
-import { managedByLabel, serviceNameLabel, type SliceChanges } from '../endpointslice/slices.js'
+import { managedByLabel, type SliceChanges } from '../endpointslice/slices.js'
 
 export const mirrorManager = 'endpointslicemirroring-controller.k8s.io'
 const skippedAnnotations: ReadonlySet<string> = new Set([triggerTimeAnnotation, 'kubectl.kubernetes.io/last-applied-configuration'])

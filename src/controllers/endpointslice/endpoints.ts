@@ -1,19 +1,20 @@
 /** Converts pods to EndpointSlice endpoints and ports. */
+import { isReady } from '../../api/conditions.js'
 import type { Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort } from '../../api/types/discovery-v1.js'
+import { zoneLabel } from '../../api/well-known.js'
 import { familyOf, hostnameIn, isHeadless, podIps, targetPort, type Family } from '../common/service-pods.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
 
 /**
  * Builds a pod's endpoint. Unless publishNotReadyAddresses is set, a terminating pod is never `ready`, so clients that check only that
  * condition avoid it. `serving` reports its actual readiness (KEP-1672).
  */
 export function endpointOf(service: Service, pod: Pod, node: Node | undefined, family: Family): Endpoint {
-  const serving = isPodReady(pod)
+  const serving = isReady(pod)
   const terminating = Boolean(pod.metadata.deletionTimestamp)
   const { namespace, name, uid } = pod.metadata
   const hostname = hostnameIn(service, pod)
-  const zone = node?.metadata.labels?.['topology.kubernetes.io/zone']
+  const zone = node?.metadata.labels?.[zoneLabel]
   return {
     addresses: podIps(pod).filter((ip) => familyOf(ip) === family),
     conditions: { ready: Boolean(service.spec?.publishNotReadyAddresses) || (serving && !terminating), serving, terminating },

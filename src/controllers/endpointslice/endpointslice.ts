@@ -2,10 +2,12 @@
  * Maintains the EndpointSlices of every Service that has a selector, with separate slices for each IP family and set of ports. The garbage
  * collector deletes them with their Service.
  */
+import { findCondition } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
+import { serviceNameLabel } from '../../api/well-known.js'
 import { assert, messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { OwnWrites } from '../common/own-writes.js'
@@ -17,7 +19,7 @@ import { TriggerTimes } from '../common/trigger-times.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { orderSlicePorts } from '../common/port-order.js'
 import { endpointOf, familiesOf, portMapKey, portsOf } from './endpoints.js'
-import { layOut, managedByLabel, type PortGroup, serviceNameLabel, type SliceChanges, sliceManager } from './slices.js'
+import { layOut, managedByLabel, type PortGroup, type SliceChanges, sliceManager } from './slices.js'
 import { TopologyRouting } from './topology-routing.js'
 import { indexSlices, slicesOf, writeSlices } from './write-slices.js'
 
@@ -143,11 +145,7 @@ async function sync(key: string, { service, pods, view, memory, max }: Sync): Pr
 }
 
 /** Returns the node fields that affect topology aware routing. */
-const capacity = ({ metadata, status }: Node) => [
-  metadata.labels,
-  status?.allocatable?.cpu,
-  status?.conditions?.find(({ type }) => type === 'Ready')?.status,
-]
+const capacity = ({ metadata, status }: Node) => [metadata.labels, status?.allocatable?.cpu, findCondition({ status }, 'Ready')?.status]
 
 interface Grouped {
   groupsOf(family: Family): PortGroup[]

@@ -5,12 +5,12 @@
 import type { Service } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort, EndpointSlice } from '../../api/types/discovery-v1.js'
 import { controllerReference, isControlledBy } from '../../api/owner.js'
+import { serviceNameLabel } from '../../api/well-known.js'
 import { hasClusterIp, headlessLabel, type Family } from '../common/service-pods.js'
 import { sameJson } from '../../api/same-json.js'
 import { identityOf, portMapKey } from './endpoints.js'
 
 export const managedByLabel = 'endpointslice.kubernetes.io/managed-by'
-export const serviceNameLabel = 'kubernetes.io/service-name'
 export const sliceManager = 'endpointslice-controller.k8s.io'
 const reservedLabels: ReadonlySet<string> = new Set([managedByLabel, serviceNameLabel, headlessLabel])
 const serviceKind = { group: '', version: 'v1', kind: 'Service' }

@@ -2,15 +2,15 @@
  * Computes hints for topology aware routing (KEP-2433). Each zone gets endpoints in proportion to its allocatable CPU, so that traffic
  * stays in the zone. If an endpoint would get over 20% more than the average load, no hints are set.
  */
+import { isReady } from '../../api/conditions.js'
 import { quantityMilliValue } from '../../api/quantity.js'
 import type { Node } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointSlice } from '../../api/types/discovery-v1.js'
-import { controlPlaneLabel } from '../../api/well-known.js'
+import { controlPlaneLabel, zoneLabel } from '../../api/well-known.js'
 import { withHints } from './hints.js'
 import type { SliceChanges } from './slices.js'
 
 const overloadMax = 0.2
-const zoneLabel = 'topology.kubernetes.io/zone'
 
 export type Shares = ReadonlyMap<string, number>
 
@@ -23,9 +23,9 @@ export function zoneShares(nodes: readonly Node[]): Shares | undefined {
   let total = 0
   for (const { metadata, status } of nodes) {
     if (Object.hasOwn(metadata.labels ?? {}, controlPlaneLabel)) continue
-    if (!status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True')) continue
+    if (!isReady({ status })) continue
     const zone = metadata.labels?.[zoneLabel]
-    const milli = quantityMilliValue(status.allocatable?.cpu)
+    const milli = quantityMilliValue(status?.allocatable?.cpu)
     if (!zone || milli === 0) return undefined
     cpu.set(zone, (cpu.get(zone) ?? 0) + milli)
     total += milli
@@ -62,7 +62,7 @@ export function withTopologyHints(changes: SliceChanges, unchanged: readonly End
   const off = (why: string): Routed => ({ changes: withHints(changes, unchanged, undefined), off: why })
   if (!shares)
     return off('Topology aware hints require at least two zones, and a zone label and allocatable CPU on every ready worker node')
-  const all = [...changes.create, ...changes.update, ...unchanged].flatMap(({ endpoints }) => endpoints ?? []).filter(isReady)
+  const all = [...changes.create, ...changes.update, ...unchanged].flatMap(({ endpoints }) => endpoints ?? []).filter(isEndpointReady)
   if (all.some(({ zone }) => !zone)) return off('Topology aware hints require every ready endpoint to have a zone')
   const allocations = allocate(shares, all.length)
   if (!allocations) return off(`Too few endpoints for topology aware hints: ${all.length} for ${shares.size} zones`)
@@ -74,7 +74,7 @@ export function withTopologyHints(changes: SliceChanges, unchanged: readonly End
   return { changes: { create, update, remove: changes.remove } }
 }
 
-const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready === true
+const isEndpointReady = ({ conditions }: Endpoint): boolean => conditions?.ready === true
 
 class Zones {
   readonly #allocations: ReadonlyMap<string, Allocation>
@@ -91,7 +91,7 @@ class Zones {
     const counts = new Map<string, number>()
     for (const endpoint of slice.endpoints ?? []) {
       const hinted = endpoint.hints?.forZones ?? []
-      if (!isReady(endpoint)) {
+      if (!isEndpointReady(endpoint)) {
         if (endpoint.hints) return false
         continue
       }
@@ -108,7 +108,7 @@ class Zones {
   /** Returns a copy of the slice in which each ready endpoint is hinted for its own zone. */
   assign(slice: EndpointSlice): EndpointSlice {
     const endpoints = (slice.endpoints ?? []).map(({ hints: _, ...endpoint }): Endpoint => {
-      if (!isReady(endpoint) || !endpoint.zone) return endpoint
+      if (!isEndpointReady(endpoint) || !endpoint.zone) return endpoint
       const assigned = { ...endpoint, hints: { forZones: [{ name: endpoint.zone }] } }
       this.#put(endpoint.zone, assigned)
       return assigned

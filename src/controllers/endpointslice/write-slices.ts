@@ -1,12 +1,13 @@
 /** Finds and writes the EndpointSlices of a Service. The mirroring controller uses it too. */
 import { keyOf } from '../../api/object.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
+import { serviceNameLabel, triggerTimeAnnotation } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
+import { isGoingNamespace } from '../common/namespaces.js'
 import type { OwnWrites } from '../common/own-writes.js'
-import { isGoingNamespace, unlessGone } from '../common/refusals.js'
-import { triggerTimeAnnotation } from '../common/service-pods.js'
 import type { View } from '../controller.js'
-import { managedByLabel, serviceNameLabel, type SliceChanges } from './slices.js'
+import { managedByLabel, type SliceChanges } from './slices.js'
 
 const serviceIndex = 'sliceService'
 
@@ -46,7 +47,7 @@ export async function writeSlices(key: string, changes: SliceChanges, { view, wr
   for (const slice of changes.update) writes.wrote(key, await slices.update(stamped(slice)))
   for (const slice of changes.remove) {
     const { namespace = '', name = '' } = slice.metadata
-    await unlessGone(slices.delete(namespace, name))
+    await ignoreNotFound(slices.delete(namespace, name))
     writes.deleted(key, keyOf(slice))
   }
 }

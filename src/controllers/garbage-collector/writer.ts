@@ -1,6 +1,6 @@
 /** The garbage collector's writes. Each uses the UID and resourceVersion as preconditions. */
 import type { KubeObject } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
 import { canonical } from '../common/pod-template.js'
 import type { DiscoveredResource } from '../../client/served-resources.js'
@@ -17,13 +17,8 @@ export interface Located {
 
 /** Reads the object's metadata from the API server. Returns undefined if it does not exist or has another UID. */
 export async function readLive(client: Client, { resource, namespace, name, uid }: Located): Promise<KubeObject | undefined> {
-  try {
-    const object = await client.resource(resource, { metadataOnly: true }).get(namespace, name)
-    return object.metadata.uid === uid ? object : undefined
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
+  const object = await ignoreNotFound(client.resource(resource, { metadataOnly: true }).get(namespace, name))
+  return object?.metadata.uid === uid ? object : undefined
 }
 
 /** Deletes the object. It retries a conflict only if the owner references still equal those of `known`. */

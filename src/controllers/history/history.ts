@@ -4,7 +4,7 @@
  */
 import type { GroupVersionKind, GroupVersionResource, KubeObject } from '../../api/object.js'
 import type { Selector } from '../../api/selectors/label.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { ControllerRevision } from '../../api/types/apps-v1.js'
 import type { PodTemplateSpec } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
@@ -135,12 +135,10 @@ export function revisionsToForget(
 
 export async function forgetRevisions(view: View, revisions: readonly ControllerRevision[]): Promise<void> {
   for (const { metadata } of revisions) {
-    try {
-      await view.client
+    await ignoreNotFound(
+      view.client
         .resource(resources.controllerRevisions)
-        .delete(metadata.namespace ?? '', metadata.name ?? '', { preconditions: { uid: metadata.uid } })
-    } catch (error) {
-      if (!hasReason(error, 'NotFound')) throw error
-    }
+        .delete(metadata.namespace ?? '', metadata.name ?? '', { preconditions: { uid: metadata.uid } }),
+    )
   }
 }

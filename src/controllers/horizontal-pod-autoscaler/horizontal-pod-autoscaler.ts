@@ -2,6 +2,7 @@
  * Scales the target of each HorizontalPodAutoscaler according to its metrics and bounds, once every sync period. It uses only the scale
  * subresource, so it supports any kind that has one.
  */
+import { ignoreNotFound } from '../../api/status.js'
 import type {
   HorizontalPodAutoscaler,
   HorizontalPodAutoscalerCondition,
@@ -18,7 +19,6 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { withConditionInPlace } from '../../api/conditions.js'
 import { sameJson } from '../../api/same-json.js'
-import { unlessGone } from '../common/refusals.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { limitReplicas, memoryMsMax, type Past } from './limits.js'
 import { MetricFailure, type MetricProposal, proposalOf } from './metric-replicas.js'
@@ -282,7 +282,7 @@ class Look {
     }
     if (sameJson(status, old)) return
     const of = this.#means.view.client.resource<HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers)
-    await unlessGone(of.updateStatus({ ...this.#autoscaler, status }))
+    await ignoreNotFound(of.updateStatus({ ...this.#autoscaler, status }))
   }
 
   #condition(type: string, status: string, reason: string, message: string): void {

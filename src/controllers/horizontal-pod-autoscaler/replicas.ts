@@ -2,9 +2,8 @@
  * Computes a replica count from the ratio of usage to target ("Algorithm details" in the HPA documentation). Unready pods and pods without
  * metrics are counted conservatively, so that they never enlarge the change.
  */
-import { findCondition } from '../../api/conditions.js'
+import { findCondition, isReady } from '../../api/conditions.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
 
 /** One pod's metric sample. The value is in milli-units. */
 export interface PodMetric {
@@ -73,9 +72,9 @@ function isStarting(pod: Pod, metric: PodMetric, { cpuInitializationMs, initialR
   if (!condition || !pod.status?.startTime) return true
   const startMs = Date.parse(pod.status.startTime)
   const changedMs = Date.parse(condition.lastTransitionTime ?? pod.status.startTime)
-  const isReady = condition.status === 'True'
-  if (startMs + cpuInitializationMs > nowMs) return !isReady || metric.atMs < changedMs + metric.windowMs
-  return !isReady && startMs + initialReadinessDelayMs > changedMs
+  const ready = condition.status === 'True'
+  if (startMs + cpuInitializationMs > nowMs) return !ready || metric.atMs < changedMs + metric.windowMs
+  return !ready && startMs + initialReadinessDelayMs > changedMs
 }
 
 /**
@@ -138,5 +137,5 @@ export function replicasByValue({ current, tolerance, pods }: Pick<Asked, 'curre
   if (current === 0) return Math.ceil(ratio)
   if (isWithin(tolerance, ratio)) return current
   if (pods.length === 0) throw new Error(`unable to calculate ready pods: ${noPods}`)
-  return Math.ceil(ratio * pods.filter(isPodReady).length)
+  return Math.ceil(ratio * pods.filter(isReady).length)
 }

@@ -2,12 +2,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { KubeObject } from '../../api/object.js'
 import type { Event, Node, PersistentVolume, PersistentVolumeClaim, PersistentVolumeClaimSpec, Pod } from '../../api/types/core-v1.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
+import { selectedNodeAnnotation } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
 import { persistentVolumeBinder } from '../persistent-volume-binder/persistent-volume-binder.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { hostPathProvisioner } from './host-path-provisioner.js'
 import { hostPathManifests } from './manifests.js'
-import { developmentVolumes, provisionerName, selectedNode } from './objects.js'
+import { developmentVolumes, provisionerName } from './objects.js'
 
 const options = { path: '/var/lib/volumes', provisioners: [provisionerName], helper: { image: 'busybox', namespace: 'kube-system' } }
 const standard = hostPathManifests({ image: 'i', helperImage: 'busybox', path: options.path }).at(-1) as StorageClass
@@ -29,7 +30,7 @@ describe('the host-path provisioner', () => {
 
   const claims = () => run.client.resource<PersistentVolumeClaim>(resources.persistentVolumeClaims)
   const claim = (accessMode: 'ReadWriteOnce' | 'ReadWriteMany', node?: string): PersistentVolumeClaim => ({
-    metadata: { name: 'data', namespace: 'default', ...(node ? { annotations: { [selectedNode]: node } } : {}) },
+    metadata: { name: 'data', namespace: 'default', ...(node ? { annotations: { [selectedNodeAnnotation]: node } } : {}) },
     spec: { accessModes: [accessMode], storageClassName: 'standard', resources: { requests: { storage: '1Gi' } } },
   })
   const helper = async (task: string) => {
@@ -79,7 +80,7 @@ describe('the host-path provisioner', () => {
     await claims().create(claim('ReadWriteOnce'))
     await run.settled()
     expect(await run.list(resources.pods, 'kube-system')).toEqual([])
-    await claims().patch('default', 'data', { type: 'merge', body: { metadata: { annotations: { [selectedNode]: 'n1' } } } })
+    await claims().patch('default', 'data', { type: 'merge', body: { metadata: { annotations: { [selectedNodeAnnotation]: 'n1' } } } })
     const first = await run.eventually(() => helper('create'))
     await finish(first, 'Failed')
     const second = await run.eventually(async () => {
@@ -146,7 +147,7 @@ describe('without helper pods', () => {
   })
 
   it('provisions a PVC of kind’s class on the selected node', async () => {
-    const volume = await boundTo({ [selectedNode]: 'n1' }, { storageClassName: 'kind' })
+    const volume = await boundTo({ [selectedNodeAnnotation]: 'n1' }, { storageClassName: 'kind' })
     expect(JSON.stringify(volume.spec?.nodeAffinity)).toContain('"values":["n1"]')
   })
 })

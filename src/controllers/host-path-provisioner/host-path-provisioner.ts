@@ -5,9 +5,10 @@
  * Without helper pods, as on simulated nodes, Immediate binding also works. Such a PV has no node affinity.
  */
 import { type KubeObject, keyOf } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
+import { hostnameLabel, provisionedByAnnotation, selectedNodeAnnotation } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
 import type { Controller, View } from '../controller.js'
 import { classOf } from '../persistent-volume-binder/binding.js'
@@ -21,9 +22,7 @@ import {
   hostnameOf,
   type HostPathOptions,
   isOurs,
-  provisionedBy,
   provisionerName,
-  selectedNode,
   volumeFor,
   volumeName,
 } from './objects.js'
@@ -80,7 +79,7 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
     )
   const fault = claimFault(claim)
   if (fault) return refuse(fault)
-  const nodeName = claim.metadata.annotations?.[selectedNode]
+  const nodeName = claim.metadata.annotations?.[selectedNodeAnnotation]
   if (nodeName === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return
   if (nodeName === undefined && options.helper)
     return refuse('configuration error, no node was specified: the StorageClass must have volumeBindingMode WaitForFirstConsumer')
@@ -106,7 +105,7 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
 
 async function reclaim(name: string, view: View, options: HostPathOptions): Promise<void> {
   const volume = view.lister<PersistentVolume>(resources.persistentVolumes).get(name)
-  if (!volume || !options.provisioners.includes(volume.metadata.annotations?.[provisionedBy] ?? '')) return
+  if (!volume || !options.provisioners.includes(volume.metadata.annotations?.[provisionedByAnnotation] ?? '')) return
   if (volume.status?.phase !== 'Released' || volume.spec?.persistentVolumeReclaimPolicy !== 'Delete') return
   const hostname = hostnameOf(volume)
   const node = view
@@ -123,16 +122,12 @@ async function reclaim(name: string, view: View, options: HostPathOptions): Prom
     }
     if (outcome !== 'done') return
   }
-  try {
-    await view.client.resource(resources.persistentVolumes).delete('', name)
-  } catch (error) {
-    if (!hasReason(error, 'NotFound')) throw error
-  }
+  await ignoreNotFound(view.client.resource(resources.persistentVolumes).delete('', name))
   await dropHelper('delete', name, view, options)
 }
 
 function hostnameLabelOf({ metadata }: Node): string | undefined {
-  return metadata.labels?.['kubernetes.io/hostname'] ?? metadata.name
+  return metadata.labels?.[hostnameLabel] ?? metadata.name
 }
 
 interface Task {
@@ -157,10 +152,7 @@ async function runHelper(
   if (!place || !node) return 'done'
   const pods = view.client.resource<Pod>(resources.pods)
   // Read live, because a pod that was just created may not be in the cache.
-  const pod = await pods.get(place.namespace, helperName(task, volume)).catch((error: unknown) => {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  })
+  const pod = await ignoreNotFound(pods.get(place.namespace, helperName(task, volume)))
   if (!pod) {
     onStart?.()
     await pods.create(helperPod({ task, volume, path, nodeName: node.metadata.name ?? '', place }))
@@ -174,9 +166,7 @@ async function runHelper(
 
 async function dropHelper(task: HelperTask, volume: string, view: View, { helper }: HostPathOptions): Promise<void> {
   if (!helper) return
-  try {
-    await view.client.resource<Pod>(resources.pods).delete(helper.namespace, helperName(task, volume), { gracePeriodSeconds: 0 })
-  } catch (error) {
-    if (!hasReason(error, 'NotFound')) throw error
-  }
+  await ignoreNotFound(
+    view.client.resource<Pod>(resources.pods).delete(helper.namespace, helperName(task, volume), { gracePeriodSeconds: 0 }),
+  )
 }

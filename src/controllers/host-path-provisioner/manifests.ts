@@ -1,5 +1,6 @@
 import type { KubeObject } from '../../api/object.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
+import { controlPlaneLabel } from '../../api/well-known.js'
 import { provisionerName } from './objects.js'
 
 /** Options for the provisioner's ServiceAccount, RBAC objects, Deployment and default StorageClass. */
@@ -58,7 +59,7 @@ export function hostPathManifests({ image, helperImage, path, storageClass = 'st
             priorityClassName: 'system-cluster-critical',
             tolerations: [
               { key: 'CriticalAddonsOnly', operator: 'Exists' },
-              { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' },
+              { key: controlPlaneLabel, effect: 'NoSchedule' },
             ],
             containers: [
               {

@@ -1,15 +1,16 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
-import { hostnameLabel } from '../../api/well-known.js'
+import {
+  betaStorageProvisionerAnnotation,
+  hostnameLabel,
+  provisionedByAnnotation,
+  storageProvisionerAnnotation,
+} from '../../api/well-known.js'
 
 /** Builds the provisioner's PVs, and the helper pods that create and remove their directories. */
 export const provisionerName = 'quorate.dev/host-path'
 /** The provisioner that kube-controller-manager runs with --enable-hostpath-provisioner. */
 export const inTreeProvisionerName = 'kubernetes.io/host-path'
-export const provisionedBy = 'pv.kubernetes.io/provisioned-by'
-export const selectedNode = 'volume.kubernetes.io/selected-node'
-const storageProvisioner = 'volume.kubernetes.io/storage-provisioner'
-const betaStorageProvisioner = 'volume.beta.kubernetes.io/storage-provisioner'
 export const helperLabel = 'quorate.dev/host-path-helper'
 
 export interface HostPathOptions {
@@ -38,7 +39,7 @@ export const developmentVolumes: HostPathOptions = {
 }
 
 export function isOurs({ metadata }: PersistentVolumeClaim, { provisioners }: HostPathOptions): boolean {
-  const by = metadata.annotations?.[storageProvisioner] ?? metadata.annotations?.[betaStorageProvisioner]
+  const by = metadata.annotations?.[storageProvisionerAnnotation] ?? metadata.annotations?.[betaStorageProvisionerAnnotation]
   return by !== undefined && provisioners.includes(by)
 }
 
@@ -71,7 +72,7 @@ export function volumeFor(
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolume',
-    metadata: { name: volumeName(claim), annotations: { [provisionedBy]: storageClass.provisioner } },
+    metadata: { name: volumeName(claim), annotations: { [provisionedByAnnotation]: storageClass.provisioner } },
     spec: {
       accessModes: claim.spec?.accessModes ?? ['ReadWriteOnce'],
       capacity: { storage: claim.spec?.resources?.requests?.storage ?? '0' },

@@ -4,9 +4,10 @@
  * Each pod is counted once. A finished pod is new if it has the tracking finalizer and is not in status.uncountedTerminatedPods. The status
  * already accounts for all other finished pods.
  */
+import { isReady } from '../../api/conditions.js'
 import type { Job, JobCondition } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import { isPodActive, isPodReady } from '../../api/pods/pod-state.js'
+import { isPodActive } from '../../api/pods/pod-state.js'
 import { IndexSet } from './indexes.js'
 import {
   allFailuresOf,
@@ -76,7 +77,7 @@ export function assess(job: Job, pods: readonly Pod[], released: ReadonlySet<str
     succeededBefore,
     succeededIndexes,
     isCountable,
-    ready: active.filter(isPodReady).length,
+    ready: active.filter(isReady).length,
     terminating: pods.filter(isTerminating).length,
     succeeded: isIndexed(job) ? succeededIndexes.size : plain,
     failed: (job.status?.failed ?? 0) + counted.length + (uncounted?.failed?.length ?? 0),

@@ -1,12 +1,12 @@
 /** Creates, deletes and releases a Job's pods, and records events for them. */
+import { isReady } from '../../api/conditions.js'
 import { hasReason } from '../../api/status.js'
 import type { Job } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import type { Expectations } from '../common/expectations.js'
-import { isGoingNamespace } from '../common/refusals.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
+import { isGoingNamespace } from '../common/namespaces.js'
 import { slowStartBatch } from '../common/slow-start.js'
 import type { View } from '../controller.js'
 import { isTracked, makeJobPod, trackingFinalizer } from './job-pods.js'
@@ -91,7 +91,7 @@ export class PodWriter {
     const ended = pods.filter((_, i) => results[i]?.status === 'fulfilled')
     return {
       count: ended.length,
-      ready: ended.filter(isPodReady).length,
+      ready: ended.filter(isReady).length,
       error: results.find((each) => each.status === 'rejected')?.reason,
     }
   }

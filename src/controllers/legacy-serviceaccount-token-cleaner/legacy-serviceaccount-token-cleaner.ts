@@ -6,16 +6,15 @@ import { keyOf } from '../../api/object.js'
 import { podReferences } from '../../api/pods/references.js'
 import { hasReason } from '../../api/status.js'
 import type { ConfigMap, Pod, Secret, ServiceAccount } from '../../api/types/core-v1.js'
+import { legacyTokenInvalidSinceLabel, legacyTokenLastUsedLabel, serviceAccountNameAnnotation } from '../../api/well-known.js'
 import { dateOf } from '../../base/clock.js'
+import { dayMs } from '../../base/duration.js'
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { inParallel } from '../common/parallel.js'
 import type { Controller, View } from '../controller.js'
 
-const dayMs = 24 * 3_600_000
 const writesAtOnce = 5
-const lastUsed = 'kubernetes.io/legacy-token-last-used'
-const invalidSince = 'kubernetes.io/legacy-token-invalid-since'
 
 /** `cleanUpPeriodMs`: --legacy-service-account-token-clean-up-period. */
 export function legacyTokenCleanerController(cleanUpPeriodMs: number): Controller {
@@ -64,7 +63,7 @@ async function clean(view: View, horizonMs: number): Promise<void> {
     const { namespace = '', name = '', uid, resourceVersion } = secret.metadata
     const fate = fateOf(secret, horizonMs)
     if (fate === 'invalidate') {
-      const body = { metadata: { uid, labels: { [invalidSince]: dateOf(clock.now()) } } }
+      const body = { metadata: { uid, labels: { [legacyTokenInvalidSinceLabel]: dateOf(clock.now()) } } }
       await secrets.patch(namespace, name, { type: 'merge', body })
     } else if (fate === 'delete') await secrets.delete(namespace, name, { preconditions: { resourceVersion } })
   })
@@ -73,8 +72,7 @@ async function clean(view: View, horizonMs: number): Promise<void> {
       logger.warn('Failed to clean up an unused ServiceAccount token', { error: messageOf(error) })
 }
 
-const accountKeyOf = ({ metadata: { namespace, annotations = {} } }: Secret) =>
-  `${namespace}/${annotations['kubernetes.io/service-account.name']}`
+const accountKeyOf = ({ metadata: { namespace, annotations = {} } }: Secret) => `${namespace}/${annotations[serviceAccountNameAnnotation]}`
 
 /** Returns whether the token was auto-generated. Only those tokens are listed in their ServiceAccount. */
 function isGenerated({ metadata: { name, annotations = {} } }: Secret, account: ServiceAccount | undefined): boolean {
@@ -87,10 +85,10 @@ export function fateOf({ metadata }: Secret, horizonMs: number): 'keep' | 'inval
   const { creationTimestamp = '', deletionTimestamp, labels = {} } = metadata
   if (deletionTimestamp || !(Date.parse(creationTimestamp) < horizonMs)) return 'keep'
   const horizon = dateOf(horizonMs)
-  const used = labels[lastUsed]
+  const used = labels[legacyTokenLastUsedLabel]
   // A missing label means no use since tracking began. An invalid date proves nothing, so keep the token.
   if (used !== undefined && !(isDate(used) && used < horizon)) return 'keep'
-  const since = labels[invalidSince]
+  const since = labels[legacyTokenInvalidSinceLabel]
   if (!isDate(since)) return 'invalidate'
   return since < horizon ? 'delete' : 'keep'
 }

@@ -2,7 +2,7 @@
  * Deletes the content of a terminating namespace and reports blockers in its conditions. Once the namespace is empty, it removes
  * "kubernetes" from spec.finalizers through the finalize subresource.
  */
-import { hasReason } from '../../api/status.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { Namespace, Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import { discover } from '../../client/served-resources.js'
@@ -67,12 +67,7 @@ function lastPodOf({ metadata: { namespace = '' } }: Pod, view: View): string[] 
 }
 
 async function liveNamespace(name: string, { client }: View): Promise<Namespace | undefined> {
-  try {
-    return await client.resource<Namespace>(resources.namespaces).get('', name)
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
+  return ignoreNotFound(client.resource<Namespace>(resources.namespaces).get('', name))
 }
 
 async function empty(found: Namespace, own: Progress, view: View): Promise<Outcome | undefined> {
@@ -105,9 +100,7 @@ async function finalize(namespace: Namespace, { client }: View): Promise<undefin
   const finalizers = namespace.spec?.finalizers ?? []
   if (!finalizers.includes(finalizer)) return
   const spec = { finalizers: finalizers.filter((each) => each !== finalizer) }
-  try {
-    await updateSubresource(client, resources.namespaces, { ...namespace, apiVersion: 'v1', kind: 'Namespace', spec }, 'finalize')
-  } catch (error) {
-    if (!hasReason(error, 'NotFound')) throw error
-  }
+  await ignoreNotFound(
+    updateSubresource(client, resources.namespaces, { ...namespace, apiVersion: 'v1', kind: 'Namespace', spec }, 'finalize'),
+  )
 }

@@ -2,6 +2,7 @@
  * Evaluates a node's health. If neither its Lease nor its status heartbeat changes within the grace period, its conditions become Unknown.
  * Heartbeats are timed on the controller's clock, so clock skew on the node has no effect (KEP-589).
  */
+import { findCondition } from '../../api/conditions.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node, NodeCondition } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
@@ -38,7 +39,7 @@ export interface Verdict {
 /** NetworkUnavailable is left out: the control plane sets it, not the node. */
 const nodeConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure']
 
-export const readyOf = (node: Node): NodeCondition | undefined => node.status?.conditions?.find(({ type }) => type === 'Ready')
+export const readyOf = (node: Node): NodeCondition | undefined => findCondition(node, 'Ready')
 
 export function judge(node: Node, lease: Lease | undefined, known: NodeHealth | undefined, grace: GracePeriods, now: Now): Verdict {
   const ready = readyOf(node)

@@ -1,31 +1,20 @@
 /** Reads and updates the references between a PV and a PVC. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
+import { betaStorageClassAnnotation, bindCompletedAnnotation, boundByControllerAnnotation } from '../../api/well-known.js'
 
-/** On a claim: its binding was completed once. What is missing later was lost. */
-export const bindCompleted = 'pv.kubernetes.io/bind-completed'
-/** On either: this controller (or the scheduler) made the pointer, so it may take it back. */
-export const boundByController = 'pv.kubernetes.io/bound-by-controller'
-/** On a volume: the provisioner that made it. */
-export const provisionedBy = 'pv.kubernetes.io/provisioned-by'
 export const migratedTo = 'pv.kubernetes.io/migrated-to'
-/** On a claim: the node that the scheduler has chosen for its first pod. */
-export const selectedNode = 'volume.kubernetes.io/selected-node'
-/** On a claim: who is to provision it; the beta spelling is still set beside it. */
-export const storageProvisioner = 'volume.kubernetes.io/storage-provisioner'
-export const betaStorageProvisioner = 'volume.beta.kubernetes.io/storage-provisioner'
-const betaStorageClass = 'volume.beta.kubernetes.io/storage-class'
 
 export const hasAnnotation = ({ metadata }: { metadata: { annotations?: Record<string, string> } }, name: string): boolean =>
   metadata.annotations !== undefined && Object.hasOwn(metadata.annotations, name)
 
 /** Returns the StorageClass name from the beta annotation or the spec, or '' if there is none. */
 export function classOf({ metadata, spec }: PersistentVolume | PersistentVolumeClaim): string {
-  return metadata.annotations?.[betaStorageClass] ?? spec?.storageClassName ?? ''
+  return metadata.annotations?.[betaStorageClassAnnotation] ?? spec?.storageClassName ?? ''
 }
 
 /** Returns whether the PVC leaves its class unset, as opposed to setting it to ''. */
 export const asksForNoClassAtAll = (claim: PersistentVolumeClaim): boolean =>
-  !hasAnnotation(claim, betaStorageClass) && claim.spec?.storageClassName === undefined
+  !hasAnnotation(claim, betaStorageClassAnnotation) && claim.spec?.storageClassName === undefined
 
 /** Returns whether the PV's claimRef matches the PVC. A claimRef without a UID pre-binds the PV by name. */
 export function pointsAt(volume: PersistentVolume, { metadata: { namespace, name, uid } }: PersistentVolumeClaim): boolean {
@@ -40,7 +29,7 @@ export function volumeBoundTo(volume: PersistentVolume, claim: PersistentVolumeC
   if (!isOurs && volume.spec?.claimRef?.uid === uid) return undefined
   return {
     ...volume,
-    metadata: isOurs ? annotated(volume.metadata, { [boundByController]: 'yes' }) : volume.metadata,
+    metadata: isOurs ? annotated(volume.metadata, { [boundByControllerAnnotation]: 'yes' }) : volume.metadata,
     spec: {
       ...volume.spec,
       claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid, resourceVersion },
@@ -51,19 +40,19 @@ export function volumeBoundTo(volume: PersistentVolume, claim: PersistentVolumeC
 /** Returns the PVC with volumeName and the bind-completed annotation set, or undefined if it needs no change. */
 export function claimBoundTo(claim: PersistentVolumeClaim, volume: PersistentVolume): PersistentVolumeClaim | undefined {
   const isOurs = claim.spec?.volumeName !== volume.metadata.name
-  if (!isOurs && hasAnnotation(claim, bindCompleted)) return undefined
-  const marks = { ...(isOurs ? { [boundByController]: 'yes' } : {}), [bindCompleted]: 'yes' }
+  if (!isOurs && hasAnnotation(claim, bindCompletedAnnotation)) return undefined
+  const marks = { ...(isOurs ? { [boundByControllerAnnotation]: 'yes' } : {}), [bindCompletedAnnotation]: 'yes' }
   return { ...claim, metadata: annotated(claim.metadata, marks), spec: { ...claim.spec, volumeName: volume.metadata.name } }
 }
 
 /** Returns the unbound PV. A claimRef that the controller set is removed. One that the user set loses only its UID. */
 export function volumeUnbound(volume: PersistentVolume): PersistentVolume {
   const { claimRef, ...spec } = volume.spec ?? {}
-  if (!hasAnnotation(volume, boundByController)) {
+  if (!hasAnnotation(volume, boundByControllerAnnotation)) {
     const { uid: _, ...reservation } = claimRef ?? {}
     return { ...volume, spec: { ...spec, claimRef: reservation } }
   }
-  const { [boundByController]: _, ...annotations } = volume.metadata.annotations ?? {}
+  const { [boundByControllerAnnotation]: _, ...annotations } = volume.metadata.annotations ?? {}
   return { ...volume, metadata: { ...volume.metadata, annotations }, spec }
 }
 

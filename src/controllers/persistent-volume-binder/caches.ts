@@ -1,9 +1,10 @@
 /** The indexed PV and PVC caches of the binder, overlaid with its own writes. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
+import { bindCompletedAnnotation } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
 import { indexPodsByClaim } from '../common/claims-of-pods.js'
 import type { View } from '../controller.js'
-import { bindCompleted, classOf, hasAnnotation } from './binding.js'
+import { classOf, hasAnnotation } from './binding.js'
 import { Latest } from '../common/latest.js'
 
 /** Options for PVCs that match no existing PV. */
@@ -37,7 +38,7 @@ export const indexes = {
 export function makeCaches(view: View, provisioning: Provisioning): Caches {
   indexPodsByClaim(view)
   const claims = view.informer<PersistentVolumeClaim>(resources.persistentVolumeClaims)
-  claims.addIndex(indexes.waitingByClass, (claim) => (hasAnnotation(claim, bindCompleted) ? [] : [classOf(claim)]))
+  claims.addIndex(indexes.waitingByClass, (claim) => (hasAnnotation(claim, bindCompletedAnnotation) ? [] : [classOf(claim)]))
   claims.addIndex(indexes.claimsByVolume, ({ spec }) => (spec?.volumeName ? [spec.volumeName] : []))
   const volumes = view.informer<PersistentVolume>(resources.persistentVolumes)
   volumes.addIndex(indexes.freeByClass, (volume) => (volume.spec?.claimRef ? [] : [classOf(volume)]))

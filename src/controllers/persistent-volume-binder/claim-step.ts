@@ -1,8 +1,9 @@
 /** Decides the next step for a PVC, without I/O. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
+import { bindCompletedAnnotation, boundByControllerAnnotation, selectedNodeAnnotation } from '../../api/well-known.js'
 import { inTreeProvisionerName } from '../host-path-provisioner/objects.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
-import { asksForNoClassAtAll, bindCompleted, boundByController, classOf, hasAnnotation, pointsAt, selectedNode } from './binding.js'
+import { asksForNoClassAtAll, classOf, hasAnnotation, pointsAt } from './binding.js'
 import type { Provisioning } from './caches.js'
 import { bestVolume, misfit } from './matching.js'
 
@@ -38,13 +39,13 @@ const warning = (reason: string, message: string): Said => ({ type: 'Warning', r
 const normal = (reason: string, message: string): Said => ({ type: 'Normal', reason, message })
 
 export function claimStep(claim: PersistentVolumeClaim, world: ClaimWorld): ClaimStep {
-  if (hasAnnotation(claim, bindCompleted)) return boundStep(claim, world)
+  if (hasAnnotation(claim, bindCompletedAnnotation)) return boundStep(claim, world)
   return claim.spec?.volumeName ? namedStep(claim, world) : choosingStep(claim, world)
 }
 
 function choosingStep(claim: PersistentVolumeClaim, world: ClaimWorld): ClaimStep {
   // Once the scheduler has selected a node, the PVC is handled as with Immediate binding.
-  const waitsForPod = !hasAnnotation(claim, selectedNode) && world.storageClass?.volumeBindingMode === 'WaitForFirstConsumer'
+  const waitsForPod = !hasAnnotation(claim, selectedNodeAnnotation) && world.storageClass?.volumeBindingMode === 'WaitForFirstConsumer'
   const volume = bestVolume(claim, world.candidates, waitsForPod)
   if (volume) return { do: 'bind', volume }
   // Assign the default StorageClass retroactively (KEP-3333).
@@ -92,7 +93,7 @@ function namedStep(claim: PersistentVolumeClaim, { named }: ClaimWorld): ClaimSt
   }
   if (pointsAt(named, claim)) return { do: 'bind', volume: named }
   const message = `volume "${named.metadata.name}" already bound to a different claim.`
-  if (!hasAnnotation(claim, boundByController)) return { do: 'wait', say: warning('FailedBinding', message) }
+  if (!hasAnnotation(claim, boundByControllerAnnotation)) return { do: 'wait', say: warning('FailedBinding', message) }
   return { do: 'fail', message }
 }
 

@@ -2,12 +2,12 @@
 import { newestDefault } from '../../api/newest.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
-import { defaultStorageClassAnnotations } from '../../api/well-known.js'
+import { betaStorageProvisionerAnnotation, defaultStorageClassAnnotations, storageProvisionerAnnotation } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
 import { podsOfClaim } from '../common/claims-of-pods.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
-import { betaStorageProvisioner, boundStatus, claimBoundTo, classOf, storageProvisioner, unboundStatus, volumeBoundTo } from './binding.js'
+import { boundStatus, claimBoundTo, classOf, unboundStatus, volumeBoundTo } from './binding.js'
 import { type ClaimStep, claimStep, type Said } from './claim-step.js'
 import { type Caches, indexes } from './caches.js'
 
@@ -78,8 +78,8 @@ export class ClaimSync {
   async #provision(claim: PersistentVolumeClaim, provisioner: string): Promise<void> {
     const annotations = {
       ...claim.metadata.annotations,
-      [betaStorageProvisioner]: provisioner,
-      [storageProvisioner]: provisioner,
+      [betaStorageProvisionerAnnotation]: provisioner,
+      [storageProvisionerAnnotation]: provisioner,
     }
     if (!sameJson(annotations, claim.metadata.annotations)) await this.#update({ ...claim, metadata: { ...claim.metadata, annotations } })
     this.#say(claim, {

@@ -1,8 +1,7 @@
 /** Implements the deprecated Recycle reclaim policy. One pod per PV, named after it, deletes the volume's contents. */
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { PersistentVolume, Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
-import { unlessGone } from '../common/refusals.js'
 import type { View } from '../controller.js'
 
 const namespace = 'default'
@@ -31,7 +30,7 @@ export async function scrubVolume(volume: PersistentVolume, view: View): Promise
   }
   const { phase, message } = present.status ?? {}
   if (phase !== 'Succeeded' && phase !== 'Failed') return 'running'
-  await unlessGone(pods.delete(namespace, name))
+  await ignoreNotFound(pods.delete(namespace, name))
   return phase === 'Succeeded' ? 'done' : { failed: message || 'Pod failed, pod.Status.Message unknown.' }
 }
 

@@ -1,7 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
-import { bindCompleted, boundByController, claimBoundTo, provisionedBy, selectedNode, volumeBoundTo, volumeUnbound } from './binding.js'
+import {
+  bindCompletedAnnotation,
+  boundByControllerAnnotation,
+  provisionedByAnnotation,
+  selectedNodeAnnotation,
+} from '../../api/well-known.js'
+import { claimBoundTo, volumeBoundTo, volumeUnbound } from './binding.js'
 import { claimStep, type ClaimWorld } from './claim-step.js'
 import { bestVolume, misfit } from './matching.js'
 import { reclaim, volumeStep } from './volume-step.js'
@@ -86,7 +92,7 @@ describe('a claim', () => {
     expect(said(claim('1Gi'), { storageClass: late, candidates: [volume('v', '1Gi')] })).toEqual(['wait', 'WaitForFirstConsumer'])
     expect(said(claim('1Gi'), { storageClass: late, unscheduledPods: ['p'] })).toEqual(['wait', 'WaitForPodScheduled'])
     expect(step(claim('1Gi'), { storageClass: late, candidates: [volume('v', '1Gi', reserved)] }).do).toBe('bind')
-    const chosen = claim('1Gi', {}, { [selectedNode]: 'n' })
+    const chosen = claim('1Gi', {}, { [selectedNodeAnnotation]: 'n' })
     expect(step(chosen, { storageClass: late })).toEqual({ do: 'provision', provisioner: 'example.com/p' })
   })
   it('is left to the provisioner of its class', () => {
@@ -116,9 +122,9 @@ describe('a claim', () => {
     expect(said(naming, { named: volume('v', '1Gi', { claimRef: { namespace: 'ns', name: 'other' } }) })).toEqual(['wait', 'FailedBinding'])
   })
   it('that was bound is lost with its volume', () => {
-    const bound = claim('1Gi', { volumeName: 'v' }, { [bindCompleted]: 'yes' })
+    const bound = claim('1Gi', { volumeName: 'v' }, { [bindCompletedAnnotation]: 'yes' })
     expect(said(bound)).toEqual(['lose', 'ClaimLost'])
-    expect(said(claim('1Gi', {}, { [bindCompleted]: 'yes' }))).toEqual(['lose', 'ClaimLost'])
+    expect(said(claim('1Gi', {}, { [bindCompletedAnnotation]: 'yes' }))).toEqual(['lose', 'ClaimLost'])
     expect(said(bound, { named: volume('v', '1Gi', { claimRef: { namespace: 'ns', name: 'other', uid: 'o' } }) })).toEqual([
       'lose',
       'ClaimMisbound',
@@ -130,15 +136,15 @@ describe('a claim', () => {
 describe('binding references', () => {
   it('are annotated if the controller set them', () => {
     const bound = volumeBoundTo(volume('v', '1Gi'), claim('1Gi'))
-    expect([bound?.spec?.claimRef?.uid, bound?.metadata.annotations]).toEqual(['u', { [boundByController]: 'yes' }])
+    expect([bound?.spec?.claimRef?.uid, bound?.metadata.annotations]).toEqual(['u', { [boundByControllerAnnotation]: 'yes' }])
     expect(volumeBoundTo(volume('v', '1Gi', reserved), claim('1Gi'))?.metadata.annotations).toBeUndefined()
     expect(bound && volumeBoundTo(bound, claim('1Gi'))).toBeUndefined()
     expect(Object.keys(claimBoundTo(claim('1Gi'), volume('v', '1Gi'))?.metadata.annotations ?? {})).toEqual([
-      boundByController,
-      bindCompleted,
+      boundByControllerAnnotation,
+      bindCompletedAnnotation,
     ])
     expect(Object.keys(claimBoundTo(claim('1Gi', { volumeName: 'v' }), volume('v', '1Gi'))?.metadata.annotations ?? {})).toEqual([
-      bindCompleted,
+      bindCompletedAnnotation,
     ])
   })
   it('are removed on unbind if the controller set them, and otherwise lose only the UID', () => {
@@ -162,12 +168,12 @@ describe('a volume', () => {
   it('is unbound if its claim is bound elsewhere, or released if it was provisioned for that claim', () => {
     const elsewhere = claim('1Gi', { volumeName: 'w' })
     expect(volumeStep(volume('v', '1Gi', at), elsewhere)).toEqual({ do: 'unbind' })
-    const made = volume('v', '1Gi', { ...at, persistentVolumeReclaimPolicy: 'Delete' }, { [provisionedBy]: 'example.com/p' })
+    const made = volume('v', '1Gi', { ...at, persistentVolumeReclaimPolicy: 'Delete' }, { [provisionedByAnnotation]: 'example.com/p' })
     expect(volumeStep(made, elsewhere)).toEqual({ do: 'release' })
   })
   it('is kept, deleted or scrubbed as its policy says', () => {
     const policy = (persistentVolumeReclaimPolicy: VolumeSpec['persistentVolumeReclaimPolicy'], more: VolumeSpec = {}, made?: string) =>
-      reclaim(volume('v', '1Gi', { persistentVolumeReclaimPolicy, ...more }, made ? { [provisionedBy]: made } : {}))
+      reclaim(volume('v', '1Gi', { persistentVolumeReclaimPolicy, ...more }, made ? { [provisionedByAnnotation]: made } : {}))
     const nfs = { hostPath: undefined, nfs: { server: 's', path: '/' } } as unknown as VolumeSpec
     expect(policy('Retain').do).toBe('keep')
     expect(policy('Delete').do).toBe('delete')

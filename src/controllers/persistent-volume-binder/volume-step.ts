@@ -1,6 +1,7 @@
 /** Decides the next step for a PV, without I/O. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
-import { migratedTo, provisionedBy, hasAnnotation } from './binding.js'
+import { provisionedByAnnotation } from '../../api/well-known.js'
+import { migratedTo, hasAnnotation } from './binding.js'
 import { hasSameMode } from './matching.js'
 
 export type VolumeStep =
@@ -22,7 +23,7 @@ export function volumeStep(volume: PersistentVolume, claim: PersistentVolumeClai
   const { volumeName } = claim.spec ?? {}
   if (!volumeName) return hasSameMode(volume, claim) ? { do: 'wake-claim' } : { do: 'mismatch' }
   if (volumeName === volume.metadata.name) return { do: 'set-phase', phase: 'Bound' }
-  const isMadeForIt = hasAnnotation(volume, provisionedBy) && volume.spec?.persistentVolumeReclaimPolicy === 'Delete'
+  const isMadeForIt = hasAnnotation(volume, provisionedByAnnotation) && volume.spec?.persistentVolumeReclaimPolicy === 'Delete'
   return { do: isMadeForIt ? 'release' : 'unbind' }
 }
 
@@ -43,7 +44,7 @@ export function reclaim(volume: PersistentVolume): Reclaim {
       if (spec.hostPath || spec.nfs) return { do: 'recycle' }
       return { do: 'fail', reason: 'VolumeFailedRecycle', message: 'No recycler plugin found for the volume!' }
     case 'Delete': {
-      const maker = metadata.annotations?.[provisionedBy]
+      const maker = metadata.annotations?.[provisionedByAnnotation]
       if (spec.csi || (maker !== undefined && !maker.startsWith('kubernetes.io/'))) return { do: 'keep' }
       const why = undeletable(volume)
       return why === undefined ? { do: 'delete' } : { do: 'fail', reason: 'VolumeFailedDelete', message: why }

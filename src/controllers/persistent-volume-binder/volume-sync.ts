@@ -1,9 +1,8 @@
 /** Syncs a PV by applying the step from volume-step.ts. */
-import { hasReason } from '../../api/status.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import { podsOfClaim } from '../common/claims-of-pods.js'
-import { unlessGone } from '../common/refusals.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import { volumeUnbound } from './binding.js'
 import type { Said } from './claim-step.js'
@@ -51,13 +50,8 @@ export class VolumeSync {
     if (cached?.metadata.uid === uid) return cached
     const isReleased = volume.status?.phase === 'Released' || volume.status?.phase === 'Failed'
     if (isReleased) return undefined
-    try {
-      const fresh = await view.client.resource<PersistentVolumeClaim>(resources.persistentVolumeClaims).get(namespace, name)
-      return fresh.metadata.uid === uid ? fresh : undefined
-    } catch (error) {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    }
+    const fresh = await ignoreNotFound(view.client.resource<PersistentVolumeClaim>(resources.persistentVolumeClaims).get(namespace, name))
+    return fresh?.metadata.uid === uid ? fresh : undefined
   }
 
   async #release(found: PersistentVolume): Promise<void> {
@@ -71,7 +65,8 @@ export class VolumeSync {
         return this.#fail(volume, next.reason, next.message)
       case 'delete':
         if (volume.metadata.deletionTimestamp) return undefined
-        return unlessGone(this.#resource().delete('', volume.metadata.name ?? '', { preconditions: { uid: volume.metadata.uid } }))
+        await ignoreNotFound(this.#resource().delete('', volume.metadata.name ?? '', { preconditions: { uid: volume.metadata.uid } }))
+        return undefined
       case 'recycle':
         return this.#recycle(volume)
     }

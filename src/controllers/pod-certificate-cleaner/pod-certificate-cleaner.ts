@@ -1,7 +1,7 @@
 /** Deletes each PodCertificateRequest 15 minutes after its creation. By then, its kubelet has stored the certificate or requests another. */
 import { keyOf } from '../../api/object.js'
+import { ignoreNotFound } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
-import { unlessGone } from '../common/refusals.js'
 import type { Controller, Outcome } from '../controller.js'
 
 const lifetimeMs = 15 * 60_000
@@ -16,7 +16,7 @@ export function podCertificateCleanerController(): Controller {
       const { namespace = '', name = '', uid, creationTimestamp = '' } = request.metadata
       const remainingMs = Date.parse(creationTimestamp) + lifetimeMs - view.clock.now()
       if (remainingMs > 0) return { requeueAfterMs: remainingMs }
-      await unlessGone(view.client.resource(resources.podCertificateRequests).delete(namespace, name, { preconditions: { uid } }))
+      await ignoreNotFound(view.client.resource(resources.podCertificateRequests).delete(namespace, name, { preconditions: { uid } }))
     },
   }
 }

@@ -1,4 +1,5 @@
 /** Selects the pods to garbage collect. */
+import { isReady } from '../../api/conditions.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 
 const outOfServiceTaint = 'node.kubernetes.io/out-of-service'
@@ -29,9 +30,8 @@ export function endingOnDeadNodes(pods: readonly Pod[], nodeOf: (name: string) =
   })
 }
 
-function isOutOfService({ spec, status }: Node): boolean {
-  const isReady = status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True')
-  return !isReady && (spec?.taints?.some(({ key }) => key === outOfServiceTaint) ?? false)
+function isOutOfService(node: Node): boolean {
+  return !isReady(node) && (node.spec?.taints?.some(({ key }) => key === outOfServiceTaint) ?? false)
 }
 
 /** Returns the terminating pods that have no node, which no kubelet will ever delete. */

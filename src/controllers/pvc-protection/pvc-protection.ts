@@ -4,13 +4,13 @@
  * (KEP-5541).
  */
 import { keyOf } from '../../api/object.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import { claimNamesOf, indexPodsByClaim, podsOfClaim, usesClaim } from '../common/claims-of-pods.js'
 import { withConditionInPlace } from '../../api/conditions.js'
 import { finalizerStep, writeFinalizers } from '../common/finalizers.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
-import { unlessGone } from '../common/refusals.js'
 import type { Controller, View } from '../controller.js'
 
 const finalizer = 'kubernetes.io/pvc-protection'
@@ -63,5 +63,5 @@ async function reportUse(claim: PersistentVolumeClaim, pods: readonly Pod[], { c
   const { conditions = [] } = claim.status
   if (conditions.some(({ type, status }) => type === condition.type && status === condition.status)) return
   const status = { ...claim.status, conditions: withConditionInPlace(conditions, condition, clock.now()) }
-  await unlessGone(client.resource(resources.persistentVolumeClaims).updateStatus({ ...claim, status }))
+  await ignoreNotFound(client.resource(resources.persistentVolumeClaims).updateStatus({ ...claim, status }))
 }

@@ -1,7 +1,8 @@
+import { isReady } from '../../api/conditions.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import { isPodReady, readySinceMs, restartsOf } from '../../api/pods/pod-state.js'
+import { readySinceMs, restartsOf } from '../../api/pods/pod-state.js'
+import { deletionCostAnnotation } from '../../api/well-known.js'
 
-const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost'
 const phaseRank: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 }
 
 /**
@@ -31,7 +32,7 @@ function rankOf(pod: Pod, crowd: ReadonlyMap<string, number>, nowMs: number): nu
   return [
     pod.spec?.nodeName ? 1 : 0,
     phaseRank[pod.status?.phase ?? 'Unknown'] ?? 1,
-    isPodReady(pod) ? 1 : 0,
+    isReady(pod) ? 1 : 0,
     deletionCost(pod),
     -(crowd.get(pod.spec?.nodeName ?? '') ?? 0),
     ageBucket(nowMs - (readySinceMs(pod) ?? nowMs)),

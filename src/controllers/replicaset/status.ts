@@ -1,8 +1,8 @@
 import type { ReplicaSetCondition, ReplicaSetStatus } from '../../api/types/apps-v1.js'
 import type { Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
-import { withCondition, withoutCondition } from '../../api/conditions.js'
-import { isPodAvailable, isPodReady } from '../../api/pods/pod-state.js'
+import { isReady, withCondition, withoutCondition } from '../../api/conditions.js'
+import { isPodAvailable } from '../../api/pods/pod-state.js'
 
 export interface StatusInput {
   readonly old: ReplicaSetStatus | undefined
@@ -29,7 +29,7 @@ export function replicaStatus(input: StatusInput): ReplicaSetStatus {
   for (const pod of input.pods) {
     const labels = pod.metadata.labels ?? {}
     if (wanted.every(([key, value]) => labels[key] === value)) fullyLabeledReplicas++
-    if (!isPodReady(pod)) continue
+    if (!isReady(pod)) continue
     readyReplicas++
     if (isPodAvailable(pod, input.minReadySeconds, input.nowMs)) availableReplicas++
   }

@@ -3,7 +3,7 @@
  * finished pods.
  */
 import { keyOf, type KubeObject } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { Pod, PodResourceClaim, PodResourceClaimStatus } from '../../api/types/core-v1.js'
 import type { ResourceClaim, ResourceClaimConsumerReference, ResourceClaimTemplate } from '../../api/types/resource-v1.js'
 import { allocationFinalizer } from '../../api/well-known.js'
@@ -11,7 +11,7 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { applyStatus } from '../common/apply-status.js'
 import { controllerOf } from '../../api/owner.js'
-import { isGoingNamespace, unlessGone } from '../common/refusals.js'
+import { isGoingNamespace } from '../common/namespaces.js'
 import type { Controller, View } from '../controller.js'
 import { claimFromTemplate, claimMadeFor, claimNames, consumerOf, isPodDone, standingReservations } from './claims.js'
 
@@ -130,7 +130,7 @@ async function writeStatuses(pod: Pod, added: readonly PodResourceClaimStatus[],
   const said = (pod.status?.resourceClaimStatuses ?? []).filter((old) => !added.some((each) => each.name === old.name))
   const status = { resourceClaimStatuses: [...said, ...added] }
   const applied = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name, uid }, status }
-  await unlessGone(applyStatus(view.client, resources.pods, applied, 'ResourceClaimController'))
+  await ignoreNotFound(applyStatus(view.client, resources.pods, applied, 'ResourceClaimController'))
 }
 
 /** Reserves an allocated ResourceClaim for a pod that bypassed the scheduler. */
@@ -165,7 +165,7 @@ async function syncClaim(key: string, view: View): Promise<void> {
   }
   if (isFree && isOfDonePod(claim, view)) {
     const { namespace = '', name = '', uid } = claim.metadata
-    await unlessGone(resource.delete(namespace, name, { preconditions: { uid } }))
+    await ignoreNotFound(resource.delete(namespace, name, { preconditions: { uid } }))
   }
 }
 
@@ -184,13 +184,8 @@ async function podOf(claim: ResourceClaim, { name, uid }: ResourceClaimConsumerR
   const { namespace = '' } = claim.metadata
   const cached = view.lister<Pod>(resources.pods).get(`${namespace}/${name}`)
   if (cached?.metadata.uid === uid) return cached
-  try {
-    const live = await view.client.resource<Pod>(resources.pods).get(namespace, name)
-    return live.metadata.uid === uid ? live : undefined
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
+  const live = await ignoreNotFound(view.client.resource<Pod>(resources.pods).get(namespace, name))
+  return live?.metadata.uid === uid ? live : undefined
 }
 
 /**

@@ -2,6 +2,7 @@
  * Adds a finalizer and the Ready condition to each ServiceCIDR (KEP-1880). It removes the finalizer from a terminating one when no Service
  * IP would be orphaned and the API servers have had time to stop allocating from it.
  */
+import { findCondition } from '../../api/conditions.js'
 import { contains, parseCidr, parseIp } from '../../api/ip.js'
 import { keyOf } from '../../api/object.js'
 import type { Condition } from '../../api/types/meta-v1.js'
@@ -78,7 +79,7 @@ export function isDispensable(cidr: ServiceCIDR, all: readonly ServiceCIDR[], ad
 const cidrsOf = ({ spec }: ServiceCIDR) => (spec?.cidrs ?? []).map(parseCidr).filter((cidr) => cidr !== undefined)
 
 async function setReady(cidr: ServiceCIDR, wanted: Omit<Condition, 'lastTransitionTime'>, view: View): Promise<void> {
-  const present = cidr.status?.conditions?.find(({ type }) => type === wanted.type)
+  const present = findCondition(cidr, wanted.type)
   if (present?.status === wanted.status && present.message === wanted.message) return
   const { name, uid } = cidr.metadata
   const status = { conditions: [{ ...wanted, lastTransitionTime: timestamp(view.clock.now()) }] }

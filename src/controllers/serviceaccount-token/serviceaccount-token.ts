@@ -2,7 +2,7 @@
  * Populates kubernetes.io/service-account-token Secrets with a token, the CA and the namespace, and deletes them with their ServiceAccount.
  */
 import { keyOf, type KubeObject, splitKey } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Secret, ServiceAccount } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import type { Controller, View } from '../controller.js'
@@ -68,12 +68,7 @@ async function deleteSecret({ metadata: { namespace = '', name = '', uid } }: Se
 /** Reads the ServiceAccount from the API server, because its absence causes the Secret to be deleted. */
 async function liveAccount(key: string, { client }: View): Promise<ServiceAccount | undefined> {
   const { namespace, name } = splitKey(key)
-  try {
-    return await client.resource<ServiceAccount>(resources.serviceAccounts).get(namespace, name)
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
+  return ignoreNotFound(client.resource<ServiceAccount>(resources.serviceAccounts).get(namespace, name))
 }
 
 /** Removes a deleted Secret from its ServiceAccount. `where` is "NAMESPACE/SERVICEACCOUNT/SECRET". */
@@ -82,11 +77,9 @@ async function forgetSecret(where: string, view: View): Promise<void> {
   const account = view.lister<ServiceAccount>(resources.serviceAccounts).get(`${namespace}/${accountName}`)
   if (!account?.secrets?.some(({ name }) => name === secretName)) return
   if (view.lister(resources.secrets).get(`${namespace}/${secretName}`)) return
-  try {
-    await view.client
+  await ignoreNotFound(
+    view.client
       .resource<ServiceAccount>(resources.serviceAccounts)
-      .update({ ...account, secrets: account.secrets.filter(({ name }) => name !== secretName) })
-  } catch (error) {
-    if (!hasReason(error, 'NotFound')) throw error
-  }
+      .update({ ...account, secrets: account.secrets.filter(({ name }) => name !== secretName) }),
+  )
 }

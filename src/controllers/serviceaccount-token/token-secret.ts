@@ -1,14 +1,14 @@
 /** Builds the content of kubernetes.io/service-account-token Secrets. */
 import type { Secret, ServiceAccount } from '../../api/types/core-v1.js'
+import { serviceAccountNameAnnotation } from '../../api/well-known.js'
 import { toBase64 } from '../common/base64.js'
 
 export const tokenSecretType = 'kubernetes.io/service-account-token'
-const nameAnnotation = 'kubernetes.io/service-account.name'
 const uidAnnotation = 'kubernetes.io/service-account.uid'
 
 /** Returns the "namespace/name" of the Secret's ServiceAccount. */
 export function accountKeyOf({ metadata }: Secret): string | undefined {
-  const name = metadata.annotations?.[nameAnnotation]
+  const name = metadata.annotations?.[serviceAccountNameAnnotation]
   return name ? `${metadata.namespace ?? ''}/${name}` : undefined
 }
 
@@ -33,7 +33,11 @@ export function filled(
     ...secret,
     metadata: {
       ...metadata,
-      annotations: { ...metadata.annotations, [nameAnnotation]: account.metadata.name ?? '', [uidAnnotation]: account.metadata.uid ?? '' },
+      annotations: {
+        ...metadata.annotations,
+        [serviceAccountNameAnnotation]: account.metadata.name ?? '',
+        [uidAnnotation]: account.metadata.uid ?? '',
+      },
     },
     data: {
       ...data,

@@ -2,10 +2,11 @@
  * Plans a StatefulSet's next steps. OrderedReady creates pods one at a time in ascending order, waits for each to be available, and deletes
  * them in descending order. Parallel handles all pods concurrently. Scaling comes before updating.
  */
+import { isReady } from '../../api/conditions.js'
 import type { StatefulSet } from '../../api/types/apps-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { scaledValue } from '../common/int-or-percent.js'
-import { isPodAvailable, isPodFinished, isPodReady } from '../../api/pods/pod-state.js'
+import { isPodAvailable, isPodFinished } from '../../api/pods/pod-state.js'
 import { isInRange, ordinalOf, replicasOf, revisionOfPod, startOrdinal } from './identity.js'
 
 export interface Plan {
@@ -134,7 +135,7 @@ class Health {
 }
 
 export function isRunningAndReady(pod: Pod): boolean {
-  return pod.status?.phase === 'Running' && isPodReady(pod)
+  return pod.status?.phase === 'Running' && isReady(pod)
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Deletes bootstrap tokens when they expire. */
 import { keyOf } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { Secret } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import { bootstrapTokenSelection, expiresAtMs } from '../common/bootstrap-tokens.js'
@@ -26,11 +26,7 @@ export function tokenCleanerController(): Controller {
       const leftMs = endMs - view.clock.now()
       if (leftMs > 0) return { requeueAfterMs: Math.min(leftMs, waitMsMax) }
       const { namespace = '', name = '', uid } = secret.metadata
-      try {
-        await view.client.resource(resources.secrets).delete(namespace, name, { preconditions: { uid } })
-      } catch (error) {
-        if (!hasReason(error, 'NotFound')) throw error
-      }
+      await ignoreNotFound(view.client.resource(resources.secrets).delete(namespace, name, { preconditions: { uid } }))
       return undefined
     },
   }

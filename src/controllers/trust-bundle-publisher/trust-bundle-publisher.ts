@@ -1,8 +1,8 @@
 /** Publishes the CA of the API servers as the only ClusterTrustBundle of the signer kubernetes.io/kube-apiserver-serving (KEP-3257). */
+import { ignoreNotFound } from '../../api/status.js'
 import type { ClusterTrustBundle } from '../../api/types/certificates-v1.js'
 import { bundleNamePrefix } from '../../api/validation/certificates/cluster-trust-bundle.js'
 import { resources } from '../../client/resources.js'
-import { unlessGone } from '../common/refusals.js'
 import type { Controller } from '../controller.js'
 
 const signerName = 'kubernetes.io/kube-apiserver-serving'
@@ -24,7 +24,7 @@ export function trustBundlePublisher(trustBundle: string, digest: string): Contr
       const spec = { signerName, trustBundle }
       if (!current) await client.create({ metadata: { name }, spec })
       else if (current.spec.trustBundle !== trustBundle) await client.update({ ...current, spec })
-      for (const { metadata } of bundles) if (metadata.name !== name) await unlessGone(client.delete('', metadata.name ?? ''))
+      for (const { metadata } of bundles) if (metadata.name !== name) await ignoreNotFound(client.delete('', metadata.name ?? ''))
     },
   }
 }

@@ -3,9 +3,9 @@
  * server. A node gets a new value on its next update.
  */
 import { keyOf } from '../../api/object.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
-import { unlessGone } from '../common/refusals.js'
 import type { Controller } from '../controller.js'
 
 const annotation = 'node.alpha.kubernetes.io/ttl'
@@ -51,7 +51,7 @@ export function ttlController(): Controller {
       const node = view.lister<Node>(resources.nodes).get(key)
       if (!node || node.metadata.annotations?.[annotation] === wanted()) return
       const body = { metadata: { annotations: { [annotation]: wanted() } } }
-      await unlessGone(view.client.resource(resources.nodes).patch('', key, { type: 'merge', body }))
+      await ignoreNotFound(view.client.resource(resources.nodes).patch('', key, { type: 'merge', body }))
     },
   }
 }

@@ -3,12 +3,11 @@ import { builtinType } from '../../api/cel/kubernetes/builtin-type.js'
 import { schemaType } from '../../api/cel/kubernetes/schema-type.js'
 import { keyOf } from '../../api/object.js'
 import { builtinResource } from '../../api/registry.js'
-import { StatusError } from '../../api/status.js'
+import { ignoreNotFound, StatusError } from '../../api/status.js'
 import type { ValidatingAdmissionPolicy } from '../../api/types/admissionregistration-v1.js'
 import type { CustomResourceDefinition } from '../../api/types/apiextensions-v1.js'
 import { resources } from '../../client/resources.js'
 import { applyStatus } from '../common/apply-status.js'
-import { unlessGone } from '../common/refusals.js'
 import type { Controller, View } from '../controller.js'
 import { type KnownKinds, typeWarnings } from './type-checking.js'
 
@@ -29,7 +28,7 @@ export function validatingAdmissionPolicyStatusController(): Controller {
         metadata: { name: key },
         status: { observedGeneration: generation, typeChecking },
       }
-      await unlessGone(applyStatus(view.client, resources.validatingAdmissionPolicies, applied, 'validatingadmissionpolicy-status'))
+      await ignoreNotFound(applyStatus(view.client, resources.validatingAdmissionPolicies, applied, 'validatingadmissionpolicy-status'))
     },
   }
 }

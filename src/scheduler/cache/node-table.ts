@@ -4,6 +4,7 @@
  * copied.
  */
 import type { Node, Taint } from '../../api/types/core-v1.js'
+import { zoneLabel } from '../../api/well-known.js'
 import { amountOf } from './requests.js'
 import { ImageIndex } from './images.js'
 import type { PodInfo } from './pod-info.js'
@@ -25,7 +26,6 @@ export class ResourceColumn {
   }
 }
 
-export const zoneLabel = 'topology.kubernetes.io/zone'
 export const regionLabel = 'topology.kubernetes.io/region'
 
 export class NodeTable {

@@ -1,4 +1,5 @@
 /** Decides whether an unschedulable pod may preempt others, and chooses the node and victims. preemptor.ts evicts them. */
+import { findCondition } from '../../../api/conditions.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { fitMessage } from '../../framework/fit-error.js'
 import type { PreemptionOptions } from '../../framework/profile.js'
@@ -61,6 +62,6 @@ export const preemptedReason = 'PreemptionByScheduler'
 
 function isLeavingForAnother({ pod, isTerminating }: PodInfo): boolean {
   if (!isTerminating) return false
-  const condition = pod.status?.conditions?.find(({ type }) => type === 'DisruptionTarget')
+  const condition = findCondition(pod, 'DisruptionTarget')
   return condition?.status === 'True' && condition.reason === preemptedReason
 }

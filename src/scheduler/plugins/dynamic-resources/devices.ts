@@ -10,12 +10,9 @@ import type { Random } from '../../../base/random.js'
 import type { Informer } from '../../../client/informer.js'
 import type { DeviceWorld } from './allocator.js'
 import type { Capacities } from './capacity.js'
-import { ownerOfExtendedClaim } from './extended-claim.js'
+import { type ClassOfResource, ownerOfExtendedClaim } from './extended-claim.js'
 import { deviceId, poolsFor } from './pools.js'
 import { isSelected } from './selectors.js'
-
-/** Returns the newest DeviceClass that provides an extended resource, if any (KEP-5004). */
-export type ClassOfResource = (resource: string) => DeviceClass | undefined
 
 export interface DeviceCount {
   readonly total: number

@@ -1,12 +1,14 @@
 /** Builds the ResourceClaim for a pod's DRA-backed extended resources, and maps its requests to containers (KEP-5004). */
 import { quantityValue } from '../../../api/quantity.js'
 import type { Container, ContainerExtendedResourceRequest, Node, Pod } from '../../../api/types/core-v1.js'
-import type { DeviceRequest, ResourceClaim } from '../../../api/types/resource-v1.js'
+import type { DeviceClass, DeviceRequest, ResourceClaim } from '../../../api/types/resource-v1.js'
 import { isExtendedResource } from '../../../api/validation/resources.js'
 import { deviceClassResourcePrefix, extendedClaimAnnotation } from '../../../api/well-known.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { amountOf } from '../../cache/requests.js'
-import type { ClassOfResource } from './devices.js'
+
+/** Returns the newest DeviceClass that provides an extended resource, if any (KEP-5004). */
+export type ClassOfResource = (resource: string) => DeviceClass | undefined
 
 export interface ExtendedClaim {
   readonly claim: ResourceClaim

@@ -1,4 +1,5 @@
 import type { Taint } from '../../../api/types/core-v1.js'
+import { unschedulableTaint } from '../../../api/well-known.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { aboutNode, isMoreTolerant } from '../../framework/events.js'
 import { hints, type Plugin, skip } from '../../framework/plugin.js'
@@ -7,7 +8,7 @@ import { isTolerated } from '../../../api/selectors/node.js'
 
 const name = 'NodeUnschedulable'
 const cordoned = unresolvable(name, 'node(s) were unschedulable')
-const taint: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' }
+const taint: Taint = { key: unschedulableTaint, effect: 'NoSchedule' }
 
 /** Keeps pods off cordoned nodes, unless they tolerate the taint that a cordon stands for. */
 export function nodeUnschedulable(): Plugin {

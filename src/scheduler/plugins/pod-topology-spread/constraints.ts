@@ -2,6 +2,7 @@
 import { labelSelectorOf, nothing, type Selector, selectorOf } from '../../../api/selectors/label.js'
 import type { StatefulSet, ReplicaSet } from '../../../api/types/apps-v1.js'
 import type { ReplicationController, Service, TopologySpreadConstraint } from '../../../api/types/core-v1.js'
+import { hostnameLabel, zoneLabel } from '../../../api/well-known.js'
 import type { Lister } from '../../../client/informer.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { keysAsRequirements } from '../../cache/pod-term.js'
@@ -33,8 +34,8 @@ export interface OwnerListers {
 type Action = TopologySpreadConstraint['whenUnsatisfiable']
 
 const systemDefaults: readonly TopologySpreadConstraint[] = [
-  { topologyKey: 'kubernetes.io/hostname', maxSkew: 3, whenUnsatisfiable: 'ScheduleAnyway' },
-  { topologyKey: 'topology.kubernetes.io/zone', maxSkew: 5, whenUnsatisfiable: 'ScheduleAnyway' },
+  { topologyKey: hostnameLabel, maxSkew: 3, whenUnsatisfiable: 'ScheduleAnyway' },
+  { topologyKey: zoneLabel, maxSkew: 5, whenUnsatisfiable: 'ScheduleAnyway' },
 ]
 
 export class Constraints {

@@ -1,14 +1,13 @@
 /** Spreads matching pods evenly across topology domains. It filters for DoNotSchedule and scores for ScheduleAnyway. */
-import type { Taint } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import type { Topology } from '../../cache/topology.js'
-import { NodeClasses, type NodeTest } from '../../framework/node-classes.js'
+import { NodeClasses } from '../../framework/node-classes.js'
 import type { NodeSet } from '../../framework/node-set.js'
 import { type Filter, type Plugin, skip, type Snapshot } from '../../framework/plugin.js'
 import { unresolvable, unschedulable } from '../../framework/status.js'
-import { isTolerated } from '../../../api/selectors/node.js'
 import { type Constraint, Constraints, type OwnerListers, type PodTopologySpreadArgs } from './constraints.js'
 import { spreadHints } from './hints.js'
+import { Inclusion } from './inclusion.js'
 import { scoreBySpread } from './scoring.js'
 
 const name = 'PodTopologySpread'
@@ -33,35 +32,6 @@ export function podTopologySpread(args: PodTopologySpreadArgs, listers: OwnerLis
       const inclusion = new Inclusion(pod, snapshot, classes.of(pod.pod.spec, snapshot.nodes))
       return scoreBySpread({ pod, slots, snapshot, into, constraints: soft, needsAll, inclusion })
     },
-  }
-}
-
-/** Decides which nodes count for a constraint, based on nodeAffinityPolicy and nodeTaintsPolicy (KEP-3094). */
-export class Inclusion {
-  readonly #pod: PodInfo
-  readonly #snapshot: Snapshot
-  readonly #byAffinity: NodeTest | undefined
-  readonly #byTaints: (boolean | undefined)[] = []
-
-  constructor(pod: PodInfo, snapshot: Snapshot, byAffinity: NodeTest | undefined) {
-    this.#pod = pod
-    this.#snapshot = snapshot
-    this.#byAffinity = byAffinity
-  }
-
-  includes({ honorsAffinity, honorsTaints }: Constraint, slot: number): boolean {
-    if (honorsAffinity && this.#byAffinity && !this.#byAffinity(slot)) return false
-    return !honorsTaints || this.#tolerated(slot)
-  }
-
-  #tolerated(slot: number): boolean {
-    const { taintSet, taintLists } = this.#snapshot.nodes
-    const list = taintSet[slot] as number
-    return (this.#byTaints[list] ??= (taintLists[list] ?? []).every((taint) => this.#isTolerated(taint)))
-  }
-
-  #isTolerated(taint: Taint): boolean {
-    return taint.effect === 'PreferNoSchedule' || isTolerated(this.#pod.pod.spec?.tolerations, taint)
   }
 }
 

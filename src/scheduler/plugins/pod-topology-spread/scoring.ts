@@ -1,8 +1,9 @@
+import { hostnameLabel } from '../../../api/well-known.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import type { Topology } from '../../cache/topology.js'
 import { scoreMax, type Snapshot } from '../../framework/plugin.js'
 import type { Constraint } from './constraints.js'
-import type { Inclusion } from './pod-topology-spread.js'
+import type { Inclusion } from './inclusion.js'
 
 interface Scoring {
   readonly pod: PodInfo
@@ -15,7 +16,6 @@ interface Scoring {
   readonly inclusion: Inclusion
 }
 
-const hostname = 'kubernetes.io/hostname'
 const ignored = -1
 
 /**
@@ -35,7 +35,7 @@ export function scoreBySpread({ pod, slots, snapshot, into, constraints, needsAl
   for (const [k, constraint] of constraints.entries()) {
     const topology = topologies[k] as Topology
     const bySlot = index.matchingSelector(pod.namespace, constraint.counted).counts
-    const isHost = constraint.topologyKey === hostname
+    const isHost = constraint.topologyKey === hostnameLabel
     const { counts, size } = isHost
       ? { counts: bySlot, size: candidates }
       : countDomains({ slots, into, topology, constraint, bySlot, lacks, snapshot, inclusion })

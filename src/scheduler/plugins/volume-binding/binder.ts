@@ -1,10 +1,11 @@
 /** Writes the chosen PV or node for each PVC, and waits until the PVCs are bound. Until then, it holds the choices in memory. */
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../api/types/core-v1.js'
+import { boundByControllerAnnotation, selectedNodeAnnotation } from '../../../api/well-known.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
 import type { PluginDeps } from '../../config/plugin-deps.js'
 import { until } from '../../framework/until.js'
-import { boundByController, claimKey, isFullyBound, selectedNode, type StorageListers } from './claims.js'
+import { claimKey, isFullyBound, type StorageListers } from './claims.js'
 
 interface Bound {
   readonly claim: PersistentVolumeClaim
@@ -42,8 +43,8 @@ export class VolumeBinder {
   claim(key: string): PersistentVolumeClaim | undefined {
     const claim = this.#storage.claims.lister.get(key)
     const node = this.#selected.get(key)
-    if (!claim || node === undefined || claim.metadata.annotations?.[selectedNode]) return claim
-    return { ...claim, metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, [selectedNode]: node } } }
+    if (!claim || node === undefined || claim.metadata.annotations?.[selectedNodeAnnotation]) return claim
+    return { ...claim, metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, [selectedNodeAnnotation]: node } } }
   }
 
   /** Returns whether the PV is assumed for a different PVC. */
@@ -84,7 +85,7 @@ export class VolumeBinder {
     if (current?.uid === uid && current?.name === name) return
     const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid, resourceVersion }
     // The resourceVersion makes the patch fail if the PV has since been bound to another PVC.
-    const metadata = { resourceVersion: volume.metadata.resourceVersion, annotations: { [boundByController]: 'yes' } }
+    const metadata = { resourceVersion: volume.metadata.resourceVersion, annotations: { [boundByControllerAnnotation]: 'yes' } }
     await this.#deps.client
       .resource<PersistentVolume>(resources.persistentVolumes)
       .patch('', volume.metadata.name ?? '', { type: 'merge', body: { metadata, spec: { claimRef } } })
@@ -92,7 +93,7 @@ export class VolumeBinder {
 
   async #select({ metadata }: PersistentVolumeClaim, node: string): Promise<void> {
     const { namespace = '', name = '', uid } = metadata
-    const body = { metadata: { uid, annotations: { [selectedNode]: node } } }
+    const body = { metadata: { uid, annotations: { [selectedNodeAnnotation]: node } } }
     await this.#deps.client
       .resource<PersistentVolumeClaim>(resources.persistentVolumeClaims)
       .patch(namespace, name, { type: 'merge', body })
@@ -113,7 +114,7 @@ export class VolumeBinder {
     const claim = this.#storage.claims.lister.get(key)
     if (!claim) throw new QuorateError('VolumesNotBound', `binding volumes: PVC ${key} was deleted`)
     if (isFullyBound(claim)) return true
-    const selected = claim.metadata.annotations?.[selectedNode]
+    const selected = claim.metadata.annotations?.[selectedNodeAnnotation]
     // The PVC is now being provisioned for another node, so the pod must be scheduled again.
     if (selected !== undefined && selected !== node)
       throw new QuorateError('VolumesNotBound', `binding volumes: PVC ${key} was assigned to another node`)

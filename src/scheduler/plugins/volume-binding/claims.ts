@@ -1,6 +1,7 @@
 /** PVC helpers shared by the volume plugins. */
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
 import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass, VolumeAttachment } from '../../../api/types/storage-v1.js'
+import { betaStorageClassAnnotation, bindCompletedAnnotation } from '../../../api/well-known.js'
 import type { Informer, Lister } from '../../../client/informer.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { aboutObject } from '../../framework/events.js'
@@ -14,12 +15,6 @@ export interface StorageListers {
   readonly capacities: Lister<CSIStorageCapacity>
   readonly attachments: Informer<VolumeAttachment>
 }
-
-export const selectedNode = 'volume.kubernetes.io/selected-node'
-export const bindCompleted = 'pv.kubernetes.io/bind-completed'
-export const boundByController = 'pv.kubernetes.io/bound-by-controller'
-export const noProvisioner = 'kubernetes.io/no-provisioner'
-const betaClass = 'volume.beta.kubernetes.io/storage-class'
 
 const namesByPod = new WeakMap<Pod, readonly string[]>()
 
@@ -46,11 +41,11 @@ export function claimKey(claim: PersistentVolumeClaim): string {
 }
 
 export function isFullyBound({ metadata, spec }: PersistentVolumeClaim): boolean {
-  return Boolean(spec?.volumeName) && metadata.annotations?.[bindCompleted] !== undefined
+  return Boolean(spec?.volumeName) && metadata.annotations?.[bindCompletedAnnotation] !== undefined
 }
 
 export function className(of: PersistentVolumeClaim | PersistentVolume): string {
-  return of.metadata.annotations?.[betaClass] ?? of.spec?.storageClassName ?? ''
+  return of.metadata.annotations?.[betaStorageClassAnnotation] ?? of.spec?.storageClassName ?? ''
 }
 
 /** Returns whether the PVC's StorageClass uses WaitForFirstConsumer. */

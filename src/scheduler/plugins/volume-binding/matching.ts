@@ -4,7 +4,8 @@ import { labelSelectorOf } from '../../../api/selectors/label.js'
 import { type NodeMatcher, nodeSelectorMatcher } from '../../../api/selectors/node.js'
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../../api/types/core-v1.js'
 import type { StorageClass } from '../../../api/types/storage-v1.js'
-import { className, isReserved, noProvisioner } from './claims.js'
+import { noProvisioner } from '../../../api/well-known.js'
+import { className, isReserved } from './claims.js'
 
 const matchers = new WeakMap<PersistentVolume, NodeMatcher>()
 

@@ -7,12 +7,13 @@ import { sameJson } from '../../../api/same-json.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../../api/types/core-v1.js'
 import type { CSIStorageCapacity, StorageClass } from '../../../api/types/storage-v1.js'
+import { selectedNodeAnnotation } from '../../../api/well-known.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { aboutObject } from '../../framework/events.js'
 import { always, hints, type Plugin, skip } from '../../framework/plugin.js'
 import { isStatus, type NodeStatus, unresolvable } from '../../framework/status.js'
 import { VolumeBinder } from './binder.js'
-import { aboutOwnClaim, claimKey, claimNames, className, isDelayed, isFullyBound, selectedNode, type StorageListers } from './claims.js'
+import { aboutOwnClaim, claimKey, claimNames, className, isDelayed, isFullyBound, type StorageListers } from './claims.js'
 import { findVolume, provisionsOn, reaches } from './matching.js'
 import type { PluginDeps } from '../../config/plugin-deps.js'
 import type { ShapePoint } from '../node-resources/scoring.js'
@@ -70,7 +71,7 @@ export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBinding
     const provision: PersistentVolumeClaim[] = []
     const chosen = new Set<string>()
     for (const claim of waiting) {
-      const selected = claim.metadata.annotations?.[selectedNode]
+      const selected = claim.metadata.annotations?.[selectedNodeAnnotation]
       // The PVC is already being provisioned for another node.
       if (selected !== undefined && selected !== node.metadata.name) return nothingToBind
       const isTaken = (volume: string) => chosen.has(volume) || binder.isTaken(volume, claimKey(claim))
