@@ -13,13 +13,13 @@ describe('a generated token (KEP-2799)', () => {
   const old = '2020-01-01T00:00:00Z'
   it.each([
     ['is kept while it is new', '2026-01-01T12:00:00Z', {}, 'keep'],
-    ['is taken out of use when nobody has ever used it', old, {}, 'invalidate'],
-    ['or not for long', old, { [lastUsed]: '2025-12-31' }, 'invalidate'],
-    ['is kept when somebody did', old, { [lastUsed]: '2026-01-01' }, 'keep'],
-    ['or when nobody can tell', old, { [lastUsed]: 'yesterday' }, 'keep'],
-    ['can be had back for as long again', old, { [invalidSince]: '2026-01-01' }, 'keep'],
-    ['is deleted then', old, { [invalidSince]: '2025-12-31' }, 'delete'],
-    ['is marked anew when its mark cannot be read', old, { [invalidSince]: 'x' }, 'invalidate'],
+    ['is invalidated if it was never used', old, {}, 'invalidate'],
+    ['is invalidated if its last use is too old', old, { [lastUsed]: '2025-12-31' }, 'invalidate'],
+    ['is kept if it was used recently', old, { [lastUsed]: '2026-01-01' }, 'keep'],
+    ['is kept if its last-used label is invalid', old, { [lastUsed]: 'yesterday' }, 'keep'],
+    ['is kept for another period after invalidation', old, { [invalidSince]: '2026-01-01' }, 'keep'],
+    ['is deleted after that period', old, { [invalidSince]: '2025-12-31' }, 'delete'],
+    ['is invalidated again if its invalid-since label is malformed', old, { [invalidSince]: 'x' }, 'invalidate'],
   ])('%s', (_, creationTimestamp, labels, fate) => {
     expect(fateOf({ metadata: { name: 's', creationTimestamp, labels } }, horizonMs)).toBe(fate)
   })
@@ -30,8 +30,8 @@ describe('legacy-serviceaccount-token-cleaner-controller', () => {
   afterEach(() => running?.stop())
 
   it.each([
-    ['leaves alone what a user asked for and what a pod mounts', '2025-01-01', ['idle']],
-    ['waits until uses have been noted for long enough', '2026-01-01', []],
+    ['skips manually created and mounted tokens', '2025-01-01', ['idle']],
+    ['waits until usage has been tracked for long enough', '2026-01-01', []],
   ])('%s', async (_, since, wanted) => {
     const clock = new VirtualClock()
     running = await runTestControllers({

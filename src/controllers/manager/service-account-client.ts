@@ -53,7 +53,7 @@ const accountOf: Readonly<Record<string, string>> = {
   'podcertificaterequest-cleaner-controller': 'podcertificaterequestcleaner',
   'resourceclaim-controller': 'resource-claim-controller',
   'legacy-serviceaccount-token-cleaner-controller': 'legacy-service-account-token-cleaner',
-  // Upstream's roles have no account for it. This one already deletes the pods of ReplicaSets.
+  // Upstream has no ServiceAccount for this controller. replicaset-controller already has permission to delete pods.
   'coredns-spread-controller': 'replicaset-controller',
   'load-balancer-address-controller': 'service-controller',
   'service-cidr-controller': 'service-cidrs-controller',

@@ -40,7 +40,7 @@ const triesMax = 5
 
 interface Seen {
   readonly node: Node
-  readonly verdict: Verdict
+  readonly evaluation: Verdict
 }
 
 export class Monitor {
@@ -75,7 +75,7 @@ export class Monitor {
     const now = { wallMs: view.clock.now(), monotonicMs: view.clock.monotonic() }
     const busy: Seen[] = []
     for (const node of nodes) {
-      const seen = { node, verdict: this.#judge(node, view, now) }
+      const seen = { node, evaluation: this.#judge(node, view, now) }
       if (this.#needsWork(seen)) busy.push(seen)
       else this.#remember(seen)
     }
@@ -124,27 +124,27 @@ export class Monitor {
     return judge(node, lease, this.#health.get(name), this.#options.grace, now)
   }
 
-  #remember({ node, verdict }: Seen): void {
+  #remember({ node, evaluation }: Seen): void {
     const { name = '' } = node.metadata
-    this.#health.set(name, verdict.health)
-    this.#ready.set(name, verdict.current)
+    this.#health.set(name, evaluation.health)
+    this.#ready.set(name, evaluation.current)
   }
 
   /** Returns false for a node that is still healthy, so that the common case allocates no promise. */
-  #needsWork({ node, verdict }: Seen): boolean {
-    if (verdict.conditions || this.#unmarked.has(node.metadata.name ?? '')) return true
-    if (verdict.current === undefined) return false
-    return verdict.current.status !== 'True' || noExecuteChange('True').remove.some((taint) => hasTaint(node, taint))
+  #needsWork({ node, evaluation }: Seen): boolean {
+    if (evaluation.conditions || this.#unmarked.has(node.metadata.name ?? '')) return true
+    if (evaluation.current === undefined) return false
+    return evaluation.current.status !== 'True' || noExecuteChange('True').remove.some((taint) => hasTaint(node, taint))
   }
 
   async #tend(seen: Seen, view: View, now: Now): Promise<void> {
     await this.#guard(view, seen.node, async () => {
-      const { node, verdict } = seen.verdict.conditions ? await this.#writeConditions(seen, view, now) : seen
-      this.#remember({ node, verdict })
-      if (!verdict.current) return
+      const { node, evaluation } = seen.evaluation.conditions ? await this.#writeConditions(seen, view, now) : seen
+      this.#remember({ node, evaluation })
+      if (!evaluation.current) return
       // Mark the pods first, because only this pass sees the transition from Ready.
-      await this.#markPods(node, verdict, view)
-      await this.#plan(node, verdict.current.status, view)
+      await this.#markPods(node, evaluation, view)
+      await this.#plan(node, evaluation.current.status, view)
     })
   }
 
@@ -154,18 +154,18 @@ export class Monitor {
     let { node } = seen
     // Under load, the cache can lag behind a node that renews its Lease in time.
     const lease = await ignoreNotFound(view.client.resource(resources.leases).get(nodeLeaseNamespace, node.metadata.name ?? ''))
-    let verdict = this.#judge(node, view, now, lease)
-    for (let tries = 1; verdict.conditions; tries++) {
+    let evaluation = this.#judge(node, view, now, lease)
+    for (let tries = 1; evaluation.conditions; tries++) {
       try {
-        const written = await nodes.updateStatus({ ...node, status: { ...node.status, conditions: verdict.conditions } })
-        return { node: written, verdict }
+        const written = await nodes.updateStatus({ ...node, status: { ...node.status, conditions: evaluation.conditions } })
+        return { node: written, evaluation }
       } catch (error) {
         if (!hasReason(error, 'Conflict') || tries === triesMax) throw error
         node = await nodes.get('', node.metadata.name ?? '')
-        verdict = this.#judge(node, view, now, lease)
+        evaluation = this.#judge(node, view, now, lease)
       }
     }
-    return { node, verdict }
+    return { node, evaluation }
   }
 
   /** Updates the NoExecute taint from the Ready condition. Swapping and removing it are immediate. Adding it is rate-limited per zone. */

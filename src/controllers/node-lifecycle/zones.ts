@@ -7,7 +7,7 @@ import type { Node, NodeCondition } from '../../api/types/core-v1.js'
 export type ZoneState = 'Initial' | 'Normal' | 'PartialDisruption' | 'FullDisruption'
 
 export interface EvictionRates {
-  /** --node-eviction-rate and --secondary-node-eviction-rate, nodes a second. */
+  /** --node-eviction-rate and --secondary-node-eviction-rate, in nodes per second. */
   readonly rate: number
   readonly secondaryRate: number
   /** --unhealthy-zone-threshold: this share of unready nodes makes a zone partly disrupted. */

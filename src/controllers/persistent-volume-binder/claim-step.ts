@@ -16,8 +16,8 @@ export interface Said {
 export type ClaimStep =
   | { readonly do: 'bind'; readonly volume: PersistentVolume }
   /** The PVC stays Pending. */
-  | { readonly do: 'wait'; readonly say?: Said }
-  | { readonly do: 'lose'; readonly say: Said }
+  | { readonly do: 'wait'; readonly event?: Said }
+  | { readonly do: 'lose'; readonly event: Said }
   | { readonly do: 'use-class'; readonly name: string }
   /** Annotates the PVC so that an external provisioner creates the PV. */
   | { readonly do: 'provision'; readonly provisioner: string }
@@ -50,10 +50,10 @@ function choosingStep(claim: PersistentVolumeClaim, world: ClaimWorld): ClaimSte
   if (volume) return { do: 'bind', volume }
   // Assign the default StorageClass retroactively (KEP-3333).
   if (asksForNoClassAtAll(claim) && world.defaultClass) return { do: 'use-class', name: world.defaultClass.metadata.name ?? '' }
-  if (waitsForPod) return { do: 'wait', say: waiting(world.unscheduledPods) }
+  if (waitsForPod) return { do: 'wait', event: waiting(world.unscheduledPods) }
   const className = classOf(claim)
   if (className !== '') return world.provisions ? provisioning(className, world) : { do: 'wait' }
-  return { do: 'wait', say: normal('FailedBinding', 'no persistent volumes available for this claim and no storage class is set') }
+  return { do: 'wait', event: normal('FailedBinding', 'no persistent volumes available for this claim and no storage class is set') }
 }
 
 function waiting(pods: readonly string[]): Said {
@@ -73,7 +73,7 @@ const migrated: Readonly<Record<string, string>> = {
 }
 
 function provisioning(className: string, { storageClass, provisionsHostPaths }: ClaimWorld): ClaimStep {
-  const failed = (message: string): ClaimStep => ({ do: 'wait', say: warning('ProvisioningFailed', message) })
+  const failed = (message: string): ClaimStep => ({ do: 'wait', event: warning('ProvisioningFailed', message) })
   if (!storageClass) return failed(`storageclass.storage.k8s.io "${className}" not found`)
   const { provisioner } = storageClass
   const driver = migrated[provisioner]
@@ -89,16 +89,16 @@ function namedStep(claim: PersistentVolumeClaim, { named }: ClaimWorld): ClaimSt
   if (named.spec?.claimRef === undefined) {
     const why = misfit(named, claim)
     if (why === undefined) return { do: 'bind', volume: named }
-    return { do: 'wait', say: warning('VolumeMismatch', `Cannot bind to requested volume "${named.metadata.name}": ${why}`) }
+    return { do: 'wait', event: warning('VolumeMismatch', `Cannot bind to requested volume "${named.metadata.name}": ${why}`) }
   }
   if (pointsAt(named, claim)) return { do: 'bind', volume: named }
   const message = `volume "${named.metadata.name}" already bound to a different claim.`
-  if (!hasAnnotation(claim, boundByControllerAnnotation)) return { do: 'wait', say: warning('FailedBinding', message) }
+  if (!hasAnnotation(claim, boundByControllerAnnotation)) return { do: 'wait', event: warning('FailedBinding', message) }
   return { do: 'fail', message }
 }
 
 function boundStep(claim: PersistentVolumeClaim, { named }: ClaimWorld): ClaimStep {
-  const lose = (reason: string, message: string): ClaimStep => ({ do: 'lose', say: warning(reason, message) })
+  const lose = (reason: string, message: string): ClaimStep => ({ do: 'lose', event: warning(reason, message) })
   if (!claim.spec?.volumeName) return lose('ClaimLost', 'Bound claim has lost reference to PersistentVolume. Data on the volume is lost!')
   if (!named) return lose('ClaimLost', 'Bound claim has lost its PersistentVolume. Data on the volume is lost!')
   const uid = named.spec?.claimRef?.uid

@@ -46,10 +46,10 @@ export class ClaimSync {
       case 'bind':
         return this.#bind(claim, step.volume)
       case 'wait':
-        if (step.say) this.#say(claim, step.say)
+        if (step.event) this.#say(claim, step.event)
         return void (await this.#setStatus(claim, unboundStatus(claim, 'Pending')))
       case 'lose':
-        if (await this.#setStatus(claim, unboundStatus(claim, 'Lost'))) this.#say(claim, step.say)
+        if (await this.#setStatus(claim, unboundStatus(claim, 'Lost'))) this.#say(claim, step.event)
         return undefined
       case 'use-class':
         return this.#update({ ...claim, spec: { ...claim.spec, storageClassName: step.name } })

@@ -82,15 +82,15 @@ describe('a claim', () => {
     provisionsHostPaths: false,
   }
   const step = (of: PersistentVolumeClaim, world: Partial<ClaimWorld> = {}) => claimStep(of, { ...empty, ...world })
-  const said = (of: PersistentVolumeClaim, world: Partial<ClaimWorld> = {}) => {
+  const outcome = (of: PersistentVolumeClaim, world: Partial<ClaimWorld> = {}) => {
     const next = step(of, world)
-    return [next.do, 'say' in next ? next.say?.reason : undefined]
+    return [next.do, 'event' in next ? next.event?.reason : undefined]
   }
 
   it('binds only to a pre-bound volume while it waits for its first consumer', () => {
     const late = storageClass('example.com/p', 'WaitForFirstConsumer')
-    expect(said(claim('1Gi'), { storageClass: late, candidates: [volume('v', '1Gi')] })).toEqual(['wait', 'WaitForFirstConsumer'])
-    expect(said(claim('1Gi'), { storageClass: late, unscheduledPods: ['p'] })).toEqual(['wait', 'WaitForPodScheduled'])
+    expect(outcome(claim('1Gi'), { storageClass: late, candidates: [volume('v', '1Gi')] })).toEqual(['wait', 'WaitForFirstConsumer'])
+    expect(outcome(claim('1Gi'), { storageClass: late, unscheduledPods: ['p'] })).toEqual(['wait', 'WaitForPodScheduled'])
     expect(step(claim('1Gi'), { storageClass: late, candidates: [volume('v', '1Gi', reserved)] }).do).toBe('bind')
     const chosen = claim('1Gi', {}, { [selectedNodeAnnotation]: 'n' })
     expect(step(chosen, { storageClass: late })).toEqual({ do: 'provision', provisioner: 'example.com/p' })
@@ -100,32 +100,35 @@ describe('a claim', () => {
     expect(step(claim('1Gi'), { storageClass: storageClass('kubernetes.io/gce-pd') })).toMatchObject({
       provisioner: 'pd.csi.storage.gke.io',
     })
-    expect(said(claim('1Gi'), { storageClass: storageClass('kubernetes.io/no-provisioner') })).toEqual(['wait', 'ProvisioningFailed'])
-    expect(said(claim('1Gi'))).toEqual(['wait', 'ProvisioningFailed'])
+    expect(outcome(claim('1Gi'), { storageClass: storageClass('kubernetes.io/no-provisioner') })).toEqual(['wait', 'ProvisioningFailed'])
+    expect(outcome(claim('1Gi'))).toEqual(['wait', 'ProvisioningFailed'])
     const hostPath = storageClass('kubernetes.io/host-path')
-    expect(said(claim('1Gi'), { storageClass: hostPath })).toEqual(['wait', 'ProvisioningFailed'])
+    expect(outcome(claim('1Gi'), { storageClass: hostPath })).toEqual(['wait', 'ProvisioningFailed'])
     expect(step(claim('1Gi'), { storageClass: hostPath, provisionsHostPaths: true }).do).toBe('provision')
-    expect(said(claim('1Gi'), { storageClass: storageClass('example.com/p'), provisions: false })).toEqual(['wait', undefined])
+    expect(outcome(claim('1Gi'), { storageClass: storageClass('example.com/p'), provisions: false })).toEqual(['wait', undefined])
   })
   it('without a class gets the default one, unless it asks for none (KEP-3333)', () => {
     const { storageClassName: _, ...spec } = claim('1Gi').spec ?? {}
     const classless = { ...claim('1Gi'), spec }
     expect(step(classless, { defaultClass: storageClass('p') })).toEqual({ do: 'use-class', name: 'c' })
-    expect(said(classless)).toEqual(['wait', 'FailedBinding'])
-    expect(said(claim('1Gi', { storageClassName: '' }), { defaultClass: storageClass('p') })).toEqual(['wait', 'FailedBinding'])
+    expect(outcome(classless)).toEqual(['wait', 'FailedBinding'])
+    expect(outcome(claim('1Gi', { storageClassName: '' }), { defaultClass: storageClass('p') })).toEqual(['wait', 'FailedBinding'])
   })
   it('that names a volume waits for that one', () => {
     const naming = claim('1Gi', { volumeName: 'v' })
-    expect(said(naming)).toEqual(['wait', undefined])
+    expect(outcome(naming)).toEqual(['wait', undefined])
     expect(step(naming, { named: volume('v', '1Gi') }).do).toBe('bind')
-    expect(said(naming, { named: volume('v', '1Mi') })).toEqual(['wait', 'VolumeMismatch'])
-    expect(said(naming, { named: volume('v', '1Gi', { claimRef: { namespace: 'ns', name: 'other' } }) })).toEqual(['wait', 'FailedBinding'])
+    expect(outcome(naming, { named: volume('v', '1Mi') })).toEqual(['wait', 'VolumeMismatch'])
+    expect(outcome(naming, { named: volume('v', '1Gi', { claimRef: { namespace: 'ns', name: 'other' } }) })).toEqual([
+      'wait',
+      'FailedBinding',
+    ])
   })
   it('that was bound is lost with its volume', () => {
     const bound = claim('1Gi', { volumeName: 'v' }, { [bindCompletedAnnotation]: 'yes' })
-    expect(said(bound)).toEqual(['lose', 'ClaimLost'])
-    expect(said(claim('1Gi', {}, { [bindCompletedAnnotation]: 'yes' }))).toEqual(['lose', 'ClaimLost'])
-    expect(said(bound, { named: volume('v', '1Gi', { claimRef: { namespace: 'ns', name: 'other', uid: 'o' } }) })).toEqual([
+    expect(outcome(bound)).toEqual(['lose', 'ClaimLost'])
+    expect(outcome(claim('1Gi', {}, { [bindCompletedAnnotation]: 'yes' }))).toEqual(['lose', 'ClaimLost'])
+    expect(outcome(bound, { named: volume('v', '1Gi', { claimRef: { namespace: 'ns', name: 'other', uid: 'o' } }) })).toEqual([
       'lose',
       'ClaimMisbound',
     ])

@@ -64,12 +64,12 @@ export const replicationControllerFlavour: Flavour = {
   },
 }
 
-export function replicaController(flavour: Flavour): Controller {
+export function replicaController(flavor: Flavour): Controller {
   let expectations: Expectations | undefined
   const selectors = new WeakMap<Owner, Selector>()
   const selectorOf = (owner: Owner) => {
     let selector = selectors.get(owner)
-    if (!selector) selectors.set(owner, (selector = flavour.selector(owner)))
+    if (!selector) selectors.set(owner, (selector = flavor.selector(owner)))
     return selector
   }
 
@@ -78,28 +78,28 @@ export function replicaController(flavour: Flavour): Controller {
     const controller = controllerOf(pod)
     const { namespace = '', name = '' } = pod.metadata
     if (controller) {
-      if (controller.kind !== flavour.kind.kind) return []
+      if (controller.kind !== flavor.kind.kind) return []
       const key = `${namespace}/${controller.name}`
       const wasSettled = expectations?.satisfied(key)
       if (change === 'add') expectations?.created(key)
       if (change === 'delete' || pod.metadata.deletionTimestamp) expectations?.deleted(key, name)
       // The next burst can start as soon as the cache shows the last one. Earlier in a burst, a reconcile could only report the status.
       const isUrgent = expectations?.satisfied(key) && (change !== 'update' || !wasSettled)
-      const waitMs = isUrgent ? 0 : updateWaitMs(view.lister<Owner>(flavour.resource).get(key))
+      const waitMs = isUrgent ? 0 : updateWaitMs(view.lister<Owner>(flavor.resource).get(key))
       if (waitMs === 0) return [key]
       view.enqueue(key, waitMs)
       return []
     }
     if (change === 'delete') return []
-    const owners = view.lister<Owner>(flavour.resource).list(namespace)
+    const owners = view.lister<Owner>(flavor.resource).list(namespace)
     return owners.filter((owner) => selectorOf(owner).matches(pod.metadata.labels ?? {})).map(keyOf)
   }
 
   return {
-    name: flavour.name,
-    eventSource: flavour.eventSource,
+    name: flavor.name,
+    eventSource: flavor.eventSource,
     watches: [
-      { resource: flavour.resource, toKeys: (object, view, change) => keysOfOwner(object as Owner, view, change) },
+      { resource: flavor.resource, toKeys: (object, view, change) => keysOfOwner(object as Owner, view, change) },
       { resource: resources.pods, toKeys: (object, view, change) => keysOfPod(object as Pod, view, change) },
     ],
     start(view) {
@@ -108,17 +108,17 @@ export function replicaController(flavour: Flavour): Controller {
     },
     async reconcile(key, view) {
       assertStarted(expectations)
-      const owner = view.lister<Owner>(flavour.resource).get(key)
+      const owner = view.lister<Owner>(flavor.resource).get(key)
       if (!owner) return expectations.forget(key)
       const settled = expectations.satisfied(key)
-      const mine = await claimPods(owner, selectorOf(owner), flavour, view)
+      const mine = await claimPods(owner, selectorOf(owner), flavor, view)
       const active = mine.filter(isPodActive)
       const wanted = owner.spec?.replicas ?? 1
       let error: unknown
       if (settled && !owner.metadata.deletionTimestamp) {
-        error = await scale({ key, owner, active, wanted, flavour, view, expectations })
+        error = await scale({ key, owner, active, wanted, flavor, view, expectations })
       }
-      await writeStatus({ owner, mine, active, wanted, error, flavour, view })
+      await writeStatus({ owner, mine, active, wanted, error, flavor, view })
       if (error !== undefined) throw error
       return nextLook(owner, active, view)
     },
@@ -147,16 +147,16 @@ function assertStarted(expectations: Expectations | undefined): asserts expectat
   if (!expectations) throw new Error('assertion failed: reconcile before start')
 }
 
-async function claimPods(owner: Owner, selector: Selector, flavour: Flavour, view: View): Promise<Pod[]> {
+async function claimPods(owner: Owner, selector: Selector, flavor: Flavour, view: View): Promise<Pod[]> {
   const pods = view.lister<Pod>(resources.pods)
   const orphans = pods.by(ownerIndex, orphansOf(owner.metadata.namespace ?? '')).filter(isPodActive)
   return claimObjects(view.client, {
     owner,
-    ownerKind: flavour.kind,
+    ownerKind: flavor.kind,
     resource: resources.pods,
     candidates: [...pods.by(ownerIndex, owner.metadata.uid ?? ''), ...orphans],
     matches: (pod) => selector.matches(pod.metadata.labels ?? {}),
-    mayAdopt: liveOwner(view.client, flavour.resource, owner),
+    mayAdopt: liveOwner(view.client, flavor.resource, owner),
   })
 }
 
@@ -165,7 +165,7 @@ interface Scaling {
   readonly owner: Owner
   readonly active: readonly Pod[]
   readonly wanted: number
-  readonly flavour: Flavour
+  readonly flavor: Flavour
   readonly view: View
   readonly expectations: Expectations
 }
@@ -178,20 +178,20 @@ async function scale(scaling: Scaling): Promise<unknown> {
   return undefined
 }
 
-async function createPods({ key, owner, flavour, view, expectations }: Scaling, count: number): Promise<unknown> {
+async function createPods({ key, owner, flavor, view, expectations }: Scaling, count: number): Promise<unknown> {
   const template = (owner.spec as { template?: PodTemplateSpec } | undefined)?.template ?? {}
-  const reference = controllerReference(owner, flavour.kind)
+  const reference = controllerReference(owner, flavor.kind)
   expectations.expect(key, count)
   let tried = 0
   const { succeeded, error } = await slowStartBatch(count, async () => {
     tried++
     try {
       const pod = await view.client.resource<Pod>(resources.pods).create(podFromTemplate(template, owner, reference))
-      view.events.event(withKind(owner, flavour), 'Normal', 'SuccessfulCreate', `Created pod: ${pod.metadata.name}`)
+      view.events.event(withKind(owner, flavor), 'Normal', 'SuccessfulCreate', `Created pod: ${pod.metadata.name}`)
     } catch (failure) {
       expectations.created(key)
       if (!isGoingNamespace(failure))
-        view.events.event(withKind(owner, flavour), 'Warning', 'FailedCreate', `Error creating: ${messageOf(failure)}`)
+        view.events.event(withKind(owner, flavor), 'Warning', 'FailedCreate', `Error creating: ${messageOf(failure)}`)
       throw failure
     }
   })
@@ -201,8 +201,8 @@ async function createPods({ key, owner, flavour, view, expectations }: Scaling, 
   return isGoingNamespace(error) ? undefined : error
 }
 
-async function deletePods({ key, owner, active, flavour, view, expectations }: Scaling, count: number): Promise<unknown> {
-  const related = relatedPods(owner, flavour, view)
+async function deletePods({ key, owner, active, flavor, view, expectations }: Scaling, count: number): Promise<unknown> {
+  const related = relatedPods(owner, flavor, view)
   const victims = podsToDelete(active, count, related, view.clock.now())
   expectations.expect(
     key,
@@ -214,11 +214,11 @@ async function deletePods({ key, owner, active, flavour, view, expectations }: S
       const { namespace = '', name = '', uid } = pod.metadata
       try {
         await view.client.resource(resources.pods).delete(namespace, name, { preconditions: { uid } })
-        view.events.event(withKind(owner, flavour), 'Normal', 'SuccessfulDelete', `Deleted pod: ${name}`)
+        view.events.event(withKind(owner, flavor), 'Normal', 'SuccessfulDelete', `Deleted pod: ${name}`)
       } catch (failure) {
         expectations.deleted(key, name)
         if (hasReason(failure, 'NotFound')) return
-        view.events.event(withKind(owner, flavour), 'Warning', 'FailedDelete', `Error deleting: ${messageOf(failure)}`)
+        view.events.event(withKind(owner, flavor), 'Warning', 'FailedDelete', `Error deleting: ${messageOf(failure)}`)
         throw failure
       }
     }),
@@ -227,8 +227,8 @@ async function deletePods({ key, owner, active, flavour, view, expectations }: S
 }
 
 /** Returns the active pods of all ReplicaSets with the same owner, to rank pods by node. As upstream, a standalone ReplicaSet has none. */
-function relatedPods(owner: Owner, flavour: Flavour, view: View): Pod[] {
-  const family = flavour === replicaSetFlavour ? controllerOf(owner) : undefined
+function relatedPods(owner: Owner, flavor: Flavour, view: View): Pod[] {
+  const family = flavor === replicaSetFlavour ? controllerOf(owner) : undefined
   if (!family) return []
   const pods = view.lister<Pod>(resources.pods)
   const sets = view.lister<ReplicaSet>(resources.replicaSets).list(owner.metadata.namespace)
@@ -242,11 +242,11 @@ interface Reporting {
   readonly active: readonly Pod[]
   readonly wanted: number
   readonly error: unknown
-  readonly flavour: Flavour
+  readonly flavor: Flavour
   readonly view: View
 }
 
-async function writeStatus({ owner, mine, active, wanted, error, flavour, view }: Reporting): Promise<void> {
+async function writeStatus({ owner, mine, active, wanted, error, flavor, view }: Reporting): Promise<void> {
   const terminating = mine.filter((pod) => pod.metadata.deletionTimestamp && !isPodFinished(pod)).length
   const old = owner.status as ReplicaSetStatus | undefined
   const status = replicaStatus({
@@ -255,13 +255,13 @@ async function writeStatus({ owner, mine, active, wanted, error, flavour, view }
     template: (owner.spec as { template?: PodTemplateSpec } | undefined)?.template,
     minReadySeconds: owner.spec?.minReadySeconds ?? 0,
     pods: active,
-    ...(flavour.reportsTerminating ? { terminating } : {}),
+    ...(flavor.reportsTerminating ? { terminating } : {}),
     error,
     missing: wanted - active.length,
     nowMs: view.clock.now(),
   })
   if (sameJson(status, old ?? {})) return
-  const owners = view.client.resource<Owner>(flavour.resource)
+  const owners = view.client.resource<Owner>(flavor.resource)
   try {
     await owners.updateStatus({ ...owner, status } as Owner)
   } catch (failure) {
@@ -282,10 +282,10 @@ function nextLook(owner: Owner, active: readonly Pod[], view: View): { requeueAf
   return Number.isFinite(soonestMs) ? { requeueAfterMs: soonestMs } : undefined
 }
 
-function withKind(owner: Owner, flavour: Flavour): KubeObject {
+function withKind(owner: Owner, flavor: Flavour): KubeObject {
   return {
     ...owner,
-    apiVersion: flavour.kind.group ? `${flavour.kind.group}/${flavour.kind.version}` : flavour.kind.version,
-    kind: flavour.kind.kind,
+    apiVersion: flavor.kind.group ? `${flavor.kind.group}/${flavor.kind.version}` : flavor.kind.version,
+    kind: flavor.kind.kind,
   }
 }
