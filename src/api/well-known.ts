@@ -61,14 +61,20 @@ export const runAsAnnotation = 'quorate.dev/run-as'
 export const zoneLabel = 'topology.kubernetes.io/zone'
 
 export const serviceNameLabel = 'kubernetes.io/service-name'
+/** The time of the change that caused an endpoints update. The network programming latency SLI starts there. */
 export const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time'
 export const ingressClassAnnotation = 'kubernetes.io/ingress.class'
 export const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost'
 
+/** On a PVC, the node that the scheduler chose for its first pod. */
 export const selectedNodeAnnotation = 'volume.kubernetes.io/selected-node'
+/** On a PV, the provisioner that created it. */
 export const provisionedByAnnotation = 'pv.kubernetes.io/provisioned-by'
+/** Marks a PVC that has been bound. If its PV is missing later, the PVC is Lost. */
 export const bindCompletedAnnotation = 'pv.kubernetes.io/bind-completed'
+/** Marks a binding that the PV controller or the scheduler set and may undo. */
 export const boundByControllerAnnotation = 'pv.kubernetes.io/bound-by-controller'
+/** On a PVC, the provisioner that must create its PV. The beta annotation is set too. */
 export const storageProvisionerAnnotation = 'volume.kubernetes.io/storage-provisioner'
 export const betaStorageProvisionerAnnotation = 'volume.beta.kubernetes.io/storage-provisioner'
 export const betaStorageClassAnnotation = 'volume.beta.kubernetes.io/storage-class'
